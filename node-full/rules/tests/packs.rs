@@ -180,6 +180,23 @@ fn preverified_signature_must_use_the_registered_key() {
 }
 
 #[test]
+fn dry_run_assumes_only_the_registered_key() {
+    let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1"]);
+    let act = Act::PutAway(at_site(ledger.held(&["S1"])));
+    let head = ledger.head(HOSPITAL, 4, &act);
+    let [own, other] = ["member 4", "member 6"].map(signing_key);
+    let forged = sign(head, EventBody::new(Digest::ZERO, act).to_bytes(), &other);
+    let apply = |key| {
+        let mut executor = BlockExecutor::new(ledger.chain_id, &ledger, ledger.now).assuming_signer(key);
+        executor.apply(&forged).map(drop).map_err(|error| error.to_string())
+    };
+    assert_eq!(apply(Some(public_key(&own))), Ok(()));
+    for key in [None, Some(public_key(&other))] {
+        assert_eq!(apply(key), Err("rules.event.signature".to_string()));
+    }
+}
+
+#[test]
 fn partial_dispense_must_leave_a_remainder() {
     let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1", "S2"]);
     let act = dispense_portion(&ledger, 10);

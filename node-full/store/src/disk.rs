@@ -5,7 +5,7 @@ use std::{
     fmt::Debug,
     fs::{File, OpenOptions, TryLockError},
     io,
-    os::unix::fs::{FileExt, OpenOptionsExt},
+    os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt},
     path::Path,
     thread::sleep,
     time::Duration,
@@ -29,6 +29,11 @@ pub trait Disk: Debug + Send + Sync + 'static {
 
     /// Makes all earlier writes durable.
     fn sync(&self) -> io::Result<()>;
+
+    /// Returns true if the storage was deleted while it is open, so that its contents end with this process.
+    fn is_deleted(&self) -> io::Result<bool> {
+        Ok(false)
+    }
 }
 
 /// A file, locked for this process while it is open.
@@ -80,6 +85,10 @@ impl Disk for FileDisk {
 
     fn sync(&self) -> io::Result<()> {
         self.0.sync_data()
+    }
+
+    fn is_deleted(&self) -> io::Result<bool> {
+        Ok(self.0.metadata()?.nlink() == 0)
     }
 }
 

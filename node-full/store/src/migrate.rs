@@ -49,8 +49,13 @@ pub fn migrate(
 ) -> Result<Option<MigrationReport>, StoreError> {
     let disk = Arc::new(FileDisk::open(path)?);
     let (from, to) = (FileHeader::read(&*disk)?.version, STORE_VERSION);
-    if from == to || from == WAL_VERSION {
+    if from == to {
         return Ok(None);
+    }
+    if from == WAL_VERSION {
+        // Opening replays the write-ahead log, or reports that it is missing.
+        drop(disk);
+        return Store::open(path, key, &StoreOptions::default()).map(|_| None);
     }
     if from > to {
         return Err(StoreError::NewerVersion { found: from, known: to });

@@ -278,7 +278,7 @@ pub(crate) fn load(
     if found == WAL_VERSION {
         let located = folder.zip(WalState::read(&file)?);
         let (folder, state) = located.ok_or(StoreError::damaged(RecordId::Wal, DamageKind::Absent))?;
-        wal = Some(Wal::replay(folder, state, &mut |batch| {
+        wal = Some(Wal::replay(folder, Arc::clone(&engine.disk), state, &mut |batch| {
             active.apply(batch, &|table, key| file.is_stored(table, key))
         })?);
     }

@@ -7,7 +7,7 @@
 use crate::{
     batch::Batch,
     engine::EngineWriter,
-    error::{StoreError, StoreVersion},
+    error::StoreError,
     flush::flush,
     layers::Layers,
     memtable::{Memtable, MergedRows},
@@ -52,23 +52,24 @@ impl Writer {
     /// Writes a batch atomically and durably, and publishes it.
     pub(crate) fn write(&mut self, batch: &Batch) -> Result<(), StoreError> {
         let Some(folder) = self.folder.clone() else { return self.write_to_file(|writer| write_batch(writer, batch)) };
-        self.stop_on_error(|this| {
-            if batch.is_empty() {
-                return Ok(());
-            }
-            this.make_room()?;
-            let wal = match &mut this.wal {
-                Some(wal) => wal,
-                none => none.insert(create_wal(&this.shared, &*folder)?),
-            };
-            wal.append(batch)?;
-            let view = this.shared.view();
-            let mut active = Memtable::clone(&view.layers().active);
-            active.apply(batch, &|table, key| view.layers().is_stored(table, key));
-            this.shared.publish(|layers, _| {
-                layers.active = Arc::new(active);
-                layers.revisions = layers.revisions.after(batch);
-            })
+        self.stop_on_error(|this| if batch.is_empty() { Ok(()) } else { this.append(&*folder, batch) })?;
+        // If somebody has deleted the log, save its changes from memory before acknowledging this one.
+        if self.wal.as_ref().map_or(Ok(false), Wal::is_deleted)? { self.checkpoint() } else { Ok(()) }
+    }
+
+    fn append(&mut self, folder: &dyn WalFolder, batch: &Batch) -> Result<(), StoreError> {
+        self.make_room()?;
+        let wal = match &mut self.wal {
+            Some(wal) => wal,
+            none => none.insert(create_wal(&self.shared, folder)?),
+        };
+        wal.append(batch)?;
+        let view = self.shared.view();
+        let mut active = Memtable::clone(&view.layers().active);
+        active.apply(batch, &|table, key| view.layers().is_stored(table, key));
+        self.shared.publish(|layers, _| {
+            layers.active = Arc::new(active);
+            layers.revisions = layers.revisions.after(batch);
         })
     }
 
@@ -89,7 +90,7 @@ impl Writer {
             let Some(state) = this.rotate()? else { return Ok(()) };
             flush(&this.shared, &state)?;
             this.wal = None;
-            set_version(&this.shared, STORE_VERSION)?;
+            FileHeader::set_version(&*this.shared.engine.disk, STORE_VERSION)?;
             this.folder.as_deref().map_or(Ok(()), |folder| remove_files(folder, &state))?;
             this.shared.engine.write(|writer| writer.delete_table(tables::WAL))?;
             this.shared.publish_file()
@@ -156,17 +157,13 @@ fn create_wal(shared: &PublishedState, folder: &dyn WalFolder) -> Result<Wal, St
     let state = WalState::generate()?;
     shared.engine.write(|writer| state.write(writer))?;
     shared.publish_file()?;
-    let wal = Wal::create(folder, state)?;
-    set_version(shared, WAL_VERSION)?;
+    let wal = Wal::create(folder, Arc::clone(&shared.engine.disk), state)?;
+    FileHeader::set_version(&*shared.engine.disk, WAL_VERSION)?;
     Ok(wal)
 }
 
 fn remove_files(folder: &dyn WalFolder, state: &WalState) -> Result<(), StoreError> {
     state.file_names().iter().try_for_each(|name| folder.remove(name))
-}
-
-fn set_version(shared: &PublishedState, version: StoreVersion) -> Result<(), StoreError> {
-    FileHeader::set_version(&*shared.engine.disk, version)
 }
 
 const MIN_MEMTABLE_BYTES: usize = 64 << 10;

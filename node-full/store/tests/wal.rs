@@ -2,7 +2,7 @@
 
 use crate::support::{MARKER, ReferenceChain, Rng, changes, key};
 use medproof_store::{
-    DamageKind, HeaderRef, RecordId, RowRange, RowWrite, Store, StoreError, StoreOptions, StoreView, fsck,
+    DamageKind, HeaderRef, RecordId, RowRange, RowWrite, Store, StoreError, StoreOptions, StoreView, fsck, migrate,
 };
 use std::{
     collections::BTreeMap,
@@ -186,8 +186,44 @@ fn a_missing_or_shortened_log_is_damage_and_stays_untouched() {
             None => fs::remove_file(log).unwrap(),
         }
         assert_eq!(open(&folder).err(), Some(StoreError::Damaged { record: RecordId::Wal, fault }));
+        let migrated = || migrate(&folder.path().join("store"), &key(), &mut |_| {}).map_err(|error| error.code());
+        assert_eq!(migrated(), Err("store.damaged.wal"));
         fs::copy(&files(&good)[0], log).unwrap();
+        assert_eq!((migrated(), version(&folder.path().join("store"))), (Ok(None), [2, 2]));
         assert!(open(&folder).is_ok(), "it opens once the log is back");
+    }
+}
+
+fn put_row(store: &Store, key: u8) {
+    store.put_rows(&[RowWrite { table: "t", key: vec![key], value: Some(vec![key]) }]).unwrap();
+}
+
+#[test]
+fn an_older_copy_of_the_log_is_refused() {
+    let folder = tempfile::tempdir().unwrap();
+    let store = create(&folder, 8 << 20);
+    put_row(&store, 1);
+    let mixed = copy(&folder);
+    put_row(&store, 2);
+    let path = mixed.path().join("store");
+    fs::copy(folder.path().join("store"), &path).unwrap();
+    let damage = StoreError::Damaged { record: RecordId::Wal, fault: DamageKind::Contradicts };
+    assert_eq!(open(&mixed).err(), Some(damage.clone()));
+    assert_eq!(fsck(&path, &key(), &mut |_| {}).unwrap().damage, [damage]);
+}
+
+#[test]
+fn a_write_after_the_log_was_deleted_saves_everything() {
+    for deleted in 0..2 {
+        let folder = tempfile::tempdir().unwrap();
+        let store = create(&folder, 8 << 20);
+        put_row(&store, 1);
+        fs::remove_file(&files(&folder)[deleted]).unwrap();
+        for count in 2..4 {
+            put_row(&store, count);
+            let rows = open(&copy(&folder)).unwrap().view().rows("t", &RowRange::prefix(&[], 9)).unwrap();
+            assert_eq!(rows.len(), usize::from(count));
+        }
     }
 }
 

@@ -18,7 +18,7 @@ use medproof_core::{
     state::Path,
 };
 use medproof_rules::{ItemId, body::EventSalt};
-use medproof_store::{KeyValue, RowRange, StoreView};
+use medproof_store::{KeyValue, RowRange, StoreView, TableRevision};
 use std::ops::{Bound, Range};
 
 /// A read-only view of the ledger's index at one block height, optionally with uncommitted changes layered on top.
@@ -286,7 +286,7 @@ impl<'a> LedgerIndex<'a> {
     }
 
     /// Returns a token that changes whenever [`Self::products`] or [`Self::aliases`] may have changed.
-    pub fn product_revision(&self) -> [medproof_store::TableRevision; 2] {
+    pub fn product_revision(&self) -> [TableRevision; 2] {
         [tables::PRODUCT, tables::ALIAS].map(|table| self.view.revision(table))
     }
 

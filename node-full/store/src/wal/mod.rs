@@ -11,7 +11,8 @@
 //!
 //! A torn record and a damaged one look alike. The markers tell them apart: one is written after each sync, so a log that
 //! ends before its marker is damaged. A marker is not synced by itself, so after a power cut the last record may lack one.
-//! The two markers alternate, so that one of them is always intact.
+//! The two markers alternate, so that one of them is always intact. A third marker, in the unused end of the store file's
+//! second header, exposes an older copy of the log.
 //!
 //! The table `wal` of the store file holds the log's random ID and key, and the number of the last flushed record. While
 //! the log exists, the file header has version 3, which stops programs that would ignore the log.
@@ -28,7 +29,7 @@ use crate::{
     disk::Disk,
     error::{DamageKind, StoreError},
     record::RecordId,
-    sealed::{PageCipher, PagePosition, SEAL_OVERHEAD_BYTES},
+    sealed::{HEADER_BYTES, PageCipher, PagePosition, SEAL_OVERHEAD_BYTES},
 };
 use std::{io, sync::Arc};
 
@@ -39,19 +40,24 @@ pub(crate) struct Wal {
     cipher: PageCipher,
     /// The current file, then the other one.
     files: [Arc<dyn Disk>; 2],
+    store_file: Arc<dyn Disk>,
     offset_bytes: u64,
     last_record: u64,
 }
 
 impl Wal {
     /// Creates the files of an empty log.
-    pub(crate) fn create(folder: &dyn WalFolder, state: WalState) -> Result<Self, StoreError> {
+    pub(crate) fn create(
+        folder: &dyn WalFolder,
+        store_file: Arc<dyn Disk>,
+        state: WalState,
+    ) -> Result<Self, StoreError> {
         let [first, second] = state.file_names();
-        let wal = Self::new(state, [folder.create(&first)?, folder.create(&second)?]);
+        let wal = Self::new(state, store_file, [folder.create(&first)?, folder.create(&second)?]);
         for file in &wal.files {
             file.set_len(RECORDS_OFFSET_BYTES)?;
             wal.write_marker(&**file, 0)?;
-            wal.write_marker(&**file, 1)?;
+            wal.write_marker(&**file, MARKER_SLOT_BYTES)?;
             file.sync()?;
         }
         Ok(wal)
@@ -60,6 +66,7 @@ impl Wal {
     /// Opens a log and passes each batch that is not flushed yet to `apply`, in order. Changes no file.
     pub(crate) fn replay(
         folder: &dyn WalFolder,
+        store_file: Arc<dyn Disk>,
         state: WalState,
         apply: &mut dyn FnMut(&Batch),
     ) -> Result<Self, StoreError> {
@@ -68,11 +75,11 @@ impl Wal {
             opened => opened,
         };
         let [first, second] = state.file_names();
-        let mut wal = Self::new(state, [open(&first)?, open(&second)?]);
-        let mut synced = 0;
+        let mut wal = Self::new(state, store_file, [open(&first)?, open(&second)?]);
+        let mut synced = wal.read_marker(&*wal.store_file, STORE_MARKER_OFFSET_BYTES)?.unwrap_or(0);
         // Either file may hold the older records, so try the first one again after the second.
         for _ in 0..3 {
-            synced = synced.max(wal.read_marker()?);
+            synced = synced.max(wal.highest_marker()?);
             while let Some(batch) = wal.read_next()? {
                 apply(&batch);
             }
@@ -81,8 +88,9 @@ impl Wal {
         if wal.last_record < synced { Err(damaged(DamageKind::Contradicts)) } else { Ok(wal) }
     }
 
-    fn new(state: WalState, files: [Arc<dyn Disk>; 2]) -> Self {
-        Self { cipher: state.cipher(), last_record: state.flushed, state, files, offset_bytes: RECORDS_OFFSET_BYTES }
+    fn new(state: WalState, store_file: Arc<dyn Disk>, files: [Arc<dyn Disk>; 2]) -> Self {
+        let (cipher, last_record) = (state.cipher(), state.flushed);
+        Self { state, cipher, files, store_file, offset_bytes: RECORDS_OFFSET_BYTES, last_record }
     }
 
     /// Appends a batch and makes it durable.
@@ -95,7 +103,14 @@ impl Wal {
         file.sync()?;
         self.last_record = number;
         self.offset_bytes += LENGTH_BYTES + u64::from(len_bytes);
-        self.write_marker(&**file, number % 2)
+        self.write_marker(&**file, number % 2 * MARKER_SLOT_BYTES)?;
+        self.write_marker(&*self.store_file, STORE_MARKER_OFFSET_BYTES)
+    }
+
+    /// Returns true if one of the files was deleted, so that the log would not survive a crash.
+    pub(crate) fn is_deleted(&self) -> io::Result<bool> {
+        let [current, other] = &self.files;
+        Ok(current.is_deleted()? || other.is_deleted()?)
     }
 
     /// Continues at the start of the other file, whose records must be flushed. Returns the state to save once all
@@ -130,24 +145,25 @@ impl Wal {
         Batch::from_bytes(&plain).map(Some).ok_or(damaged(DamageKind::Malformed))
     }
 
-    fn write_marker(&self, file: &dyn Disk, slot: u64) -> Result<(), StoreError> {
+    fn write_marker(&self, file: &dyn Disk, offset_bytes: u64) -> Result<(), StoreError> {
         let sealed = self.cipher.seal_one(PagePosition::WalMarker, &self.last_record.to_be_bytes())?;
-        Ok(file.write_at(slot * MARKER_SLOT_BYTES, &sealed)?)
+        Ok(file.write_at(offset_bytes, &sealed)?)
+    }
+
+    /// Returns the number in a marker, or `None` if the marker is torn or belongs to another log.
+    fn read_marker(&self, file: &dyn Disk, offset_bytes: u64) -> io::Result<Option<u64>> {
+        let (mut sealed, mut number) = ([0; 8 + SEAL_OVERHEAD_BYTES], [0; 8]);
+        file.read_at(offset_bytes, &mut sealed)?;
+        Ok(self.cipher.open(PagePosition::WalMarker, &sealed, &mut number).then(|| u64::from_be_bytes(number)))
     }
 
     /// Returns the highest number in the current file's intact markers.
-    fn read_marker(&self) -> Result<u64, StoreError> {
-        let ([file, _], mut highest) = (&self.files, None);
+    fn highest_marker(&self) -> Result<u64, StoreError> {
+        let [file, _] = &self.files;
         if file.len_bytes()? < RECORDS_OFFSET_BYTES {
             return Err(damaged(DamageKind::Absent));
         }
-        for slot in 0..2 {
-            let (mut sealed, mut number) = ([0; 8 + SEAL_OVERHEAD_BYTES], [0; 8]);
-            file.read_at(slot * MARKER_SLOT_BYTES, &mut sealed)?;
-            if self.cipher.open(PagePosition::WalMarker, &sealed, &mut number) {
-                highest = highest.max(Some(u64::from_be_bytes(number)));
-            }
-        }
+        let highest = self.read_marker(&**file, 0)?.max(self.read_marker(&**file, MARKER_SLOT_BYTES)?);
         highest.ok_or(damaged(DamageKind::Malformed))
     }
 }
@@ -157,6 +173,8 @@ const fn damaged(kind: DamageKind) -> StoreError {
 }
 
 const MARKER_SLOT_BYTES: u64 = 512;
+
+const STORE_MARKER_OFFSET_BYTES: u64 = 2 * HEADER_BYTES - MARKER_SLOT_BYTES;
 
 const RECORDS_OFFSET_BYTES: u64 = 4096;
 

@@ -14,7 +14,7 @@ use crate::{
     medicines::service::{self, MedicineQuery},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
-use medproof_basics::group_commit::blocking;
+use tokio::task::block_in_place;
 
 /// Finds products whose names, initials, codes, holder or ATC code contain the words in the query parameter `q`. If `q`
 /// is missing, all products match.
@@ -28,7 +28,7 @@ pub(crate) async fn find(State(app): State<SharedState>, context: RequestContext
         limit: context.optional("most")?,
         lot: context.text("lot").map(request::lot).transpose()?,
     };
-    Ok(response::json(&blocking(|| service::search(&app.node, &query))?))
+    Ok(response::json(&block_in_place(|| service::search(&app.node, &query))?))
 }
 
 /// Registers a product.
