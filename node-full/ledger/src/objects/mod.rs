@@ -1,6 +1,7 @@
 //! Object storage: a prefix in an S3 bucket, or a folder.
 
 pub mod backup;
+mod probe;
 mod s3;
 mod seal;
 
@@ -88,6 +89,16 @@ impl ObjectStorageClient {
     /// Stores an object, overwriting any existing one.
     pub(crate) fn replace(&self, name: &str, bytes: Vec<u8>) -> Result {
         self.call(self.store.put(&name.into(), bytes.into())).map(drop)
+    }
+
+    /// Deletes an object. It is no error if the object does not exist.
+    pub fn delete(&self, name: &str) -> Result {
+        self.call(async {
+            match self.store.delete(&name.into()).await {
+                Err(Error::NotFound { .. }) => Ok(()),
+                deleted => deleted,
+            }
+        })
     }
 
     /// Lists the names in a folder that sort after `after`, in ascending order.
