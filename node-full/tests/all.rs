@@ -75,6 +75,7 @@ mod notices;
 mod one_node;
 mod openid;
 mod operate_page;
+mod operations;
 mod orders;
 mod outbox;
 mod pack_sizes;

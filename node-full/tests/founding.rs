@@ -81,10 +81,6 @@ fn four_founders_need_two_commands_each_and_a_follower_one() {
             .any(|line| line.starts_with("medproof_peer_votes") && line.ends_with(r#"member="East\"Lake"} 1"#)),
         "{metrics}"
     );
-    let page = include_str!("../../docs/operate.en.md");
-    for name in page.lines().filter(|line| line.contains("expr:")).flat_map(|line| line.split([' ', '(', ')'])) {
-        assert!(!name.starts_with("medproof_") || metrics.contains(&format!("# TYPE {name} ")), "an alert uses {name}");
-    }
 
     hospital.stock();
     hospital.record("/v1/packs/register", "A1", &hospital.packs(&["A1".into()]));

@@ -7,8 +7,10 @@ use std::fs::{self, File};
 fn log_output(filter: &str) -> String {
     let fixture = CliFixture::new();
     let file = File::create(fixture.file("log")).unwrap();
-    let _node = fixture.run_with(|command| command.env("MEDPROOF_LOG", filter).stderr(file));
+    let node = fixture.run_with(|command| command.env("MEDPROOF_LOG", filter).stderr(file));
     fixture.add_medicine();
+    // A clean stop writes the queued lines.
+    node.stop();
     fs::read_to_string(fixture.file("log")).unwrap()
 }
 

@@ -15,6 +15,7 @@ pub mod http_client;
 pub mod identifiers;
 pub mod json;
 pub mod keyring;
+pub mod log_queue;
 pub mod messages;
 pub mod phrases;
 pub mod role;

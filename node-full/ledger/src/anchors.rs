@@ -98,7 +98,7 @@ fn period_midpoint(anchor: &Anchor) -> UnixMillis {
 
 /// Returns the safety margin for clock errors and lagging nodes. It is about one week per year of trusting period, and
 /// always longer than the maximum heartbeat interval.
-fn margin_ms(anchor: &Anchor) -> u64 {
+pub fn margin_ms(anchor: &Anchor) -> u64 {
     (anchor.trusting_period_ms() / 52).max(2 * HOUR_MS)
 }
 

@@ -273,7 +273,7 @@ fn is_free(counter: &ReplayWindow, number: u64) -> bool {
 }
 
 /// Maximum time that a signed event may wait for a block.
-const LIFETIME_MS: u64 = DAY_MS;
+pub(crate) const LIFETIME_MS: u64 = DAY_MS;
 
 const DAY_MS: u64 = 86_400_000;
 

@@ -8,7 +8,7 @@ use medproof_basics::{
     rows::RowStore,
 };
 use medproof_core::header::UnixMillis;
-use medproof_store::{BackupManifest, RowWrite, Store, StoreKey};
+use medproof_store::{BackupManifest, RowWrite, Store, StoreKey, StoreView};
 use rustix::fs::Access;
 use std::path::Path;
 
@@ -47,8 +47,16 @@ pub fn record_time(store: &Store, time: UnixMillis) -> Result {
 
 /// Returns the time of the last backup, if any.
 pub fn last(rows: &dyn RowStore) -> Result<Option<UnixMillis>> {
-    let bytes = rows.get(TABLE, KEY)?;
-    Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| UnixMillis(u64::from_be_bytes(bytes))))
+    Ok(rows.get(TABLE, KEY)?.and_then(decode_time))
+}
+
+/// Returns the time of the last backup in `view`, if any.
+pub fn last_in(view: &StoreView) -> Result<Option<UnixMillis>> {
+    Ok(view.row(TABLE, KEY)?.and_then(decode_time))
+}
+
+fn decode_time(bytes: Vec<u8>) -> Option<UnixMillis> {
+    bytes.try_into().ok().map(|bytes| UnixMillis(u64::from_be_bytes(bytes)))
 }
 
 const TABLE: &str = "copies";

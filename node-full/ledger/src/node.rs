@@ -3,7 +3,7 @@
 use crate::{
     anchors::AnchorTracker,
     archive::ArchiveClient,
-    author::{EventSigner, EventSigningParams},
+    author::{EventSigner, EventSigningParams, LIFETIME_MS},
     block,
     chain::{self, Ledger},
     consensus_errors, contracts,
@@ -16,7 +16,7 @@ use crate::{
     reindex,
 };
 use medproof_basics::{
-    clock::Clock,
+    clock::{Clock, require_not_ahead},
     code::Code,
     config::{Config, ServerRole},
     error::{NodeError, Result},
@@ -471,6 +471,8 @@ impl Node {
     /// dry run shows that it fails.
     fn encode(&self, intent: EventSigningParams, body: &EventBody) -> Result<Vec<u8>> {
         let view = self.view();
+        // The rules would refuse the event as expired, which hides the cause.
+        require_not_ahead(chain::tip(&view)?.time(), self.clock.now(), LIFETIME_MS)?;
         let index = LedgerIndex::new(&view);
         let mut attachment = contracts::attachment_for(index, intent.member, body)?;
         loop {

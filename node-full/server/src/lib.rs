@@ -41,6 +41,7 @@ pub mod services;
 pub mod status;
 pub mod stocktakes;
 pub mod suspects;
+pub mod tls;
 pub mod trade;
 
 #[doc(hidden)]

@@ -106,7 +106,9 @@ impl Services {
             done = done.and(block_in_place(|| counted::catch_up(&self)));
             done = done.and(block_in_place(|| hashes::catch_up(&self.node.view(), &*self.rows)));
             if round % HOURLY_ROUNDS == 0 {
-                done = done.and(block_in_place(|| ReportStore::new(self.node.folder()).erase_expired(now)));
+                // Erasure is final, so a fast clock on this machine alone must not cause it.
+                let certified = now.min(self.node.ledger().tip().borrow().time());
+                done = done.and(block_in_place(|| ReportStore::new(self.node.folder()).erase_expired(certified)));
             }
             if round % HOURLY_ROUNDS == 0 && anchor::is_due(&*self.rows, now) {
                 // Recording the audit log's hash on the ledger needs a quorum. Use a timeout so that waiting for one

@@ -1,12 +1,13 @@
-//! `medproof doctor`: checks for problems that would prevent the node from running.
+//! `medproof doctor`: checks for problems that would prevent the node from running, and lists its warnings.
 
 use super::{
     CommandContext, backup, connectivity,
-    output::{CommandOutput, OutputMessage, Result},
+    output::{CommandError, CommandOutput, OutputMessage, Result},
     run_file::RunningNodeInfo,
+    status,
 };
 use medproof_basics::{
-    clock::Clock,
+    clock::{Clock, FUTURE_TOLERANCE_MS},
     code::Code,
     config::{Config, ServerRole},
     error::{self, NodeError},
@@ -19,6 +20,16 @@ use medproof_ledger::{
     chain, consensus_errors, genesis_file,
     node::{store_key, validator_key},
     postgres::PostgresDatabase,
+};
+use medproof_server::{
+    status::{
+        service::{
+            clock_guard,
+            warnings::{CheckInput, require_disk_space},
+        },
+        types::{NodeWarning, WarningSeverity},
+    },
+    tls::TlsCertificate,
 };
 use medproof_store::{Store, StoreOptions, read_newest};
 use serde_json::{Value, json};
@@ -35,7 +46,7 @@ pub(crate) fn perform(context: &CommandContext) -> Result<CommandOutput> {
         ("folder", genesis_file::stored(data).map(|_| ())),
         ("keys", keys(data)),
         ("config", Config::load(data).map(|_| ())),
-        ("disk", disk_space(data)),
+        ("disk", require_disk_space(data)),
     ];
     // The following checks need the ledger file and the ports, which a running node holds.
     if !is_running {
@@ -47,15 +58,60 @@ pub(crate) fn perform(context: &CommandContext) -> Result<CommandOutput> {
     }
     checks.extend(servers(data));
     checks.extend(connectivity::checks(context, run.as_ref()));
-    let is_healthy = checks.iter().all(|(_, found)| found.is_ok());
-    let lines = checks.iter().map(|(name, found)| line(context, name, found)).collect();
+    let mut warnings = match if is_running { status::warnings(context) } else { stopped_warnings(context) } {
+        Ok(warnings) => warnings,
+        // A failed check above already names the cause.
+        Err(_) if checks.iter().any(|(name, found)| BLOCKING_CHECKS.contains(name) && found.is_err()) => Vec::new(),
+        Err(CommandError::Local(error)) => {
+            checks.push(("warnings", Err(error)));
+            Vec::new()
+        }
+        Err(refused) => return Err(refused),
+    };
+    let failed: Vec<_> = checks.iter().filter_map(|(_, found)| Some(found.as_ref().err()?.code().as_str())).collect();
+    warnings.retain(|warning| !failed.contains(&warning.code.as_str()));
+    Ok(report(context, is_running, &checks, &warnings))
+}
+
+fn report(
+    context: &CommandContext,
+    is_running: bool,
+    checks: &[(&str, error::Result)],
+    warnings: &[NodeWarning],
+) -> CommandOutput {
+    let failures = || warnings.iter().filter(|warning| warning.is_failure());
+    let is_healthy = checks.iter().all(|(_, found)| found.is_ok()) && failures().next().is_none();
+    let mut lines: Vec<String> = checks.iter().map(|(name, found)| line(context, name, found)).collect();
+    lines.extend(
+        warnings.iter().map(|one| format!("{} {}: {}\n  {}", status::mark(one), one.check, one.detail, one.next)),
+    );
     let views: Vec<Value> = checks
         .iter()
         .map(|(name, found)| json!({ "check": name, "fault": found.as_ref().err().map(ToString::to_string) }))
+        .chain(failures().map(|warning| json!({ "check": warning.check, "fault": warning.code })))
         .collect();
-    let message = OutputMessage::new(if is_healthy { "cli.doctor" } else { "cli.doctor.faults" });
-    let view = json!({ "running": is_running, "well": is_healthy, "checks": views });
-    Ok(CommandOutput { lines, exit: u8::from(!is_healthy), ..CommandOutput::message(message, view) })
+    let message = OutputMessage::new(match (is_healthy, warnings.is_empty()) {
+        (false, _) => "cli.doctor.faults",
+        (true, false) => "cli.status.warnings",
+        (true, true) => "cli.doctor",
+    });
+    let view = json!({ "running": is_running, "well": is_healthy, "checks": views, "warnings": warnings });
+    CommandOutput { lines, exit: u8::from(!is_healthy), ..CommandOutput::message(message, view) }
+}
+
+/// Returns the warnings of a stopped node, including a clock or certificate with which it would not start.
+fn stopped_warnings(context: &CommandContext) -> Result<Vec<NodeWarning>> {
+    let (folder, config, language) = (&context.folder, &Config::load(&context.folder)?, context.output.language());
+    let store = Store::open(&folder.store(), &store_key(folder)?, &StoreOptions::default()).map_err(NodeError::from)?;
+    let loaded = TlsCertificate::load(&config.api);
+    let certificate = loaded.as_ref().ok().and_then(Option::as_ref);
+    let input = CheckInput { folder, config, view: store.view(), certificate, now: Clock::wall().now() };
+    let refusals =
+        [("clock", clock_guard::check_start(folder, &input.view).err()), ("certificate", loaded.clone().err())];
+    let refusals = refusals
+        .into_iter()
+        .filter_map(|(check, error)| Some(NodeWarning::new(check, WarningSeverity::Error, &error?, language)));
+    Ok(refusals.chain(input.warnings(language)).collect())
 }
 
 fn line(context: &CommandContext, name: &str, found: &error::Result) -> String {
@@ -97,29 +153,13 @@ fn keys(data: &DataFolder) -> error::Result {
     store_key(data).map(|_| ())
 }
 
-/// Checks that the disk has space for new events and for a copy of the ledger.
-fn disk_space(data: &DataFolder) -> error::Result {
-    let path = data.path();
-    let disk = rustix::fs::statvfs(path).map_err(|cause| NodeError::file(path, &cause.into()))?;
-    let ledger = fs::metadata(data.store()).map_or(0, |file| file.len());
-    require_free_space(data, disk.f_bavail.saturating_mul(disk.f_frsize), ledger)
-}
-
-fn require_free_space(data: &DataFolder, free_bytes: u64, ledger_bytes: u64) -> error::Result {
-    let required = MIN_FREE_BYTES.saturating_add(ledger_bytes);
-    if free_bytes >= required {
-        return Ok(());
-    }
-    let (found, known) = (free_bytes / MIB, required.div_ceil(MIB));
-    Err(NodeError::new(Code::CliDisk).with("path", data.path().display()).with("found", found).with("known", known))
-}
-
 /// Checks that the ledger opens, has not been rolled back and is not ahead of the clock.
 fn ledger(data: &DataFolder) -> error::Result {
     let options = StoreOptions { newest: read_newest(&data.newest())?, ..StoreOptions::default() };
     let store = Store::open(&data.store(), &store_key(data)?, &options)?;
     let (time, now) = (chain::tip(&store.view())?.time(), Clock::wall().now());
-    if time > now {
+    // A larger lead has its own warning, with other advice.
+    if time > now && time.0 - now.0 <= FUTURE_TOLERANCE_MS {
         Err(NodeError::new(Code::CliClock).with("seconds", (time.0 - now.0).div_ceil(1_000)))
     } else {
         Ok(())
@@ -139,33 +179,5 @@ fn check_port_free(address: SocketAddr) -> error::Result {
     bound.map(|_| ()).map_err(|cause| NodeError::new(Code::NodeHttpListen).with("address", address).caused_by(cause))
 }
 
-/// Free space required in addition to a copy of the ledger.
-const MIN_FREE_BYTES: u64 = 1 << 30;
-
-const MIB: u64 = 1 << 20;
-
-#[cfg(test)]
-#[expect(clippy::expect_used, reason = "tests")]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_disk_with_room_for_a_copy_of_the_ledger_suffices() {
-        let place = tempfile::tempdir().expect("a folder");
-        let data = DataFolder::new(place.path());
-        for (free, ledger, suffices) in [
-            (MIN_FREE_BYTES, 0, true),
-            (MIN_FREE_BYTES - 1, 0, false),
-            (MIN_FREE_BYTES, 1, false),
-            (3 * MIN_FREE_BYTES, 2 * MIN_FREE_BYTES, true),
-            (0, u64::MAX, false),
-        ] {
-            assert_eq!(super::require_free_space(&data, free, ledger).is_ok(), suffices, "{free} {ledger}");
-        }
-        let error = super::require_free_space(&data, 5 * MIB + 1, MIB + 1).expect_err("too little");
-        assert_eq!(error.code().as_str(), "cli.disk");
-        assert!(error.to_string().ends_with("found=`5` known=`1026`"), "{error}");
-        let absent = DataFolder::new(place.path().join("absent"));
-        assert_eq!(disk_space(&absent).map_err(|error| error.code().as_str()), Err("node.file"));
-    }
-}
+/// The checks without which the warnings cannot be read.
+const BLOCKING_CHECKS: [&str; 5] = ["folder", "keys", "config", "ledger", "api"];

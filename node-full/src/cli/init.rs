@@ -11,6 +11,7 @@ use medproof_ledger::{
     genesis_file::GenesisFile,
     node::{init, init_with},
 };
+use medproof_server::status::service::clock_guard;
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -33,6 +34,7 @@ impl InitCommand {
             Some(path) => init_with(data, GenesisFile::load(&path)?)?,
             None => init(data, &self.name, jiff::Timestamp::now())?,
         }
+        clock_guard::confirm(data)?;
         let path = data.anchor();
         let anchor = Anchor::from_bytes(&folder::read(&path)?)
             .map_err(|cause| NodeError::contents(&path, cause.code()).with_source(cause))?;

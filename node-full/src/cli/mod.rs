@@ -32,6 +32,7 @@ mod capture;
 mod catalogue;
 mod check;
 mod choices;
+mod clock;
 mod confirm;
 mod connectivity;
 mod contract;
@@ -128,6 +129,9 @@ enum Command {
     Run(run::RunArgs),
     /// Show every node of the chain and any problems.
     Status,
+    /// Confirm a jump of this machine's clock.
+    #[command(subcommand)]
+    Clock(clock::ClockCommand),
     Testnet(testnet::TestnetArgs),
     /// Simulate one year of activity in a region on a new chain, then run that chain.
     Demo(demo::DemoCommand),
@@ -300,6 +304,7 @@ impl Command {
             Self::Join(join) => join.perform(context),
             Self::Run(run) => run.perform(context),
             Self::Status => status::perform(context),
+            Self::Clock(clock) => clock.perform(context),
             Self::Testnet(testnet) => testnet.perform(context),
             Self::Demo(demo) => demo.perform(context),
             Self::Scenario(scenario) => scenario.perform(context),

@@ -96,7 +96,8 @@ impl Printer {
             (CommandError::Refused(problem), true) => problem.to_string(),
             (CommandError::Refused(problem), false) => self.refused_lines(problem).join("\n"),
         };
-        eprintln!("{}", if self.is_json { printable_json(&text) } else { printable(&text) });
+        // The exit code still reports the failure if standard error is closed or full.
+        let _ = writeln!(io::stderr(), "{}", if self.is_json { printable_json(&text) } else { printable(&text) });
         ExitCode::FAILURE
     }
 
@@ -154,7 +155,7 @@ impl Printer {
     /// Prints a remark on standard error, so that standard output has only the value that scripts capture.
     pub(crate) fn note(&self, text: &str) {
         if !self.is_json {
-            eprintln!("{}", printable(text));
+            let _ = writeln!(io::stderr(), "{}", printable(text));
         }
     }
 

@@ -8,11 +8,12 @@ use super::{
 };
 use clap::Args;
 use medproof_basics::{
-    clock::Clock,
+    clock::{Clock, format_second},
     code::Code,
     config::{ApiConfig, Config},
     error::NodeError,
     keyring::{public_key, to_hex},
+    log_queue::{self, LogWriter},
 };
 use medproof_consensus::{ConsensusHandle, QUIET, QUIET_ALONE, VotingRole};
 use medproof_ledger::{
@@ -25,10 +26,11 @@ use medproof_server::{
     dispensing::service as dispensing,
     http::{
         AppState,
-        server::{RunningServer, serve},
+        server::{RunningServer, serve, serve_with},
     },
     replication,
-    status::service::network,
+    status::service::{clock_guard, network, warnings},
+    tls::TlsCertificate,
 };
 use medproof_store::{HeaderRef, write_newest};
 use serde_json::json;
@@ -65,13 +67,18 @@ impl RunArgs {
         if !data.genesis().exists() {
             return Err(NodeError::new(Code::CliNoNode).with("path", data.path().display()).into());
         }
-        if self.clock_shift != 0 && !genesis_file::stored(data)?.demo {
+        let is_demo = genesis_file::stored(data)?.demo;
+        if self.clock_shift != 0 && !is_demo {
             return Err(NodeError::new(Code::CliClockShift).into());
         }
-        let (config, clock) = (Config::load(data)?, Clock::shifted(i64::from(self.clock_shift) * 1_000));
+        let config = Config::load(data)?;
+        let clock = if is_demo { Clock::shifted(i64::from(self.clock_shift) * 1_000) } else { Clock::guarded() };
         init_logging(context, &config);
         block_on(async {
+            // Opening a large ledger takes a while, and SIGHUP must not end the process meanwhile.
+            let _hangups = signal(SignalKind::hangup()).map_err(runtime_error)?;
             let node = Arc::new(Node::open(data.clone(), config, clock)?);
+            clock_guard::start(&node)?;
             let consensus = node.start().await?;
             serve_until_stopped(context, node, consensus, None).await
         })
@@ -80,8 +87,18 @@ impl RunArgs {
 
 /// Runs `work` on a runtime with one thread per core.
 pub(super) fn block_on(work: impl Future<Output = Result<CommandOutput>>) -> Result<CommandOutput> {
-    let runtime = tokio::runtime::Runtime::new().map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))?;
-    runtime.block_on(work)
+    let runtime = tokio::runtime::Runtime::new().map_err(runtime_error)?;
+    let result = runtime.block_on(work);
+    drop(runtime);
+    if !log_queue::flush() {
+        // Printing the result would block too, and the service manager would never restart the node.
+        std::process::exit(result.map_or(1, |output| output.exit.into()));
+    }
+    result
+}
+
+fn runtime_error(cause: std::io::Error) -> NodeError {
+    NodeError::new(Code::CliRuntime).caused_by(cause)
 }
 
 /// Serves the API of a started node until a stop signal arrives or consensus ends.
@@ -93,7 +110,10 @@ pub(super) async fn serve_until_stopped(
 ) -> Result<CommandOutput> {
     let is_demo = demo.is_some();
     let (app, router) = AppState::with_router(Arc::clone(&node), demo)?;
-    let serving = serve(router.clone(), &node.config().api).await?;
+    let hangups = signal(SignalKind::hangup()).map_err(runtime_error)?;
+    let certificate = TlsCertificate::load(&node.config().api)?;
+    let router = if let Some(certificate) = &certificate { certificate.attach(router) } else { router };
+    let serving = serve_with(router.clone(), &node.config().api, certificate.as_ref())?;
     let local = match local_listener(&node.config().api) {
         Some(config) => Some(serve(router, &config).await?),
         None => None,
@@ -107,6 +127,9 @@ pub(super) async fn serve_until_stopped(
         tokio::spawn(Arc::clone(&app.services).run_node_contracts()),
         tokio::spawn(Arc::clone(&app.services).run_recall_notices()),
         tokio::spawn(medproof_server::trade::service::run_document_exchange(Arc::clone(&app.services))),
+        tokio::spawn(clock_guard::watch(Arc::clone(&node))),
+        tokio::spawn(warnings::watch(Arc::clone(&app.services), certificate.clone())),
+        tokio::spawn(reload_certificate(hangups, certificate, node.clock().clone())),
         tokio::spawn(Arc::clone(&app.subscriptions).run()),
         tokio::spawn(Arc::clone(app.auth()).run_cleanup()),
         tokio::spawn(Arc::clone(&app.witnesses).run()),
@@ -119,7 +142,8 @@ pub(super) async fn serve_until_stopped(
     let control = ControlListener::listen(Arc::clone(&node));
     // Install the signal handlers before writing the run file, so that a signal sent right afterwards still stops the
     // node cleanly.
-    let signals = StopSignals::listen().map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))?;
+    let signals = if is_demo { StopSignals::listen_in_foreground() } else { StopSignals::listen() };
+    let signals = signals.map_err(runtime_error)?;
     let setup_link = if is_demo { None } else { setup::open(&app, &browser_url(&node, serving.address()))? };
     announce(context, &node, &consensus, (&serving, local.as_ref()))?;
     if let Some(link) = setup_link {
@@ -146,6 +170,17 @@ pub(super) async fn serve_until_stopped(
     save_mark(&node);
     node.ledger().store().checkpoint().map_err(NodeError::from)?;
     Ok(CommandOutput::message(OutputMessage::new("cli.run.stopped"), json!({ "height": height(&node) })))
+}
+
+/// Reloads the certificate at each SIGHUP.
+async fn reload_certificate(mut hangups: Signal, certificate: Option<TlsCertificate>, clock: Clock) {
+    let Some(certificate) = certificate else { return };
+    while hangups.recv().await.is_some() {
+        match certificate.reload(clock.now()) {
+            Ok(()) => tracing::info!(expires = format_second(certificate.validity().end), "reloaded the certificate"),
+            Err(error) => tracing::error!(fault = %error, "the old certificate stays in use"),
+        }
+    }
 }
 
 /// Configures a plain loopback listener for the CLI if the main API is public or uses TLS, so that the CLI needs no
@@ -179,15 +214,14 @@ fn announce(
     let run = RunningNodeInfo { api, local, p2p: consensus.listen(), pid: std::process::id(), chain_id, votes_with };
     run.write(&context.folder)?;
     if context.output.is_json() {
-        println!("{}", json!(run));
+        log_queue::print(&json!(run).to_string());
     } else {
-        println!("{}", context.output.render(&listening_message(&run.api, serving.address())));
+        log_queue::print(&context.output.render(&listening_message(&run.api, serving.address())));
         if !node.is_alone() {
-            println!(
-                "{}",
-                context
+            log_queue::print(
+                &context
                     .output
-                    .detail(&OutputMessage::new("cli.run.chain").with("fingerprint", node.anchor().fingerprint()))
+                    .detail(&OutputMessage::new("cli.run.chain").with("fingerprint", node.anchor().fingerprint())),
             );
         }
     }
@@ -199,6 +233,7 @@ fn announce(
 fn announce_setup(context: &CommandContext, link: &str) {
     let (output, path) = (&context.output, context.folder.setup_link());
     if std::io::stderr().is_terminal() {
+        log_queue::flush();
         output.note(&output.phrase("note.setup-link", &[("link", &link)]));
     } else {
         tracing::info!("{}", output.phrase("note.setup-file", &[("path", &path.display())]));
@@ -234,11 +269,22 @@ pub(super) fn ended_early(ended: std::result::Result<(), medproof_consensus::Err
 pub(super) struct StopSignals {
     terminate: Signal,
     interrupt: Signal,
+    hangup: Option<Signal>,
 }
 
 impl StopSignals {
     pub(super) fn listen() -> std::io::Result<Self> {
-        Ok(Self { terminate: signal(SignalKind::terminate())?, interrupt: signal(SignalKind::interrupt())? })
+        Ok(Self {
+            terminate: signal(SignalKind::terminate())?,
+            interrupt: signal(SignalKind::interrupt())?,
+            hangup: None,
+        })
+    }
+
+    /// Also listens for SIGHUP on a terminal, so that a demonstration or test network ends with its window.
+    pub(super) fn listen_in_foreground() -> std::io::Result<Self> {
+        let hangup = std::io::stdout().is_terminal().then(|| signal(SignalKind::hangup())).transpose()?;
+        Ok(Self { hangup, ..Self::listen()? })
     }
 
     /// Waits for a stop signal, including one received since `listen`.
@@ -246,6 +292,7 @@ impl StopSignals {
         tokio::select! {
             _ = self.terminate.recv() => (),
             _ = self.interrupt.recv() => (),
+            Some(()) = async { self.hangup.as_mut()?.recv().await } => (),
         }
     }
 }
@@ -283,7 +330,7 @@ pub(super) fn init_logging(context: &CommandContext, config: &Config) {
         "error" => format!("{requested},{}", quiet_filter.replace("=warn", "=error")),
         _ => expand_legacy_targets(&requested),
     };
-    let log = tracing_subscriber::fmt().with_env_filter(EnvFilter::new(filter)).with_writer(std::io::stderr);
+    let log = tracing_subscriber::fmt().with_env_filter(EnvFilter::new(filter)).with_writer(LogWriter::default);
     let log = log.with_ansi(std::io::stderr().is_terminal());
     if context.output.is_json() {
         log.json().init();

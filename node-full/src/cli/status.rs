@@ -1,4 +1,4 @@
-//! `medproof status`: the chain's nodes, as seen by the running node.
+//! `medproof status`: the running node's warnings, and the chain's nodes as it sees them.
 
 use super::{
     CommandContext,
@@ -7,17 +7,50 @@ use super::{
     table::align,
 };
 use medproof_ledger::health::{HealthProblem, NetworkHealth, PeerHealth};
+use medproof_server::status::types::{NodeWarning, NodeWarnings};
+use serde::Serialize;
 use serde_json::{Value, json};
 
+/// The JSON output.
+#[derive(Serialize)]
+struct StatusView {
+    #[serde(flatten)]
+    network: NetworkHealth,
+    warnings: Vec<NodeWarning>,
+}
+
 pub(super) fn perform(context: &CommandContext) -> Result<CommandOutput> {
-    let (network, output) = (network(context)?, &context.output);
-    let is_healthy = network.findings.is_empty();
-    let mut lines =
-        vec![output.title(&OutputMessage::new(if is_healthy { "cli.status" } else { "cli.status.faults" }))];
-    lines.extend(network.findings.iter().map(|found| format!("- {}\n  {}", found.detail, found.next)));
+    let (network, mut warnings, output) = (network(context)?, warnings(context)?, &context.output);
+    // The table is a moment older than the warnings. Never call a table with a fault healthy.
+    if !warnings.iter().any(NodeWarning::is_failure) {
+        warnings.extend(network.findings.iter().cloned().map(NodeWarning::from));
+    }
+    let title = match warnings.as_slice() {
+        [] => "cli.status",
+        found if found.iter().any(|warning| warning.check == NodeWarning::NETWORK) => "cli.status.faults",
+        _ => "cli.status.warnings",
+    };
+    let mut lines = vec![output.title(&OutputMessage::new(title))];
+    lines.extend(warnings.iter().map(|found| format!("{} {}\n  {}", mark(found), found.detail, found.next)));
     lines.push(String::new());
     lines.extend(table(output, &network.nodes));
-    Ok(CommandOutput { exit: u8::from(!is_healthy), ..CommandOutput::lines(lines, json!(network)) })
+    let exit = u8::from(warnings.iter().any(NodeWarning::is_failure));
+    Ok(CommandOutput { exit, ..CommandOutput::lines(lines, json!(StatusView { network, warnings })) })
+}
+
+/// Fetches the warnings of the running node. A node of an earlier release has only its network's findings.
+pub(super) fn warnings(context: &CommandContext) -> Result<Vec<NodeWarning>> {
+    match NodeClient::new(context)?.get("/health/warnings", &[]) {
+        Err(CommandError::Refused(problem)) if problem.get("status") == Some(&json!(404)) => {
+            Ok(network(context)?.findings.into_iter().map(NodeWarning::from).collect())
+        }
+        answer => Ok(typed::<NodeWarnings>(&answer?)?.warnings),
+    }
+}
+
+/// Returns the sign that starts a warning's line.
+pub(super) fn mark(warning: &NodeWarning) -> char {
+    if warning.is_failure() { '-' } else { '!' }
 }
 
 /// Fetches the network health from the running node, whether it is ready or not.

@@ -183,6 +183,10 @@ impl ReleaseFixture {
             self.json(&["migrate"]);
         }
         self.assert_fsck_clean();
+        // A release with the clock guard asks for this after months of downtime. Earlier ones must start without it.
+        if self.data().join("clock.json").exists() {
+            self.json(&["clock", "confirm"]);
+        }
         let node = self.run();
         self.assert_verdicts();
         self.assert_commands();

@@ -3,12 +3,16 @@
 //! `prometheus-client` writes the OpenMetrics format. This module omits that format's `# EOF` marker, and adjusts the
 //! lines that have a different meaning in the text format.
 
+pub use crate::status::types::GaugeSample;
+
+use crate::status::types::{NodeWarning, WarningSeverity};
 use axum::http::Method;
+use medproof_basics::log_queue;
 use medproof_ledger::health::PeerHealth;
 use prometheus_client::{
     encoding::text::encode_registry,
     metrics::{
-        counter::Counter,
+        counter::{ConstCounter, Counter},
         family::Family,
         gauge::{self, ConstGauge},
         histogram::Histogram,
@@ -25,18 +29,6 @@ pub struct Metrics {
 }
 
 type Labels = Vec<(&'static str, String)>;
-
-/// A node metric that is sampled at scrape time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "a gauge has exactly these fields")]
-pub struct GaugeSample {
-    /// The name, without the `medproof_` prefix.
-    pub name: &'static str,
-    /// The help text.
-    pub about: &'static str,
-    /// The current value.
-    pub value: u64,
-}
 
 impl Default for Metrics {
     fn default() -> Self {
@@ -113,6 +105,21 @@ pub(crate) fn render_peers(nodes: &[PeerHealth]) -> String {
     registry.register("clock_offset_seconds", "The node's clock minus the validators' median", offsets);
     registry.register("info", "The node's software version", versions);
     encode(&registry)
+}
+
+/// Encodes the warnings, and the number of lost log lines, as text.
+pub(crate) fn render_warnings(warnings: &[NodeWarning]) -> String {
+    let active = Family::<Labels, gauge::Gauge>::default();
+    for NodeWarning { check, severity, code, name, .. } in warnings {
+        let severity = if *severity == WarningSeverity::Error { "error" } else { "warning" };
+        let labels = [("check", check.as_str()), ("code", code), ("severity", severity), ("member", name)];
+        active.get_or_create(&labels.map(|(name, value)| label(name, value)).into()).set(1);
+    }
+    let mut registry = Registry::with_prefix("medproof");
+    registry.register("warnings", "Number of active warnings", ConstGauge::new(saturate(warnings.len() as u64)));
+    registry.register("warning", "1 for each active warning", active);
+    registry.register("dropped_log_lines", "Log lines that were lost", ConstCounter::new(log_queue::dropped_lines()));
+    encode(&registry).replace(" medproof_dropped_log_lines ", " medproof_dropped_log_lines_total ")
 }
 
 fn peer_labels(node: &PeerHealth) -> Labels {

@@ -1,6 +1,7 @@
 //! The HTTP listener: loopback or TLS, with per-client connection limits and timeouts.
 
 use super::connection::{ConnectionCounts, LimitedAcceptor};
+use crate::tls::TlsCertificate;
 use axum::Router;
 use axum_server::{Handle, Server, tls_rustls::RustlsAcceptor};
 use hyper_util::rt::{TokioExecutor, TokioTimer};
@@ -8,16 +9,9 @@ use medproof_basics::{
     code::Code,
     config::ApiConfig,
     error::{NodeError, Result},
-    folder,
-};
-use rustls::{
-    ServerConfig,
-    pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
 };
 use std::{
     net::{SocketAddr, TcpListener},
-    path::Path,
-    sync::Arc,
     time::Duration,
 };
 use tokio::task::JoinHandle;
@@ -33,7 +27,11 @@ pub struct RunningServer {
 ///
 /// An address reachable from other machines needs a certificate or a TLS-terminating proxy.
 pub async fn serve(router: Router, config: &ApiConfig) -> Result<RunningServer> {
-    let tls = tls_config(config)?;
+    serve_with(router, config, TlsCertificate::load(config)?.as_ref())
+}
+
+/// Like [`serve`], but with a certificate that the caller can reload. Needs a Tokio runtime.
+pub fn serve_with(router: Router, config: &ApiConfig, tls: Option<&TlsCertificate>) -> Result<RunningServer> {
     if !config.listen.ip().is_loopback() && tls.is_none() && !config.behind_proxy {
         return Err(NodeError::new(Code::NodeHttpPlain).with("address", config.listen));
     }
@@ -48,11 +46,8 @@ pub async fn serve(router: Router, config: &ApiConfig) -> Result<RunningServer> 
     let header_time = config.timeouts.header_s.duration();
     let task = match tls {
         Some(tls) => {
-            let mut server = server.map(|_| {
-                RustlsAcceptor::new(axum_server::tls_rustls::RustlsConfig::from_config(Arc::new(tls)))
-                    .handshake_timeout(header_time)
-                    .acceptor(guarded)
-            });
+            let mut server = server
+                .map(|_| RustlsAcceptor::new(tls.rustls_config()).handshake_timeout(header_time).acceptor(guarded));
             set_http_limits(server.http_builder(), header_time);
             tokio::spawn(server.serve(service))
         }
@@ -87,33 +82,6 @@ fn set_http_limits(builder: &mut hyper_util::server::conn::auto::Builder<TokioEx
         .max_headers(MAX_HEADERS)
         .max_buf_size(MAX_HEADER_BYTES)
         .keep_alive(true);
-}
-
-fn tls_config(config: &ApiConfig) -> Result<Option<ServerConfig>> {
-    let (certificate, key) = match (&config.tls_certificate, &config.tls_key) {
-        (Some(certificate), Some(key)) => (certificate, key),
-        (None, None) => return Ok(None),
-        // If only the certificate or only the key is configured, fail instead of silently falling back to plaintext.
-        (Some(path), None) | (None, Some(path)) => {
-            return Err(NodeError::contents(path, "tls_certificate and tls_key come together"));
-        }
-    };
-    let chain = certificates(certificate)?;
-    let secret = PrivateKeyDer::from_pem_slice(&folder::read_private(key)?);
-    let secret = secret.map_err(|cause| NodeError::invalid_file(key, cause))?;
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let built = ServerConfig::builder_with_provider(provider)
-        .with_safe_default_protocol_versions()
-        .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, secret));
-    let mut built = built.map_err(|cause| NodeError::invalid_file(certificate, cause))?;
-    built.alpn_protocols = vec![b"http/1.1".to_vec()];
-    Ok(Some(built))
-}
-
-fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>> {
-    let pem = folder::read(path)?;
-    let chain: std::result::Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
-    chain.map_err(|cause| NodeError::invalid_file(path, cause))
 }
 
 /// The grace period for in-flight requests at shutdown.

@@ -2,9 +2,12 @@
 
 use crate::{
     access::{RateLimitClass, StaffRole::Admin},
-    http::route::Route,
+    http::{params::optional, route::Route},
     public::types::chain::{LivenessResponse, ReadinessResponse},
-    status::{handlers, types::NodeHealth},
+    status::{
+        handlers,
+        types::{NodeHealthResponse, NodeWarnings},
+    },
 };
 use axum::routing::on;
 
@@ -17,12 +20,17 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Reports whether the node is ready to serve requests")
         .public(RateLimitClass::Light)
         .returns::<ReadinessResponse>(),
+    Route::get("/health/warnings", |method| on(method, handlers::warnings))
+        .summary("Lists what needs an operator's attention")
+        .loopback_only()
+        .returns::<NodeWarnings>(),
     Route::get("/metrics", |method| on(method, handlers::metrics))
         .summary("Returns metrics in the Prometheus text format")
         .loopback_only()
+        .query(&[optional("deprecated", "`false` leaves out the gauges in milliseconds")])
         .produces(&["text/plain"]),
     Route::get("/v1/node", |method| on(method, handlers::node))
         .summary("Returns the node's status: blocks, disk space and last backup")
         .staff(&[Admin])
-        .returns::<NodeHealth>(),
+        .returns::<NodeHealthResponse>(),
 ];

@@ -1,6 +1,10 @@
 //! Node health information for operators.
 
-use medproof_ledger::health::NetworkHealth;
+use medproof_basics::{
+    error::NodeError,
+    messages::{self, Language},
+};
+use medproof_ledger::health::{HealthProblem, NetworkHealth};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -27,4 +31,87 @@ pub struct NodeHealth {
     pub days_without_backup: u64,
     /// The health of the chain's nodes.
     pub network: NetworkHealth,
+}
+
+/// The node's version, newest block, disk usage, last backup and warnings.
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "NodeHealth")]
+pub(crate) struct NodeHealthResponse {
+    #[serde(flatten)]
+    pub(crate) health: NodeHealth,
+    /// Everything that needs an operator's attention, failures first.
+    pub(crate) warnings: Vec<NodeWarning>,
+}
+
+/// The node's warnings.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct NodeWarnings {
+    /// Everything that needs an operator's attention, failures first.
+    pub warnings: Vec<NodeWarning>,
+}
+
+/// A problem that needs an operator's attention, in the caller's language.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct NodeWarning {
+    /// The check that found it, such as `disk`, `backup` or `network`.
+    pub check: String,
+    /// Its urgency.
+    pub severity: WarningSeverity,
+    /// The stable code.
+    pub code: String,
+    /// The affected member or server; empty for this node's own checks.
+    pub name: String,
+    /// A description of the problem.
+    pub detail: String,
+    /// The suggested next step.
+    pub next: String,
+}
+
+/// The urgency of a warning.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum WarningSeverity {
+    /// The node has failed, or is about to.
+    Error,
+    /// There is time to act.
+    Warning,
+}
+
+impl NodeWarning {
+    /// The name of the check that reports the network's findings.
+    pub const NETWORK: &str = "network";
+
+    /// Renders `cause` as a warning of `check`.
+    pub fn new(check: &str, severity: WarningSeverity, cause: &NodeError, language: Language) -> Self {
+        let values = cause.values().iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
+        let code = cause.code().as_str();
+        let message = messages::render(code, &values, language);
+        let detail = if message.detail.is_empty() { message.title } else { message.detail };
+        Self { check: check.into(), severity, code: code.into(), name: String::new(), detail, next: message.next }
+    }
+
+    /// Returns true if `status` and `doctor` exit with 1 because of this warning.
+    pub fn is_failure(&self) -> bool {
+        self.severity == WarningSeverity::Error || self.check == Self::NETWORK
+    }
+}
+
+impl From<HealthProblem> for NodeWarning {
+    fn from(HealthProblem { code, name, detail, next }: HealthProblem) -> Self {
+        Self { check: Self::NETWORK.into(), severity: WarningSeverity::Warning, code, name, detail, next }
+    }
+}
+
+/// A node metric that is sampled at scrape time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "a gauge has exactly these fields")]
+pub struct GaugeSample {
+    /// The name, without the `medproof_` prefix.
+    pub name: &'static str,
+    /// The help text.
+    pub about: &'static str,
+    /// The current value.
+    pub value: u64,
 }

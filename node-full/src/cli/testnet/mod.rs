@@ -50,7 +50,7 @@ impl TestnetArgs {
         nodes.iter().try_for_each(|node| RunningNodeInfo::require_stopped(&node.folder))?;
         genesis::create_folders(&self.dir, &nodes, self.validators.into(), self.program.is_some())?;
         block_on(async {
-            let stop = StopSignals::listen().map_err(runtime_error)?;
+            let stop = StopSignals::listen_in_foreground().map_err(runtime_error)?;
             relay::connect(&nodes, Duration::from_millis(self.delay_ms.into())).await?;
             let ended = tokio::select! {
                 ended = command_loop(context, &mut nodes) => ended,

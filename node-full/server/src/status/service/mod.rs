@@ -1,18 +1,23 @@
 //! Readiness and health of this node.
 
+pub mod clock_guard;
+pub(crate) mod gauges;
 pub mod network;
+pub mod warnings;
 
 use crate::{
     api::problem::Problem, public::types::chain::ReadinessResponse, services::Services, status::types::NodeHealth,
 };
-use medproof_basics::{code::Code, error::NodeError, messages::Language};
-use medproof_core::{
-    header::{Header, Height, UnixMillis},
-    log::TreeSize,
+use medproof_basics::{
+    clock::{FUTURE_TOLERANCE_MS, require_not_ahead},
+    code::Code,
+    error::NodeError,
+    messages::Language,
 };
+use medproof_core::header::UnixMillis;
 use medproof_ledger::{backup, chain::tip, node::Node};
 
-/// Checks that the newest block is recent and that the node's clock agrees with its peers.
+/// Checks that the newest block is recent and not in the future, and that the node's clock agrees with its peers.
 pub(crate) fn readiness(
     services: &Services,
     now: UnixMillis,
@@ -21,9 +26,15 @@ pub(crate) fn readiness(
     let header = tip(&services.node.view())?.clone();
     let age_ms = age(now, header.time());
     let network = network::health(&services.node, &services.witnesses, language)?;
-    if network.is_own_clock_off() || is_late(&services.node, age_ms)? {
-        let code = if network.is_own_clock_off() { Code::NodeClock } else { Code::NodeNotReady };
-        return Err(Problem::new(code)
+    let fault = if network.is_own_clock_off() {
+        Some(NodeError::new(Code::NodeClock))
+    } else if is_late(&services.node, age_ms)? {
+        Some(NodeError::new(Code::NodeNotReady))
+    } else {
+        require_not_ahead(header.time(), now, FUTURE_TOLERANCE_MS).err()
+    };
+    if let Some(fault) = fault {
+        return Err(Problem::from(fault)
             .extra("age_ms", age_ms)
             .extra("network", serde_json::json!(network))
             .retry_after_s(5));
@@ -32,37 +43,27 @@ pub(crate) fn readiness(
 }
 
 /// Reports on blocks, disk space and backups.
-pub(crate) fn node_health(services: &Services, now: UnixMillis, language: Language) -> Result<NodeHealth, Problem> {
-    let (view, file) = (services.node.view(), services.node.folder().store());
-    let header = tip(&view)?;
-    let lost = |cause: &std::io::Error| Problem::from(NodeError::file(&file, cause));
-    let size = std::fs::metadata(&file).map_err(|cause| lost(&cause))?.len();
-    let disk = rustix::fs::statvfs(&file).map_err(|cause| lost(&cause.into()))?;
+pub(crate) fn node_health(services: &Services, language: Language) -> Result<NodeHealth, Problem> {
+    let input = warnings::CheckInput::of(&services.node, None);
+    let (header, now) = (tip(&input.view)?, input.now);
+    let (free_bytes, ledger_bytes) = warnings::disk_usage(input.folder)?;
     let backup = backup::last(&*services.rows)?;
-    let began = || view.header(Height(0)).map(|first| first.map_or(now, |first| first.time()));
-    let since = backup.map_or_else(began, Ok).map_err(NodeError::from)?;
     Ok(NodeHealth {
         version: env!("CARGO_PKG_VERSION").into(),
         height: header.height().0,
         time_ms: header.time().0,
         late: is_late(&services.node, age(now, header.time()))?,
         waiting: services.node.ledger().pool().len(),
-        ledger_bytes: size,
-        free_bytes: disk.f_bavail * disk.f_frsize,
+        ledger_bytes,
+        free_bytes,
         backup_ms: backup.map(|time| time.0),
-        days_without_backup: age(now, since) / DAY_MS,
+        days_without_backup: warnings::backup_age_ms(&input)? / DAY_MS,
         network: network::health(&services.node, &services.witnesses, language)?,
     })
 }
 
-/// Returns the newest header and the size of the event log, both from one snapshot.
-pub(crate) fn chain_head(node: &Node) -> Result<(Header, TreeSize), Problem> {
-    let view = node.view();
-    Ok((tip(&view)?.clone(), view.log_size()))
-}
-
 /// Returns true if the next block is overdue, given that the newest block is `age_ms` old.
-pub(crate) fn is_late(node: &Node, age_ms: u64) -> Result<bool, Problem> {
+pub(crate) fn is_late(node: &Node, age_ms: u64) -> Result<bool, NodeError> {
     let parameters = node.ledger().parameters(&node.view())?;
     Ok(age_ms > u64::from(parameters.heartbeat_ms) * MAX_MISSED_HEARTBEATS + SLACK_MS)
 }

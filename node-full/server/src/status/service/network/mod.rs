@@ -62,7 +62,7 @@ pub(crate) fn delay_reason(node: &Node) -> NodeError {
     })
 }
 
-fn network_status(node: &Node) -> Result<NetworkStatus> {
+pub(super) fn network_status(node: &Node) -> Result<NetworkStatus> {
     let member = Some(node.config().member.id()).filter(|member| node.author().members().contains(member));
     let validator = to_hex(&public_key(&validator_key(node.folder())?.key).0);
     let own = (
