@@ -657,6 +657,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/health/warnings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists what needs an operator's attention */
+        get: operations["get_health_warnings"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/metrics": {
         parameters: {
             query?: never;
@@ -6450,7 +6467,7 @@ export interface components {
         };
         /** @description The data that a node contract can see. */
         NodeData: "stock" | "orders";
-        /** @description The node's version, newest block, disk usage and last backup. */
+        /** @description The node's version, newest block, disk usage, last backup and warnings. */
         NodeHealth: {
             /**
              * Format: uint64
@@ -6493,6 +6510,8 @@ export interface components {
              * @description Number of events waiting for a block.
              */
             waiting: number;
+            /** @description Everything that needs an operator's attention, failures first. */
+            warnings: components["schemas"]["NodeWarning"][];
         };
         /** @description The settings of a node contract. */
         NodePart: {
@@ -6511,6 +6530,26 @@ export interface components {
              * @default []
              */
             triggers: string[];
+        };
+        /** @description A problem that needs an operator's attention, in the caller's language. */
+        NodeWarning: {
+            /** @description The check that found it, such as `disk`, `backup` or `network`. */
+            check: string;
+            /** @description The stable code. */
+            code: string;
+            /** @description A description of the problem. */
+            detail: string;
+            /** @description The affected member or server; empty for this node's own checks. */
+            name: string;
+            /** @description The suggested next step. */
+            next: string;
+            /** @description Its urgency. */
+            severity: components["schemas"]["WarningSeverity"];
+        };
+        /** @description The node's warnings. */
+        NodeWarnings: {
+            /** @description Everything that needs an operator's attention, failures first. */
+            warnings: components["schemas"]["NodeWarning"][];
         };
         /** @description The end of a recall notice. */
         NoticeLifting: {
@@ -8192,6 +8231,8 @@ export interface components {
             /** @description The wards, sorted by name. */
             wards: components["schemas"]["Ward"][];
         };
+        /** @description The urgency of a warning. */
+        WarningSeverity: "error" | "warning";
         /**
          * @description The classification of an alert. As in the European Medicines Verification System (EMVS), an alert does not count as
          *     a suspected falsification until someone has classified it.
@@ -9831,9 +9872,42 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
-    get_metrics: {
+    get_health_warnings: {
         parameters: {
             query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NodeWarnings"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NodeWarnings"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_metrics: {
+        parameters: {
+            query?: {
+                /** @description `false` leaves out the gauges in milliseconds */
+                deprecated?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;

@@ -13,17 +13,15 @@ export interface Problem {
 
 /** Returns the node's problems, for both the health page and the dashboard. */
 export function findProblems(health: Schema<"NodeHealth">, t: Translate<keyof typeof MESSAGES>): Problem[] {
-  const { late, network, free_bytes: freeBytes, ledger_bytes: ledgerBytes, days_without_backup: days } = health;
-  const problems: Problem[] = [];
-  if (late || !network.quorum) problems.push({ severity: "error", kind: t("ledger"), title: t("stopped"), advice: t("stoppedHint") });
-  for (const { detail, next } of network.findings) {
-    problems.push({ severity: "warning", kind: t("network"), title: printable(detail), advice: printable(next.replaceAll("`", "")) });
-  }
-  // A backup or a restore on the same disk needs room for a second copy of the ledger.
-  if (freeBytes < Math.max(MIN_FREE_BYTES, ledgerBytes)) problems.push({ severity: "error", kind: t("disk"), title: t("diskLow", { size: formatBytes(freeBytes) }) });
-  if (days >= MAX_DAYS_WITHOUT_BACKUP) problems.push({ severity: "warning", kind: t("backup"), title: t("backupDue", { count: days }) });
+  const problems = health.warnings.map(({ check, severity, detail, next }): Problem => (
+    { severity, kind: t(KINDS[check] ?? "health"), title: plain(detail), advice: plain(next) }
+  ));
+  // Without a quorum the ledger has stopped, minutes before the node calls a block overdue.
+  if (!health.network.quorum && !health.late) problems.unshift({ severity: "error", kind: t("ledger"), title: t("stopped"), advice: t("stoppedHint") });
   return problems;
 }
+
+const plain = (text: string): string => printable(text.replaceAll("`", ""));
 
 /** Formats a size in megabytes or gigabytes. */
 export function formatBytes(bytes: number): string {
@@ -33,5 +31,5 @@ export function formatBytes(bytes: number): string {
 /** Bytes in a gigabyte. */
 export const GIGABYTE = 1e9;
 
-const MIN_FREE_BYTES = GIGABYTE;
-const MAX_DAYS_WITHOUT_BACKUP = 7;
+/** The dashboard's label for each of the node's checks. */
+const KINDS: Partial<Record<string, keyof typeof MESSAGES>> = { backup: "backup", blocks: "ledger", disk: "disk", network: "network" };
