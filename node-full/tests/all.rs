@@ -98,6 +98,7 @@ mod server;
 mod servers;
 mod sessions;
 mod setup;
+mod shell_help;
 mod statuses;
 mod stock;
 mod stock_balance;

@@ -4,22 +4,20 @@ use super::{
     CommandContext, backup, connectivity,
     output::{CommandError, CommandOutput, OutputMessage, Result},
     run_file::RunningNodeInfo,
-    status,
+    server_checks, status,
 };
 use medproof_basics::{
     clock::{Clock, FUTURE_TOLERANCE_MS},
     code::Code,
-    config::{Config, ServerRole},
+    config::Config,
     error::{self, NodeError},
     folder::DataFolder,
     keyring,
 };
 use medproof_consensus::predict_role;
 use medproof_ledger::{
-    archive::ArchiveClient,
     chain, consensus_errors, genesis_file,
     node::{store_key, validator_key},
-    postgres::PostgresDatabase,
 };
 use medproof_server::{
     status::{
@@ -56,7 +54,7 @@ pub(crate) fn perform(context: &CommandContext) -> Result<CommandOutput> {
         checks.push(("api", check_port_free(config.api.listen)));
         checks.push(("consensus", check_port_free(config.consensus.listen)));
     }
-    checks.extend(servers(data));
+    checks.extend(server_checks::checks(data));
     checks.extend(connectivity::checks(context, run.as_ref()));
     let mut warnings = match if is_running { status::warnings(context) } else { stopped_warnings(context) } {
         Ok(warnings) => warnings,
@@ -122,23 +120,6 @@ fn line(context: &CommandContext, name: &str, found: &error::Result) -> String {
             format!("- {name}: {}", context.output.render(&(&fault).into()).replace('\n', "\n  "))
         }
     }
-}
-
-/// Checks that PostgreSQL and the object storage respond and belong to this chain. Returns no checks if the folder or
-/// configuration is unreadable, since other checks report that.
-fn servers(data: &DataFolder) -> Vec<(&'static str, error::Result)> {
-    let (Ok(config), Ok(genesis)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
-    let postgres =
-        config.postgres.map(|settings| match PostgresDatabase::new(&settings, genesis.chain_id())?.height()? {
-            None if settings.role == ServerRole::Read => Err(NodeError::new(Code::NodePostgresBehind)),
-            _ => Ok(()),
-        });
-    let objects =
-        config.objects.map(|settings| ArchiveClient::new(&settings, data, genesis.chain_id())?.id().map(drop));
-    [("postgres", postgres), ("objects", objects)]
-        .into_iter()
-        .filter_map(|(name, found)| Some((name, found?)))
-        .collect()
 }
 
 /// Checks that every key is readable by its owner only.

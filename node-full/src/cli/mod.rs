@@ -79,6 +79,8 @@ mod run;
 mod run_file;
 mod scenario;
 mod serials;
+mod server_checks;
+mod shell_help;
 mod status;
 mod stock;
 mod stock_reports;
@@ -230,6 +232,8 @@ enum Command {
     /// Store and fetch snapshots and blocks in object storage.
     #[command(subcommand)]
     Objects(objects::ObjectStoreCommand),
+    Completions(shell_help::CompletionsCommand),
+    Man(shell_help::ManCommand),
     /// Upgrade a ledger written by an older version of MedProof. The old ledger stays as a backup.
     Migrate,
     /// Recompute and check every hash in the ledger.
@@ -344,6 +348,8 @@ impl Command {
             Self::Restore(restore) => restore.perform(context),
             Self::Postgres(postgres) => postgres.perform(context),
             Self::Objects(objects) => objects.perform(context),
+            Self::Completions(completions) => Ok(completions.perform()),
+            Self::Man(man) => man.perform(),
             Self::Migrate => backup::migrate(context),
             Self::Fsck => backup::fsck(context),
             Self::Doctor => doctor::perform(context),

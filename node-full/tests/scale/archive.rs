@@ -75,6 +75,9 @@ fn new_node_rejects_damaged_objects_and_preserves_local_rows() {
         );
         assert_eq!(pair.with_corrupted_file(folder, |_| None, || new.error_code(line)), "node.objects.absent");
     }
+    for stray in ["blocks/Thumbs.db", "snapshots/Thumbs.db"] {
+        fs::write(pair.archive.join(stray), "not from a node").unwrap();
+    }
     let fetched = new.json("objects fetch");
     assert!(fetched["snapshot"].as_u64().unwrap() < fetched["height"].as_u64().unwrap());
     assert_eq!(new.json("objects fetch")["snapshot"], serde_json::Value::Null);

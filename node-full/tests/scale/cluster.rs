@@ -70,6 +70,24 @@ impl NodeHandle {
         self.record("/v1/packs/dispense", &format!("d{round}"), &json!(scans));
     }
 
+    /// Creates a single node that listens on free ports.
+    pub(super) fn with_own_chain(dir: &Path) -> Self {
+        let node = Self::new(dir, 1);
+        node.json("init");
+        node.configure(|config| {
+            config.api.listen.set_port(0);
+            config.consensus.listen.set_port(0);
+        });
+        node
+    }
+
+    /// Returns the fault that one check of `doctor` finds, or `passed`.
+    pub(super) fn doctor(&self, name: &str) -> String {
+        let report: serde_json::Value = serde_json::from_slice(&self.call("doctor --json").stdout).unwrap();
+        let check = report["checks"].as_array().unwrap().iter().find(|check| check["check"] == name).unwrap();
+        check["fault"].as_str().unwrap_or("passed").into()
+    }
+
     /// Runs a command that must fail and returns its error code.
     pub(super) fn error_code(&self, line: &str) -> String {
         let output = self.output(&format!("{line} --json"));

@@ -122,7 +122,8 @@ fn backup_and_archive_restore_a_lost_ledger() {
     let (backup, restore) = code_block("backup s3").split_once('\n').unwrap();
     run_commands(dir.path(), backup, &[("WRITER", &node)]);
     assert_eq!(node.error_code("backup s3://medproof/backups/2026-12-25"), "node.objects.taken");
-    assert_eq!(node.error_code("backup s3://no-such-bucket/a"), "node.objects");
+    // SeaweedFS would create a missing bucket if its name were valid.
+    assert_eq!(node.error_code("backup s3://no_such_bucket/a"), "node.objects");
     node.run_workload(1);
     ["postgres_height", "objects_height"].iter().for_each(|gauge| node.wait_for_gauge(gauge, node.height()));
     wait_until("both EPCIS events are stored", || {

@@ -2,11 +2,15 @@
 
 mod archive;
 mod cluster;
+mod doctor;
 mod expected;
+mod failover;
 mod kills;
 mod manual;
+mod object_client;
 mod postgres_reader;
 mod random;
+mod s3_model;
 mod stock_journal;
 
 use crate::servers::{PASSWORD, postgres::PostgresServer, stdout_of};

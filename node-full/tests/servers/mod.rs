@@ -1,9 +1,14 @@
 //! Third-party servers for tests. Each listens on loopback and stops when its handle is dropped. `cargo xtask setup
 //! servers` installs them.
+//!
+//! With `MEDPROOF_PGBOUNCER=1`, nodes reach every database through PgBouncer. With `MEDPROOF_SEAWEEDFS=1`, the S3 server
+//! is SeaweedFS.
 #![allow(dead_code, reason = "tests and the benchmark each use a part of it")]
 
+pub(crate) mod pgbouncer;
 pub(crate) mod postgres;
 pub(crate) mod s3;
+mod seaweedfs;
 
 use std::{
     env, fs,
@@ -21,6 +26,7 @@ pub(crate) struct ServerProcess {
     child: Child,
     command: Command,
     log: PathBuf,
+    stop_signal: &'static str,
 }
 
 impl ServerProcess {
@@ -28,7 +34,13 @@ impl ServerProcess {
         let log = dir.join("server.log");
         let file = fs::File::create(&log).unwrap();
         command.stdin(Stdio::null()).stdout(file.try_clone().unwrap()).stderr(file).current_dir(dir);
-        Self { child: command.spawn().unwrap(), command, log }
+        Self { child: command.spawn().unwrap(), command, log, stop_signal: "-INT" }
+    }
+
+    /// Makes [`Self::stop`] kill the process, for servers whose shutdown waits for clients.
+    pub(crate) fn killed_on_stop(mut self) -> Self {
+        self.stop_signal = "-KILL";
+        self
     }
 
     /// Waits until `is_ready` returns true, and restarts the process whenever it exits. Starting can fail if the
@@ -64,7 +76,7 @@ impl ServerProcess {
 
     pub(crate) fn stop(&mut self) {
         if self.child.try_wait().unwrap().is_none() {
-            self.signal("-INT");
+            self.signal(self.stop_signal);
             self.child.wait().unwrap();
         }
     }

@@ -1,9 +1,16 @@
-//! An S3 server for tests: Versity's gateway, over TLS, with the bucket `medproof`. It checks request signatures and
-//! stores each object as a file.
+//! An S3 server for tests: Versity's gateway or SeaweedFS, over TLS, with the bucket `medproof`. Both check request
+//! signatures.
 
-use super::{PASSWORD, ServerProcess, credentials_dir, find_executable, free_port};
+use super::{PASSWORD, ServerProcess, credentials_dir, find_executable, free_port, seaweedfs};
 use medproof_basics::config::{ObjectStoreConfig, ServerRole};
-use std::{net::TcpStream, num::NonZeroU32, path::PathBuf, process::Command};
+use medproof_ledger::objects::ObjectStorageClient;
+use std::{
+    env, fs,
+    net::TcpStream,
+    num::NonZeroU32,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
 pub(crate) struct S3Server {
     pub(crate) server: ServerProcess,
@@ -13,34 +20,39 @@ pub(crate) struct S3Server {
 
 impl S3Server {
     pub(crate) fn start() -> Option<Self> {
-        let (mut run, dir, port) = (Command::new(find_executable("versitygw")?), credentials_dir(), free_port());
-        std::fs::create_dir_all(dir.path().join("buckets/medproof")).unwrap();
-        run.args([
-            "--port",
-            &format!("127.0.0.1:{port}"),
-            "--access",
-            "medproof",
-            "--secret",
-            PASSWORD,
-            "--quiet",
-            "--keep-alive",
-        ]);
-        for (flag, name) in [("--cert", "certificate.pem"), ("--key", "key.pem"), ("posix", "buckets")] {
-            run.arg(flag).arg(dir.path().join(name));
-        }
-        let mut s3 = Self { server: ServerProcess::spawn(run, dir.path()), port, dir };
+        let (dir, port) = (credentials_dir(), free_port());
+        let run = if is_seaweedfs() { seaweedfs::command(dir.path(), port) } else { versity(dir.path(), port) }?;
+        let mut s3 = Self { server: ServerProcess::spawn(run, dir.path()).killed_on_stop(), port, dir };
         s3.run();
         Some(s3)
     }
 
     pub(crate) fn run(&mut self) {
         self.server.run_until(|| TcpStream::connect(("127.0.0.1", self.port)).is_ok());
+        if is_seaweedfs() {
+            // It listens before its volumes accept data.
+            let (bucket, object) = (self.bucket(), [("ready".to_owned(), vec![1])]);
+            self.server.run_until(|| bucket.create_all(&object).and_then(|()| bucket.delete("ready")).is_ok());
+        }
     }
 
-    /// Returns the local directory where the server stores a node's objects. The node must be configured with
-    /// [`Self::settings`].
+    /// Returns a folder with the current objects of a node that has [`Self::settings`]. Its parent is the bucket.
     pub(crate) fn files(&self) -> PathBuf {
-        self.dir.path().join("buckets/medproof/region")
+        // Versity stores each object as a file there.
+        let folder = self.dir.path().join("buckets/medproof");
+        if is_seaweedfs() {
+            let bucket = self.bucket();
+            for name in bucket.list("", "").unwrap() {
+                fs::create_dir_all(folder.join(&name).parent().unwrap()).unwrap();
+                fs::write(folder.join(&name), bucket.get(&name).unwrap().unwrap()).unwrap();
+            }
+        }
+        folder.join("region")
+    }
+
+    fn bucket(&self) -> ObjectStorageClient {
+        ObjectStorageClient::new(&ObjectStoreConfig { url: "s3://medproof".into(), ..self.settings(ServerRole::Write) })
+            .unwrap()
     }
 
     pub(crate) fn settings(&self, role: ServerRole) -> ObjectStoreConfig {
@@ -56,4 +68,27 @@ impl S3Server {
             keep_days: None,
         }
     }
+}
+
+fn is_seaweedfs() -> bool {
+    env::var_os("MEDPROOF_SEAWEEDFS").is_some()
+}
+
+fn versity(dir: &Path, port: u16) -> Option<Command> {
+    let mut run = Command::new(find_executable("versitygw")?);
+    fs::create_dir_all(dir.join("buckets/medproof")).unwrap();
+    run.args([
+        "--port",
+        &format!("127.0.0.1:{port}"),
+        "--access",
+        "medproof",
+        "--secret",
+        PASSWORD,
+        "--quiet",
+        "--keep-alive",
+    ]);
+    for (flag, name) in [("--cert", "certificate.pem"), ("--key", "key.pem"), ("posix", "buckets")] {
+        run.arg(flag).arg(dir.join(name));
+    }
+    Some(run)
 }

@@ -109,7 +109,8 @@ impl ArchiveClient {
     /// Fails if the segment at height `first` is missing although later segments exist.
     fn require_end(&self, first: u64) -> Result {
         let name = segment::name(first);
-        if !self.objects.list("blocks", &name)?.is_empty() && self.objects.get(&name)?.is_none() {
+        let has_later = self.objects.list_tail("blocks", &name)?.iter().any(|later| super::is_named_by_height(later));
+        if has_later && self.objects.get(&name)?.is_none() {
             return Err(self.objects.error(Code::NodeObjectsAbsent, &name));
         }
         Ok(())

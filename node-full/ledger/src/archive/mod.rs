@@ -7,8 +7,9 @@
 //! | `snapshots/HEIGHT`, `parts/HEIGHT-ID/N` | a snapshot's list of parts, and the parts | the same |
 //! | `epcis/NODE/EVENT` | one EPCIS event | that node's `keys/store.key` |
 //! | `log/tile/…`, `log/checkpoint` | the public log (C2SP tlog-tiles) | nothing |
+//! | `probe/…` | test objects | nothing |
 //!
-//! Only `log/checkpoint` is ever overwritten.
+//! Only `log/checkpoint` and test objects are ever overwritten.
 
 mod blocks;
 mod offload;
@@ -72,6 +73,14 @@ impl ArchiveClient {
         Ok(id)
     }
 
+    /// Checks that the node can open and list the archive. A writer, or a node that `captures` EPCIS events, also
+    /// writes a test object.
+    pub fn probe(&self, captures: bool) -> Result {
+        self.id()?;
+        self.newest_snapshot()?.map(|name| self.require(&name)).transpose()?;
+        if self.writes() || captures { self.objects.probe_writing() } else { Ok(()) }
+    }
+
     /// Fails if there is no archive at the location, for example because it is mistyped.
     pub fn require_exists(&self) -> Result {
         self.require(ID).map(drop)
@@ -117,6 +126,11 @@ impl ArchiveClient {
     fn seal(&self) -> Result<ObjectCipher> {
         Ok(ObjectCipher::new(&keyring::read_secret(&self.folder.keys().join(KEY))?, &self.chain_id))
     }
+}
+
+/// Returns true for a name of the form `folder/HEIGHT`.
+fn is_named_by_height(name: &str) -> bool {
+    name.split_once('/').is_some_and(|(_, height)| height.len() == 20 && height.parse::<u64>().is_ok())
 }
 
 /// The table that tracks EPCIS uploads to this archive. For each member, it holds the sequence number of the last

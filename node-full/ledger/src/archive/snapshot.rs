@@ -66,7 +66,7 @@ impl ArchiveClient {
         // is being replaced.
         let old = Store::open(&self.folder.store(), key, &StoreOptions::default())?;
         let genesis = tip(&old.view())?.clone();
-        let newest = self.objects.list(FOLDER, "")?.pop();
+        let newest = self.newest_snapshot()?;
         let Some(name) = newest.filter(|_| genesis.height() == Height(0)) else { return Ok(None) };
         let scratch = TaskTempDir::new(&self.folder, "snapshot")?;
         let path = scratch.file("ledger");
@@ -81,6 +81,11 @@ impl ArchiveClient {
         new.copy_rows(&old.view(), |table| !shared_tables().contains(&table))?;
         folder::replace(&path, &self.folder.store())?;
         Ok(Some(tip(&new.view())?.height()))
+    }
+
+    /// Returns the name of the newest snapshot's manifest. Ignores objects that no node has written.
+    pub(super) fn newest_snapshot(&self) -> Result<Option<String>> {
+        Ok(self.objects.list(FOLDER, "")?.into_iter().rfind(|name| super::is_named_by_height(name)))
     }
 
     fn import(&self, name: &str, store: &Store, wants_items: bool) -> Result {

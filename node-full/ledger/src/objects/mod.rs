@@ -1,6 +1,7 @@
 //! Object storage: a prefix in an S3 bucket, or a folder.
 
 pub mod backup;
+mod create;
 mod probe;
 mod s3;
 mod seal;
@@ -8,14 +9,14 @@ mod seal;
 pub use seal::ObjectCipher;
 
 use bytes::Bytes;
-use futures_util::TryStreamExt;
+use futures_util::{TryStreamExt, stream::BoxStream};
 use medproof_basics::{
     blocking,
     code::Code,
     config,
     error::{NodeError, Result},
 };
-use object_store::{Error, ObjectStore, ObjectStoreExt, PutMode, local::LocalFileSystem, path::Path};
+use object_store::{Error, ObjectMeta, ObjectStore, ObjectStoreExt, local::LocalFileSystem, path::Path};
 use std::{
     sync::atomic::{AtomicU64, Ordering},
     thread,
@@ -24,6 +25,7 @@ use std::{
 /// A client for named objects in a bucket or folder.
 pub struct ObjectStorageClient {
     store: Box<dyn ObjectStore>,
+    oss: Option<create::OssFallback>,
     url: String,
     fetched_bytes: AtomicU64,
 }
@@ -33,14 +35,15 @@ impl ObjectStorageClient {
     pub fn new(settings: &config::ObjectStoreConfig) -> Result<Self> {
         let url = &settings.url;
         let folder = url.strip_prefix("file://").unwrap_or(url);
-        let store: Box<dyn ObjectStore> = match url.strip_prefix(S3) {
-            Some(location) => s3::open(location, settings)?,
+        let (store, oss): (Box<dyn ObjectStore>, _) = match url.strip_prefix(S3) {
+            Some(location) => s3::open(location, settings).map(|(store, oss)| (store, Some(oss)))?,
             None if folder.starts_with('/') => {
-                Box::new(LocalFileSystem::new_with_prefix(folder).map_err(|cause| failed(url, cause))?.with_fsync(true))
+                let store = LocalFileSystem::new_with_prefix(folder).map_err(|cause| failed(url, cause))?;
+                (Box::new(store.with_fsync(true)), None)
             }
             None => return Err(NodeError::new(Code::NodeObjectsUrl).with("address", url)),
         };
-        Ok(Self { store, url: url.trim_end_matches('/').to_owned(), fetched_bytes: AtomicU64::new(0) })
+        Ok(Self { store, oss, url: url.trim_end_matches('/').to_owned(), fetched_bytes: AtomicU64::new(0) })
     }
 
     /// Returns an object's bytes, or `None` if it does not exist.
@@ -58,20 +61,10 @@ impl ObjectStorageClient {
         Ok(found)
     }
 
-    /// Stores an object unless it exists. Returns true if it was stored.
+    /// Stores an object unless it exists. Returns true if it was stored. If the response to an upload is lost, the retry
+    /// finds that object and returns false.
     pub(crate) fn create(&self, name: &str, bytes: Vec<u8>) -> Result<bool> {
-        let is_new = self.call(async {
-            match self.store.put_opts(&name.into(), bytes.into(), PutMode::Create.into()).await {
-                Err(Error::AlreadyExists { .. }) => Ok(false),
-                stored => stored.map(|_| true),
-            }
-        })?;
-        // S3 also reports a conflict while another writer's upload is in progress. That upload may still fail, so check
-        // that the object exists.
-        if !is_new {
-            self.call(self.store.head(&name.into()))?;
-        }
-        Ok(is_new)
+        self.put_if_absent(name, &bytes.into())
     }
 
     /// Runs `create` for many objects in parallel.
@@ -103,10 +96,32 @@ impl ObjectStorageClient {
 
     /// Lists the names in a folder that sort after `after`, in ascending order.
     pub fn list(&self, folder: &str, after: &str) -> Result<Vec<String>> {
-        let names = self.store.list_with_offset(Some(&Path::from(folder)), &after.max(folder).into());
-        let names = names.map_ok(|object| object.location.to_string());
-        let mut names: Vec<String> = self.call(names.try_collect())?;
+        self.names(self.store.list(Some(&folder.into())), folder, after)
+    }
+
+    /// Works like [`Self::list`], but lets the server skip names with `start-after`. The folder must have no subfolders,
+    /// and `after` must be inside it. Otherwise SeaweedFS omits names, or lists other folders.
+    pub(crate) fn list_tail(&self, folder: &str, after: &str) -> Result<Vec<String>> {
+        self.names(self.store.list_with_offset(Some(&folder.into()), &after.into()), folder, after)
+    }
+
+    fn names(
+        &self,
+        objects: BoxStream<'_, object_store::Result<ObjectMeta>>,
+        folder: &str,
+        after: &str,
+    ) -> Result<Vec<String>> {
+        let prefix = Path::from(folder);
+        let objects: Vec<ObjectMeta> = self.call(objects.try_collect())?;
+        // Such a listing may also lack names, so it is not enough to skip the wrong ones.
+        if objects.iter().any(|object| !object.location.prefix_matches(&prefix)) {
+            return Err(self.error(Code::NodeObjectsInconsistent, folder));
+        }
+        // Some servers and their consoles add an object for the folder itself.
+        let names = objects.iter().filter(|object| object.location != prefix).map(|object| object.location.to_string());
+        let mut names: Vec<String> = names.filter(|name| name.as_str() > after).collect();
         names.sort();
+        names.dedup();
         Ok(names)
     }
 

@@ -1,6 +1,6 @@
 //! S3 access through the node's own HTTP client.
 
-use super::{MAX_OBJECT_BYTES, failed};
+use super::{MAX_OBJECT_BYTES, create::OssFallback, failed};
 use async_trait::async_trait;
 use http_body_util::BodyExt;
 use medproof_basics::{
@@ -10,20 +10,30 @@ use medproof_basics::{
     http_client,
 };
 use object_store::{
-    ClientOptions, ObjectStore, RetryConfig,
+    ClientOptions, HeaderMap, HeaderValue, ObjectStore, RetryConfig,
     aws::AmazonS3Builder,
     client::{HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService},
     path::Path,
     prefix::PrefixStore,
 };
-use std::{env, time::Duration};
+use std::{
+    env,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
 use ureq::{
     Agent, AsSendBody,
-    http::{Method, Request},
+    http::{Method, Request, StatusCode, header::IF_NONE_MATCH},
 };
 
 /// Opens the store at `location`, which is `bucket/prefix`.
-pub(super) fn open(location: &str, settings: &config::ObjectStoreConfig) -> Result<Box<dyn ObjectStore>> {
+pub(super) fn open(
+    location: &str,
+    settings: &config::ObjectStoreConfig,
+) -> Result<(Box<dyn ObjectStore>, OssFallback)> {
     let (bucket, prefix) = location.split_once('/').unwrap_or((location, ""));
     let invalid_url = |address: &str| NodeError::new(Code::NodeObjectsUrl).with("address", address);
     let prefix = Path::parse(prefix).ok().filter(|_| is_name(bucket)).ok_or_else(|| invalid_url(&settings.url))?;
@@ -48,11 +58,18 @@ pub(super) fn open(location: &str, settings: &config::ObjectStoreConfig) -> Resu
         builder =
             builder.with_virtual_hosted_style_request(host.starts_with(&format!("{bucket}."))).with_endpoint(endpoint);
     }
-    let client = BlockingS3Client(http_client::agent(settings.authorities.as_deref(), REQUEST_TIMEOUT)?);
+    let (agent, is_needed) = (http_client::agent(settings.authorities.as_deref(), REQUEST_TIMEOUT)?, Arc::default());
+    let client = BlockingS3Client { agent, lacks_conditions: Arc::clone(&is_needed) };
     let retry = RetryConfig { max_retries: 3, retry_timeout: REQUEST_TIMEOUT, ..RetryConfig::default() };
-    let store =
-        builder.with_http_connector(client).with_retry(retry).build().map_err(|cause| failed(&settings.url, cause))?;
-    Ok(Box::new(PrefixStore::new(store, prefix)))
+    // Every server has the plain DELETE request, but not all have bulk deletion.
+    let builder = builder.with_http_connector(client).with_retry(retry).with_disable_bulk_delete(true);
+    let build = |builder: AmazonS3Builder| -> Result<Box<dyn ObjectStore>> {
+        Ok(Box::new(PrefixStore::new(builder.build().map_err(|cause| failed(&settings.url, cause))?, prefix.clone())))
+    };
+    let mut headers = HeaderMap::new();
+    headers.insert("x-oss-forbid-overwrite", HeaderValue::from_static("true"));
+    let store = build(builder.clone().with_client_options(ClientOptions::new().with_default_headers(headers)))?;
+    Ok((build(builder)?, OssFallback { store, is_needed }))
 }
 
 fn is_name(text: &str) -> bool {
@@ -61,14 +78,25 @@ fn is_name(text: &str) -> bool {
 
 /// An HTTP client for S3. It can block, because `ObjectStorageClient` runs each request on the caller's thread.
 #[derive(Clone, Debug)]
-struct BlockingS3Client(Agent);
+struct BlockingS3Client {
+    agent: Agent,
+    /// Set when the server does not implement `If-None-Match`.
+    lacks_conditions: Arc<AtomicBool>,
+}
 
 impl BlockingS3Client {
     fn send(&self, request: Request<impl AsSendBody>) -> std::result::Result<HttpResponse, ureq::Error> {
+        let is_conditional = request.headers().contains_key(IF_NONE_MATCH);
         let request =
-            self.0.configure_request(request).http_status_as_error(false).timeout_connect(Some(CONNECT_TIMEOUT));
-        let (head, body) = self.0.run(request.build())?.into_parts();
-        Ok(HttpResponse::from_parts(head, body.into_with_config().limit(MAX_OBJECT_BYTES).read_to_vec()?.into()))
+            self.agent.configure_request(request).http_status_as_error(false).timeout_connect(Some(CONNECT_TIMEOUT));
+        let (mut head, body) = self.agent.run(request.build())?.into_parts();
+        let body = body.into_with_config().limit(MAX_OBJECT_BYTES).read_to_vec()?;
+        if is_conditional && String::from_utf8_lossy(&body).contains("<Code>NotImplemented</Code>") {
+            self.lacks_conditions.store(true, Ordering::Relaxed);
+            // The library would retry the status 501.
+            head.status = StatusCode::BAD_REQUEST;
+        }
+        Ok(HttpResponse::from_parts(head, body.into()))
     }
 }
 
@@ -84,7 +112,7 @@ impl HttpService for BlockingS3Client {
         let (head, body) = request.into_parts();
         let body = body.collect().await?.to_bytes();
         let response = match head.method {
-            Method::GET | Method::HEAD => self.send(Request::from_parts(head, ())),
+            Method::GET | Method::HEAD | Method::DELETE => self.send(Request::from_parts(head, ())),
             _ => self.send(Request::from_parts(head, &body[..])),
         };
         // The library retries on this error kind, and all of the node's requests are safe to retry.

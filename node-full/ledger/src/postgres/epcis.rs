@@ -1,13 +1,19 @@
 //! EPCIS events in PostgreSQL. They are not part of any block: each node inserts the events that it received, and
 //! readers see the events of all nodes.
 
-use super::{PostgresDatabase, columns::storable, read::prefix_upper_bound};
+use super::{
+    PostgresDatabase,
+    columns::storable,
+    read::prefix_upper_bound,
+    transaction::{Parameter, begin, promptly},
+};
 use medproof_basics::{
-    error::{NodeError, Result},
+    error::Result,
     rows::{KeyValuePair, RowChange},
 };
 use medproof_consensus::NodeName;
 use medproof_core::identity::MemberId;
+use tokio_postgres::types::Type;
 
 /// An event's position at one node: its arrival sequence number and its row key.
 pub type EventCursor = (u64, Vec<u8>);
@@ -31,44 +37,70 @@ pub struct EpcisEventRecord {
 impl PostgresDatabase {
     /// Returns the cursor of the last event that `node` inserted for `member`.
     pub async fn last_sent(&self, node: NodeName, member: MemberId) -> Result<Option<EventCursor>> {
-        let client = self.write_pool.get().await.map_err(NodeError::postgres)?;
+        let client = self.write_pool.get().await?;
         let sql = "SELECT arrival, key FROM medproof_rows.epcis_sent WHERE node = $1 AND member = $2";
-        let row = client.query_opt(&client.prepare_cached(sql).await?, &[&&node.0[..], &i64::from(member.0)]).await?;
+        let parameters: [Parameter<'_>; 2] = [(&&node.0[..], Type::BYTEA), (&i64::from(member.0), Type::INT8)];
+        let row = promptly(client.query_typed_opt(sql, &parameters)).await?;
         row.map(|row| Ok((i64::cast_unsigned(row.try_get(0)?), row.try_get(1)?))).transpose()
     }
 
     /// Inserts the events that the database lacks, and saves the cursor of the last one.
     pub async fn send(&self, node: NodeName, member: MemberId, events: &[EpcisEventRecord]) -> Result {
         let Some(EpcisEventRecord { cursor: (arrival, key), .. }) = events.last() else { return Ok(()) };
-        let (mut client, member) = (self.write_pool.get().await.map_err(NodeError::postgres)?, i64::from(member.0));
-        let transaction = client.transaction().await?;
-        let (add_event, add_rows) =
-            (transaction.prepare_cached(ADD_EVENT).await?, transaction.prepare_cached(ADD_ROWS).await?);
+        let (mut client, member) = (self.write_pool.get().await?, i64::from(member.0));
+        let transaction = begin(&mut client).await?;
         for event in events {
             let [happened, recorded] = [event.event_ms, event.record_ms].map(u64::cast_signed);
             transaction
-                .execute(
-                    &add_event,
-                    &[&member, &event.cursor.1, &storable(&event.id), &happened, &recorded, &storable(&event.text)],
+                .execute_typed(
+                    ADD_EVENT,
+                    &[
+                        (&member, Type::INT8),
+                        (&event.cursor.1, Type::BYTEA),
+                        (&storable(&event.id), Type::TEXT),
+                        (&happened, Type::INT8),
+                        (&recorded, Type::INT8),
+                        (&storable(&event.text), Type::TEXT),
+                    ],
                 )
                 .await?;
             let (names, keys, values): (Vec<_>, Vec<_>, Vec<_>) =
                 event.rows.iter().map(|row| (row.table, &row.key, &row.value)).collect();
-            transaction.execute(&add_rows, &[&names, &keys, &values]).await?;
+            transaction
+                .execute_typed(
+                    ADD_ROWS,
+                    &[(&names, Type::TEXT_ARRAY), (&keys, Type::BYTEA_ARRAY), (&values, Type::BYTEA_ARRAY)],
+                )
+                .await?;
         }
-        transaction.execute(SAVE_CURSOR, &[&&node.0[..], &member, &arrival.cast_signed(), key]).await?;
+        transaction
+            .execute_typed(
+                SAVE_CURSOR,
+                &[
+                    (&&node.0[..], Type::BYTEA),
+                    (&member, Type::INT8),
+                    (&arrival.cast_signed(), Type::INT8),
+                    (key, Type::BYTEA),
+                ],
+            )
+            .await?;
         Ok(transaction.commit().await?)
     }
 
     /// Returns up to `limit` rows under `prefix`, starting at the key `from`.
     pub fn shared_rows(&self, table: &str, prefix: &[u8], from: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {
-        let found = self.query(async |client| {
-            let (statement, limit) = (client.prepare_cached(FIND).await?, i64::try_from(limit).ok());
-            let rows = client
-                .query(&statement, &[&table, &from, &prefix_upper_bound(prefix), &limit, &&self.chain_id.0[..]])
-                .await?;
-            rows.iter().map(|row| Ok((row.try_get(0)?, row.try_get(1)?))).collect()
-        });
+        let (end, limit, chain) = (prefix_upper_bound(prefix), i64::try_from(limit).ok(), &self.chain_id.0[..]);
+        let rows = self.query(
+            FIND,
+            &[
+                (&table, Type::TEXT),
+                (&from, Type::BYTEA),
+                (&end, Type::BYTEA),
+                (&limit, Type::INT8),
+                (&chain, Type::BYTEA),
+            ],
+        );
+        let found = rows.and_then(|rows| rows.iter().map(|row| Ok((row.try_get(0)?, row.try_get(1)?))).collect());
         Ok(found.map_err(|error| self.unavailable(error))?)
     }
 }

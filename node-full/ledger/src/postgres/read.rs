@@ -13,7 +13,11 @@ use medproof_basics::{
 };
 use medproof_core::header::Height;
 use medproof_store::{KeyValue, RemoteRowReader, StoreError, StoreView};
-use std::time::{Duration, Instant};
+use std::{
+    error::Error,
+    time::{Duration, Instant},
+};
+use tokio_postgres::{error::SqlState, types::Type};
 
 impl PostgresDatabase {
     /// Returns the height of the newest block in the database, or `None` until a writer has filled it.
@@ -27,10 +31,10 @@ impl PostgresDatabase {
     }
 
     fn head(&self) -> Result<Option<LatestDatabaseBlock>> {
-        self.query(async |client| match client.query_one(head::SELECT, &[]).await {
-            Err(error) if error.code() == Some(&tokio_postgres::error::SqlState::UNDEFINED_TABLE) => Ok(None),
-            row => LatestDatabaseBlock::from_row(&row?, &self.chain_id),
-        })
+        match self.query(head::SELECT, &[]) {
+            Err(error) if sql_state(&error) == Some(&SqlState::UNDEFINED_TABLE) => Ok(None),
+            rows => rows?.first().map_or(Ok(None), |row| LatestDatabaseBlock::from_row(row, &self.chain_id)),
+        }
     }
 
     /// Returns the rows under `prefix`, or `None` if the database cannot serve `view`.
@@ -43,12 +47,9 @@ impl PostgresDatabase {
             head::SELECT
         );
         let height = tip(view)?.height().0.cast_signed();
-        let rows = self.query(async |client| {
-            let statement = client.prepare_cached(&sql).await?;
-            Ok(client
-                .query(&statement, &[&shard(table, prefix), &prefix, &prefix_upper_bound(prefix), &height])
-                .await?)
-        })?;
+        let (shard, end) = (shard(table, prefix), prefix_upper_bound(prefix));
+        let rows = self
+            .query(&sql, &[(&shard, Type::INT8), (&prefix, Type::BYTEA), (&end, Type::BYTEA), (&height, Type::INT8)])?;
         let Some(first) = rows.first() else { return Ok(None) };
         if usable_head(LatestDatabaseBlock::from_row(first, &self.chain_id)?, view)?.is_none() {
             return Ok(None);
@@ -82,6 +83,10 @@ impl RemoteRowReader for PostgresDatabase {
         };
         wait_for_writer(|| self.rows(view, table, prefix)).map_err(|error| self.unavailable(error))
     }
+}
+
+fn sql_state(error: &NodeError) -> Option<&SqlState> {
+    error.source()?.downcast_ref::<tokio_postgres::Error>()?.code()
 }
 
 /// Returns an upper bound for keys that start with `prefix`. It appends 64 bytes of 0xff, which is more than any real

@@ -1,11 +1,14 @@
 //! The journals of stock without serials in PostgreSQL. They are only for reports: no node reads them back.
 
-use super::PostgresDatabase;
+use super::{
+    PostgresDatabase,
+    transaction::{Parameter, begin, promptly},
+};
 use medproof_basics::error::{NodeError, Result};
 use medproof_consensus::NodeName;
 use medproof_core::identity::MemberId;
 use std::collections::BTreeMap;
-use tokio_postgres::types::ToSql;
+use tokio_postgres::types::Type;
 
 /// A journal entry, as the view `stock_journal` shows it.
 pub struct StockEntryRecord {
@@ -42,10 +45,10 @@ pub struct StockEntryRecord {
 impl PostgresDatabase {
     /// Returns the number and the hash of the last entry that `node` inserted for each member.
     pub async fn stock_sent(&self, node: NodeName) -> Result<BTreeMap<MemberId, (u64, String)>> {
-        let client = self.write_pool.get().await.map_err(NodeError::postgres)?;
+        let client = self.write_pool.get().await?;
         let sql = "SELECT member, number, hash FROM medproof_rows.stock_sent WHERE node = $1";
         let mut sent = BTreeMap::new();
-        for row in client.query(&client.prepare_cached(sql).await?, &[&&node.0[..]]).await? {
+        for row in promptly(client.query_typed(sql, &[(&&node.0[..], Type::BYTEA)])).await? {
             let member = u32::try_from(row.try_get::<_, i64>(0)?).map_err(NodeError::postgres)?;
             sent.insert(MemberId(member), (i64::cast_unsigned(row.try_get(1)?), row.try_get(2)?));
         }
@@ -57,37 +60,60 @@ impl PostgresDatabase {
     pub async fn send_stock(&self, node: NodeName, member: MemberId, entries: &[StockEntryRecord]) -> Result {
         let Some((first, last)) = entries.first().zip(entries.last()) else { return Ok(()) };
         let (node, member) = (&node.0[..], i64::from(member.0));
-        let mut client = self.write_pool.get().await.map_err(NodeError::postgres)?;
-        let transaction = client.transaction().await?;
+        let mut client = self.write_pool.get().await?;
+        let transaction = begin(&mut client).await?;
         transaction.batch_execute(LOCK).await?;
-        let sent: i64 = transaction.query_one(SENT, &[&node, &member]).await?.try_get(0)?;
+        let sent: i64 =
+            transaction.query_typed_one(SENT, &[(&node, Type::BYTEA), (&member, Type::INT8)]).await?.try_get(0)?;
         if sent.cast_unsigned() + 1 != first.number {
             return Ok(());
         }
-        let insert = transaction.prepare_cached(ADD_ENTRY).await?;
         for entry in entries {
             let [number, time_ms, site, balance] =
                 [entry.number, entry.time_ms, entry.site, entry.balance].map(u64::cast_signed);
             let other_site = entry.other_site.map(u64::cast_signed);
-            let StockEntryRecord { kind, product, lot, change, reason, supplier, delivery_note, order, hash, .. } =
-                entry;
-            let position: [&(dyn ToSql + Sync); 8] = [&node, &member, &number, &time_ms, kind, product, lot, &site];
-            let rest: [&(dyn ToSql + Sync); 8] =
-                [change, &balance, &other_site, reason, supplier, delivery_note, order, hash];
-            transaction.execute(&insert, &[position, rest].concat()).await?;
+            let parameters: [Parameter<'_>; 16] = [
+                (&node, Type::BYTEA),
+                (&member, Type::INT8),
+                (&number, Type::INT8),
+                (&time_ms, Type::INT8),
+                (&entry.kind, Type::TEXT),
+                (&entry.product, Type::TEXT),
+                (&entry.lot, Type::TEXT),
+                (&site, Type::INT8),
+                (&entry.change, Type::INT8),
+                (&balance, Type::INT8),
+                (&other_site, Type::INT8),
+                (&entry.reason, Type::TEXT),
+                (&entry.supplier, Type::TEXT),
+                (&entry.delivery_note, Type::TEXT),
+                (&entry.order, Type::TEXT),
+                (&entry.hash, Type::TEXT),
+            ];
+            transaction.execute_typed(ADD_ENTRY, &parameters).await?;
         }
-        transaction.execute(SAVE_SENT, &[&node, &member, &last.number.cast_signed(), &last.hash]).await?;
+        transaction
+            .execute_typed(
+                SAVE_SENT,
+                &[
+                    (&node, Type::BYTEA),
+                    (&member, Type::INT8),
+                    (&last.number.cast_signed(), Type::INT8),
+                    (&last.hash, Type::TEXT),
+                ],
+            )
+            .await?;
         Ok(transaction.commit().await?)
     }
 
     /// Removes the entries that `node` inserted for one member, or for all.
     pub async fn remove_stock(&self, node: NodeName, member: Option<MemberId>) -> Result {
-        let mut client = self.write_pool.get().await.map_err(NodeError::postgres)?;
-        let (transaction, member) = (client.transaction().await?, member.map(|member| i64::from(member.0)));
+        let mut client = self.write_pool.get().await?;
+        let (transaction, member) = (begin(&mut client).await?, member.map(|member| i64::from(member.0)));
         transaction.batch_execute(LOCK).await?;
         for table in ["stock_entry", "stock_sent"] {
             let sql = format!("DELETE FROM medproof_rows.{table} WHERE node = $1 AND member = coalesce($2, member)");
-            transaction.execute(&sql, &[&&node.0[..], &member]).await?;
+            transaction.execute_typed(&sql, &[(&&node.0[..], Type::BYTEA), (&member, Type::INT8)]).await?;
         }
         Ok(transaction.commit().await?)
     }

@@ -5,6 +5,7 @@ use super::{
     columns::{self, ColumnValue, TABLES},
     feed::{self, IndexRowChange},
     head::{self, LatestDatabaseBlock},
+    transaction::{begin, promptly},
 };
 use crate::state::tip;
 use deadpool_postgres::{Object, Transaction};
@@ -21,7 +22,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::task::block_in_place;
-use tokio_postgres::binary_copy::BinaryCopyInWriter;
+use tokio_postgres::{binary_copy::BinaryCopyInWriter, types::Type};
 
 /// A connection that copies blocks into PostgreSQL. Create a new one after an error.
 pub struct PostgresWriter {
@@ -37,23 +38,15 @@ impl PostgresDatabase {
     /// Connects and creates the tables if needed. Also removes rows newer than the head row, which a crash can leave in
     /// partitions on other servers.
     pub async fn writer(&self) -> Result<PostgresWriter> {
-        let mut client = self.write_pool.get().await.map_err(NodeError::postgres)?;
-        let transaction = client.transaction().await?;
-        transaction.batch_execute("SELECT pg_advisory_xact_lock(hashtext('medproof'))").await?;
-        if transaction.query_one("SELECT to_regclass('medproof_rows.head') IS NULL", &[]).await?.try_get(0)? {
-            transaction.batch_execute(include_str!("schema.sql")).await?;
-            transaction
-                .execute("INSERT INTO medproof_rows.head VALUES ($1, $2)", &[&head::VERSION, &&self.chain_id.0[..]])
-                .await?;
-        }
+        let mut client = self.write_pool.get().await?;
+        let transaction = begin(&mut client).await?;
+        create_tables(&transaction, &self.chain_id).await?;
         if let Some(head) = lock_head(&transaction, &self.chain_id).await? {
             // A crash can also leave older rows marked as replaced (`until`) by a block above the head row's height.
             // These need no repair, because copying that block again sets `until` to the same value.
             remove(&transaction, "since >", head.height).await?;
         }
-        if transaction.query_one("SELECT to_regclass('medproof_rows.stock_entry') IS NULL", &[]).await?.try_get(0)? {
-            transaction.batch_execute(include_str!("stock_journal.sql")).await?;
-        }
+        create_journal_tables(&transaction).await?;
         transaction.commit().await?;
         Ok(PostgresWriter {
             client,
@@ -68,7 +61,7 @@ impl PostgresWriter {
     /// Updates the database to the store's newest block and returns its height.
     pub async fn catch_up(&mut self, store: &Store) -> Result<Height> {
         let newest = tip(&store.view())?.height();
-        let row = self.client.query_one(&self.client.prepare_cached(head::SELECT).await?, &[]).await?;
+        let row = promptly(self.client.query_typed_one(head::SELECT, &[])).await?;
         let head = LatestDatabaseBlock::from_row(&row, &self.chain_id)?;
         head.iter().try_for_each(|head| head.check_matches_ledger(&store.view()))?;
         let mut reached = head.map(|head| head.height);
@@ -90,23 +83,25 @@ impl PostgresWriter {
 
     /// Makes the next [`Self::catch_up`] on any node rebuild all rows. Tables, privileges and partitions are preserved.
     pub async fn reset(&mut self) -> Result {
-        Ok(self.client.batch_execute(&format!("{RESET}; DELETE FROM medproof_rows.epcis_sent")).await?)
+        let transaction = begin(&mut self.client).await?;
+        transaction.batch_execute(&format!("{RESET}; DELETE FROM medproof_rows.epcis_sent")).await?;
+        Ok(transaction.commit().await?)
     }
 
     /// Sets `oldest` as the oldest height that readers can query. That limit never decreases. Deletion lags one call
     /// behind: this call deletes only the row versions that were already obsolete under the previous limit.
     pub async fn prune(&mut self, oldest: Height) -> Result {
-        let transaction = self.client.transaction().await?;
+        let transaction = begin(&mut self.client).await?;
         let Some(head) = lock_head(&transaction, &self.chain_id).await? else { return Ok(()) };
         remove(&transaction, "until <=", head.oldest).await?;
         let oldest = oldest.min(head.height).max(head.oldest).0.cast_signed();
-        transaction.execute("UPDATE medproof_rows.head SET oldest = $1", &[&oldest]).await?;
+        transaction.execute_typed("UPDATE medproof_rows.head SET oldest = $1", &[(&oldest, Type::INT8)]).await?;
         Ok(transaction.commit().await?)
     }
 
     /// Advances the database by one transaction.
     async fn step(&mut self, view: &StoreView) -> Result<Option<Height>> {
-        let transaction = self.client.transaction().await?;
+        let transaction = begin(&mut self.client).await?;
         let reached = match lock_head(&transaction, &self.chain_id).await? {
             // Another writer has already copied these blocks.
             Some(head) if head.height >= tip(view)?.height() => return Ok(Some(head.height)),
@@ -122,9 +117,32 @@ impl PostgresWriter {
     }
 }
 
+/// Creates the tables of `schema.sql` unless they exist.
+pub(super) async fn create_tables(transaction: &Transaction<'_>, chain_id: &Digest) -> Result {
+    transaction.batch_execute("SELECT pg_advisory_xact_lock(hashtext('medproof'))").await?;
+    if is_absent(transaction, "medproof_rows.head").await? {
+        transaction.batch_execute(include_str!("schema.sql")).await?;
+        let sql = "INSERT INTO medproof_rows.head VALUES ($1, $2)";
+        transaction.execute_typed(sql, &[(&head::VERSION, Type::INT4), (&&chain_id.0[..], Type::BYTEA)]).await?;
+    }
+    Ok(())
+}
+
+/// Creates the tables of `stock_journal.sql` unless they exist.
+pub(super) async fn create_journal_tables(transaction: &Transaction<'_>) -> Result {
+    if is_absent(transaction, "medproof_rows.stock_entry").await? {
+        transaction.batch_execute(include_str!("stock_journal.sql")).await?;
+    }
+    Ok(())
+}
+
+async fn is_absent(transaction: &Transaction<'_>, table: &str) -> Result<bool> {
+    Ok(transaction.query_typed_one("SELECT to_regclass($1) IS NULL", &[(&table, Type::TEXT)]).await?.try_get(0)?)
+}
+
 async fn lock_head(transaction: &Transaction<'_>, chain_id: &Digest) -> Result<Option<LatestDatabaseBlock>> {
-    let statement = transaction.prepare_cached(&format!("{} FOR UPDATE", head::SELECT)).await?;
-    LatestDatabaseBlock::from_row(&transaction.query_one(&statement, &[]).await?, chain_id)
+    let row = transaction.query_typed_one(&format!("{} FOR UPDATE", head::SELECT), &[]).await?;
+    LatestDatabaseBlock::from_row(&row, chain_id)
 }
 
 async fn remove(transaction: &Transaction<'_>, comparison: &str, height: Height) -> Result {
@@ -138,7 +156,10 @@ async fn set_head(transaction: &Transaction<'_>, view: &StoreView, height: Heigh
         [height.0, header.log().map_or(0, |(size, _)| size.0), header.time().0].map(u64::cast_signed);
     let sql = "UPDATE medproof_rows.head SET hash = $1, height = $2, oldest = coalesce(oldest, $2), events = $3, time_ms = $4";
     transaction
-        .execute(&transaction.prepare_cached(sql).await?, &[&&header.hash().0[..], &height, &events, &time])
+        .execute_typed(
+            sql,
+            &[(&&header.hash().0[..], Type::BYTEA), (&height, Type::INT8), (&events, Type::INT8), (&time, Type::INT8)],
+        )
         .await?;
     Ok(())
 }
@@ -184,7 +205,7 @@ async fn end_versions(
         let sql = format!(
             "UPDATE medproof_rows.{table} SET until = $1 WHERE shard >= {first} AND shard < {end} AND key = ANY($2) AND until IS NULL"
         );
-        transaction.execute(&transaction.prepare_cached(&sql).await?, &[&height.0.cast_signed(), &keys]).await?;
+        transaction.execute_typed(&sql, &[(&height.0.cast_signed(), Type::INT8), (&keys, Type::BYTEA_ARRAY)]).await?;
     }
     Ok(())
 }
@@ -216,8 +237,8 @@ fn next_rows(view: &StoreView, table: &'static str, range: &mut RowRange) -> Res
 async fn copy(transaction: &Transaction<'_>, table: &str, rows: &[Vec<ColumnValue>]) -> Result {
     let Some(first) = rows.first() else { return Ok(()) };
     let types: Vec<_> = first.iter().map(|cell| cell.typed().0).collect();
-    let statement = transaction.prepare_cached(&format!("COPY medproof_rows.{table} FROM STDIN BINARY")).await?;
-    let mut writer = pin!(BinaryCopyInWriter::new(transaction.copy_in(&statement).await?, &types));
+    let sink = transaction.copy_in(&format!("COPY medproof_rows.{table} FROM STDIN BINARY")).await?;
+    let mut writer = pin!(BinaryCopyInWriter::new(sink, &types));
     for row in rows {
         let values: Vec<_> = row.iter().map(|cell| cell.typed().1).collect();
         writer.as_mut().write(&values).await?;

@@ -25,6 +25,7 @@ pub async fn run(node: Arc<Node>) {
     let Some(database) = node.database() else { return };
     loop {
         let Err(error) = session(&node, database).await;
+        database.reconnect(&error);
         database.lag.record(&Err(error));
         sleep(POLL_INTERVAL).await;
     }

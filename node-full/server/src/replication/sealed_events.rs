@@ -68,6 +68,7 @@ impl<'a> EncryptedEventArchive<'a> {
     /// Fetches the events that the node lacks, and returns how many there were.
     pub(super) fn fetch(&self) -> Result<usize> {
         let mut missing: HashSet<String> = self.objects.list(&self.folder, "")?.into_iter().collect();
+        missing.retain(|name| self.is_event_name(name));
         for member in capture::owners(self.rows)? {
             for (_, key) in capture::list_event_keys(self.rows, member, None, 0, usize::MAX)? {
                 missing.remove(&self.name(member, &key));
@@ -82,6 +83,12 @@ impl<'a> EncryptedEventArchive<'a> {
             self.rows.put(rows)?;
         }
         Ok(missing.len())
+    }
+
+    /// Returns false for objects that no node has written, such as a file manager's hidden files.
+    fn is_event_name(&self, name: &str) -> bool {
+        let last = name.rsplit('/').next().unwrap_or_default();
+        last.len() == self.seal.name(&[]).len() && last.bytes().all(|byte| byte.is_ascii_hexdigit())
     }
 
     fn name(&self, member: MemberId, key: &[u8]) -> String {
