@@ -1,8 +1,9 @@
-//! `cargo xtask dist`: builds the node as one static binary with embedded pages, and checks its size and memory limits.
+//! `cargo xtask dist`: builds the node as one static binary with embedded pages, checks its size and memory limits,
+//! and packages it.
 
 use crate::bindings::recreate_dir;
 use crate::setup::{self, Prerequisite};
-use crate::{Result, command, expect_no_arguments, machine, paths, reproduce, sbom, table, web};
+use crate::{Result, command, debian, expect_no_arguments, machine, paths, reproduce, sbom, table, web};
 use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -42,13 +43,16 @@ const IDLE_DELAY: Duration = Duration::from_secs(10);
 const START_TIMEOUT: Duration = Duration::from_secs(600);
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
+    if let ["--program", program] = arguments {
+        return debian::build(&[std::path::absolute(program)?]);
+    }
     expect_no_arguments(arguments)?;
     let needs: Vec<&Prerequisite> = web::NEEDS.iter().copied().chain([&setup::MUSL, &setup::CARGO_CYCLONEDX]).collect();
     setup::provide(&needs)?;
     let pages = web::build()?;
     machine::print();
     sbom::write(&paths::target().join("dist/bills"))?;
-    let (mut rows, mut is_over) = (Vec::new(), false);
+    let (mut rows, mut programs, mut is_over) = (Vec::new(), Vec::new(), false);
     for build in BUILDS {
         if !build.has_compiler() {
             println!("  {} is left out: `sudo apt-get install {}` brings its compiler", build.target, build.packages);
@@ -60,6 +64,12 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
             rows.push(measurement.row(build.target));
         }
         println!("  {} is in {}", build.target, program.display());
+        programs.push(program);
+    }
+    if debian::is_available() {
+        debian::build(&programs)?;
+    } else {
+        println!("  the Debian package is left out: it needs `dpkg-deb`");
     }
     table::print("The node, to be handed out", &["target", "what", "measured", "at most"], &rows);
     if is_over { Err("the node is larger than it may be".into()) } else { Ok(()) }

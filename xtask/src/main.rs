@@ -8,6 +8,7 @@ mod build_cache;
 mod clients;
 mod command;
 mod cover;
+mod debian;
 mod demo;
 mod demonstration;
 mod dist;
@@ -116,9 +117,9 @@ const TASKS: &[TaskDefinition] = &[
     },
     TaskDefinition {
         name: "dist",
-        arguments: "",
+        arguments: "[--program FILE]",
         about: "build the node as one static binary with embedded pages, check its size and memory, \
-            and write its SBOMs",
+            and write its SBOMs and Debian package (or only package a program that is already built)",
         run: dist::task,
     },
     TaskDefinition {

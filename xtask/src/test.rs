@@ -4,8 +4,8 @@ use crate::parallel::{cores, with_background};
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun, TestStage};
 use crate::{
-    Result, advisories, all_passed, app, bench, bindings, clients, command, cover, faults, features, fuzz, install,
-    lint, miri, npm, paths, programs, reproduce, vectors, web, witness,
+    Result, advisories, all_passed, app, bench, bindings, clients, command, cover, debian, faults, features, fuzz,
+    install, lint, miri, npm, paths, programs, reproduce, vectors, web, witness,
 };
 use std::{env, process::Command};
 
@@ -58,6 +58,8 @@ const NPM: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &set
 /// The slow stages, which `cargo xtask test --long` adds: longer versions of the regular stages, and benchmarks.
 const LONG_STAGES: &[TestStage] = &[
     TestStage::new("install", install::NEEDS, install::stage),
+    TestStage::new("debian", &[], debian::stage),
+    TestStage::new("other-servers", &[&setup::SERVERS, &setup::SEAWEEDFS], other_servers),
     TestStage::new("wasm-pack", npm::WASM_PACK_NEEDS, npm::wasm_pack_stage),
     TestStage::new("webkit", web::NEEDS, web::webkit_stage),
     TestStage::new("fuzz-long", &[&setup::NIGHTLY, &setup::CARGO_FUZZ], |_| passed(fuzz::task(&[]))),
@@ -102,6 +104,13 @@ fn select_stages(arguments: &[&str]) -> Result<Vec<&'static TestStage>> {
         return Ok(usual().chain(long).collect());
     }
     Ok(all().filter(|stage| names.contains(&stage.name)).collect())
+}
+
+/// Repeats the tests with PostgreSQL through PgBouncer, and those with S3 against SeaweedFS.
+fn other_servers(run: &mut TestRun) -> Result<StageOutcome> {
+    run.check(
+        programs::tests(&["--test", "all"], "scale::").envs([("MEDPROOF_PGBOUNCER", "1"), ("MEDPROOF_SEAWEEDFS", "1")]),
+    )
 }
 
 fn passed(result: Result) -> Result<StageOutcome> {

@@ -28,7 +28,7 @@ pub(crate) use node::{CONSUMER_PACKAGES, NODE_PACKAGES, WEB_PACKAGES};
 pub(crate) use python::{PYTHON, PYTHON_PACKAGING, package_python, python};
 pub(crate) use rust_target::{BARE, BARE_TARGET, WASM, WASM_TARGET, cargo_for, has_library};
 pub(crate) use rustup::{LINTERS, LLVM_TOOLS, MIRI, NIGHTLY, RUST_SRC};
-pub(crate) use servers::SERVERS;
+pub(crate) use servers::{SEAWEEDFS, SERVERS};
 pub(crate) use swift::{SWIFT, swift};
 
 use crate::{Result, table};
@@ -69,6 +69,7 @@ const PARTS: &[&Prerequisite] = &[
     &WEBKIT,
     &SHOP_RUNTIMES,
     &SERVERS,
+    &SEAWEEDFS,
     &NIGHTLY,
     &RUST_SRC,
     &MIRI,

@@ -1,4 +1,4 @@
-//! PostgreSQL, nginx and an S3 server. Tests start their own instances, and report a skip if one is not installed.
+//! PostgreSQL, PgBouncer, nginx and S3 servers. Tests start their own instances, and report a skip if one is missing.
 
 use super::{InstallOutcome, Prerequisite, browser::apt_install};
 use crate::{Result, command, paths};
@@ -10,6 +10,26 @@ pub(crate) const SERVERS: Prerequisite = Prerequisite {
     present: || missing_packages().is_empty() && has("versitygw", "--version"),
     install,
 };
+
+pub(crate) const SEAWEEDFS: Prerequisite = Prerequisite {
+    name: "seaweedfs",
+    about: "the long tests with a second S3 server",
+    present: || has("weed", "version"),
+    install: install_seaweedfs,
+};
+
+fn install_seaweedfs() -> Result<InstallOutcome> {
+    if !has("micromamba", "--version") {
+        println!("  the tests with SeaweedFS are skipped until `weed` or `micromamba` is on the PATH");
+        return Ok(InstallOutcome::Done);
+    }
+    let (prefix, bin) = (paths::tools().join("seaweedfs"), paths::tools().join("bin"));
+    let create = ["create", "--yes", "--override-channels", "--channel", "conda-forge", "seaweedfs=4.18", "--prefix"];
+    command::run(command::program("micromamba").args(create).arg(&prefix))?;
+    fs::create_dir_all(&bin)?;
+    command::run(command::program("ln").arg("-sf").arg(prefix.join("bin/weed")).arg(bin))?;
+    Ok(InstallOutcome::Done)
+}
 
 fn install() -> Result<InstallOutcome> {
     if !missing_packages().is_empty()
@@ -32,7 +52,9 @@ fn missing_packages() -> Vec<&'static str> {
     let mut versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let postgres = versions.any(|version| version.path().join("bin/initdb").exists()) || has("initdb", "--version");
     let nginx = Path::new("/usr/sbin/nginx").exists() || has("nginx", "-v");
-    let all = [("postgresql", postgres), ("nginx", nginx), ("procps", has("pgrep", "--version"))];
+    let pgbouncer = Path::new("/usr/sbin/pgbouncer").exists() || has("pgbouncer", "--version");
+    let all =
+        [("postgresql", postgres), ("pgbouncer", pgbouncer), ("nginx", nginx), ("procps", has("pgrep", "--version"))];
     all.into_iter().filter(|(_, is_there)| !is_there).map(|(name, _)| name).collect()
 }
 
