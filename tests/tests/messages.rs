@@ -164,6 +164,7 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
         &["cause", "column", "count", "first", "found", "heading", "lot", "most", "other", "row", "second", "sheets"],
     ),
     ("node.peer.", &["count", "name", "seconds"]),
+    ("node.postgres.privilege", &["expected", "name"]),
     ("node.quorum-lost", &["name"]),
     ("node.rules-newer", &["found", "known"]),
     ("node.server-late", &["name"]),
