@@ -25,7 +25,7 @@ const QUICK_STAGES: &[TestStage] = &[
 ///
 /// The first stages mostly wait for nodes and browsers, which leaves CPU time to prebuild for the later ones.
 const STAGES: &[TestStage] = &[
-    TestStage::new("tests", &[&setup::SERVERS, &setup::BARE_TARGET], tests),
+    TestStage::new("tests", &[&setup::SERVERS, &setup::OPERATIONS, &setup::BARE_TARGET], tests),
     TestStage::new("vectors", &[], vectors::stage).with_prebuild(programs::build_all),
     TestStage::new("witness", &[], witness::stage).with_prebuild(witness::build),
     TestStage::new("bench-node", &[&setup::SERVERS], bench::node_stage)

@@ -11,6 +11,7 @@ mod jvm;
 mod kotlin;
 mod musl;
 mod node;
+mod operations;
 mod python;
 mod rust_target;
 mod rustup;
@@ -25,6 +26,7 @@ pub(crate) use jvm::JVM;
 pub(crate) use kotlin::{KOTLIN, debian_jar, kotlin_home};
 pub(crate) use musl::MUSL;
 pub(crate) use node::{CONSUMER_PACKAGES, NODE_PACKAGES, WEB_PACKAGES};
+pub(crate) use operations::OPERATIONS;
 pub(crate) use python::{PYTHON, PYTHON_PACKAGING, package_python, python};
 pub(crate) use rust_target::{BARE, BARE_TARGET, WASM, WASM_TARGET, cargo_for, has_library};
 pub(crate) use rustup::{LINTERS, LLVM_TOOLS, MIRI, NIGHTLY, RUST_SRC};
@@ -66,6 +68,7 @@ const PARTS: &[&Prerequisite] = &[
     &CARGO_DENY,
     &CARGO_CYCLONEDX,
     &BROWSER,
+    &OPERATIONS,
     &WEBKIT,
     &SHOP_RUNTIMES,
     &SERVERS,
