@@ -106,9 +106,10 @@ impl Services {
             done = done.and(block_in_place(|| counted::catch_up(&self)));
             done = done.and(block_in_place(|| hashes::catch_up(&self.node.view(), &*self.rows)));
             if round % HOURLY_ROUNDS == 0 {
-                // Erasure is final, so a fast clock on this machine alone must not cause it.
-                let certified = now.min(self.node.ledger().tip().borrow().time());
-                done = done.and(block_in_place(|| ReportStore::new(self.node.folder()).erase_expired(certified)));
+                // Erasure is final, and a node with peers starts even with a doubtful clock.
+                let newest = self.node.ledger().tip().borrow().time();
+                let time = if self.node.is_alone() { now } else { now.min(newest) };
+                done = done.and(block_in_place(|| ReportStore::new(self.node.folder()).erase_expired(time)));
             }
             if round % HOURLY_ROUNDS == 0 && anchor::is_due(&*self.rows, now) {
                 // Recording the audit log's hash on the ledger needs a quorum. Use a timeout so that waiting for one
