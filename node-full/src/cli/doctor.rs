@@ -80,9 +80,7 @@ fn report(
     let failures = || warnings.iter().filter(|warning| warning.is_failure());
     let is_healthy = checks.iter().all(|(_, found)| found.is_ok()) && failures().next().is_none();
     let mut lines: Vec<String> = checks.iter().map(|(name, found)| line(context, name, found)).collect();
-    lines.extend(
-        warnings.iter().map(|one| format!("{} {}: {}\n  {}", status::mark(one), one.check, one.detail, one.next)),
-    );
+    lines.extend(warnings.iter().map(|one| format!("{} {}: {}", status::mark(one), one.check, one.text("\n  "))));
     let views: Vec<Value> = checks
         .iter()
         .map(|(name, found)| json!({ "check": name, "fault": found.as_ref().err().map(ToString::to_string) }))

@@ -31,7 +31,7 @@ pub(super) fn perform(context: &CommandContext) -> Result<CommandOutput> {
         _ => "cli.status.warnings",
     };
     let mut lines = vec![output.title(&OutputMessage::new(title))];
-    lines.extend(warnings.iter().map(|found| format!("{} {}\n  {}", mark(found), found.detail, found.next)));
+    lines.extend(warnings.iter().map(|found| format!("{} {}", mark(found), found.text("\n  "))));
     lines.push(String::new());
     lines.extend(table(output, &network.nodes));
     let exit = u8::from(warnings.iter().any(NodeWarning::is_failure));

@@ -20,7 +20,7 @@ fn sighup_does_not_stop_a_node_without_tls() {
 fn sighup_loads_a_good_pair_and_keeps_the_old_one_otherwise() {
     let hospital = Hospital::new();
     let old = install(&hospital, 5);
-    assert!(hospital.output("doctor").contains("! certificate: The TLS certificate is valid until"));
+    assert!(hospital.output("doctor").contains("! certificate: The TLS certificate needs renewal"));
     let node = hospital.run();
     hospital.assert_warns("node.certificate.expiry", 0);
     let other_key = rcgen::KeyPair::generate().unwrap().serialize_pem();

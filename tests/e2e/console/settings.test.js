@@ -133,7 +133,8 @@ test("the dashboard leads to a missing backup, and old health is not shown as cu
   const page = await openConsole(t, browser, node, "admin");
   await shows(page, "Active accounts");
   await checkScreen(page, "dashboard-admin");
-  await page.getByRole("link", { name: /No backup for \d+ days/ }).click();
+  await page.getByRole("link", { name: "A backup is due" }).click();
+  await shows(page, /No backup for \d+ days/);
   await shows(page, "Last backup");
   await row(page, "(this node)").waitFor();
   await checkScreen(page, "node-health");

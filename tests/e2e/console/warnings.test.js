@@ -22,10 +22,10 @@ test("an administrator sees each warning with its next step, in both languages, 
   truncateSync(ledger, blocks * bsize);
   writeFileSync(anchor, "damaged");
   const page = await openConsole(t, browser, node, staffToken(node, { member: 1, roles: ["admin"] }));
-  await shows(page, /MiB free/);
+  await shows(page, "Disk space is low");
   await checkScreen(page, "dashboard-warnings");
-  await page.getByRole("link", { name: /MiB free/ }).click();
-  await shows(page, "Make room");
+  await page.getByRole("link", { name: "Disk space is low" }).click();
+  await shows(page, /MiB free.+Make room/);
   const { warnings } = await (await fetch(`${node.url}/health/warnings`)).json();
   assert.deepEqual(warnings.map(({ check }) => check), ["disk", "anchor"]);
   assert.equal(await page.locator(".ant-alert-error").count(), 2);

@@ -6545,6 +6545,8 @@ export interface components {
             next: string;
             /** @description Its urgency. */
             severity: components["schemas"]["WarningSeverity"];
+            /** @description A headline. Findings about the network have only a description. */
+            title: string | null;
         };
         /** @description The node's warnings. */
         NodeWarnings: {

@@ -63,6 +63,8 @@ pub struct NodeWarning {
     pub code: String,
     /// The affected member or server; empty for this node's own checks.
     pub name: String,
+    /// A headline. Findings about the network have only a description.
+    pub title: Option<String>,
     /// A description of the problem.
     pub detail: String,
     /// The suggested next step.
@@ -88,8 +90,14 @@ impl NodeWarning {
         let values = cause.values().iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
         let code = cause.code().as_str();
         let message = messages::render(code, &values, language);
-        let detail = if message.detail.is_empty() { message.title } else { message.detail };
-        Self { check: check.into(), severity, code: code.into(), name: String::new(), detail, next: message.next }
+        let (title, detail, next) = (Some(message.title), message.detail, message.next);
+        Self { check: check.into(), severity, code: code.into(), name: String::new(), title, detail, next }
+    }
+
+    /// Joins the headline, the description and the next step.
+    pub fn text(&self, separator: &str) -> String {
+        let parts = [self.title.as_deref().unwrap_or_default(), &self.detail, &self.next];
+        parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(separator)
     }
 
     /// Returns true if `status` and `doctor` exit with 1 because of this warning.
@@ -100,7 +108,7 @@ impl NodeWarning {
 
 impl From<HealthProblem> for NodeWarning {
     fn from(HealthProblem { code, name, detail, next }: HealthProblem) -> Self {
-        Self { check: Self::NETWORK.into(), severity: WarningSeverity::Warning, code, name, detail, next }
+        Self { check: Self::NETWORK.into(), severity: WarningSeverity::Warning, code, name, title: None, detail, next }
     }
 }
 

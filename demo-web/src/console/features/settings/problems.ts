@@ -13,8 +13,8 @@ export interface Problem {
 
 /** Returns the node's problems, for both the health page and the dashboard. */
 export function findProblems(health: Schema<"NodeHealth">, t: Translate<keyof typeof MESSAGES>): Problem[] {
-  const problems = health.warnings.map(({ check, severity, detail, next }): Problem => (
-    { severity, kind: t(KINDS[check] ?? "health"), title: plain(detail), advice: plain(next) }
+  const problems = health.warnings.map(({ check, severity, title, detail, next }): Problem => (
+    { severity, kind: t(KINDS[check] ?? "health"), title: plain(title ?? detail), advice: plain(title ? `${detail} ${next}` : next) }
   ));
   // Without a quorum the ledger has stopped, minutes before the node calls a block overdue.
   if (!health.network.quorum && !health.late) problems.unshift({ severity: "error", kind: t("ledger"), title: t("stopped"), advice: t("stoppedHint") });

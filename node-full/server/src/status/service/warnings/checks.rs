@@ -17,7 +17,7 @@ use medproof_core::{
     header::{Height, UnixMillis},
 };
 use medproof_ledger::{anchors, backup, chain::tip};
-use std::fs;
+use std::{fs, path::Path};
 
 pub(super) fn chain_time(input: &CheckInput<'_>) -> Result<Option<NodeError>> {
     require_not_ahead(tip(&input.view)?.time(), input.now, FUTURE_TOLERANCE_MS).map(|()| None)
@@ -39,7 +39,7 @@ pub(super) fn certificate(input: &CheckInput<'_>) -> Result<Option<NodeError>> {
 
 /// Warns if the automatic renewal is overdue. It is never an error, because the next block renews the anchor.
 pub(super) fn anchor_in_use(input: &CheckInput<'_>) -> Result<Option<NodeError>> {
-    let anchor = anchors::stored(input.folder)?;
+    let anchor = read_anchor(&input.folder.anchor())?;
     expiry(Code::NodeAnchorExpiry, anchors::end(&anchor), anchors::margin_ms(&anchor) / 2, input.now)
         .or_else(|expired| Ok(Some(expired)))
 }
@@ -87,8 +87,11 @@ fn require_free_space(data: &DataFolder, free_bytes: u64, ledger_bytes: u64) -> 
 /// Reads the operator's own anchor in `api.web_dir`, which the node cannot renew.
 fn pages_anchor(input: &CheckInput<'_>) -> Result<Option<Anchor>> {
     let path = input.config.api.web_dir.as_ref().map(|pages| pages.join("anchor.mpanchor"));
-    let Some(path) = path.filter(|path| path.exists()) else { return Ok(None) };
-    Anchor::from_bytes(&folder::read(&path)?).map(Some).map_err(|cause| NodeError::invalid_file(&path, cause))
+    path.filter(|path| path.exists()).as_deref().map(read_anchor).transpose()
+}
+
+fn read_anchor(path: &Path) -> Result<Anchor> {
+    Anchor::from_bytes(&folder::read(path)?).map_err(|cause| NodeError::invalid_file(path, cause))
 }
 
 /// Returns a warning from `notice_ms` before `end`, and an error from `end` on.

@@ -100,8 +100,8 @@ pub async fn watch(services: Arc<Services>, certificate: Option<TlsCertificate>)
         let mut warnings =
             tokio::task::block_in_place(|| of_running_node(&services, certificate.as_ref(), Language::English));
         warnings.retain(|warning| warning.check != NodeWarning::NETWORK);
-        for NodeWarning { code, detail, next, .. } in warnings.iter().filter(|one| !logged.contains(&one.code)) {
-            tracing::warn!(code, "{detail} {next}");
+        for NodeWarning { code, title, detail, next, .. } in warnings.iter().filter(|one| !logged.contains(&one.code)) {
+            tracing::warn!(code, "{}. {detail} {next}", title.as_deref().unwrap_or_default());
         }
         let current: BTreeSet<String> = warnings.into_iter().map(|warning| warning.code).collect();
         logged.difference(&current).for_each(|code| tracing::info!(code, "this warning has ended"));
