@@ -82,6 +82,8 @@ mod pack_sizes;
 mod packing_line;
 mod patient_merge;
 mod patients;
+mod pauses;
+mod peers;
 mod proposals;
 mod readings;
 mod recall_notices;

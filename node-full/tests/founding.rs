@@ -5,24 +5,28 @@ use crate::{
     testnet::{NodeHandle, wait_until},
 };
 use serde_json::{Value, json};
-use std::{fs, net::TcpListener, process::Stdio};
+use std::{
+    fs,
+    net::TcpListener,
+    process::{Command, Stdio},
+};
 
 /// The future members of a new chain. Each has an empty data folder, and a port that stays reserved until its node
 /// starts.
-struct FoundingFixture {
-    members: Vec<NodeHandle>,
+pub(crate) struct FoundingFixture {
+    pub(crate) members: Vec<NodeHandle>,
     ports: Vec<Option<TcpListener>>,
     dir: tempfile::TempDir,
 }
 
 impl FoundingFixture {
-    fn new(count: usize) -> Self {
+    pub(crate) fn new(count: usize) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let members = (1..=count).map(|number| NodeHandle::new(dir.path(), number)).collect();
         Self { members, ports: (0..count).map(|_| TcpListener::bind("127.0.0.1:0").ok()).collect(), dir }
     }
 
-    fn join(&self, index: usize, more: &str) -> String {
+    pub(crate) fn join(&self, index: usize, more: &str) -> String {
         format!(
             "join network.toml --api 127.0.0.1:0 --address {}{more}",
             self.ports[index].as_ref().unwrap().local_addr().unwrap()
@@ -30,22 +34,28 @@ impl FoundingFixture {
     }
 
     /// Runs `join` for the first `count` founders.
-    fn join_founders(&self, count: usize) {
+    pub(crate) fn join_founders(&self, count: usize) {
         for (index, names) in FOUNDERS.iter().enumerate().take(count) {
             let first = if index == 0 { format!(" --chain Region --founders {count}") } else { String::new() };
             assert_eq!(self.members[index].json(&self.join(index, &(first + names)))["missing"], count - index - 1);
         }
     }
 
-    fn run(&mut self, index: usize, line: &str) -> RunningNode {
+    pub(crate) fn run(&mut self, index: usize, line: &str) -> RunningNode {
+        self.spawn(index, self.members[index].command(line))
+    }
+
+    pub(crate) fn spawn(&mut self, index: usize, mut command: Command) -> RunningNode {
         self.ports[index] = None;
         let member = &self.members[index];
-        let node = RunningNode(member.command(line).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
+        fs::create_dir_all(&member.data).unwrap();
+        let log = fs::File::create(member.data.join("log.txt")).unwrap();
+        let node = RunningNode(command.stdout(Stdio::null()).stderr(log).spawn().unwrap());
         wait_until("the node runs", || member.running().is_some_and(|run| run["pid"] == node.0.id()));
         node
     }
 
-    fn edit(&self, file: &str, change: impl FnOnce(String) -> String) {
+    pub(crate) fn edit(&self, file: &str, change: impl FnOnce(String) -> String) {
         let path = self.dir.path().join(file);
         fs::write(&path, change(fs::read_to_string(&path).unwrap())).unwrap();
     }
@@ -57,9 +67,9 @@ const FOUNDERS: [&str; 4] = [
     " --role wholesaler --name-zh 批发商 --name-en Wholesaler",
     " --role pharmacy --name-zh 药房 --name-en Pharmacy",
 ];
-const RUN: &str = "run --network network.toml";
+pub(crate) const RUN: &str = "run --network network.toml";
 
-fn refusal(member: &NodeHandle, line: &str) -> Value {
+pub(crate) fn refusal(member: &NodeHandle, line: &str) -> Value {
     serde_json::from_slice::<Value>(&member.call(&format!("{line} --json")).stderr).expect(line)["type"].take()
 }
 

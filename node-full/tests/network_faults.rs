@@ -92,7 +92,7 @@ fn silence_peers(net: &mut Testnet) {
     node.wait_for_output("status", "There is no connection to Member 2.");
     // Node 1 should notice the silence and reconnect to its peers. Only the long run requires this, because on a slow
     // machine the connections can time out first.
-    assert!(!is_long_run() || node.log().contains("this node connects anew"));
+    assert!(!is_long_run() || node.log().contains("reconnecting to this peer"));
     others.skip(1).for_each(|other| net.send_command(&format!("resume {other}")));
     report_duration("1 hears nobody", "five more blocks", wait_for_progress(&node), 20);
     net.send_command("resume 2");

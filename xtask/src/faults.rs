@@ -22,6 +22,7 @@ const FAULTS: [(&str, &str); 3] = [
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let faults: Vec<(&str, &str, OsString)> = match arguments {
         ["network"] => vec![("network_faults::no_event", NETWORK_FAULTS_VARIABLE, "1".into())],
+        ["pauses"] => vec![("pauses::", "MEDPROOF_PAUSES", "30".into())],
         ["upgrade"] => {
             vec![("network_faults::nodes_upgrade", "MEDPROOF_RELEASED_PROGRAM", build_released_node()?.into())]
         }
@@ -87,7 +88,8 @@ fn row(line: &str) -> Option<Vec<String>> {
     Some(figure.split('\t').map(String::from).collect())
 }
 
-const USAGE: &str = "usage: cargo xtask faults [--kills N] [--flips N] | network | upgrade | simulation | servers";
+const USAGE: &str =
+    "usage: cargo xtask faults [--kills N] [--flips N] | network | pauses | upgrade | simulation | servers";
 
 const RELEASED: &str = "1e0e874";
 const SIMULATION: &str = "simulation::no_height";

@@ -47,6 +47,11 @@ impl DataFolder {
         self.0.join("peers.json")
     }
 
+    /// Returns the path of the file in which `medproof peer` records added and removed nodes.
+    pub fn peer_changes(&self) -> PathBuf {
+        self.0.join("peers.toml")
+    }
+
     /// Returns the path of the trust anchor file to ship with light clients.
     pub fn anchor(&self) -> PathBuf {
         self.0.join("anchor.mpanchor")

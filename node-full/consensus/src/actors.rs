@@ -8,7 +8,7 @@ use std::time::Duration;
 /// The actors of one engine. They are killed on drop.
 pub(crate) struct EngineActors {
     supervisor: EngineHandle,
-    network: NetworkRef<LedgerContext>,
+    pub(crate) network: NetworkRef<LedgerContext>,
 }
 
 impl EngineActors {

@@ -52,7 +52,7 @@ pub struct ValidatorKey {
 pub struct PeerAddress {
     name: Option<NodeName>,
     host_port: String,
-    address: Multiaddr,
+    pub(crate) address: Multiaddr,
 }
 
 /// The identity of a node on the network: its public node key, written as 64 hex digits.
@@ -136,6 +136,9 @@ impl Config {
         };
         p2p.discovery.max_connections_per_ip = MAX_CONNECTIONS_PER_IP;
         p2p.discovery.dial_max_retries = DIAL_RETRIES;
+        // The engine would refuse an IP address for 30 seconds after each disconnect, unless a peer is listed with it.
+        // That locks out peers that are listed by host name or have moved.
+        p2p.discovery.ip_throttle_duration = Duration::ZERO;
         let sync = ValueSyncConfig {
             status_update_interval: self.patience.status,
             max_response_size: size(response_bytes)?,
@@ -171,6 +174,13 @@ impl PeerAddress {
     /// Returns the peer's `host:port`.
     pub fn host_port(&self) -> &str {
         &self.host_port
+    }
+}
+
+impl fmt::Display for PeerAddress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.name.map_or(Ok(()), |name| write!(f, "{name}@"))?;
+        f.write_str(&self.host_port)
     }
 }
 
@@ -238,7 +248,7 @@ fn multiaddr(host: &str, port: u16, name: Option<NodeName>) -> Result<Multiaddr,
 }
 
 /// Builds a node's engine peer ID: an identity hash of its protobuf-encoded key.
-fn peer_id(name: NodeName) -> Result<PeerId, Error> {
+pub(crate) fn peer_id(name: NodeName) -> Result<PeerId, Error> {
     let bytes = [PEER_ID_PREFIX, &name.0].concat();
     PeerId::from_bytes(&bytes).map_err(|error| Error::Config(error.to_string()))
 }

@@ -35,6 +35,7 @@ mod candidates;
 mod chain;
 mod compat;
 mod config;
+mod connections;
 mod engine;
 mod error;
 mod folder_identity;
@@ -50,6 +51,8 @@ mod signing;
 mod simulation;
 mod start;
 mod streams;
+mod traffic;
+mod watchdog;
 mod witness;
 
 pub use chain::{
@@ -58,21 +61,27 @@ pub use chain::{
 #[doc(hidden)]
 pub use compat::*;
 pub use config::{Config, NodeName, PeerAddress, TimeoutConfig, ValidatorKey};
+pub use connections::PeerConnection;
 pub use error::Error;
 pub use gossip::MAX_MESSAGE_BYTES;
 pub use link::ConsensusLink;
 pub use role::{ChainStatus, VotingRole, enrol, predict_role};
 pub use signing::{SignedVote, SigningError, SigningRequest, SigningState};
 pub use start::{ConsensusHandle, start};
+pub use traffic::PeerTraffic;
+pub use watchdog::ConnectionWatchdog;
 
 /// A `tracing` filter that hides the engine's routine logging, which is not meant for operators. It also silences the
 /// engine's channel to the application, which only ever logs that the application has stopped. Other parts of the
 /// engine can still log a similar message at shutdown.
-pub const QUIET: &str = "arc_malachitebft=warn,arc_malachitebft_app_channel=off,libp2p=warn";
+///
+/// The engine's network logs every failed dial, refused connection and unsent message, several times a second while a
+/// peer is away. The filter hides these too, because the node logs once when a peer goes and once when it is back.
+pub const QUIET: &str = "arc_malachitebft=warn,arc_malachitebft_app_channel=off,arc_malachitebft_network=off,\
+                         arc_malachitebft_discovery=off,libp2p=warn,libp2p_gossipsub=off";
 
-/// Like [`QUIET`], but for a node without peers, which would otherwise log an error for every block it cannot publish.
-pub const QUIET_ALONE: &str =
-    "arc_malachitebft=warn,arc_malachitebft_app_channel=off,arc_malachitebft_network=off,libp2p=warn";
+/// The filter for a node without peers. It equals [`QUIET`], because a node can gain peers while it runs.
+pub const QUIET_ALONE: &str = QUIET;
 
 /// Returns the engine's metrics in the Prometheus text format. If `node_safety_failure` is 1, an operator must
 /// intervene.

@@ -1,11 +1,12 @@
 //! The node's handle to running consensus. It stays valid across engine restarts.
 
 use crate::{
-    config::NodeName,
+    config::{NodeName, PeerAddress},
     engine::context::{LedgerContext, StreamPart},
     gossip::MAX_MESSAGE_BYTES,
     role::VotingRole,
     streams::new_stream_id,
+    traffic::TrafficCounter,
 };
 use arc_malachitebft_app::streaming::{StreamContent, StreamMessage};
 use arc_malachitebft_app_channel::{NetworkMsg, NetworkRequest};
@@ -24,6 +25,9 @@ pub(crate) struct RunningEngine {
     pub(crate) network: mpsc::Sender<NetworkMsg<LedgerContext>>,
     pub(crate) requests: mpsc::Sender<NetworkRequest>,
     pub(crate) restart: Arc<Notify>,
+    pub(crate) traffic: TrafficCounter,
+    /// The peers with which the next engine starts.
+    pub(crate) peers: watch::Sender<Vec<PeerAddress>>,
 }
 
 impl ConsensusLink {
@@ -40,12 +44,7 @@ impl ConsensusLink {
 
     /// Returns the connected nodes. The list is empty once consensus has ended.
     pub async fn peers(&self) -> Vec<NodeName> {
-        let requests = self.0.borrow().requests.clone();
-        if requests.is_closed() {
-            return Vec::new();
-        }
-        let dump = NetworkRequest::dump_state(&requests).await.ok().flatten();
-        dump.iter().flat_map(|dump| dump.peers.keys()).filter_map(|id| NodeName::of_peer_id(&id.to_bytes())).collect()
+        self.connections().await.iter().map(|connection| connection.name).collect()
     }
 
     /// Restarts the engine with new connections. It recovers its votes as it would after a crash.

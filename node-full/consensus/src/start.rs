@@ -14,6 +14,7 @@ use crate::{
     link::{ConsensusLink, RunningEngine},
     pace::ClaimedPeerHeight,
     role::{ChainStatus, VotingRole, choose_role, predict_role, remove_wal, wal_path},
+    traffic::TrafficCounter,
 };
 use arc_malachitebft_app::types::Keypair;
 use arc_malachitebft_app_channel::{
@@ -48,7 +49,7 @@ pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<Consen
     crate::create_private_folder(&config.folder).map_err(Error::Disk)?;
     config.listen = probe_listen_address(config.listen).map_err(Error::Listen)?;
     let (engine, app) = launch(&config, chain).await?;
-    let (running, link) = watch::channel(engine.running());
+    let (running, link) = watch::channel(engine.running(&config));
     let (stop, stopped) = oneshot::channel();
     let (name, listen) = (config.node_name(), config.listen);
     let task = tokio::spawn(async move {
@@ -107,8 +108,9 @@ async fn supervise<C: Chain>(
             Err(error) => return Err(error),
         }
         wait_until_released(config).await?;
-        (engine, app) = launch(config, Arc::clone(&chain)).await?;
-        running.send_replace(engine.running());
+        let config = Config { peers: running.borrow().peers.borrow().clone(), ..config.clone() };
+        (engine, app) = launch(&config, Arc::clone(&chain)).await?;
+        running.send_replace(engine.running(&config));
     }
 }
 
@@ -171,6 +173,7 @@ impl Drop for ConsensusHandle {
 struct Engine {
     channels: Channels<LedgerContext>,
     actors: EngineActors,
+    traffic: TrafficCounter,
     role: VotingRole,
     restart: Arc<Notify>,
     signer: Option<GuardedSigner>,
@@ -216,15 +219,19 @@ impl Engine {
             RequestContext::new(16),
         );
         let (channels, handle) = started.await.map_err(|error| Error::Engine(error.to_string()))?;
-        Ok(Self { channels, actors: EngineActors::new(handle)?, role, restart: Arc::default(), signer })
+        let actors = EngineActors::new(handle)?;
+        let traffic = TrafficCounter::attach(&actors.network).await?;
+        Ok(Self { channels, actors, traffic, role, restart: Arc::default(), signer })
     }
 
-    fn running(&self) -> RunningEngine {
+    fn running(&self, config: &Config) -> RunningEngine {
         RunningEngine {
             role: self.role,
             restart: Arc::clone(&self.restart),
             network: self.channels.network.clone(),
             requests: self.channels.net_requests.clone(),
+            traffic: self.traffic.clone(),
+            peers: watch::Sender::new(config.peers.clone()),
         }
     }
 

@@ -26,6 +26,7 @@ pub mod network_file;
 pub mod node;
 pub mod notices;
 pub mod objects;
+pub mod peer_list;
 pub mod peers;
 pub mod pool;
 pub mod postgres;

@@ -10,7 +10,7 @@ use crate::{
     genesis_file::{self, GenesisFile, GenesisValidatorEntry, MemberEntry, Role, first_anchor},
     index::{LedgerIndex, tables},
     lag::ReplicationLag,
-    network_file::NetworkConfigFile,
+    peer_list,
     pool::{BundleOutcome, EventBundle, EventReceipt},
     postgres::PostgresDatabase,
     reindex,
@@ -62,7 +62,8 @@ pub struct Node {
     clock: Clock,
     ledger: Arc<Ledger>,
     author: EventSigner,
-    peers: Vec<PeerAddress>,
+    /// None until the node has had a peer.
+    peers: Mutex<Option<Vec<PeerAddress>>>,
     database: Option<Arc<PostgresDatabase>>,
     archive: Option<Arc<ArchiveClient>>,
     /// None until the node is started.
@@ -190,7 +191,7 @@ impl Node {
         let ledger = Arc::new(Ledger::new(store, clock.clone(), role)?);
         chain::require_known_rules(chain::tip(&ledger.view())?.fields().map_or(0, |fields| fields.rules_version))?;
         let peers = peers(&folder, &config)?;
-        peers.iter().filter_map(PeerAddress::name).for_each(|name| ledger.peers().add_listed(name));
+        ledger.peers().set_listed(&peers);
         Ok(Self {
             anchors: AnchorTracker::open(&folder, &anchor, &ledger.view()),
             folder,
@@ -200,7 +201,7 @@ impl Node {
             clock,
             ledger,
             author,
-            peers,
+            peers: Mutex::new(Some(peers).filter(|peers| !peers.is_empty())),
             database,
             archive,
             link: Mutex::default(),
@@ -215,7 +216,7 @@ impl Node {
         let node_key = keyring::secret_or_new(&self.folder, NODE_KEY)?;
         let mut config = medproof_consensus::Config::alone(validator, node_key, self.folder.signing());
         config.listen = self.config.consensus.listen;
-        config.peers.clone_from(&self.peers);
+        config.peers = self.peers();
         let handle =
             medproof_consensus::start(config, Arc::clone(&self.ledger)).await.map_err(consensus_errors::from_error)?;
         *self.link.lock().unwrap_or_else(PoisonError::into_inner) = Some(handle.link());
@@ -287,9 +288,24 @@ impl Node {
         &self.author
     }
 
-    /// Returns true if the node has no peers.
+    /// Returns true if the node has had no peers since it was opened, so that no other node can hold its pending events.
     pub fn is_alone(&self) -> bool {
-        self.peers.is_empty()
+        self.peers.lock().unwrap_or_else(PoisonError::into_inner).is_none()
+    }
+
+    /// Returns the nodes that this node connects to.
+    pub fn peers(&self) -> Vec<PeerAddress> {
+        self.peers.lock().unwrap_or_else(PoisonError::into_inner).clone().unwrap_or_default()
+    }
+
+    /// Reads the peers from the data folder again. Keeps the current ones if a file is invalid.
+    pub fn reload_peers(&self) -> Result {
+        let peers = peers(&self.folder, &Config::load(&self.folder)?)?;
+        if peers != self.peers() {
+            self.ledger.peers().set_listed(&peers);
+            *self.peers.lock().unwrap_or_else(PoisonError::into_inner) = Some(peers);
+        }
+        Ok(())
     }
 
     /// Returns the link to the consensus engine, once the node has started.
@@ -536,15 +552,12 @@ pub fn peer_name(folder: &DataFolder) -> Result<NodeName> {
     Ok(NodeName(key.verifying_key().to_bytes()))
 }
 
-/// Returns the peers of the node in `folder`: those in its configuration, plus the other nodes in its network file.
+/// Returns the peers of the node in `folder`: all listed nodes except itself.
 pub fn peers(folder: &DataFolder, config: &Config) -> Result<Vec<PeerAddress>> {
-    let parsed = config.consensus.peers.iter().map(|peer| peer.parse().map_err(consensus_errors::from_error));
-    let mut peers = parsed.collect::<Result<Vec<PeerAddress>>>()?;
-    for entry in NetworkConfigFile::load_from_folder(folder)?.iter().flat_map(|file| &file.nodes) {
-        let peer = entry.peer()?;
-        if peer.name() != Some(peer_name(folder)?) && peers.iter().all(|known| known.name() != peer.name()) {
-            peers.push(peer);
-        }
+    let mut peers = peer_list::listed(folder, config)?;
+    if !peers.is_empty() {
+        let own = peer_name(folder)?;
+        peers.retain(|peer| peer.name() != Some(own));
     }
     Ok(peers)
 }

@@ -19,6 +19,7 @@ use medproof_core::{
     leaf::Leaf,
 };
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// A status report with claims: signatures that prove who owns the sending node.
 #[derive(Debug, Deserialize, Serialize)]
@@ -43,6 +44,10 @@ pub struct StatusReport {
     pub version: String,
     /// The newest rules version that the node's software implements.
     pub rules_version: u32,
+    /// The [short names](short_name) of the connected peers. Older versions do not send them.
+    pub connections: Option<BTreeSet<u32>>,
+    /// The height at which a restored validator last voted.
+    pub voted_height: Option<u64>,
 }
 
 /// Signing state of the node's validator key.
@@ -111,6 +116,11 @@ pub fn claim(chain_id: &Digest, node: NodeName) -> Vec<u8> {
     [&b"medproof node claim"[..], &chain_id.0, &node.0].concat()
 }
 
+/// Returns the first four bytes of a node's name. Full names would exceed the report size that older versions accept.
+pub const fn short_name(NodeName([a, b, c, d, ..]): NodeName) -> u32 {
+    u32::from_be_bytes([a, b, c, d])
+}
+
 fn is_signed(key: &PublicKey, claim: &[u8], signature: &str) -> bool {
     from_hex(signature).is_some_and(|signature| key.verify(claim, &Signature(signature)))
 }
@@ -133,6 +143,8 @@ mod tests {
                 signing: SigningStatus::Yes,
                 version: version.into(),
                 rules_version: 1,
+                connections: Some((u32::MAX - 255..=u32::MAX).collect()),
+                voted_height: None,
             };
             SignedReport::new(report, &own, &key, None).to_bytes()
         };

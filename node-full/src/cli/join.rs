@@ -84,7 +84,8 @@ impl JoinCommand {
         let message = match &fingerprint {
             None => OutputMessage::new("cli.join.pass-on").with("count", file.missing()),
             Some(print) => OutputMessage::new(if entry.validator.is_some() { "cli.join" } else { "cli.join.later" })
-                .with("fingerprint", print),
+                .with("fingerprint", print)
+                .with("address", &entry.peer),
         };
         let view = json!({ "peer": entry.peer, "member": entry.member, "missing": file.missing(), "fingerprint": fingerprint });
         let answer = CommandOutput::message(message.with("path", self.file.display()), view);
@@ -189,7 +190,7 @@ fn fingerprint(file: &NetworkConfigFile) -> error::Result<String> {
 
 /// Derives the listen address from the advertised `address`. Listens on all interfaces unless `address` is loopback,
 /// because the node may be behind a router.
-fn listen_for(address: &str) -> error::Result<SocketAddr> {
+pub(super) fn listen_for(address: &str) -> error::Result<SocketAddr> {
     let wrong = || NodeError::new(Code::CliJoinAddress).with("address", address);
     let (host, port) = address.rsplit_once(':').filter(|_| address.parse::<PeerAddress>().is_ok()).ok_or_else(wrong)?;
     let is_name = !host.is_empty() && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte));

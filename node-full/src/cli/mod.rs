@@ -66,6 +66,7 @@ mod parameters;
 mod patient;
 mod patient_bundle;
 mod patient_edit;
+mod peer;
 mod postgres;
 mod print_labels;
 mod progress;
@@ -128,6 +129,9 @@ enum Command {
     Init(init::InitCommand),
     Entry(entry::GenesisEntryCommand),
     Join(join::JoinCommand),
+    /// Add and remove the nodes that this node connects to, without a restart.
+    #[command(subcommand)]
+    Peer(peer::PeerCommand),
     Run(run::RunArgs),
     /// Show every node of the chain and any problems.
     Status,
@@ -306,6 +310,7 @@ impl Command {
             Self::Init(init) => init.perform(context),
             Self::Entry(entry) => entry.perform(context),
             Self::Join(join) => join.perform(context),
+            Self::Peer(peer) => peer.perform(context),
             Self::Run(run) => run.perform(context),
             Self::Status => status::perform(context),
             Self::Clock(clock) => clock.perform(context),

@@ -118,6 +118,8 @@ pub(super) async fn serve_until_stopped(
         Some(config) => Some(serve(router, &config).await?),
         None => None,
     };
+    let peer_reload =
+        network::reload_peers(Arc::clone(&node)).map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))?;
     let background_tasks = [
         tokio::spawn(Arc::clone(&app.services).run_maintenance()),
         tokio::spawn(Arc::clone(&app.services).run_record_commitments()),
@@ -134,6 +136,7 @@ pub(super) async fn serve_until_stopped(
         tokio::spawn(Arc::clone(app.auth()).run_cleanup()),
         tokio::spawn(Arc::clone(&app.witnesses).run()),
         tokio::spawn(network::watch(Arc::clone(&node), Arc::clone(&app.witnesses))),
+        tokio::spawn(peer_reload),
         tokio::spawn(replication::postgres::run(Arc::clone(&node))),
         tokio::spawn(replication::objects::run(Arc::clone(&node), Arc::clone(&app.witnesses))),
         tokio::spawn(save_mark_on_each_block(Arc::clone(&node))),

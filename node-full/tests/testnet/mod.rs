@@ -182,6 +182,14 @@ impl NodeHandle {
         metrics.lines().find_map(|line| line.strip_prefix("medproof_height ")).unwrap().parse().unwrap()
     }
 
+    /// Returns the values of a metric, in the order of their labels.
+    pub(crate) fn metric(&self, name: &str) -> Vec<u64> {
+        let metrics = String::from_utf8(self.get("/metrics").expect("a running node").1).unwrap();
+        let mut lines: Vec<_> = metrics.lines().filter(|line| line.split([' ', '{']).next() == Some(name)).collect();
+        lines.sort_unstable();
+        lines.iter().map(|line| line.rsplit(' ').next().unwrap().parse().unwrap()).collect()
+    }
+
     pub(crate) fn product(&self) -> &'static str {
         ["09504000059101", "09504000059118", "09504000059125", "09504000059132", "09504000059149"][self.number - 1]
     }

@@ -7,8 +7,9 @@ pub use crate::status::types::GaugeSample;
 
 use crate::status::types::{NodeWarning, WarningSeverity};
 use axum::http::Method;
-use medproof_basics::log_queue;
-use medproof_ledger::health::PeerHealth;
+use medproof_basics::{code::Code, log_queue};
+use medproof_consensus::PeerConnection;
+use medproof_ledger::health::{NetworkHealth, PeerHealth};
 use prometheus_client::{
     encoding::text::encode_registry,
     metrics::{
@@ -120,6 +121,23 @@ pub(crate) fn render_warnings(warnings: &[NodeWarning]) -> String {
     registry.register("warning", "1 for each active warning", active);
     registry.register("dropped_log_lines", "Log lines that were lost", ConstCounter::new(log_queue::dropped_lines()));
     encode(&registry).replace(" medproof_dropped_log_lines ", " medproof_dropped_log_lines_total ")
+}
+
+/// Encodes the metrics of the links between nodes as text.
+pub(crate) fn render_links(network: &NetworkHealth, connections: &[PeerConnection]) -> String {
+    let [up, votes] = [(); 2].map(|()| Family::<Labels, gauge::Gauge>::default());
+    for node in network.nodes.iter().filter(|node| !node.own) {
+        let link = connections.iter().find(|link| link.name.to_string().starts_with(&node.id));
+        up.get_or_create(&peer_labels(node)).set(link.is_some_and(|link| !link.is_unsubscribed).into());
+        votes.get_or_create(&peer_labels(node)).set(link.map_or(0, |link| saturate(link.traffic.votes)));
+    }
+    let behind = network.findings.iter().filter(|found| found.code == Code::NodePeerOneRoute.as_str()).count();
+    let behind = ConstGauge::new(saturate(behind as u64));
+    let mut registry = Registry::with_prefix("medproof");
+    registry.register("peer_link_up", "1 if this node sends its votes directly to that node", up);
+    registry.register("peer_link_votes", "Votes received over the current connection to that node", votes);
+    registry.register("validators_behind_one_member", "Validators that are reachable only through one member", behind);
+    encode(&registry)
 }
 
 fn peer_labels(node: &PeerHealth) -> Labels {

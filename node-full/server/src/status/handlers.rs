@@ -63,6 +63,7 @@ pub(crate) async fn metrics(
     }
     let text = app.auth().metrics.render(&gauges) + &metrics::render_peers(&network.nodes);
     let text = text + &metrics::render_warnings(&warnings);
+    let text = text + &metrics::render_links(&network, &network::connections(&app.node).await);
     Ok(response::bytes(text.into_bytes(), "text/plain; version=0.0.4; charset=utf-8"))
 }
 

@@ -1,7 +1,9 @@
 //! The health of the chain's nodes, with member names and messages in the caller's language.
 
+mod reload;
 mod watch;
 
+pub use reload::reload_peers;
 pub use watch::watch;
 
 use crate::public::service::witnesses::WitnessClient;
@@ -11,27 +13,33 @@ use medproof_basics::{
     keyring::{public_key, to_hex},
     messages::{self, Language},
 };
-use medproof_consensus::VotingRole;
+use medproof_consensus::{PeerConnection, VotingRole};
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
     chain,
-    health::{HealthProblem, NetworkHealth, PeerHealth},
+    health::{HealthProblem, NetworkHealth, NodeCondition, PeerHealth},
     index::LedgerIndex,
     node::{Node, peer_name, validator_key},
-    peers::{NetworkStatus, NodeStatus},
+    peers::{NetworkStatus, NodeStatus, RestoreOutlook},
     report::{NodeOwner, SigningStatus, StatusReport},
 };
 use medproof_rules::RULES_VERSION;
-use std::{collections::BTreeMap, time::Instant};
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
 
 /// Returns the status of every node and the problems found.
 pub(crate) fn health(node: &Node, witnesses: &WitnessClient, language: Language) -> Result<NetworkHealth> {
     let (survey, view) = (network_status(node)?, node.view());
     let to_health = |(place, one)| peer_health(one, place == 0, survey.height, &LedgerIndex::new(&view), language);
-    let mut nodes = survey.nodes.iter().enumerate().map(to_health).collect::<Vec<_>>();
-    nodes.sort_by_key(|one| (one.power == 0, one.member.is_none(), one.member));
+    let mut pairs: Vec<_> = survey.nodes.iter().zip(survey.nodes.iter().enumerate().map(to_health)).collect();
+    pairs.sort_by_key(|(_, one)| (one.power == 0, one.member.is_none(), one.member));
+    let nodes: Vec<_> = pairs.iter().map(|(_, one)| one.clone()).collect();
     let mut findings = Vec::new();
-    if !survey.has_quorum {
+    if !survey.has_quorum && survey.is_isolated {
+        findings.push(finding("node.isolated", &[], language));
+    } else if !survey.has_quorum {
         let missing: Vec<&str> = nodes.iter().filter(|one| one.power > 0 && !one.votes).map(|one| &*one.name).collect();
         let comma = if language == Language::Chinese { "、" } else { ", " };
         findings.push(finding("node.quorum-lost", &[("name", missing.join(comma))], language));
@@ -44,13 +52,39 @@ pub(crate) fn health(node: &Node, witnesses: &WitnessClient, language: Language)
     for lag in node.lags().filter(|lag| lag.is_late()) {
         findings.push(finding("node.server-late", &[("name", lag.name.to_owned())], language));
     }
-    for one in nodes.iter().filter(|one| !one.condition.is_healthy()) {
+    findings.extend(peer_findings(&survey, &pairs, language));
+    Ok(NetworkHealth { quorum: survey.has_quorum, nodes, findings })
+}
+
+/// Returns the problems of individual nodes.
+fn peer_findings(
+    survey: &NetworkStatus,
+    nodes: &[(&NodeStatus, PeerHealth)],
+    language: Language,
+) -> Vec<HealthProblem> {
+    let mut findings = Vec::new();
+    for (status, one) in nodes.iter().filter(|(_, one)| !one.condition.is_healthy()) {
         let seconds = (one.clock_ms.unwrap_or(0).unsigned_abs() + 500) / 1_000;
         let values =
             [("name", one.name.clone()), ("seconds", seconds.to_string()), ("count", one.lag.unwrap_or(0).to_string())];
-        findings.push(finding(one.condition.code(), &values, language));
+        let code = match (one.condition == NodeCondition::Restored).then(|| survey.outlook(status)) {
+            Some(RestoreOutlook::Waiting) => "node.peer.restored-waiting",
+            Some(RestoreOutlook::Stuck) => "node.peer.restored-stuck",
+            Some(RestoreOutlook::Resumes) | None => one.condition.code(),
+        };
+        findings.push(finding(code, &values, language));
     }
-    Ok(NetworkHealth { quorum: survey.has_quorum, nodes, findings })
+    let label = |name| nodes.iter().find(|(status, _)| status.name == Some(name)).map(|(_, one)| one.name.clone());
+    for (name, relay) in survey.sole_relays.iter().filter_map(|(name, relay)| label(*name).zip(label(*relay))) {
+        findings.push(finding(Code::NodePeerOneRoute.as_str(), &[("name", name), ("member", relay)], language));
+    }
+    findings
+}
+
+/// Returns this node's connections, or none if the engine is too busy to answer.
+pub(crate) async fn connections(node: &Node) -> Vec<PeerConnection> {
+    let Some(link) = node.link() else { return Vec::new() };
+    tokio::time::timeout(ENGINE_TIMEOUT, link.connections()).await.unwrap_or_default()
 }
 
 /// Returns the reason why a pending event is not in a block yet.
@@ -75,16 +109,19 @@ pub(super) fn network_status(node: &Node) -> Result<NetworkStatus> {
 }
 
 fn report(node: &Node) -> Result<StatusReport> {
+    let role = node.link().filter(|link| !link.has_ended()).map(|link| link.role());
     Ok(StatusReport {
         height: chain::tip(&node.view())?.height().0,
         time_ms: node.clock().now().0,
-        signing: match node.link().filter(|link| !link.has_ended()).map(|link| link.role()) {
+        signing: match role {
             Some(VotingRole::Validator) => SigningStatus::Yes,
             Some(VotingRole::LostLog(_)) => SigningStatus::Later,
             _ => SigningStatus::No,
         },
         version: env!("CARGO_PKG_VERSION").into(),
         rules_version: RULES_VERSION,
+        connections: Some(node.ledger().peers().connections()),
+        voted_height: if let Some(VotingRole::LostLog(height)) = role { Some(height.0) } else { None },
     })
 }
 
@@ -127,4 +164,5 @@ fn finding(code: &str, values: &[(&str, String)], language: Language) -> HealthP
     }
 }
 
+const ENGINE_TIMEOUT: Duration = Duration::from_secs(2);
 const ID_DIGITS: usize = 12;

@@ -7,11 +7,12 @@ use medproof_basics::{
     folder,
     messages::Language,
 };
+use medproof_consensus::ConnectionWatchdog;
 use medproof_ledger::{
     health::HealthProblem,
     index::LedgerIndex,
-    network_file::NetworkConfigFile,
     node::{Node, peer_name, validator_key},
+    peer_list::known_owners,
     report::{NodeOwner, SignedReport, claim},
 };
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
@@ -19,12 +20,14 @@ use tokio::time::MissedTickBehavior;
 
 /// Monitors the network until the node stops.
 pub async fn watch(node: Arc<Node>, witnesses: Arc<WitnessClient>) {
-    let (mut owners, mut finding_log, mut silent_ticks) = (load_owners(&node), ProblemLog::default(), 0);
+    load_owners(&node);
+    let (mut owners, mut finding_log, mut watchdog) =
+        (BTreeMap::new(), ProblemLog::default(), ConnectionWatchdog::default());
     let mut tick = tokio::time::interval(Duration::from_secs(1));
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         tick.tick().await;
-        let done = exchange(&node, &mut silent_ticks).await.and_then(|()| {
+        let done = exchange(&node, &mut watchdog).await.and_then(|()| {
             finding_log.log(health(&node, &witnesses, Language::English)?.findings);
             save_owners(&node, &mut owners)
         });
@@ -34,21 +37,15 @@ pub async fn watch(node: Arc<Node>, witnesses: Arc<WitnessClient>) {
     }
 }
 
-/// Records the connected peers and sends them this node's status report.
-///
-/// Reconnects if nothing arrives from any peer, because the consensus engine keeps a dead connection open even when its
-/// pings fail.
-async fn exchange(node: &Node, silent_ticks: &mut u64) -> Result {
+/// Updates and repairs the connections, records them, and sends this node's status report.
+async fn exchange(node: &Node, watchdog: &mut ConnectionWatchdog) -> Result {
     let Some(link) = node.link().filter(|_| !node.is_alone()) else { return Ok(()) };
-    let (connected, survey) = (link.peers().await, network_status(node)?);
+    link.set_peers(node.peers()).await;
+    let survey = network_status(node)?;
+    let (connected, relays) = (watchdog.tick(&link, &survey.silent_peers()).await, survey.find_sole_relays());
     node.ledger().peers().tick(&connected, survey.height);
-    *silent_ticks = if survey.are_all_peers_silent() { *silent_ticks + 1 } else { 0 };
-    if *silent_ticks % RECONNECT_EVERY == LOGGED_AFTER {
-        tracing::warn!("nothing arrives from any peer: this node connects anew");
-        link.restart();
-    } else if !connected.is_empty() {
-        link.broadcast(signed_report(node)?.to_bytes().into()).await;
-    }
+    node.ledger().peers().record_relays(relays);
+    link.broadcast(signed_report(node)?.to_bytes().into()).await;
     Ok(())
 }
 
@@ -60,19 +57,10 @@ fn signed_report(node: &Node) -> Result<SignedReport> {
 }
 
 /// Loads the owner (member and validator) of each peer, so that peers can be named before they send a status report.
-///
-/// Owners are loaded from the network file and from saved status reports. The return value has only the owners from the
-/// saved reports. If either source is missing, the node just shows fewer names.
-fn load_owners(node: &Node) -> BTreeMap<String, NodeOwner> {
-    let saved = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    let saved: BTreeMap<String, NodeOwner> = saved.unwrap_or_default();
-    let entries =
-        NetworkConfigFile::load_from_folder(node.folder()).ok().flatten().into_iter().flat_map(|file| file.nodes);
-    let listed = entries
-        .filter_map(|entry| Some((entry.name()?, NodeOwner { member: entry.member, validator: entry.validator })));
-    let reported = saved.iter().filter_map(|(name, owner)| Some((name.parse().ok()?, owner.clone())));
-    listed.chain(reported).for_each(|(name, owner)| node.ledger().peers().set_initial_owner(name, owner));
-    saved
+pub(super) fn load_owners(node: &Node) {
+    known_owners(node.folder())
+        .into_iter()
+        .for_each(|(name, owner)| node.ledger().peers().set_initial_owner(name, owner));
 }
 
 fn save_owners(node: &Node, saved: &mut BTreeMap<String, NodeOwner>) -> Result {
@@ -106,9 +94,6 @@ impl ProblemLog {
         }
     }
 }
-
-/// Ticks between reconnection attempts.
-const RECONNECT_EVERY: u64 = 60;
 
 /// Ticks before a problem is logged. A node that starts or wakes up needs a moment to hear from its peers.
 const LOGGED_AFTER: u64 = 4;

@@ -1,15 +1,17 @@
 //! Tracks the status reports of other nodes. The reports show which validators are voting, whose clock is wrong, and
 //! whether there is a quorum.
 
+mod topology;
+
 use crate::{
     health::NodeCondition,
-    report::{NodeOwner, SigningStatus, StatusReport},
+    report::{NodeOwner, SigningStatus, StatusReport, short_name},
 };
 use medproof_basics::keyring::to_hex;
-use medproof_consensus::NodeName;
+use medproof_consensus::{NodeName, PeerAddress};
 use medproof_core::{header::UnixMillis, validators::ValidatorSet};
 use std::{
-    collections::{BTreeMap, VecDeque},
+    collections::{BTreeMap, BTreeSet, VecDeque},
     time::{Duration, Instant},
 };
 
@@ -19,6 +21,8 @@ pub struct PeerTracker {
     known: BTreeMap<NodeName, PeerState>,
     /// The chain's height, sampled once a second over the last few seconds, oldest first.
     heights: VecDeque<u64>,
+    /// For each validator that depends on one member: that member's node, and for how many ticks this has lasted.
+    relays: BTreeMap<NodeName, (NodeName, u32)>,
 }
 
 #[derive(Debug, Default)]
@@ -42,8 +46,25 @@ pub struct NetworkStatus {
     pub nodes: Vec<NodeStatus>,
     /// True if enough validators are voting to decide a block.
     pub has_quorum: bool,
+    /// True if this node has no connection and the others could form a quorum without it, so that it cannot tell
+    /// whether the chain continues.
+    pub is_isolated: bool,
+    /// Each validator that is reachable only through one member, with that member's node.
+    pub sole_relays: BTreeMap<NodeName, NodeName>,
     /// The chain's height.
     pub height: u64,
+    set: ValidatorSet,
+}
+
+/// The prospect that a restored validator votes again. It first needs the block on which it last voted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RestoreOutlook {
+    /// Another node has that block, or the others can decide it.
+    Resumes,
+    /// It depends on nodes that are missing now.
+    Waiting,
+    /// No node has that block, and the other validators are too few to decide it.
+    Stuck,
 }
 
 /// The status of one node, or of a validator whose node is unknown.
@@ -64,9 +85,19 @@ pub struct NodeStatus {
 }
 
 impl PeerTracker {
-    /// Records a node from the configuration.
-    pub(crate) fn add_listed(&mut self, name: NodeName) {
+    /// Replaces the nodes from the configuration.
+    pub(crate) fn set_listed(&mut self, peers: &[PeerAddress]) {
+        self.known.values_mut().for_each(|peer| peer.is_listed = false);
+        peers.iter().filter_map(PeerAddress::name).for_each(|name| self.add_listed(name));
+    }
+
+    fn add_listed(&mut self, name: NodeName) {
         self.known.entry(name).or_default().is_listed = true;
+    }
+
+    /// Returns the short names of the connected peers.
+    pub fn connections(&self) -> BTreeSet<u32> {
+        self.known.iter().filter(|(_, peer)| peer.is_connected).map(|(name, _)| short_name(*name)).collect()
     }
 
     /// Records the owner of node `name`, unless a report from that node has already been received.
@@ -103,12 +134,20 @@ impl PeerTracker {
 
     /// Records the connected peers and the chain's height. Called once a second.
     pub fn tick(&mut self, connected: &[NodeName], height: u64) {
-        connected.iter().for_each(|name| self.add_listed(*name));
+        for name in connected {
+            self.known.entry(*name).or_default();
+        }
         self.known.iter_mut().for_each(|(name, peer)| peer.is_connected = connected.contains(name));
         self.heights.push_back(height);
         if self.heights.len() > BEHIND_TICKS {
             self.heights.pop_front();
         }
+    }
+
+    /// Records the result of [`NetworkStatus::find_sole_relays`]. Called once a second.
+    pub fn record_relays(&mut self, relays: BTreeMap<NodeName, NodeName>) {
+        let ticks = |name| self.relays.get(&name).map_or(1, |(_, ticks)| ticks.saturating_add(1));
+        self.relays = relays.into_iter().map(|(name, relay)| (name, (relay, ticks(name)))).collect();
     }
 
     /// Computes the status of all nodes. `set` is the validator set that signs the next block.
@@ -122,7 +161,8 @@ impl PeerTracker {
             set.validators().iter().map(|one| (to_hex(&one.key.0), one.power)).collect();
         let own_height = report.height;
         let own = PeerState { owner, newest: Some((now, report)), ..PeerState::default() };
-        let shown = self.known.iter().filter(|(_, peer)| peer.is_listed || peer.fresh(now).is_some());
+        let shown =
+            self.known.iter().filter(|(_, peer)| peer.is_listed || peer.is_connected || peer.fresh(now).is_some());
         let mut nodes: Vec<NodeStatus> =
             [(&name, &own)].into_iter().chain(shown).map(|(name, peer)| peer.status(*name, &powers, now)).collect();
         let reporting = || {
@@ -141,7 +181,13 @@ impl PeerTracker {
         let voting = powers
             .iter()
             .filter(|(key, _)| nodes.iter().any(|node| node.owner.validator.as_ref() == Some(key) && node.votes()));
-        NetworkStatus { has_quorum: set.is_quorum(voting.map(|(_, power)| u64::from(*power)).sum()), nodes, height }
+        let has_quorum = set.is_quorum(voting.map(|(_, power)| u64::from(*power)).sum());
+        let others = powers.iter().filter(|(key, _)| own.owner.validator.as_ref() != Some(key));
+        let is_isolated =
+            self.connections().is_empty() && set.is_quorum(others.map(|(_, power)| u64::from(*power)).sum());
+        let lasting = self.relays.iter().filter(|(_, (_, ticks))| *ticks >= RELAY_TICKS);
+        let sole_relays = lasting.map(|(name, (relay, _))| (*name, *relay)).collect();
+        NetworkStatus { nodes, has_quorum, is_isolated, sole_relays, height, set: set.clone() }
     }
 
     /// Returns a status for each validator key that none of `nodes` claims. Such a key may belong to a node that has
@@ -189,10 +235,36 @@ impl PeerState {
 }
 
 impl NetworkStatus {
-    /// Returns true if at least one peer is connected and all connected peers have stopped sending reports.
-    pub fn are_all_peers_silent(&self) -> bool {
-        let others = || self.nodes.iter().skip(1).filter(|node| node.condition != NodeCondition::Unreachable);
-        others().next().is_some() && others().all(|node| node.condition == NodeCondition::Silent)
+    /// Returns the connected peers that have stopped sending reports.
+    pub fn silent_peers(&self) -> Vec<NodeName> {
+        self.nodes.iter().filter(|node| node.condition == NodeCondition::Silent).filter_map(|node| node.name).collect()
+    }
+
+    /// Finds the validators that are reachable only through one member at this moment.
+    pub fn find_sole_relays(&self) -> BTreeMap<NodeName, NodeName> {
+        topology::sole_relays(&self.nodes)
+    }
+
+    /// Determines whether the restored validator `node` will vote again.
+    pub fn outlook(&self, node: &NodeStatus) -> RestoreOutlook {
+        let newest = self.nodes.iter().filter_map(|node| Some(node.report.as_ref()?.height)).max().unwrap_or(0);
+        let lacks_block = |node: &NodeStatus| {
+            node.report.as_ref().is_some_and(|report| {
+                report.signing == SigningStatus::Later && report.voted_height.is_none_or(|voted| voted > newest)
+            })
+        };
+        if self.has_quorum || !lacks_block(node) {
+            return RestoreOutlook::Resumes;
+        }
+        let able = self.nodes.iter().filter(|node| !lacks_block(node) && node.condition != NodeCondition::NotSigning);
+        // An absent node may have the block, and a node that catches up may find that it can vote.
+        let is_settled =
+            self.nodes.iter().all(|node| node.report.as_ref().is_some_and(|report| report.height == newest));
+        if is_settled && !self.set.is_quorum(able.map(|node| u64::from(node.power)).sum()) {
+            RestoreOutlook::Stuck
+        } else {
+            RestoreOutlook::Waiting
+        }
     }
 }
 
@@ -244,6 +316,10 @@ pub(crate) const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
 /// [`REPORT_TIMEOUT`], or a node that has stopped would briefly be shown as behind.
 const BEHIND_TICKS: usize = 8;
 
+/// The number of seconds for which a validator must depend on one member before it is flagged. A starting node opens its
+/// connections one by one.
+const RELAY_TICKS: u32 = 4;
+
 /// Maximum number of tracked nodes. The limit is needed because a malicious peer can make up node names. Configured
 /// nodes are always tracked.
 const MAX_NODES: usize = 512;
@@ -259,8 +335,15 @@ mod tests {
 
     fn node(number: u8, ahead_s: i64) -> (NodeName, NodeOwner, StatusReport) {
         let time_ms = NOW_MS.saturating_add_signed(ahead_s * 1_000);
-        let report =
-            StatusReport { height: 9, time_ms, signing: SigningStatus::Yes, version: String::new(), rules_version: 1 };
+        let report = StatusReport {
+            height: 9,
+            time_ms,
+            signing: SigningStatus::Yes,
+            version: String::new(),
+            rules_version: 1,
+            connections: None,
+            voted_height: None,
+        };
         (NodeName([number; 32]), NodeOwner { member: None, validator: Some(to_hex(&[number; 32])) }, report)
     }
 
@@ -271,6 +354,11 @@ mod tests {
         connected: &[u8],
         later: Duration,
     ) -> (Vec<NodeCondition>, bool) {
+        let survey = survey(reports, connected, later);
+        (survey.nodes.iter().map(|node| node.condition).collect(), survey.has_quorum)
+    }
+
+    fn survey(reports: &[(NodeName, NodeOwner, StatusReport)], connected: &[u8], later: Duration) -> NetworkStatus {
         let (mut peers, start) = (PeerTracker::default(), Instant::now());
         for (name, owner, report) in reports.iter().cloned() {
             peers.add_listed(name);
@@ -279,8 +367,44 @@ mod tests {
         let connected: Vec<_> = connected.iter().map(|number| NodeName([*number; 32])).collect();
         (0..BEHIND_TICKS).for_each(|_| peers.tick(&connected, 9));
         let set = ValidatorSet::new((0..4).map(|key| Validator { key: PublicKey([key; 32]), power: 1 }).collect());
-        let survey = peers.survey(node(0, 0), &set.expect("a set"), start + later);
-        (survey.nodes.iter().map(|node| node.condition).collect(), survey.has_quorum)
+        peers.survey(node(0, 0), &set.expect("a set"), start + later)
+    }
+
+    #[test]
+    fn a_restored_validator_is_promised_its_vote_only_if_it_can_get_its_block() {
+        let restored = |number, voted| {
+            let (name, owner, report) = node(number, 0);
+            (name, owner, StatusReport { signing: SigningStatus::Later, voted_height: Some(voted), ..report })
+        };
+        let outlook = |reports: &[_]| {
+            let survey = survey(reports, &[1], Duration::ZERO);
+            survey.outlook(survey.nodes.get(1).expect("node 1"))
+        };
+        assert_eq!(outlook(&[restored(1, 10), node(2, 0), node(3, 0)]), RestoreOutlook::Resumes);
+        assert_eq!(outlook(&[restored(1, 9)]), RestoreOutlook::Resumes);
+        assert_eq!(outlook(&[restored(1, 10), node(2, 0)]), RestoreOutlook::Waiting);
+        assert_eq!(outlook(&[restored(1, 10), restored(2, 9), node(3, 0)]), RestoreOutlook::Waiting);
+        assert_eq!(outlook(&[restored(1, 10), restored(2, 10), node(3, 0)]), RestoreOutlook::Stuck);
+    }
+
+    #[test]
+    fn validators_behind_one_member_are_found() {
+        // Node 0 reports no connections, like an older program. Node 4 is a follower of the member that runs node 1.
+        let cut_off = |links: [&[u8]; 4]| {
+            let linked = |(number, peers): (u8, &[u8])| {
+                let (name, mut owner, mut report) = node(number, 0);
+                owner.member = Some(u32::from(number % 3));
+                report.connections = Some(peers.iter().map(|peer| short_name(NodeName([*peer; 32]))).collect());
+                (name, owner, report)
+            };
+            let found =
+                survey(&(1..).zip(links).map(linked).collect::<Vec<_>>(), &[], Duration::ZERO).find_sole_relays();
+            found.into_keys().map(|NodeName([number, ..])| number).collect::<Vec<_>>()
+        };
+        assert!(cut_off([&[0, 2], &[1, 3, 4], &[2, 0], &[2]]).is_empty(), "a ring, and a follower with one link");
+        assert_eq!(cut_off([&[0, 2, 3], &[0, 1], &[1], &[0]]), [3]);
+        assert_eq!(cut_off([&[0, 2, 3], &[0, 1], &[1, 2], &[0]]), [3], "only one end claims the second link");
+        assert_eq!(cut_off([&[0, 2, 3], &[0, 1], &[1, 4], &[0, 3]]), [3], "two nodes of one member");
     }
 
     #[test]
