@@ -46,8 +46,8 @@ pub struct BackupManifest {
     pub file_hash: Digest,
 }
 
-impl Store {
-    /// Backs up the current state into a new folder, calling `progress` with the number of rows copied.
+impl StoreView {
+    /// Backs up this view into a new folder, calling `progress` with the number of rows copied.
     ///
     /// `key` encrypts the backup and should be the store's own key.
     pub fn backup_to(
@@ -56,14 +56,25 @@ impl Store {
         key: &StoreKey,
         progress: &mut dyn FnMut(u64),
     ) -> Result<BackupManifest, StoreError> {
-        let view = self.view();
         fs::create_dir(folder)?;
         let file = folder.join(STORE_FILE);
-        copy(&view, &file, key, progress)?;
+        copy(self, &file, key, progress)?;
         let (file_bytes, file_hash) = hash_file(&file)?;
-        let manifest = BackupManifest::from_view(&view, file_bytes, file_hash)?;
+        let manifest = BackupManifest::from_view(self, file_bytes, file_hash)?;
         write_atomically(&folder.join(MANIFEST_FILE), manifest.to_json().as_bytes())?;
         Ok(manifest)
+    }
+}
+
+impl Store {
+    /// Backs up the current view; see [`StoreView::backup_to`].
+    pub fn backup_to(
+        &self,
+        folder: &Path,
+        key: &StoreKey,
+        progress: &mut dyn FnMut(u64),
+    ) -> Result<BackupManifest, StoreError> {
+        self.view().backup_to(folder, key, progress)
     }
 
     /// Verifies a backup and restores it to a new store at `path`.

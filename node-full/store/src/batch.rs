@@ -50,10 +50,20 @@ impl Batch {
     pub(crate) fn try_append(&mut self, other: &Self) -> bool {
         let fits = self.runs.is_empty() || self.len_bytes + other.len_bytes <= MAX_BATCH_BYTES;
         if fits {
-            self.runs.extend_from_slice(&other.runs);
-            self.len_bytes += other.len_bytes;
+            self.append(other);
         }
         fits
+    }
+
+    /// Appends `other`. The caller bounds the size.
+    pub(crate) fn append(&mut self, other: &Self) {
+        self.runs.extend_from_slice(&other.runs);
+        self.len_bytes += other.len_bytes;
+    }
+
+    /// Returns the length of the encoded batch.
+    pub(crate) const fn len_bytes(&self) -> usize {
+        self.len_bytes
     }
 
     /// Returns true if the batch changes nothing.

@@ -54,18 +54,40 @@ pub struct UndecidedProposal {
     pub bytes: Vec<u8>,
 }
 
+/// The relation of a block to its parent.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Lineage {
+    /// The validators that the parent names certify the block, at a later time.
+    SameChain,
+    /// The block starts a successor chain with validators of its own.
+    Successor,
+}
+
+impl Lineage {
+    /// Returns true if `header` may come after `parent`.
+    pub(crate) fn links(self, parent: &Header, header: &Header) -> bool {
+        parent.chain_id() == header.chain_id()
+            && header.fields().is_some_and(|fields| fields.parent_hash == parent.hash())
+            && match self {
+                Self::SameChain => parent.next_set_hash() == header.set_hash() && parent.time() < header.time(),
+                Self::Successor => header.set_hash() == header.next_set_hash() && parent.log() == header.log(),
+            }
+    }
+}
+
 /// The result of validating a block against the store.
 pub(crate) struct CheckedBlock {
     pub(crate) fields: HeaderFields,
+    pub(crate) lineage: Lineage,
     pub(crate) tiles: Vec<TileRow>,
 }
 
 impl NewBlock {
     /// Validates the block against its header and verifies its certificate.
-    pub(crate) fn check(&self, view: &StoreView) -> Result<CheckedBlock, StoreError> {
+    pub(crate) fn check(&self, view: &StoreView, lineage: Lineage) -> Result<CheckedBlock, StoreError> {
         let fields = self.header.fields().ok_or(StoreError::Block(BlockError::Version))?;
-        self.check_parent(view, &fields)?;
-        self.check_certificate(view)?;
+        self.check_parent(view, &fields, lineage)?;
+        self.check_certificate(view, lineage)?;
         let known = self.next_set.as_ref().is_some_and(|set| *set.hash() == fields.next_set_hash);
         if !known && view.set(&fields.next_set_hash)?.is_none() {
             return Err(StoreError::Block(BlockError::Set));
@@ -80,28 +102,27 @@ impl NewBlock {
         if (tail.size(), tail.root()) != (fields.log_size, fields.log_root) {
             return Err(StoreError::Block(BlockError::Log { expected: tail.size(), found: fields.log_size }));
         }
-        Ok(CheckedBlock { fields, tiles })
+        Ok(CheckedBlock { fields, lineage, tiles })
     }
 
-    fn check_parent(&self, view: &StoreView, fields: &HeaderFields) -> Result<(), StoreError> {
+    fn check_parent(&self, view: &StoreView, fields: &HeaderFields, lineage: Lineage) -> Result<(), StoreError> {
         let expected = view.tip().map_or(Height(0), |tip| Height(tip.height().0 + 1));
         if fields.height != expected {
             return Err(StoreError::Block(BlockError::Height { expected, found: fields.height }));
         }
-        let follows = view.tip().is_none_or(|tip| {
-            *tip.chain_id() == fields.chain_id
-                && tip.hash() == fields.parent_hash
-                && *tip.next_set_hash() == fields.set_hash
-                && tip.time() < fields.time
-        });
+        let follows = view.tip().is_none_or(|tip| lineage.links(tip, &self.header));
         if follows { Ok(()) } else { Err(StoreError::Block(BlockError::Parent)) }
     }
 
-    fn check_certificate(&self, view: &StoreView) -> Result<(), StoreError> {
+    fn check_certificate(&self, view: &StoreView, lineage: Lineage) -> Result<(), StoreError> {
         match (&self.certificate, view.tip()) {
             (None, None) => Ok(()),
             (Some(certificate), Some(_)) => {
-                let set = view.set(self.header.set_hash())?.ok_or(StoreError::Block(BlockError::Set))?;
+                let set = match lineage {
+                    Lineage::SameChain => view.set(self.header.set_hash())?,
+                    Lineage::Successor => self.next_set.clone().filter(|set| set.hash() == self.header.set_hash()),
+                };
+                let set = set.ok_or(StoreError::Block(BlockError::Set))?;
                 certificate.verify(&self.header, &set).map_err(|error| StoreError::Block(BlockError::Certified(error)))
             }
             _ => Err(StoreError::Block(BlockError::Certificate)),

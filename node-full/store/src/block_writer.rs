@@ -2,7 +2,7 @@
 
 use crate::{
     batch::Batch,
-    block::{CheckedBlock, NewBlock},
+    block::{CheckedBlock, Lineage, NewBlock},
     error::StoreError,
     layers::Scan,
     log::{TILE_WIDTH, put_entry},
@@ -42,6 +42,9 @@ impl BlockWriter<'_> {
         }
         if let Some(set) = &self.block.next_set {
             batch.put(tables::SET, &set.hash().0, &set.to_wire())?;
+        }
+        if self.checked.lineage == Lineage::Successor {
+            batch.put(tables::SUCCESSOR, &height, &[])?;
         }
         if fields.set_hash != fields.next_set_hash {
             batch.put(tables::HANDOVER, &height, &[])?;

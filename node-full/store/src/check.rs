@@ -5,6 +5,7 @@
 //! leaves.
 
 use crate::{
+    block::Lineage,
     error::{DamageKind, StoreError},
     log::{LogTail, decode_tile},
     record::RecordId,
@@ -113,11 +114,13 @@ impl<'a> SectionChecker<'a> {
 
     fn chain(&mut self) -> Result<(), StoreError> {
         let mut previous: Option<Header> = None;
+        let successors = self.view.successors()?;
         self.total = self.view.tip().map_or(0, |tip| tip.height().0 + 1);
         for height in (0..self.total).map(Height) {
             let header = self.view.header(height)?.ok_or(absent(RecordId::Header(height)))?;
+            let lineage = if successors.contains(&height) { Lineage::Successor } else { Lineage::SameChain };
             let follows =
-                header.height() == height && previous.as_ref().is_none_or(|previous| follows(previous, &header));
+                header.height() == height && previous.as_ref().is_none_or(|previous| lineage.links(previous, &header));
             ensure(follows, RecordId::Header(height))?;
             check_certificate(self.view, &header)?;
             for hash in [header.set_hash(), header.next_set_hash()] {
@@ -211,13 +214,6 @@ impl<'a> SectionChecker<'a> {
         self.total = self.done;
         Ok(())
     }
-}
-
-fn follows(previous: &Header, header: &Header) -> bool {
-    previous.chain_id() == header.chain_id()
-        && previous.next_set_hash() == header.set_hash()
-        && previous.time() < header.time()
-        && header.fields().is_some_and(|fields| fields.parent_hash == previous.hash())
 }
 
 fn ensure(condition: bool, record: RecordId) -> Result<(), StoreError> {

@@ -44,7 +44,7 @@ impl Layers {
     /// Returns the names of all tables with the store's contents, including any `row.` prefix.
     pub(crate) fn table_names(&self) -> BTreeSet<&str> {
         let names = self.file.table_names().chain(self.flushing.table_names()).chain(self.active.table_names());
-        names.filter(|name| *name != tables::WAL).collect()
+        names.filter(|name| ![tables::WAL, tables::FEED].contains(name)).collect()
     }
 
     /// Returns the value under `key`. `record` names it in an error.

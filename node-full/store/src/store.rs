@@ -2,12 +2,13 @@
 
 use crate::{
     batch::Batch,
-    block::{NewBlock, UndecidedProposal},
+    block::{Lineage, NewBlock, UndecidedProposal},
     block_writer::BlockWriter,
     check::{CheckProgress, CheckReport, SECTIONS, SectionChecker},
     disk::{Disk, FileDisk, sync_folder_of},
     engine::Engine,
     error::{DamageKind, HeaderRef, StoreError, StoreVersion},
+    feed::WriteBarrier,
     layers::{Layers, RowVisitor},
     memtable::Memtable,
     published::PublishedState,
@@ -28,7 +29,7 @@ use std::{
     collections::BTreeMap,
     fmt, fs,
     path::Path,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
 };
 
 /// The store file format version that this build writes.
@@ -65,6 +66,7 @@ pub struct Store {
     shared: Arc<PublishedState>,
     /// Held from validating a block until it is written.
     committing: Mutex<()>,
+    barrier: OnceLock<Arc<dyn WriteBarrier>>,
 }
 
 impl Store {
@@ -132,13 +134,23 @@ impl Store {
     fn start(shared: PublishedState, folder: Option<Arc<dyn WalFolder>>, options: &StoreOptions) -> Self {
         let shared = Arc::new(shared);
         let queue = WriteQueue::new(Writer::new(Arc::clone(&shared), folder, options.cache_bytes));
-        Self { queue, shared, committing: Mutex::default() }
+        Self { queue, shared, committing: Mutex::default(), barrier: OnceLock::new() }
     }
 
     /// Makes the store use `remote` for data that is not in its file.
     pub fn with_remote(self, remote: RemoteSources) -> Result<Self, StoreError> {
         self.shared.publish(|_, current| *current = remote)?;
         Ok(self)
+    }
+
+    /// Makes writes of blocks and rows wait for `barrier` before they return. Only the first barrier counts.
+    pub fn set_barrier(&self, barrier: Arc<dyn WriteBarrier>) {
+        self.barrier.get_or_init(|| barrier);
+    }
+
+    /// Returns true if a barrier is set.
+    pub fn has_barrier(&self) -> bool {
+        self.barrier.get().is_some()
     }
 
     /// Returns a snapshot of the current state.
@@ -164,11 +176,21 @@ impl Store {
 
     /// Validates a block against its header and writes it atomically and durably.
     pub fn commit(&self, block: &NewBlock) -> Result<StoreView, StoreError> {
+        self.commit_as(block, Lineage::SameChain)
+    }
+
+    /// Like [`commit`](Self::commit), but for the first block of a successor chain. Its own `next_set` certifies it, and
+    /// its time may be before its parent's. The caller must have its own reason to trust the block.
+    pub fn commit_successor(&self, block: &NewBlock) -> Result<StoreView, StoreError> {
+        self.commit_as(block, Lineage::Successor)
+    }
+
+    fn commit_as(&self, block: &NewBlock, lineage: Lineage) -> Result<StoreView, StoreError> {
         let _committing = self.committing.lock().unwrap_or_else(PoisonError::into_inner);
         // The view is dropped before the write, so that it does not keep flushed memory and replaced pages alive.
         let batch = {
             let view = &self.view();
-            BlockWriter { view, block, checked: &block.check(view)? }.batch()?
+            BlockWriter { view, block, checked: &block.check(view, lineage)? }.batch()?
         };
         self.write(batch)
     }
@@ -248,8 +270,17 @@ impl Store {
         writer.write_to_file(|writer| writer.write_table(table, |sink| rows(&mut |key, value| sink(key, Some(value)))))
     }
 
+    pub(crate) fn writer(&self) -> MutexGuard<'_, Writer> {
+        self.queue.writer()
+    }
+
     fn write(&self, batch: Batch) -> Result<StoreView, StoreError> {
-        self.queue.write(batch).map(|()| self.view())
+        let barrier = self.barrier.get();
+        barrier.map_or(Ok(()), |barrier| barrier.check())?;
+        self.queue.write(batch)?;
+        let view = self.view();
+        barrier.map_or(Ok(()), |barrier| barrier.wait(&view))?;
+        Ok(view)
     }
 }
 

@@ -14,6 +14,8 @@
 //! | `leaf` | path | value |
 //! | `undecided` | height u64, round u32, header hash | bytes |
 //! | `wal` | `state` | [`crate::wal::WalState`], while there is a write-ahead log |
+//! | `feed` | see [`crate::feed`] | the changes that a continuous backup has not taken yet |
+//! | `successor` | height u64 of the first block of a successor chain | empty |
 //! | `row.` + name | caller-defined | caller-defined |
 
 use crate::record::RecordId;
@@ -39,6 +41,9 @@ pub(crate) const NODE: &str = "node";
 pub(crate) const LEAF: &str = "leaf";
 pub(crate) const UNDECIDED: &str = "undecided";
 pub(crate) const WAL: &str = "wal";
+pub(crate) const FEED: &str = "feed";
+/// The exported table that only a successor chain has. [`Store::import`](crate::Store::import) refuses it.
+pub const SUCCESSOR: &str = "successor";
 
 /// All tables created with a new store.
 pub(crate) const BUILT_IN: [&str; 12] =

@@ -60,7 +60,8 @@ impl Store {
     /// Imports one part produced by [`StoreView::export`], without validating it. After the last part, reopen the store
     /// and validate it with [`Self::check`].
     pub fn import(&self, table: &str, part: &[u8]) -> Result<(), StoreError> {
-        if [tables::UNDECIDED, tables::WAL].contains(&table) {
+        // An imported successor would let the author of the part replace the validators.
+        if [tables::UNDECIDED, tables::WAL, tables::FEED, tables::SUCCESSOR].contains(&table) {
             return Err(StoreError::damaged(RecordId::Engine, DamageKind::Malformed));
         }
         self.fill(table, &mut |put| {

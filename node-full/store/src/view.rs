@@ -124,6 +124,12 @@ impl StoreView {
         heights.into_iter().map(|height| self.hand_over(Height(height.ok_or(malformed(record()))?))).collect()
     }
 
+    /// Returns the heights at which successor chains start, in ascending order.
+    pub fn successors(&self) -> Result<Vec<Height>, StoreError> {
+        let decode = |key: &[u8], _: &[u8]| decode_u64(key).map(Height).ok_or(malformed(RecordId::Meta));
+        self.layers().collect(tables::SUCCESSOR, Scan::ALL, || RecordId::Meta, decode)?.into_iter().collect()
+    }
+
     fn hand_over(&self, height: Height) -> Result<ValidatorSetChange, StoreError> {
         let header = self.header(height)?.ok_or(absent(RecordId::Header(height)))?;
         let certificate = self.certificate(height)?.ok_or(absent(RecordId::Certificate(height)))?;

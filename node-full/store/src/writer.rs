@@ -8,6 +8,7 @@ use crate::{
     batch::Batch,
     engine::EngineWriter,
     error::StoreError,
+    feed,
     flush::flush,
     layers::Layers,
     memtable::{Memtable, MergedRows},
@@ -34,13 +35,15 @@ pub(crate) struct Writer {
     max_memtable_bytes: usize,
     /// Set when a write to the log or a flush has failed, or panicked. The files must then be recovered.
     is_stopped: bool,
+    /// The number below which changes may be removed from the feed.
+    pub(crate) discard_end: u64,
 }
 
 impl Writer {
     /// Creates a writer. Each memtable may use a quarter as much memory as the page cache.
     pub(crate) fn new(shared: Arc<PublishedState>, folder: Option<Arc<dyn WalFolder>>, cache_bytes: usize) -> Self {
         let max_memtable_bytes = (cache_bytes / 4).clamp(MIN_MEMTABLE_BYTES, MAX_MEMTABLE_BYTES);
-        Self { shared, folder, wal: None, flush_thread: None, max_memtable_bytes, is_stopped: false }
+        Self { shared, folder, wal: None, flush_thread: None, max_memtable_bytes, is_stopped: false, discard_end: 0 }
     }
 
     /// Flushes and removes a log that was replayed into the active memtable.
@@ -51,7 +54,20 @@ impl Writer {
 
     /// Writes a batch atomically and durably, and publishes it.
     pub(crate) fn write(&mut self, batch: &Batch) -> Result<(), StoreError> {
-        let Some(folder) = self.folder.clone() else { return self.write_to_file(|writer| write_batch(writer, batch)) };
+        let mut recorded = if batch.is_empty() { Batch::default() } else { self.feed_rows(Some(batch))? };
+        recorded.append(batch);
+        self.write_unrecorded(&recorded)
+    }
+
+    fn feed_rows(&self, batch: Option<&Batch>) -> Result<Batch, StoreError> {
+        feed::record(&self.shared.view(), batch, self.discard_end)
+    }
+
+    /// Like [`Self::write`], but bypasses the change feed.
+    pub(crate) fn write_unrecorded(&mut self, batch: &Batch) -> Result<(), StoreError> {
+        let Some(folder) = self.folder.clone() else {
+            return self.write_to_file_unrecorded(|writer| write_batch(writer, batch));
+        };
         self.stop_on_error(|this| if batch.is_empty() { Ok(()) } else { this.append(&*folder, batch) })?;
         // If somebody has deleted the log, save its changes from memory before acknowledging this one.
         if self.wal.as_ref().map_or(Ok(false), Wal::is_deleted)? { self.checkpoint() } else { Ok(()) }
@@ -73,8 +89,17 @@ impl Writer {
         })
     }
 
-    /// Runs `fill` in a transaction of the store file, after a checkpoint.
+    /// Runs `fill` in a transaction of the store file, after a checkpoint. This leaves a gap in the change feed.
     pub(crate) fn write_to_file(
+        &mut self,
+        fill: impl FnOnce(&EngineWriter<'_>) -> Result<(), StoreError>,
+    ) -> Result<(), StoreError> {
+        let gap = self.feed_rows(None)?;
+        self.write_to_file_unrecorded(|writer| fill(writer).and_then(|()| write_batch(writer, &gap)))
+    }
+
+    /// Like [`Self::write_to_file`], but bypasses the change feed.
+    pub(crate) fn write_to_file_unrecorded(
         &mut self,
         fill: impl FnOnce(&EngineWriter<'_>) -> Result<(), StoreError>,
     ) -> Result<(), StoreError> {

@@ -11,6 +11,7 @@
 
 mod backup;
 mod damage;
+mod feed;
 mod killed;
 mod machine;
 mod oracle;
