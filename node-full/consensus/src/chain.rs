@@ -90,6 +90,12 @@ pub trait Chain: Send + Sync + 'static {
     /// Returns the chain ID, which is part of everything that a validator signs.
     fn chain_id(&self) -> Digest;
 
+    /// Runs after a vote is recorded in the signing state in `folder`, and before it is signed. It may block, and runs
+    /// concurrently with the other methods. An error prevents the signature and stops consensus.
+    fn before_signing(&self, _folder: &std::path::Path) -> Result<(), ChainError> {
+        Ok(())
+    }
+
     /// Returns the next height to decide. Called at startup.
     async fn next(&self) -> Result<NextHeightInfo, ChainError>;
 

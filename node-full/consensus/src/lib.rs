@@ -47,6 +47,7 @@ mod memory;
 mod pace;
 mod role;
 mod signing;
+mod signing_copy;
 #[cfg(test)]
 mod simulation;
 mod start;
@@ -67,6 +68,7 @@ pub use gossip::MAX_MESSAGE_BYTES;
 pub use link::ConsensusLink;
 pub use role::{ChainStatus, VotingRole, enrol, predict_role};
 pub use signing::{SignedVote, SigningError, SigningRequest, SigningState};
+pub use signing_copy::SigningCopy;
 pub use start::{ConsensusHandle, start};
 pub use traffic::PeerTraffic;
 pub use watchdog::ConnectionWatchdog;

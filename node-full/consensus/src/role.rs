@@ -164,6 +164,6 @@ pub(crate) fn wal_path(config: &Config, is_voting: bool) -> PathBuf {
     config.folder.join(if is_voting { LOG_FILE } else { "follower.wal" })
 }
 
-const STATE_FILE: &str = "signing.state";
+pub(crate) const STATE_FILE: &str = "signing.state";
 
-const LOG_FILE: &str = "consensus.wal";
+pub(crate) const LOG_FILE: &str = "consensus.wal";

@@ -63,6 +63,9 @@ pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<Consen
 /// Starts the engine in the role determined by the state in its folder.
 async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, ConsensusApp<C>), Error> {
     let (role, signer) = choose_role(config, &chain_status(&*chain).await?)?;
+    if let Some(signer) = &signer {
+        signer.report_to(&chain, config.folder.clone());
+    }
     let verifier = StrictVerifier::new(chain.chain_id(), Arc::default());
     let tips = Arc::new(ClaimedPeerHeight::new(CLAIM_DELAY));
     let settings = config.engine(&chain.chain_id())?;

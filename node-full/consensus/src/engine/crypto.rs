@@ -5,6 +5,7 @@ use super::context::{
     HeaderHash, LedgerContext, Proposal, SignedProposalHeader, ValidatorAddress, Vote, VoteSignature, signed_round,
 };
 use crate::{
+    chain::Chain,
     signing::{SignedVote, SigningError, SigningRequest, SigningState},
     witness::VerifiedVotes,
 };
@@ -20,7 +21,7 @@ use medproof_core::{
 use std::{
     fs::File,
     path::PathBuf,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex, OnceLock, PoisonError, Weak},
 };
 
 /// A signer that checks each vote against the signing state before it uses the validator key. All clones share one key
@@ -34,6 +35,8 @@ struct SignerInner {
     state: Mutex<SigningState>,
     /// The engine's write-ahead log.
     log: PathBuf,
+    /// The chain that must agree to each signature, and the signing folder.
+    chain: OnceLock<(Weak<dyn Chain>, PathBuf)>,
     /// The last signing error, reported when consensus stops.
     failure: Mutex<Option<SigningError>>,
 }
@@ -46,7 +49,13 @@ impl std::fmt::Debug for GuardedSigner {
 
 impl GuardedSigner {
     pub(crate) fn new(chain_id: Digest, key: SigningKey, state: SigningState, log: PathBuf) -> Self {
-        Self(Arc::new(SignerInner { chain_id, key, state: Mutex::new(state), log, failure: Mutex::new(None) }))
+        let (state, chain) = (Mutex::new(state), OnceLock::new());
+        Self(Arc::new(SignerInner { chain_id, key, state, log, chain, failure: Mutex::new(None) }))
+    }
+
+    /// Makes each signature wait for [`Chain::before_signing`].
+    pub(crate) fn report_to<C: Chain>(&self, chain: &Arc<C>, folder: PathBuf) {
+        self.0.chain.get_or_init(|| (Arc::<C>::downgrade(chain), folder));
     }
 
     /// Returns the public key.
@@ -93,6 +102,11 @@ impl SignerInner {
         // a conflicting vote, which the signing state would reject.
         File::open(&self.log).and_then(|log| log.sync_data()).map_err(SigningError::Disk)?;
         self.state.lock().unwrap_or_else(PoisonError::into_inner).record(ballot)?;
+        if let Some((chain, folder)) = self.chain.get() {
+            let agreed =
+                chain.upgrade().map_or(Err("the chain is closed".into()), |chain| chain.before_signing(folder));
+            agreed.map_err(|cause| SigningError::Disk(std::io::Error::other(cause)))?;
+        }
         Ok(VoteSignature(self.key.sign(&ballot.message(&self.chain_id)).to_bytes()))
     }
 }
