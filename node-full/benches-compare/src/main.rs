@@ -4,12 +4,13 @@
 //! and log with each block, while the others write only the leaves and the tree. Our store and `nomt` must produce the
 //! same root hash. The time of our store includes flushing its write-ahead log.
 //!
-//! `cargo xtask bench engines [--packs N] [--updates N] [ENGINE]...`
+//! `cargo xtask bench engines [--packs N] [--updates N] [--restart] [ENGINE]...`
 
 mod jellyfish;
 mod measure;
 mod nearly_optimal;
 mod ours;
+mod restart;
 
 use clap::{Parser, ValueEnum};
 use measure::{Engine, Result, Workload, measure};
@@ -22,6 +23,9 @@ struct Arguments {
     /// Number of random updates, 10,000 per block.
     #[arg(long, default_value_t = 200_000)]
     updates: u64,
+    /// Time our store's start after a crash instead.
+    #[arg(long)]
+    restart: bool,
     /// Engines to run; all by default.
     engines: Vec<Name>,
 }
@@ -35,6 +39,9 @@ enum Name {
 
 fn main() -> Result {
     let arguments = Arguments::parse();
+    if arguments.restart {
+        return restart::measure(arguments.packs);
+    }
     let workload = Workload { packs: arguments.packs, updates: arguments.updates };
     println!("{} packs, {} updates, 10,000 a block; load {}", workload.packs, workload.updates, measure::load());
     println!("| engine | what | a second | CPU µs each | wall s | CPU s | bytes a pack | root |");

@@ -25,29 +25,9 @@ pub struct Workload {
 
 /// Runs the workload, prints one row for inserts and one for updates, and returns the final root.
 pub fn measure(engine: &mut dyn Engine, place: &Path, workload: &Workload) -> Result<[u8; 32]> {
-    let mut numbers = Numbers(1);
-    let mut known = Vec::with_capacity(workload.packs as usize);
-    let inserts = (0..workload.packs / A_BLOCK).map(|_| {
-        (0..A_BLOCK)
-            .map(|_| {
-                let path = numbers.pack();
-                known.push(path);
-                (path, numbers.value())
-            })
-            .collect()
-    });
-    let inserts: Vec<Batch> = inserts.collect();
-    run(engine, place, "insert", inserts, workload.packs)?;
-    let updates = (0..workload.updates / A_BLOCK)
-        .map(|_| {
-            let mut batch = Batch::new();
-            while (batch.len() as u64) < A_BLOCK.min(workload.packs) {
-                let path = known[(numbers.next() % known.len() as u64) as usize];
-                batch.insert(path, numbers.value());
-            }
-            batch
-        })
-        .collect();
+    let mut packs = Packs::new();
+    run(engine, place, "insert", packs.inserts(workload.packs), workload.packs)?;
+    let updates = (0..workload.updates / A_BLOCK).map(|_| packs.updates()).collect();
     run(engine, place, "update", updates, workload.packs)
 }
 
@@ -71,6 +51,38 @@ fn run(engine: &mut dyn Engine, place: &Path, what: &str, batches: Vec<Batch>, p
         root[3],
     );
     Ok(root)
+}
+
+/// A seeded source of blocks.
+pub struct Packs {
+    numbers: Numbers,
+    known: Vec<[u8; 32]>,
+}
+
+impl Packs {
+    pub const fn new() -> Self {
+        Self { numbers: Numbers(1), known: Vec::new() }
+    }
+
+    /// Returns the blocks that insert `count` packs.
+    pub fn inserts(&mut self, count: u64) -> Vec<Batch> {
+        let mut pack = || {
+            let path = self.numbers.pack();
+            self.known.push(path);
+            (path, self.numbers.value())
+        };
+        (0..count / A_BLOCK).map(|_| (0..A_BLOCK).map(|_| pack()).collect()).collect()
+    }
+
+    /// Returns a block of random updates.
+    pub fn updates(&mut self) -> Batch {
+        let mut batch = Batch::new();
+        while batch.len() < self.known.len().min(A_BLOCK as usize) {
+            let path = self.known[(self.numbers.next() % self.known.len() as u64) as usize];
+            batch.insert(path, self.numbers.value());
+        }
+        batch
+    }
 }
 
 /// A seeded random number generator (SplitMix64).

@@ -22,7 +22,10 @@ pub struct Ours {
 impl Ours {
     pub fn create(place: &Path) -> Result<Self> {
         let options = Options { cache_bytes: 512 << 20, ..Options::default() };
-        let store = Store::create(&place.join("store"), &StoreKey::new([7; 32]), &options)?;
+        Self::new(Store::create(&place.join("store"), &StoreKey::new([7; 32]), &options)?)
+    }
+
+    pub fn new(store: Store) -> Result<Self> {
         let signer = SigningKey::from_bytes(&[1; 32]);
         let key = PublicKey(signer.verifying_key().to_bytes());
         let set = ValidatorSet::new(vec![Validator { key, power: 1 }]).map_err(|e| anyhow::anyhow!(e.code()))?;
