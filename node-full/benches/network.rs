@@ -1,5 +1,6 @@
 //! Benchmarks four local validators: single dispensings, and registration with all validators running, with one stopped
-//! and under overload. Run it with `cargo xtask bench network [dispense | register]`.
+//! and under overload. Run it with `cargo xtask bench network [dispense | register | backup]`; the last part
+//! measures the cost of a continuous backup on one validator.
 //!
 //! The clients and the test network's relays run on the same cores as the nodes.
 
@@ -33,13 +34,16 @@ type StatusCounts = BTreeMap<u16, usize>;
 
 fn main() -> ExitCode {
     let is_selected = |part: &str| std::env::args().any(|argument| argument == part);
-    let is_all = !is_selected("dispense") && !is_selected("register");
+    let is_all = !["dispense", "register", "backup"].into_iter().any(is_selected);
     let mut met = Vec::new();
     if is_all || is_selected("dispense") {
         met.extend(dispensing());
     }
     if is_all || is_selected("register") {
         met.extend(registration());
+    }
+    if is_all || is_selected("backup") {
+        backup_cost();
     }
     if met.contains(&false) { ExitCode::FAILURE } else { ExitCode::SUCCESS }
 }
@@ -58,6 +62,22 @@ fn dispensing() -> Vec<bool> {
         met.push(report(&format!("{case}: single dispensings a second"), &value, "0.25", 4.0 * rate >= alone));
     }
     met
+}
+
+/// Compares one validator without a backup and with each kind, in a folder on the same disk.
+fn backup_cost() {
+    let mut baseline = None;
+    for mode in [None, Some("--asynchronous"), Some("--synchronous")] {
+        let net = Testnet::start_with(1, 0, &[]);
+        if let Some(mode) = mode {
+            net.nodes[0].json(&format!("backup setup backup --kit safe/kit {mode}"));
+        }
+        let case = format!("backup {}", mode.unwrap_or("off"));
+        latency(&case, &net.nodes, 100);
+        let rate = dispensing_rate(&net.nodes);
+        let value = format!("{rate:.0}, {:.2} of the rate without", rate / *baseline.get_or_insert(rate));
+        report(&format!("{case}: single dispensings a second"), &value, "none", true);
+    }
 }
 
 /// Dispenses one pack per request over all nodes, until all packs are dispensed.

@@ -88,6 +88,7 @@ mod proposals;
 mod readings;
 mod recall_notices;
 mod recall_progress;
+mod recovery;
 mod released;
 mod reports;
 mod restored;

@@ -21,7 +21,7 @@ const SKIPPED_PREFIXES: [&str; 3] = ["cargo ", "sudo ", "curl -s https://NODE"];
 
 /// Setup steps that the manual describes only in prose, as (command prefix, shell code). The shell code runs before the
 /// first command that starts with the prefix.
-const SETUP_STEPS: [(&str, &str); 21] = [
+const SETUP_STEPS: [(&str, &str); 17] = [
     ("medproof --data D order create", "catch_up D B"),
     (
         "medproof --data C pack ship",
@@ -57,11 +57,6 @@ RECORD=$(medproof patient dispense $PATIENT '(01)09504000059101(21)A3' | head -1
     medproof patient disclose $RECORD status whenHandedOver "contained[0].code" --out a.mpdisc --proof a.mproof > said
 done"#,
     ),
-    ("medproof --data DIR backup", "mkdir backups"),
-    (
-        "medproof --data NEW restore",
-        "mkdir NEW && cp -r DIR/keys DIR/genesis.* DIR/anchor.mpanchor DIR/config.toml NEW",
-    ),
     ("medproof --data THEIRS init", "cp medproof-data/genesis.toml ."),
     ("medproof keys register", "medproof member resume 31"),
     (
@@ -75,15 +70,10 @@ OLD=$(medproof --data medproof-data validator own | grep -oE '[0-9a-f]{64}' | he
         "curl -H \"Authorization: Bearer $TOKEN\" -H",
         r#"echo '{"resourceType":"Patient","name":[{"family":"李","given":["雷"]}],"birthDate":"1950-03-01"}' > patient.json"#,
     ),
-    ("medproof --data NEW init", "rm -r NEW backups/* && medproof backup backups/2026-11-25"),
-    (
-        "medproof --data NEW restore /backups/2026-11-25 && medproof --data NEW run",
-        "cp medproof-data/keys/{store,member-*,records-*}.key NEW/keys && cp medproof-data/config.toml NEW",
-    ),
 ];
 
 /// Replacements for the manual's placeholders.
-const SUBSTITUTIONS: [(&str, &str); 10] = [
+const SUBSTITUTIONS: [(&str, &str); 9] = [
     ("--address ", "--api 127.0.0.1:0 --address 127.0.0.1:$"),
     (".example:7411", ""),
     (" PATIENT", " $PATIENT"),
@@ -92,7 +82,6 @@ const SUBSTITUTIONS: [(&str, &str); 10] = [
     ("KEY=1", "$KEY=1"),
     ("--remove OLD", "--remove $OLD"),
     ("VALIDATOR", "medproof-data"),
-    ("/backups/", "backups/"),
     ("http://127.0.0.1:7410", "$NODE"),
 ];
 

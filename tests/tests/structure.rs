@@ -41,6 +41,7 @@ fn code_texts_appear_only_in_their_tables() {
         "ledger",
         "lists",
         "records",
+        "recovery",
         "rules",
         "server",
         "store",

@@ -23,6 +23,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     let faults: Vec<(&str, &str, OsString)> = match arguments {
         ["network"] => vec![("network_faults::no_event", NETWORK_FAULTS_VARIABLE, "1".into())],
         ["pauses"] => vec![("pauses::", "MEDPROOF_PAUSES", "30".into())],
+        ["standby"] => vec![("recovery::standby::", "MEDPROOF_PROMOTIONS", "20".into())],
         ["upgrade"] => {
             vec![("network_faults::nodes_upgrade", "MEDPROOF_RELEASED_PROGRAM", build_released_node()?.into())]
         }
@@ -89,7 +90,7 @@ fn row(line: &str) -> Option<Vec<String>> {
 }
 
 const USAGE: &str =
-    "usage: cargo xtask faults [--kills N] [--flips N] | network | pauses | upgrade | simulation | servers";
+    "usage: cargo xtask faults [--kills N] [--flips N] | network | pauses | standby | upgrade | simulation | servers";
 
 const RELEASED: &str = "1e0e874";
 const SIMULATION: &str = "simulation::no_height";

@@ -65,6 +65,7 @@ const LONG_STAGES: &[TestStage] = &[
     TestStage::new("fuzz-long", &[&setup::NIGHTLY, &setup::CARGO_FUZZ], |_| passed(fuzz::task(&[]))),
     TestStage::new("faults", &[], |_| passed(faults::task(&[]))),
     TestStage::new("faults-pauses", &[], |_| passed(faults::task(&["pauses"]))),
+    TestStage::new("faults-standby", &[], |_| passed(faults::task(&["standby"]))),
     TestStage::new("faults-network", &[], |_| passed(faults::task(&["network"]))),
     TestStage::new("faults-upgrade", &[], |_| passed(faults::task(&["upgrade"]))),
     TestStage::new("faults-simulation", &[], |_| passed(faults::task(&["simulation"]))),

@@ -9,7 +9,8 @@
 //! ```
 //!
 //! Each anchor starts at the first header in the second half of its predecessor's period. This depends only on the
-//! ledger, so all nodes derive the same anchors and organisations can compare fingerprints.
+//! ledger, so all nodes derive the same anchors and organisations can compare fingerprints. A successor chain starts with
+//! an anchor at its first block.
 
 use crate::{chain::tip, index::LedgerIndex};
 use medproof_basics::{
@@ -105,6 +106,9 @@ pub fn margin_ms(anchor: &Anchor) -> u64 {
 /// Follows the successors of `anchor` and returns the first one that is not yet due for renewal. `due_ms` gives an
 /// anchor's renewal time, which is compared with the newest header's time.
 fn latest(view: &StoreView, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> Result<Anchor> {
+    if let Some(start) = view.successors()?.pop().filter(|start| *start > anchor.header().height()) {
+        anchor = at_height(view, &anchor, start)?;
+    }
     let tip = tip(view)?;
     while tip.height() > anchor.header().height() && tip.time().0 >= due_ms(&anchor) {
         anchor = next(view, &anchor)?;
@@ -119,7 +123,12 @@ fn next(view: &StoreView, anchor: &Anchor) -> Result<Anchor> {
         let half = low.midpoint(high);
         if header(view, Height(half))?.time() < period_midpoint(anchor) { low = half + 1 } else { high = half }
     }
-    let header = header(view, Height(low))?;
+    at_height(view, anchor, Height(low))
+}
+
+/// Derives the anchor at `height`, which comes after `anchor`.
+fn at_height(view: &StoreView, anchor: &Anchor, height: Height) -> Result<Anchor> {
+    let header = header(view, height)?;
     let set = view.set(header.next_set_hash())?.ok_or_else(damaged)?;
     let period_ms = period_ms(view, anchor, &header)?.max(MIN_PERIOD_MS);
     Anchor::new(anchor.name(), anchor.is_demo(), header, set, period_ms).map_err(|cause| damaged().with_source(cause))

@@ -1,5 +1,9 @@
 //! A node with its data folder, chain and keys.
 
+pub use crate::key_files::{
+    mark_validator_key_used, new_validator_key, replace_validator_key, store_key, validator_key,
+};
+
 use crate::{
     anchors::AnchorTracker,
     archive::ArchiveClient,
@@ -9,6 +13,7 @@ use crate::{
     consensus_errors, contracts,
     genesis_file::{self, GenesisFile, GenesisValidatorEntry, MemberEntry, Role, first_anchor},
     index::{LedgerIndex, tables},
+    key_files::{self, STORE_KEY, VALIDATOR_KEY},
     lag::ReplicationLag,
     peer_list,
     pool::{BundleOutcome, EventBundle, EventReceipt},
@@ -23,10 +28,7 @@ use medproof_basics::{
     folder::{self, DataFolder},
     keyring::{self, MemberKey},
 };
-use medproof_consensus::{
-    ChainStatus, ConsensusHandle, ConsensusLink, Error, NodeName, PeerAddress, SigningError, ValidatorKey,
-    VotingRole as ConsensusRole, enrol, predict_role,
-};
+use medproof_consensus::{ConsensusHandle, ConsensusLink, NodeName, PeerAddress};
 use medproof_core::{
     anchor::Anchor,
     encoding::{Message, WireFormat},
@@ -36,7 +38,7 @@ use medproof_core::{
     header::Height,
     identity::MemberId,
     info::MemberInfo,
-    keys::{KeyNumber, PublicKey},
+    keys::KeyNumber,
     leaf::Leaf,
 };
 use medproof_rules::{
@@ -66,6 +68,7 @@ pub struct Node {
     peers: Mutex<Option<Vec<PeerAddress>>>,
     database: Option<Arc<PostgresDatabase>>,
     archive: Option<Arc<ArchiveClient>>,
+    backup_warnings: Mutex<Vec<NodeError>>,
     /// None until the node is started.
     link: Mutex<Option<ConsensusLink>>,
 }
@@ -108,6 +111,7 @@ pub fn init_with(folder: &DataFolder, mut file: GenesisFile) -> Result {
         file.validators.push(GenesisValidatorEntry { key, power: 1 });
     }
     let genesis = file.genesis()?;
+    key_files::detect_copied_key(folder, &genesis.chain_id())?;
     let members = file.members.iter().map(|entry| (MemberId(entry.number), entry.info()));
     let rows = members.map(|(member, info)| member_row(member, &info)).collect();
     let key = store_key(folder)?;
@@ -125,7 +129,8 @@ pub fn init_with(folder: &DataFolder, mut file: GenesisFile) -> Result {
         config.save(folder)?;
     }
     // Write the genesis last, because it marks the folder as complete.
-    folder::write_public(&folder.genesis(), &genesis.to_bytes())
+    folder::write_public(&folder.genesis(), &genesis.to_bytes())?;
+    key_files::record_chain(folder, &genesis.chain_id())
 }
 
 /// Removes the ledger left by an interrupted `init`, so that it can be rerun. A ledger with any blocks after genesis is
@@ -188,7 +193,7 @@ impl Node {
         }
         let anchor = first_anchor(&genesis)?;
         let author = EventSigner::new(genesis.chain_id(), config.member.lane, clock.clone(), keys);
-        let ledger = Arc::new(Ledger::new(store, clock.clone(), role)?);
+        let ledger = Arc::new(Ledger::new(store, clock.clone(), role)?.with_successors(&folder)?);
         chain::require_known_rules(chain::tip(&ledger.view())?.fields().map_or(0, |fields| fields.rules_version))?;
         let peers = peers(&folder, &config)?;
         ledger.peers().set_listed(&peers);
@@ -204,6 +209,7 @@ impl Node {
             peers: Mutex::new(Some(peers).filter(|peers| !peers.is_empty())),
             database,
             archive,
+            backup_warnings: Mutex::default(),
             link: Mutex::default(),
         })
     }
@@ -281,6 +287,16 @@ impl Node {
     /// Returns the replication lag of the database and the object storage.
     pub fn lags(&self) -> impl Iterator<Item = &ReplicationLag> {
         self.database.iter().map(|database| &database.lag).chain(self.archive.iter().map(|archive| &archive.lag))
+    }
+
+    /// Returns the current problems of the continuous backup, the recovery kit and the standby.
+    pub fn backup_warnings(&self) -> Vec<NodeError> {
+        self.backup_warnings.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Replaces the problems that [`Self::backup_warnings`] returns.
+    pub fn set_backup_warnings(&self, warnings: Vec<NodeError>) {
+        *self.backup_warnings.lock().unwrap_or_else(PoisonError::into_inner) = warnings;
     }
 
     /// Returns the signer of this node's events.
@@ -535,17 +551,6 @@ impl Node {
     }
 }
 
-/// Reads the key of the store in `folder`.
-pub fn store_key(folder: &DataFolder) -> Result<StoreKey> {
-    Ok(StoreKey::new(keyring::read_secret(&folder.keys().join(STORE_KEY))?))
-}
-
-/// Reads the validator key of the node in `folder`.
-pub fn validator_key(folder: &DataFolder) -> Result<ValidatorKey> {
-    let key = ed25519_dalek::SigningKey::from_bytes(&keyring::read_secret(&folder.keys().join(VALIDATOR_KEY))?);
-    Ok(ValidatorKey { key, used_marker: folder.keys().join(USED_MARKER) })
-}
-
 /// Returns the peer name of the node in `folder`, generating its node key if needed.
 pub fn peer_name(folder: &DataFolder) -> Result<NodeName> {
     let key = ed25519_dalek::SigningKey::from_bytes(&keyring::secret_or_new(folder, NODE_KEY)?);
@@ -560,69 +565,6 @@ pub fn peers(folder: &DataFolder, config: &Config) -> Result<Vec<PeerAddress>> {
         peers.retain(|peer| peer.name() != Some(own));
     }
     Ok(peers)
-}
-
-/// Replaces the validator key of the stopped node in `folder`. Use this when the old key is no longer allowed to sign.
-/// The old key's files are renamed with a suffix that identifies the key.
-///
-/// Fails if the current key can still sign, because the chain would lose a vote until the new key is admitted. Also
-/// fails if the node is the only validator, because no validator would be left to admit the new key.
-pub fn new_validator_key(folder: &DataFolder) -> Result<PublicKey> {
-    let store = Store::open(&folder.store(), &store_key(folder)?, &StoreOptions::default())?;
-    let status = chain::chain_status(&store.view())?;
-    let path = folder.keys().join(VALIDATOR_KEY);
-    let mut name = keyring::random()?;
-    if path.exists() {
-        let present = validator_key(folder)?;
-        let public = keyring::public_key(&present.key);
-        let validators = status.next.set.validators();
-        if validators.iter().any(|validator| validator.key == public) {
-            let silent = permanent_signing_error(folder, &present, &status)?;
-            let silent = silent.ok_or_else(|| NodeError::new(Code::CliValidatorInForce))?;
-            if validators.len() == 1 {
-                return Err(silent);
-            }
-        }
-        name = public.0;
-    }
-    // Rename the key file first. If the process crashes partway through, the old key can no longer sign, and running
-    // the command again finishes the replacement.
-    let name = keyring::to_hex(name.first_chunk::<4>().unwrap_or(&[0; 4]));
-    for file in [path.clone(), folder.keys().join(USED_MARKER), folder.signing()] {
-        rename_with_suffix(&file, &name)?;
-    }
-    folder.create()?;
-    keyring::write_secret(&path, &keyring::random()?)?;
-    let new = validator_key(folder)?;
-    enrol(&folder.signing(), &new, &status.chain_id).map_err(consensus_errors::from_error)?;
-    Ok(keyring::public_key(&new.key))
-}
-
-/// Returns the reason why the validator in `folder` can never sign again, if there is one.
-fn permanent_signing_error(
-    folder: &DataFolder,
-    validator: &ValidatorKey,
-    status: &ChainStatus,
-) -> Result<Option<NodeError>> {
-    match predict_role(&folder.signing(), validator, status) {
-        // A validator that lost its consensus log can recover: it runs as a follower for now and signs again later.
-        Ok(ConsensusRole::LostLog(_)) => Ok(None),
-        Ok(role) => Ok(consensus_errors::from_role(&role)),
-        Err(cause @ Error::Signing(SigningError::Unreadable(_) | SigningError::Foreign)) => {
-            Ok(Some(consensus_errors::from_error(cause)))
-        }
-        Err(cause) => Err(consensus_errors::from_error(cause)),
-    }
-}
-
-/// Renames `path` by appending `.name`, if it exists.
-fn rename_with_suffix(path: &Path, name: &str) -> Result {
-    if !path.exists() {
-        return Ok(());
-    }
-    let mut renamed = path.as_os_str().to_owned();
-    renamed.push(format!(".{name}"));
-    fs::rename(path, &renamed).map_err(|cause| NodeError::file(path, &cause))
 }
 
 fn dispenses_one_pack(act: &Act) -> bool {
@@ -656,7 +598,4 @@ const MAX_REBROADCAST_INTERVAL: Duration = Duration::from_secs(60);
 /// Maximum number of retries after counter errors.
 const MAX_RETRIES: u32 = 300;
 
-const VALIDATOR_KEY: &str = "validator.key";
-const USED_MARKER: &str = "validator.used";
-const STORE_KEY: &str = "store.key";
 const NODE_KEY: &str = "node.key";

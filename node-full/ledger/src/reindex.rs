@@ -44,7 +44,7 @@ fn replay(store: &Store, folder: &DataFolder, genesis: &Genesis) -> Result {
     tracing::warn!(blocks, "the node executes all blocks again, to make its own index of packs");
     let rebuilt = Store::create(&scratch.file("ledger"), &StoreKey::generate()?, &StoreOptions::default())?;
     chain::begin(&rebuilt, genesis, Vec::new())?;
-    let rebuilt = Ledger::new(rebuilt, Clock::wall(), None)?;
+    let rebuilt = Ledger::new(rebuilt, Clock::wall(), None)?.with_successors(folder)?;
     for height in 1..=blocks {
         let decided = chain::decided(&view, Height(height))?
             .ok_or_else(|| NodeError::new(Code::NodeBlock).with("height", height))?;

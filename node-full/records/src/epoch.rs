@@ -64,6 +64,10 @@ impl EpochSecrets {
 
     /// Returns the newest epoch, creating the first one if needed.
     pub(crate) fn newest(&mut self) -> Result<(u32, RowSecret)> {
+        if self.secrets.is_empty() {
+            // Setting up a backup creates the first file ahead of time.
+            self.read()?;
+        }
         match self.secrets.last_key_value() {
             Some((epoch, secret)) => Ok((*epoch, secret.clone())),
             None => self.begin(0),
@@ -75,7 +79,7 @@ impl EpochSecrets {
         let epoch = self.secrets.last_key_value().map_or(min, |(epoch, _)| min.max(*epoch)) + 1;
         let secret = RowSecret::generate()?;
         keyring::write_secret(&self.file(epoch), secret.as_bytes())?;
-        tracing::warn!(file = %self.file(epoch).display(), "a new key for patients' records: copy it, no backup has it");
+        tracing::warn!(file = %self.file(epoch).display(), "a new key for patients' records: only a new recovery kit or copy has it");
         self.secrets.insert(epoch, secret.clone());
         Ok((epoch, secret))
     }
@@ -100,7 +104,7 @@ impl EpochSecrets {
 /// Overwrites a file and then deletes it. Disks that remap writes may retain the old contents for a while.
 ///
 /// A crash between the two steps leaves a file of 64 zeros. The next start treats it as an old epoch and deletes it.
-pub(crate) fn destroy(path: &Path) -> Result {
+pub fn destroy(path: &Path) -> Result {
     let destroyed = || {
         if !path.exists() {
             return Ok(());
@@ -115,7 +119,8 @@ pub(crate) fn destroy(path: &Path) -> Result {
     destroyed().map_err(|cause| NodeError::file(path, &cause))
 }
 
-fn epoch_in_file_name(name: &str) -> Option<u32> {
+/// Returns the epoch of a key file with this name, or `None` if it is not a key of patient records.
+pub fn epoch_in_file_name(name: &str) -> Option<u32> {
     name.strip_prefix(FILE_PREFIX)?.strip_suffix(FILE_SUFFIX)?.parse().ok()
 }
 

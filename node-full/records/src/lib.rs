@@ -61,6 +61,7 @@ pub use contact::{ContactCounts, recall_topic};
 pub use dispensed::{DispensedBatch, DispensedPack};
 pub use dispensing::DispensingKey;
 pub use due::PendingCommitment;
+pub use epoch::{destroy as destroy_key_file, epoch_in_file_name};
 pub use id::ResourceId;
 pub use invitation::Invitation;
 pub use kind::FhirResourceType;

@@ -19,14 +19,7 @@ impl PatientRecordStore {
     /// patient requests wait for it. If loading fails, those requests get the error and the rest of the node keeps
     /// running.
     pub fn open(folder: &DataFolder, rows: Arc<dyn RowStore>, config: config::RecordsConfig) -> Arc<Self> {
-        let storage = Mutex::new(RecordStoreState::new(EpochSecrets::new(folder)));
-        let records = Arc::new(Self {
-            rows: StagedRows::new(rows),
-            config,
-            storage,
-            invitations: InvitationStore::default(),
-            links: PagingLinkKey::default(),
-        });
+        let records = Arc::new(Self::unloaded(folder, rows, config));
         let (loader, (locked_sender, locked_receiver)) = (Arc::clone(&records), mpsc::channel());
         thread::spawn(move || {
             let mut storage = loader.guard();
@@ -43,6 +36,37 @@ impl PatientRecordStore {
         // case there is nothing to wait for.
         let _ = locked_receiver.recv();
         records
+    }
+
+    /// Decrypts the newest version of every record with the keys in `folder`, and returns the number of patients.
+    /// Changes nothing.
+    pub fn verify(folder: &DataFolder, rows: Arc<dyn RowStore>) -> Result<usize> {
+        let records = Self::unloaded(folder, rows, config::RecordsConfig::default());
+        let (mut storage, mut patients) = (records.guard(), 0);
+        storage.read_files()?;
+        storage.each(&records.rows, &[], |_, id, meta| {
+            patients += usize::from(id.is_patient());
+            records.version(id, &meta, meta.version).map(drop)
+        })?;
+        Ok(patients)
+    }
+
+    /// Creates the first key file if there are no records yet, so that a copy of the keys also opens future records.
+    pub fn create_first_key(folder: &DataFolder, rows: &dyn RowStore) -> Result {
+        if rows.from(storage::TABLE, &[], 1)?.is_empty() {
+            EpochSecrets::new(folder).newest()?;
+        }
+        Ok(())
+    }
+
+    fn unloaded(folder: &DataFolder, rows: Arc<dyn RowStore>, config: config::RecordsConfig) -> Self {
+        Self {
+            rows: StagedRows::new(rows),
+            config,
+            storage: Mutex::new(RecordStoreState::new(EpochSecrets::new(folder))),
+            invitations: InvitationStore::default(),
+            links: PagingLinkKey::default(),
+        }
     }
 
     /// Deletes the patients and records whose epoch key file is lost, and returns their count. They cannot be

@@ -3,9 +3,12 @@
 
 use super::{
     CommandContext,
+    continuous_backup::ContinuousBackupCommand,
     control::{self, ControlRequest},
     output::{CommandError, CommandOutput, OutputMessage, Result},
     progress,
+    recover::absolute,
+    recovery_report,
     run_file::RunningNodeInfo,
 };
 use clap::Args;
@@ -19,6 +22,7 @@ use medproof_ledger::{
     node::store_key,
     objects::{self, ObjectStorageClient},
 };
+use medproof_recovery::{BackupSettings, finish_restore, records_key_names};
 use medproof_store::{BackupManifest, CheckProgress, STORE_VERSION, Store, StoreError, StoreSection};
 use serde_json::{Value, json};
 use std::{
@@ -26,11 +30,15 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Copy the ledger into a new folder; the node may be running.
+/// Set up and check the continuous backup, or copy the ledger once; the node may be running.
 #[derive(Debug, Args)]
+#[command(subcommand_negates_reqs = true)]
 pub(crate) struct BackupCommand {
     /// The new folder, or s3://BUCKET/NAME. Keys are not included; back them up separately.
-    to: PathBuf,
+    #[arg(required = true)]
+    to: Option<PathBuf>,
+    #[command(subcommand)]
+    continuous: Option<ContinuousBackupCommand>,
 }
 
 /// Restore a backup into a data folder that has the keys but no ledger.
@@ -43,9 +51,13 @@ pub(crate) struct RestoreCommand {
 impl BackupCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
-        let absolute = |path: &Path| std::path::absolute(path).map_err(|cause| NodeError::file(path, &cause));
-        let manifest = match bucket(data, &self.to)? {
-            None => into_folder(context, absolute(&self.to)?)?,
+        let to = match (self.to, self.continuous) {
+            (None, Some(command)) => return command.perform(context),
+            (Some(to), None) => to,
+            _ => return Err(context.output.invalid_argument("recovery.folder-or-command", &[])),
+        };
+        let manifest = match bucket(data, &to)? {
+            None => into_folder(context, absolute(&to)?)?,
             Some(bucket) => {
                 objects::backup::require_free(&bucket)?;
                 let scratch = TaskTempDir::new(data, "backup")?;
@@ -56,7 +68,15 @@ impl BackupCommand {
                 manifest
             }
         };
-        Ok(CommandOutput::message(OutputMessage::new("cli.backup").with("path", self.to.display()), manifest))
+        let names = records_key_names(data)?;
+        let needs = context.output.phrase("recovery.needs-keys", &[("names", &context.output.list(&names))]);
+        let mut lines = Vec::from_iter((!names.is_empty()).then_some(needs));
+        let is_continuous = matches!(BackupSettings::load(data), Ok(Some(_)));
+        lines.push(context.output.phrase(if is_continuous { "recovery.single-copy" } else { "recovery.suggest" }, &[]));
+        Ok(CommandOutput {
+            lines,
+            ..CommandOutput::message(OutputMessage::new("cli.backup").with("path", to.display()), manifest)
+        })
     }
 }
 
@@ -83,11 +103,28 @@ impl RestoreCommand {
                 restore(&scratch.file("copy"))?
             }
         };
-        Ok(CommandOutput::message(
-            OutputMessage::new("cli.restore").with("path", data.path().display()),
-            view(&manifest),
-        ))
+        complete_restore(context, view(&manifest))
     }
+}
+
+/// Checks the restored ledger, and adds the findings to the manifest's `view`.
+fn complete_restore(context: &CommandContext, mut view: Value) -> Result<CommandOutput> {
+    let ((contents, chain), output) = (finish_restore(&context.folder)?, &context.output);
+    let mut lines = recovery_report::contents_lines(output, &contents);
+    lines.extend(recovery_report::loss_lines(output, &contents, contents.block_time_ms));
+    if let Some(chain) = &chain {
+        lines.extend(recovery_report::chain_lines(context, chain)?);
+    }
+    if let Value::Object(fields) = &mut view {
+        let problems = contents.key_problems.iter().map(|problem| output.view(&problem.into())).collect();
+        fields.extend([
+            ("contents".into(), json!(contents)),
+            ("chain".into(), json!(chain)),
+            ("problems".into(), problems),
+        ]);
+    }
+    let message = OutputMessage::new("cli.restore").with("path", context.folder.path().display());
+    Ok(CommandOutput { lines, ..CommandOutput::message(message, view) })
 }
 
 /// Copies the ledger to a folder.

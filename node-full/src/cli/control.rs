@@ -17,9 +17,11 @@ use medproof_basics::{
 };
 use medproof_ledger::{
     backup,
+    chain::Ledger,
     node::{Node, store_key},
 };
-use medproof_server::replication;
+use medproof_recovery::{BackupService, SetupRequest};
+use medproof_server::{audit::service::AuditLog, replication};
 use medproof_store::{Store, StoreOptions, read_newest};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -34,7 +36,7 @@ use std::{
 use tokio::{net::UnixListener, task::JoinHandle};
 
 /// A request to the running node.
-#[derive(Debug, Deserialize, Serialize)]
+#[derive(Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum ControlRequest {
     /// Back up the ledger to this new folder.
@@ -47,6 +49,17 @@ pub(crate) enum ControlRequest {
     Snapshot,
     /// Rebuild all rows in PostgreSQL.
     Rebuild,
+    /// Start the continuous backup, or change its settings.
+    BackupSetup(Box<SetupRequest>),
+    /// Stop the continuous backup.
+    BackupOff { force: bool },
+}
+
+/// A node's continuous backup, and the log that records changes to it.
+#[derive(Clone)]
+pub(crate) struct BackupControl {
+    pub(crate) service: Arc<BackupService>,
+    pub(crate) audit: Arc<AuditLog>,
 }
 
 /// A progress update or final result from the node.
@@ -69,7 +82,7 @@ pub(crate) struct ControlListener {
 
 impl ControlListener {
     /// Listens in the node's folder. On failure, logs a warning and lets the node run without the socket.
-    pub(crate) fn listen(node: Arc<Node>) -> Option<Self> {
+    pub(crate) fn listen(node: Arc<Node>, backup: Option<BackupControl>) -> Option<Self> {
         let path = path(node.folder());
         // Remove a stale socket left by a killed node. The ledger lock guarantees that no other node is running.
         let _ = fs::remove_file(&path);
@@ -77,9 +90,10 @@ impl ControlListener {
         let listener = listener.inspect_err(|cause| tracing::warn!(%cause, "no backup while the node runs")).ok()?;
         let task = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let node = Arc::clone(&node);
+                let (node, backup) = (Arc::clone(&node), backup.clone());
                 tokio::task::spawn_blocking(move || {
-                    let answered = stream.into_std().and_then(|stream| handle_connection(&node, &stream));
+                    let answered =
+                        stream.into_std().and_then(|stream| handle_connection(&node, backup.as_ref(), &stream));
                     answered.unwrap_or_else(|cause| tracing::warn!(%cause, "a command went away"));
                 });
             }
@@ -103,7 +117,15 @@ pub(crate) fn perform(folder: &DataFolder, request: &ControlRequest) -> Result<V
     let done = match (RunningNodeInfo::find(folder)?, request) {
         (Some(_), _) => send_request(folder, request, progress)?,
         (None, ControlRequest::Snapshot | ControlRequest::Rebuild) => {
-            on_node(&Node::open(folder.clone(), Config::load(folder)?, Clock::wall())?, request, &mut progress)?
+            on_node(&Node::open(folder.clone(), Config::load(folder)?, Clock::wall())?, None, request, &mut progress)?
+        }
+        (None, ControlRequest::BackupSetup(_) | ControlRequest::BackupOff { .. }) => {
+            let node = Arc::new(Node::open(folder.clone(), Config::load(folder)?, Clock::wall())?);
+            let audit = Arc::new(AuditLog::open(Arc::<Ledger>::clone(node.ledger()))?);
+            let backup = BackupControl { service: BackupService::open(Arc::clone(&node))?, audit };
+            let done = on_node(&node, Some(&backup), request, &mut progress);
+            backup.service.stop();
+            done?
         }
         // Open only the store, so that a backup works even if the rest of the node is broken.
         (None, _) => {
@@ -119,8 +141,18 @@ pub(crate) fn perform(folder: &DataFolder, request: &ControlRequest) -> Result<V
     Ok(done)
 }
 
-fn on_node(node: &Node, request: &ControlRequest, progress: &mut dyn FnMut(u64)) -> error::Result<Value> {
+fn on_node(
+    node: &Node,
+    backup: Option<&BackupControl>,
+    request: &ControlRequest,
+    progress: &mut dyn FnMut(u64),
+) -> error::Result<Value> {
+    let backup = || backup.ok_or_else(|| NodeError::new(Code::NodeBackupDemo));
     match request {
+        ControlRequest::BackupSetup(setup) => {
+            backup()?.service.set_up(setup, &backup()?.audit, progress).map(Value::from)
+        }
+        ControlRequest::BackupOff { force } => backup()?.service.turn_off(*force, &backup()?.audit).map(Value::from),
         ControlRequest::Snapshot => Ok(json!({ "height": replication::objects::snapshot(node, progress)?.0 })),
         ControlRequest::Rebuild => Ok(json!({ "height": replication::postgres::rebuild(node)?.0 })),
         _ => on_store(node.folder(), node.ledger().store(), node.clock(), request, progress),
@@ -169,7 +201,7 @@ fn send_request(folder: &DataFolder, request: &ControlRequest, mut progress: imp
     Err(NodeError::new(code).with("cause", "the node stopped").into())
 }
 
-fn handle_connection(node: &Node, stream: &UnixStream) -> std::io::Result<()> {
+fn handle_connection(node: &Node, backup: Option<&BackupControl>, stream: &UnixStream) -> std::io::Result<()> {
     stream.set_nonblocking(false)?;
     stream.set_read_timeout(Some(SOCKET_TIMEOUT))?;
     stream.set_write_timeout(Some(SOCKET_TIMEOUT))?;
@@ -184,7 +216,7 @@ fn handle_connection(node: &Node, stream: &UnixStream) -> std::io::Result<()> {
             let _ = send(&mut writer, &ControlReply::Rows(rows));
         }
     };
-    let reply = match on_node(node, &request, &mut progress) {
+    let reply = match on_node(node, backup, &request, &mut progress) {
         Ok(done) => ControlReply::Manifest(done),
         Err(error) => ControlReply::Fault(
             error.code().as_str().into(),

@@ -56,6 +56,7 @@ pub(crate) fn perform(context: &CommandContext) -> Result<CommandOutput> {
     }
     checks.extend(server_checks::checks(data));
     checks.extend(connectivity::checks(context, run.as_ref()));
+    checks.extend(medproof_recovery::check_backup(data).map(|found| ("backup", found)));
     let mut warnings = match if is_running { status::warnings(context) } else { stopped_warnings(context) } {
         Ok(warnings) => warnings,
         // A failed check above already names the cause.

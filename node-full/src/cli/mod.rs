@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! arguments ─► command ─┬─ on the data folder          init, entry, join, run, token, keys, backup, restore, migrate, fsck, doctor,
-//!                       │                             postgres, objects
+//!                       │                             postgres, objects, recover, standby, successor
 //!                       ├─ on nodes of its own         demo, scenario, testnet
 //!                       ├─ over HTTP, with a token      medicine, lot, pack, unit, capture, import, export, patient,
 //!                       │                             member, order, delivery, recall, query, prove, validator, parameters,
@@ -35,6 +35,7 @@ mod choices;
 mod clock;
 mod confirm;
 mod connectivity;
+mod continuous_backup;
 mod contract;
 mod contract_override;
 mod control;
@@ -75,6 +76,8 @@ mod readings;
 mod recall;
 mod recall_notice;
 mod recall_progress;
+mod recover;
+mod recovery_report;
 mod report;
 mod run;
 mod run_file;
@@ -82,6 +85,7 @@ mod scenario;
 mod serials;
 mod server_checks;
 mod shell_help;
+mod standby;
 mod status;
 mod stock;
 mod stock_reports;
@@ -226,10 +230,14 @@ enum Command {
     /// Export and verify the audit log.
     #[command(subcommand)]
     Audit(audit::AuditCommand),
-    /// Copy the ledger into a new folder; the node may be running.
     Backup(backup::BackupCommand),
     /// Restore a backup into the data folder.
     Restore(backup::RestoreCommand),
+    Recover(recover::RecoverCommand),
+    /// Run a second server that can take this node's place.
+    #[command(subcommand)]
+    Standby(standby::StandbyCommand),
+    Successor(recover::SuccessorCommand),
     /// Manage the ledger's tables in PostgreSQL.
     #[command(subcommand)]
     Postgres(postgres::PostgresCommand),
@@ -306,6 +314,10 @@ impl Command {
     }
 
     fn perform(self, context: &CommandContext) -> output::Result<CommandOutput> {
+        if matches!(self, Self::Init(_) | Self::Join(_) | Self::Run(_) | Self::Status | Self::Doctor | Self::Restore(_))
+        {
+            recover::require_no_standby(&context.folder)?;
+        }
         match self {
             Self::Init(init) => init.perform(context),
             Self::Entry(entry) => entry.perform(context),
@@ -351,6 +363,9 @@ impl Command {
             Self::Audit(audit) => audit.perform(context),
             Self::Backup(backup) => backup.perform(context),
             Self::Restore(restore) => restore.perform(context),
+            Self::Recover(recover) => recover.perform(context),
+            Self::Standby(standby) => standby.perform(context),
+            Self::Successor(successor) => successor.perform(context),
             Self::Postgres(postgres) => postgres.perform(context),
             Self::Objects(objects) => objects.perform(context),
             Self::Completions(completions) => Ok(completions.perform()),

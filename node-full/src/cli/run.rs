@@ -2,7 +2,7 @@
 
 use super::{
     CommandContext,
-    control::ControlListener,
+    control::{BackupControl, ControlListener},
     output::{CommandOutput, OutputMessage, Result},
     run_file::RunningNodeInfo,
 };
@@ -21,6 +21,7 @@ use medproof_ledger::{
     joining::adopt,
     node::{Node, peers, validator_key},
 };
+use medproof_recovery::BackupService;
 use medproof_server::{
     auth::service::{demo::DemoLogins, setup},
     dispensing::service as dispensing,
@@ -47,7 +48,7 @@ use tokio::{
 use tracing_subscriber::EnvFilter;
 
 /// Run the node until it is interrupted.
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub(crate) struct RunArgs {
     /// Read the chain and peers from this file, written by `join`. The node saves a copy.
     #[arg(long, value_name = "FILE")]
@@ -64,9 +65,7 @@ impl RunArgs {
         if let Some(path) = &self.network {
             adopt(data, path)?;
         }
-        if !data.genesis().exists() {
-            return Err(NodeError::new(Code::CliNoNode).with("path", data.path().display()).into());
-        }
+        super::recover::require_node(data)?;
         let is_demo = genesis_file::stored(data)?.demo;
         if self.clock_shift != 0 && !is_demo {
             return Err(NodeError::new(Code::CliClockShift).into());
@@ -79,8 +78,16 @@ impl RunArgs {
             let _hangups = signal(SignalKind::hangup()).map_err(runtime_error)?;
             let node = Arc::new(Node::open(data.clone(), config, clock)?);
             clock_guard::start(&node)?;
-            let consensus = node.start().await?;
-            serve_until_stopped(context, node, consensus, None).await
+            let backup = BackupService::open(Arc::clone(&node))?;
+            let served = async {
+                backup.resume()?;
+                let consensus = node.start().await?;
+                serve_until_stopped(context, node, consensus, None, Some(&backup)).await
+            };
+            let served = served.await;
+            backup.stop();
+            // A failure of the backup also ends consensus, whose error would hide the cause.
+            backup.failure().map_or(served, |failure| Err(failure.into()))
         })
     }
 }
@@ -97,7 +104,7 @@ pub(super) fn block_on(work: impl Future<Output = Result<CommandOutput>>) -> Res
     result
 }
 
-fn runtime_error(cause: std::io::Error) -> NodeError {
+pub(super) fn runtime_error(cause: std::io::Error) -> NodeError {
     NodeError::new(Code::CliRuntime).caused_by(cause)
 }
 
@@ -107,6 +114,7 @@ pub(super) async fn serve_until_stopped(
     node: Arc<Node>,
     mut consensus: ConsensusHandle,
     demo: Option<DemoLogins>,
+    backup: Option<&Arc<BackupService>>,
 ) -> Result<CommandOutput> {
     let is_demo = demo.is_some();
     let (app, router) = AppState::with_router(Arc::clone(&node), demo)?;
@@ -120,29 +128,11 @@ pub(super) async fn serve_until_stopped(
     };
     let peer_reload =
         network::reload_peers(Arc::clone(&node)).map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))?;
-    let background_tasks = [
-        tokio::spawn(Arc::clone(&app.services).run_maintenance()),
-        tokio::spawn(Arc::clone(&app.services).run_record_commitments()),
-        tokio::spawn(dispensing::sync::run(Arc::clone(&app.services))),
-        tokio::spawn(Arc::clone(&app.services).run_suspect_reports()),
-        tokio::spawn(Arc::clone(&app.services).run_contract_alerts()),
-        tokio::spawn(Arc::clone(&app.services).run_node_contracts()),
-        tokio::spawn(Arc::clone(&app.services).run_recall_notices()),
-        tokio::spawn(medproof_server::trade::service::run_document_exchange(Arc::clone(&app.services))),
-        tokio::spawn(clock_guard::watch(Arc::clone(&node))),
-        tokio::spawn(warnings::watch(Arc::clone(&app.services), certificate.clone())),
-        tokio::spawn(reload_certificate(hangups, certificate, node.clock().clone())),
-        tokio::spawn(Arc::clone(&app.subscriptions).run()),
-        tokio::spawn(Arc::clone(app.auth()).run_cleanup()),
-        tokio::spawn(Arc::clone(&app.witnesses).run()),
-        tokio::spawn(network::watch(Arc::clone(&node), Arc::clone(&app.witnesses))),
-        tokio::spawn(peer_reload),
-        tokio::spawn(replication::postgres::run(Arc::clone(&node))),
-        tokio::spawn(replication::objects::run(Arc::clone(&node), Arc::clone(&app.witnesses))),
-        tokio::spawn(save_mark_on_each_block(Arc::clone(&node))),
-        tokio::spawn(Arc::clone(&app.services).run_anchor_renewal()),
-    ];
-    let control = ControlListener::listen(Arc::clone(&node));
+    let mut background_tasks = spawn_background_tasks(&app, hangups, certificate);
+    background_tasks.push(tokio::spawn(peer_reload));
+    let audit = Arc::clone(&app.services.audit);
+    let control =
+        ControlListener::listen(Arc::clone(&node), backup.cloned().map(|service| BackupControl { service, audit }));
     // Install the signal handlers before writing the run file, so that a signal sent right afterwards still stops the
     // node cleanly.
     let signals = if is_demo { StopSignals::listen_in_foreground() } else { StopSignals::listen() };
@@ -154,6 +144,7 @@ pub(super) async fn serve_until_stopped(
     }
     let ended = tokio::select! {
         ended = consensus.ended() => Err(ended_early(ended)),
+        Some(failure) = async { Some(backup?.supervise().await) } => Err(failure),
         () = signals.recv() => Ok(()),
     };
     RunningNodeInfo::remove(&context.folder);
@@ -173,6 +164,31 @@ pub(super) async fn serve_until_stopped(
     save_mark(&node);
     node.ledger().store().checkpoint().map_err(NodeError::from)?;
     Ok(CommandOutput::message(OutputMessage::new("cli.run.stopped"), json!({ "height": height(&node) })))
+}
+
+fn spawn_background_tasks(app: &AppState, hangups: Signal, certificate: Option<TlsCertificate>) -> Vec<JoinHandle<()>> {
+    let node = &app.services.node;
+    vec![
+        tokio::spawn(Arc::clone(&app.services).run_maintenance()),
+        tokio::spawn(Arc::clone(&app.services).run_record_commitments()),
+        tokio::spawn(dispensing::sync::run(Arc::clone(&app.services))),
+        tokio::spawn(Arc::clone(&app.services).run_suspect_reports()),
+        tokio::spawn(Arc::clone(&app.services).run_contract_alerts()),
+        tokio::spawn(Arc::clone(&app.services).run_node_contracts()),
+        tokio::spawn(Arc::clone(&app.services).run_recall_notices()),
+        tokio::spawn(medproof_server::trade::service::run_document_exchange(Arc::clone(&app.services))),
+        tokio::spawn(clock_guard::watch(Arc::clone(node))),
+        tokio::spawn(warnings::watch(Arc::clone(&app.services), certificate.clone())),
+        tokio::spawn(reload_certificate(hangups, certificate, node.clock().clone())),
+        tokio::spawn(Arc::clone(&app.subscriptions).run()),
+        tokio::spawn(Arc::clone(app.auth()).run_cleanup()),
+        tokio::spawn(Arc::clone(&app.witnesses).run()),
+        tokio::spawn(network::watch(Arc::clone(node), Arc::clone(&app.witnesses))),
+        tokio::spawn(replication::postgres::run(Arc::clone(node))),
+        tokio::spawn(replication::objects::run(Arc::clone(node), Arc::clone(&app.witnesses))),
+        tokio::spawn(save_mark_on_each_block(Arc::clone(node))),
+        tokio::spawn(Arc::clone(&app.services).run_anchor_renewal()),
+    ]
 }
 
 /// Reloads the certificate at each SIGHUP.

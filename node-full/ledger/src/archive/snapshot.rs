@@ -13,7 +13,9 @@ use medproof_basics::{
     keyring,
 };
 use medproof_core::{header::Height, log::LeafIndex};
-use medproof_store::{STORE_VERSION, Store, StoreError, StoreKey, StoreOptions, StoreVersion, named_table};
+use medproof_store::{
+    STORE_VERSION, SUCCESSOR_TABLE, Store, StoreError, StoreKey, StoreOptions, StoreVersion, named_table,
+};
 use serde::{Deserialize, Serialize};
 
 /// The list of a snapshot's parts. It is written last, so a snapshot exists only once it is complete.
@@ -68,9 +70,15 @@ impl ArchiveClient {
         let genesis = tip(&old.view())?.clone();
         let newest = self.newest_snapshot()?;
         let Some(name) = newest.filter(|_| genesis.height() == Height(0)) else { return Ok(None) };
+        let manifest: SnapshotManifest = serde_json::from_slice(&self.require(&name)?)
+            .map_err(|_| self.objects.error(Code::NodeObjectsSealed, &name))?;
+        if manifest.parts.iter().any(|(table, _)| table == SUCCESSOR_TABLE) {
+            // The genesis does not vouch for a successor chain, so its blocks are replayed.
+            return Ok(None);
+        }
         let scratch = TaskTempDir::new(&self.folder, "snapshot")?;
         let path = scratch.file("ledger");
-        self.import(&name, &Store::create(&path, key, &StoreOptions::default())?, wants_items)?;
+        self.import(&name, &manifest, &Store::create(&path, key, &StoreOptions::default())?, wants_items)?;
         let new = Store::open(&path, key, &StoreOptions::default()).map_err(|cause| match cause {
             StoreError::Damaged { .. } => self.objects.error(Code::NodeObjectsDiffers, &name),
             cause => cause.into(),
@@ -88,9 +96,7 @@ impl ArchiveClient {
         Ok(self.objects.list(FOLDER, "")?.into_iter().rfind(|name| super::is_named_by_height(name)))
     }
 
-    fn import(&self, name: &str, store: &Store, wants_items: bool) -> Result {
-        let manifest: SnapshotManifest = serde_json::from_slice(&self.require(name)?)
-            .map_err(|_| self.objects.error(Code::NodeObjectsSealed, name))?;
+    fn import(&self, name: &str, manifest: &SnapshotManifest, store: &Store, wants_items: bool) -> Result {
         if manifest.version > STORE_VERSION.0 {
             return Err(StoreError::NewerVersion { found: StoreVersion(manifest.version), known: STORE_VERSION }.into());
         }

@@ -36,6 +36,10 @@ impl Chain for Ledger {
         *self.chain_id()
     }
 
+    fn before_signing(&self, folder: &std::path::Path) -> std::result::Result<(), ChainError> {
+        Ok(self.back_up_signing_state(folder)?)
+    }
+
     async fn next(&self) -> std::result::Result<NextHeightInfo, ChainError> {
         let view = self.view();
         Ok(NextHeightInfo { height: Height(tip(&view)?.height().0 + 1), set: signing_set(&view)? })
@@ -103,7 +107,7 @@ impl Chain for Ledger {
 
     async fn decided(&self, block: Block, certificate: Certificate) -> std::result::Result<NextHeightInfo, ChainError> {
         let set = tokio::task::block_in_place(|| self.apply(&block, certificate))?;
-        Ok(NextHeightInfo { height: Height(block.header.height().0 + 1), set })
+        Ok(NextHeightInfo { height: Height(self.tip.borrow().height().0 + 1), set })
     }
 
     async fn decided_range(&self, from: Height, to: Height) -> std::result::Result<Vec<DecidedBlock>, ChainError> {

@@ -9,10 +9,14 @@ mod candidate;
 mod contract_quota;
 mod deduplication;
 mod own_rows;
+mod signing_backup;
+mod succession;
 
 pub use crate::state::{StoreViewAdapter, chain_id, tip};
 pub(crate) use application::{decided, first_local_height};
 pub use candidate::{CandidateBlock, MAX_BLOCK_LEAVES, has_single_validator};
+pub use signing_backup::{is_backup_synchronous, saved_signing_copy};
+pub use succession::SUCCESSOR_EXTENSION;
 
 use crate::{
     block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
@@ -36,6 +40,7 @@ use medproof_core::{
     certificate::Certificate,
     encoding::{Message, WireFormat},
     genesis::Genesis,
+    handover::ValidatorSetChange,
     hash::Digest,
     header::{Header, Height, UnixMillis},
     keys::PublicKey,
@@ -68,6 +73,10 @@ pub struct Ledger {
     candidates: Mutex<HashMap<Digest, CandidateBlock>>,
     /// Held from writing a block until the callers that wait for its events have their receipts.
     committing: Mutex<()>,
+    /// Held while the copy of the signing state is read or written.
+    signing_backup: Mutex<()>,
+    /// The first blocks of the successor chains that the operator trusts.
+    successors: Vec<ValidatorSetChange>,
     /// Groups the writes of the node's private rows by async callers.
     row_writes: GroupCommit<Vec<RowChange>>,
     /// The newest header.
@@ -89,6 +98,8 @@ impl Ledger {
             document_messages: broadcast::Sender::new(MAX_QUEUED_DOCUMENT_MESSAGES),
             candidates: Mutex::default(),
             committing: Mutex::default(),
+            signing_backup: Mutex::default(),
+            successors: Vec::new(),
             row_writes: GroupCommit::default(),
             tip,
         })
@@ -248,7 +259,7 @@ impl Ledger {
         }
         let logged = candidate.events.iter().zip(&candidate.applied);
         let _committing = self.committing.lock().unwrap_or_else(PoisonError::into_inner);
-        let view = self.store.commit(&NewBlock {
+        self.store.commit(&NewBlock {
             header: candidate.header.clone(),
             certificate: Some(certificate),
             next_set,
@@ -268,11 +279,16 @@ impl Ledger {
         for (name, position, refusal) in candidate.refused {
             self.pool.refuse(&name, position, refusal);
         }
-        signing_set(&view)
+        self.commit_due_successors()?;
+        signing_set(&self.view())
     }
 
     /// Executes and writes the next block, if its header and certificate are valid.
     pub fn apply(&self, block: &Block, certificate: Certificate) -> Result<ValidatorSet> {
+        if self.successors.iter().any(|first| first.header == block.header) {
+            // It was committed together with its parent.
+            return signing_set(&self.view());
+        }
         let Some(candidate) = self.executed(&block.header, &block.body)? else {
             CandidateBlock::approved_rules(&self.view(), &block.header, &block.body)?
                 .map_or(Ok(()), require_known_rules)?;

@@ -26,24 +26,37 @@ pub fn require_free(objects: &ObjectStorageClient) -> Result {
 
 /// Uploads the backup in the folder `from`.
 pub fn send(objects: &ObjectStorageClient, from: &Path) -> Result {
+    send_under(objects, "", from)
+}
+
+/// Like [`send`], but puts `prefix` before each object's name.
+pub fn send_under(objects: &ObjectStorageClient, prefix: &str, from: &Path) -> Result {
     let path = from.join(FILE);
     let io_error = |cause| NodeError::file(&path, &cause);
     let file = File::open(&path).map_err(io_error)?;
     for name in parts(&BackupManifest::read(from)?) {
         let mut part = Vec::new();
         (&file).take(PART_BYTES).read_to_end(&mut part).map_err(io_error)?;
-        objects.create(&name, part)?;
+        objects.create(&format!("{prefix}{name}"), part)?;
     }
-    let manifest = folder::read(&from.join(MANIFEST))?;
+    let (name, manifest) = (format!("{prefix}{MANIFEST}"), folder::read(&from.join(MANIFEST))?);
     // If the manifest already exists with the same content, an earlier attempt of this upload stored it.
     let is_stored =
-        objects.create(MANIFEST, manifest.clone())? || objects.get(MANIFEST)?.is_some_and(|found| found == manifest);
-    if is_stored { Ok(()) } else { Err(objects.error(Code::NodeObjectsTaken, MANIFEST)) }
+        objects.create(&name, manifest.clone())? || objects.get(&name)?.is_some_and(|found| found == manifest);
+    if is_stored { Ok(()) } else { Err(objects.error(Code::NodeObjectsTaken, &name)) }
 }
 
 /// Downloads a backup into the new folder `to`. The backup is not verified until it is restored.
 pub fn fetch(objects: &ObjectStorageClient, to: &Path) -> Result {
-    let get = |name: &str| objects.get(name)?.ok_or_else(|| objects.error(Code::NodeObjectsAbsent, name));
+    fetch_under(objects, "", to)
+}
+
+/// Like [`fetch`], but for a backup from [`send_under`].
+pub fn fetch_under(objects: &ObjectStorageClient, prefix: &str, to: &Path) -> Result {
+    let get = |name: &str| {
+        let name = format!("{prefix}{name}");
+        objects.get(&name)?.ok_or_else(|| objects.error(Code::NodeObjectsAbsent, &name))
+    };
     let io_error = |cause| NodeError::file(to, &cause);
     fs::create_dir(to).map_err(io_error)?;
     folder::write_private(&to.join(MANIFEST), &get(MANIFEST)?)?;

@@ -63,7 +63,7 @@ impl ObjectStorageClient {
 
     /// Stores an object unless it exists. Returns true if it was stored. If the response to an upload is lost, the retry
     /// finds that object and returns false.
-    pub(crate) fn create(&self, name: &str, bytes: Vec<u8>) -> Result<bool> {
+    pub fn create(&self, name: &str, bytes: Vec<u8>) -> Result<bool> {
         self.put_if_absent(name, &bytes.into())
     }
 
@@ -80,8 +80,13 @@ impl ObjectStorageClient {
     }
 
     /// Stores an object, overwriting any existing one.
-    pub(crate) fn replace(&self, name: &str, bytes: Vec<u8>) -> Result {
+    pub fn replace(&self, name: &str, bytes: Vec<u8>) -> Result {
         self.call(self.store.put(&name.into(), bytes.into())).map(drop)
+    }
+
+    /// Returns the time at which the server stored an object, in Unix seconds.
+    pub fn stored_at_s(&self, name: &str) -> Result<i64> {
+        Ok(self.call(self.store.head(&name.into()))?.last_modified.timestamp())
     }
 
     /// Deletes an object. It is no error if the object does not exist.

@@ -148,7 +148,7 @@ pub(crate) async fn erase(
     context: RequestContext,
 ) -> HandlerResult {
     let (actor, id) = (request_actor(&app, &context)?, id.parse::<ResourceId>()?);
-    block_in_place(|| app.records.erase(actor, id))?;
+    block_in_place(|| crate::fhir::service::erasure::erase(&app.services, actor, id))?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 

@@ -104,7 +104,8 @@ impl fmt::Display for VerifierKey {
 }
 
 fn signing_key(node: &Node) -> Result<SigningKey> {
-    keyring::secret_or_new(node.folder(), "checkpoint.key").map(|secret| SigningKey::from_bytes(&secret))
+    keyring::secret_or_new(node.folder(), medproof_ledger::successor::CHECKPOINT_KEY)
+        .map(|secret| SigningKey::from_bytes(&secret))
 }
 
 const ED25519: u8 = 1;

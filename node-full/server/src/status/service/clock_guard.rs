@@ -59,6 +59,11 @@ pub fn confirm(folder: &DataFolder) -> Result {
     save(folder, BootTime::current())
 }
 
+/// Makes the next start check the clock as after a reboot. A node that comes to another machine needs this.
+pub fn reset(folder: &DataFolder) -> Result {
+    folder::write_public(&path(folder), b"{}")
+}
+
 /// Follows acceptable steps of the clock until the node stops.
 pub async fn watch(node: Arc<Node>) {
     while let Some(trusted) = node.clock().trusted_boot_time() {

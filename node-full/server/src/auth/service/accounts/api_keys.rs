@@ -38,6 +38,13 @@ impl AccountStore {
         Ok(self.stored_keys(member)?.iter().map(|(_, stored)| stored.view()).collect())
     }
 
+    /// Returns the names of all keys that are not revoked.
+    pub fn valid_key_names(&self) -> Result<Vec<String>> {
+        let rows = self.rows.from(TABLE, &[], usize::MAX)?;
+        let keys = rows.iter().map(|(_, value)| decode(value)).collect::<Result<Vec<_>>>()?;
+        Ok(keys.into_iter().filter(|stored| stored.revoked.is_none()).map(|stored| stored.name).collect())
+    }
+
     /// Creates a key. `call` is the request's idempotency digest: a retry within a few minutes returns the same secret.
     pub(crate) async fn create_api_key(
         &self,

@@ -140,6 +140,11 @@ impl AccountStore {
         Ok(accounts)
     }
 
+    /// Returns the names of all accounts that are not closed.
+    pub fn open_account_names(&self) -> Result<Vec<String>> {
+        Ok(self.all()?.into_iter().filter(|stored| !stored.is_closed).map(|stored| stored.name).collect())
+    }
+
     /// Returns the member organization that the named account belongs to.
     pub(crate) fn member_of(&self, name: &str) -> Option<MemberId> {
         self.find(name).ok().flatten().map(|stored| MemberId(stored.member))

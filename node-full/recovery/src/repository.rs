@@ -1,0 +1,194 @@
+//! The folder or S3 prefix that holds a node's continuous backup. The store key encrypts everything in it.
+//!
+//! | object | contents |
+//! |---|---|
+//! | `medproof-backup-1` | nothing; it marks the location and the format's version |
+//! | `changes/POSITION` | a [`Segment`] |
+//! | `full/POSITION/…`, `index/POSITION` | a full backup, see [`crate::full_backup`] |
+//! | `head` | the node's last [`Heartbeat`] |
+//! | `standby` | the standby's last [`StandbyReport`] |
+
+use crate::segment::{Segment, object_name, position_in};
+use medproof_basics::{
+    code::Code,
+    config::ObjectStoreConfig,
+    error::{NodeError, Result},
+    folder::DataFolder,
+};
+use medproof_ledger::{
+    genesis_file,
+    node::store_key,
+    objects::{ObjectCipher, ObjectStorageClient},
+};
+use medproof_store::FeedPosition;
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use std::{
+    fs,
+    os::unix::fs::MetadataExt,
+    path::Path,
+    time::{Duration, UNIX_EPOCH},
+};
+
+/// A client for one node's backup.
+pub(crate) struct Repository {
+    pub(crate) objects: ObjectStorageClient,
+    cipher: ObjectCipher,
+    url: String,
+}
+
+/// The node's sign of life.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub(crate) struct Heartbeat {
+    /// The position after the last segment. It exposes missing segments at the end.
+    pub(crate) next: FeedPosition,
+    /// The time up to which the backup is complete, in Unix ms.
+    pub(crate) complete_ms: u64,
+    /// The epoch of the node's oldest key for patient records.
+    pub(crate) records_epoch: u32,
+    pub(crate) state: WriterState,
+}
+
+/// The state of the node that writes the backup.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum WriterState {
+    Running,
+    Stopped,
+    /// The operator has turned this backup off.
+    TurnedOff,
+}
+
+/// A standby's statement that it has caught up.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+pub(crate) struct StandbyReport {
+    pub(crate) time_ms: u64,
+    /// The epoch of its oldest key for patient records.
+    pub(crate) records_epoch: u32,
+}
+
+impl Repository {
+    /// Creates a client with the keys in `data`, without contacting the storage.
+    pub(crate) fn new(storage: &ObjectStoreConfig, data: &DataFolder) -> Result<Self> {
+        let mut storage = storage.clone();
+        for file in [&mut storage.secret_file, &mut storage.authorities].into_iter().flatten() {
+            *file = data.path().join(&*file);
+        }
+        if local_folder(&storage.url).is_some_and(|folder| !folder.exists()) {
+            return Err(NodeError::new(Code::NodeBackupAbsent).with("address", &storage.url));
+        }
+        let cipher = ObjectCipher::new(store_key(data)?.as_bytes(), &genesis_file::stored(data)?.chain_id());
+        Ok(Self { objects: ObjectStorageClient::new(&storage)?, cipher, url: storage.url })
+    }
+
+    /// Marks the location as this node's, and tests everything that the backup needs from it.
+    pub(crate) fn claim(&self) -> Result {
+        self.objects.probe()?;
+        self.objects.create(MARKER, self.cipher.encrypt(MARKER, &[])?)?;
+        self.require_marker()
+    }
+
+    /// Fails unless the location holds this node's backup.
+    pub(crate) fn require_marker(&self) -> Result {
+        self.id().map(drop)
+    }
+
+    /// Returns the sealed marker, whose random nonce tells this backup from the node's other ones.
+    pub(crate) fn id(&self) -> Result<Vec<u8>> {
+        let marker = self.objects.get(MARKER)?.ok_or_else(|| self.error(Code::NodeBackupAbsent))?;
+        self.cipher.open(MARKER, &marker).map(|_| marker.to_vec()).ok_or_else(|| self.error(Code::NodeBackupForeign))
+    }
+
+    /// Returns facts about the marker that change when it is copied.
+    pub(crate) fn identity(&self) -> Result<Vec<String>> {
+        let Some(path) = local_folder(&self.url).map(|folder| folder.join(MARKER)) else {
+            return Ok(vec![self.url.clone(), self.objects.stored_at_s(MARKER)?.to_string()]);
+        };
+        let metadata = fs::metadata(&path).map_err(|cause| NodeError::file(&path, &cause))?;
+        // Not every file system has a creation time.
+        let created = metadata.created().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
+        Ok([metadata.ino().to_string()].into_iter().chain(created.map(|time| time.as_millis().to_string())).collect())
+    }
+
+    /// Returns true if this is the repository that had `identity`, and not a copy.
+    pub(crate) fn is_original(&self, identity: &[String]) -> Result<bool> {
+        Ok(!identity.is_empty() && self.identity()?.iter().zip(identity).all(|(found, known)| found == known))
+    }
+
+    /// Returns the positions of all segments, in ascending order.
+    pub(crate) fn segment_positions(&self) -> Result<Vec<FeedPosition>> {
+        Ok(self.objects.list(CHANGES, "")?.iter().filter_map(|name| position_in(name)).collect())
+    }
+
+    pub(crate) fn segment(&self, start: FeedPosition) -> Result<Option<Segment>> {
+        self.read(&object_name(CHANGES, start), Segment::decode)
+    }
+
+    /// Stores a segment. Returns false if its position is taken.
+    pub(crate) fn create_segment(&self, start: FeedPosition, segment: &Segment) -> Result<bool> {
+        let name = object_name(CHANGES, start);
+        self.while_mounted(|| self.objects.create(&name, self.cipher.encrypt(&name, &segment.encode())?))
+    }
+
+    /// Deletes the segments that end at or before `end`. The last one of each term stays, because it is the fence.
+    pub(crate) fn delete_segments_before(&self, end: FeedPosition) -> Result {
+        let positions = self.segment_positions()?;
+        let pairs = positions.iter().zip(positions.iter().skip(1));
+        let mut old = pairs.filter(|(start, next)| start.term == next.term && **next <= end);
+        old.try_for_each(|(start, _)| self.objects.delete(&object_name(CHANGES, *start)))
+    }
+
+    pub(crate) fn read_json<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>> {
+        self.read(name, |bytes| serde_json::from_slice(bytes).ok())
+    }
+
+    pub(crate) fn write_json(&self, name: &str, value: &impl Serialize) -> Result {
+        let sealed = self.cipher.encrypt(name, serde_json::json!(value).to_string().as_bytes())?;
+        self.while_mounted(|| self.objects.replace(name, sealed))
+    }
+
+    /// Returns the last heartbeat, unless it is missing or damaged.
+    pub(crate) fn heartbeat(&self) -> Result<Option<Heartbeat>> {
+        unless_damaged(self.read_json(HEAD))
+    }
+
+    /// Returns true if the node has gone on without this backup.
+    pub(crate) fn is_turned_off(&self) -> Result<bool> {
+        Ok(self.heartbeat()?.is_some_and(|heartbeat| heartbeat.state == WriterState::TurnedOff))
+    }
+
+    /// Builds an error about this repository.
+    pub(crate) fn error(&self, code: Code) -> NodeError {
+        NodeError::new(code).with("address", &self.url)
+    }
+
+    fn read<T>(&self, name: &str, decode: impl Fn(&[u8]) -> Option<T>) -> Result<Option<T>> {
+        let Some(sealed) = self.objects.get(name)? else { return Ok(None) };
+        let value = self.cipher.open(name, &sealed).and_then(|plain| decode(&plain));
+        value.map(Some).ok_or_else(|| self.objects.error(Code::NodeBackupDamaged, name))
+    }
+
+    /// Checks a folder's marker around `write`. If a share is unmounted, writes succeed on the disk below it.
+    fn while_mounted<T>(&self, write: impl FnOnce() -> Result<T>) -> Result<T> {
+        let check = || local_folder(&self.url).map_or(Ok(()), |_| self.require_marker());
+        check()?;
+        let written = write()?;
+        check().map(|()| written)
+    }
+}
+
+/// Treats a damaged object as a missing one.
+pub(crate) fn unless_damaged<T>(read: Result<Option<T>>) -> Result<Option<T>> {
+    read.or_else(|error| if error.code() == Code::NodeBackupDamaged { Ok(None) } else { Err(error) })
+}
+
+/// Returns the folder that `url` names, or `None` for a bucket.
+pub(crate) fn local_folder(url: &str) -> Option<&Path> {
+    url.starts_with('/').then(|| Path::new(url))
+}
+
+pub(crate) const HEAD: &str = "head";
+pub(crate) const STANDBY: &str = "standby";
+pub(crate) const CHANGES: &str = "changes";
+const MARKER: &str = "medproof-backup-1";
+
+pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);

@@ -1,0 +1,80 @@
+//! Setting the backup up, changing it, and common mistakes.
+
+use super::*;
+
+#[test]
+fn mistakes_are_named_and_leave_the_backup_working() {
+    let hospital = Hospital::backed_up(SETUP);
+    let (node, new, other) = (&hospital.node, hospital.machine("new"), hospital.machine("other"));
+    other.json("init --name Other");
+    fs::write(hospital.path("wrong-code"), "A".repeat(32)).unwrap();
+    for (node, line, code) in [
+        (node, "backup setup backup --kit backup/kit", "node.backup.together"),
+        (node, "backup setup node-1/backup --kit safe/kit", "node.backup.together"),
+        (node, "backup setup backup --kit code", "node.kit.taken"),
+        (node, "backup setup unmounted/backup --kit safe/kit", "node.file"),
+        (node, RECOVER, "node.recovery.occupied"),
+        (&other, SETUP, "node.kit.taken"),
+        (&other, "backup setup backup --kit safe/other", "node.backup.foreign"),
+        (&other, "backup verify", "node.backup.off"),
+        (&other, "successor", "node.successor.needless"),
+        (&new, "recover --kit safe/kit", "node.kit.code"),
+        (&new, "recover --kit safe/kit --code-file wrong-code", "node.kit.sealed"),
+        (&new, "recover --kit code --code-file code", "node.kit.format"),
+        (&new, "recover --kit safe/kit --code-file code --from safe", "node.backup.absent"),
+        (&new, "standby setup --kit safe/kit --code-file code", "node.standby.asynchronous"),
+    ] {
+        assert_eq!(refusal(node, line), code, "{line}");
+    }
+    assert_eq!(node.json("backup verify")["patients"], 1);
+}
+
+#[test]
+fn a_backup_stops_claiming_completeness_before_the_node_stops_waiting_for_it() {
+    let mut hospital = Hospital::backed_up(SYNCHRONOUS);
+    let node = hospital.node.clone();
+    copy(&hospital.path("safe/kit"), &hospital.path("first-kit"));
+    let completeness = || {
+        let report = node.call("backup verify --kit first-kit --code-file code --json").stdout;
+        text(&serde_json::from_slice::<Value>(&report).unwrap()["completeness"])
+    };
+    for (line, expected) in [
+        (SETUP, "complete"),
+        ("backup setup backup --kit safe/kit --asynchronous", "asynchronous"),
+        (SYNCHRONOUS, "complete"),
+        ("backup off", "ended"),
+        (SYNCHRONOUS, "complete"),
+        ("backup setup elsewhere --kit safe/kit", "ended"),
+    ] {
+        node.json(line);
+        assert_eq!(completeness(), expected, "{line}");
+    }
+    assert_eq!(node.json("backup verify")["completeness"], "complete");
+    hospital.stop();
+    fs::remove_file(node.data.join("backup.toml")).unwrap();
+    assert_ends(&node, spawn(&node, "run"), "not linked to its continuous backup");
+    node.json("backup off --force");
+    let _process = run(&node);
+    hospital.dispense(&node, 0);
+}
+
+#[test]
+fn full_backups_follow_the_schedule_and_old_ones_are_deleted() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = NodeHandle::new(dir.path(), 1);
+    // Only a demonstration chain can shift its clock.
+    node.json("init --name Hospital");
+    let genesis = fs::read_to_string(node.data.join("genesis.toml")).unwrap().replace("demo = false", "demo = true");
+    fs::write(dir.path().join("genesis.toml"), genesis).unwrap();
+    fs::remove_file(node.data.join("genesis.bin")).unwrap();
+    node.json("init --genesis genesis.toml");
+    fs::write(node.data.join("config.toml"), "api.listen = '127.0.0.1:0'\nconsensus.listen = '127.0.0.1:0'").unwrap();
+    node.json(&format!("{SETUP} --full-every 1 --keep 2"));
+    let times = || node.json("backup status")["full_ms"].take();
+    for hours in [1, 2] {
+        let (newest, process) = (times()[0].take(), run_with(&node, &format!("run --clock-shift {}", hours * 3_600)));
+        wait_until("the next full backup", || times()[1] == newest && times()[2].is_null());
+        process.stop();
+    }
+    node.json("backup verify");
+}
