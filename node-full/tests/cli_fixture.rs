@@ -56,7 +56,7 @@ impl CliFixture {
     }
 
     pub(crate) fn run(&self) -> RunningNode {
-        self.run_with(|command| command.env("MALLOC_ARENA_MAX", "1").stderr(Stdio::null()))
+        self.run_with(|command| command.stderr(Stdio::null()))
     }
 
     /// Starts the node after `prepare` has adjusted the command.

@@ -25,8 +25,6 @@ fn capturing_documents_does_not_leak_memory() {
     let mut config = fs::File::options().append(true).open(fixture.data().join("config.toml")).expect("a file");
     // Use a small cache so that it fills up early.
     config.write_all(b"[store]\ncache_mib = 4\n").expect("written");
-    // The node runs with a single malloc arena. With glibc's per-thread arenas, memory use would differ from run to
-    // run.
     let running = fixture.run();
     let mut peaks = Vec::new();
     for number in 0..DOCUMENTS {
@@ -38,6 +36,7 @@ fn capturing_documents_does_not_leak_memory() {
         fixture.json(&["capture", &file]);
         peaks.push(peak_kib(running.0.id()));
     }
+    println!("peak KiB after each document: {peaks:?}");
     // Judge by the median growth per document. A leak raises the peak with every document, whereas overlapping work on
     // a busy machine raises it only occasionally.
     let later = &peaks[DOCUMENTS / 2 - 1..];
