@@ -165,6 +165,7 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
     ),
     ("node.peer.", &["count", "name", "seconds"]),
     ("node.postgres.privilege", &["expected", "name"]),
+    ("node.clock.unconfirmed", &["count"]),
     ("node.quorum-lost", &["name"]),
     ("node.rules-newer", &["found", "known"]),
     ("node.server-late", &["name"]),

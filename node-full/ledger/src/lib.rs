@@ -8,6 +8,7 @@ pub mod anchors;
 pub mod archive;
 pub mod author;
 pub mod backup;
+pub mod backup_health;
 pub mod block;
 pub mod bundles;
 pub mod chain;

@@ -8,6 +8,7 @@ use crate::{
     anchors::AnchorTracker,
     archive::ArchiveClient,
     author::{EventSigner, EventSigningParams, LIFETIME_MS},
+    backup_health::BackupHealth,
     block,
     chain::{self, Ledger},
     consensus_errors, contracts,
@@ -68,7 +69,7 @@ pub struct Node {
     peers: Mutex<Option<Vec<PeerAddress>>>,
     database: Option<Arc<PostgresDatabase>>,
     archive: Option<Arc<ArchiveClient>>,
-    backup_warnings: Mutex<Vec<NodeError>>,
+    backup_health: BackupHealth,
     /// None until the node is started.
     link: Mutex<Option<ConsensusLink>>,
 }
@@ -209,7 +210,7 @@ impl Node {
             peers: Mutex::new(Some(peers).filter(|peers| !peers.is_empty())),
             database,
             archive,
-            backup_warnings: Mutex::default(),
+            backup_health: BackupHealth::default(),
             link: Mutex::default(),
         })
     }
@@ -289,14 +290,9 @@ impl Node {
         self.database.iter().map(|database| &database.lag).chain(self.archive.iter().map(|archive| &archive.lag))
     }
 
-    /// Returns the current problems of the continuous backup, the recovery kit and the standby.
-    pub fn backup_warnings(&self) -> Vec<NodeError> {
-        self.backup_warnings.lock().unwrap_or_else(PoisonError::into_inner).clone()
-    }
-
-    /// Replaces the problems that [`Self::backup_warnings`] returns.
-    pub fn set_backup_warnings(&self, warnings: Vec<NodeError>) {
-        *self.backup_warnings.lock().unwrap_or_else(PoisonError::into_inner) = warnings;
+    /// Returns the health of the continuous backup.
+    pub const fn backup_health(&self) -> &BackupHealth {
+        &self.backup_health
     }
 
     /// Returns the signer of this node's events.

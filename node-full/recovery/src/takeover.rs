@@ -3,7 +3,7 @@
 use crate::{
     contents::Contents,
     replica::Replica,
-    repository::{HEAD, Heartbeat, Repository, STANDBY, WriterState, unless_damaged},
+    repository::{HEAD, HEARTBEAT_INTERVAL, Heartbeat, Repository, STANDBY, WriterState, unless_damaged},
     restore::{ChainOutcome, audit, open_ledger, settle_validator},
     segment::Segment,
     settings::BackupSettings,
@@ -16,7 +16,7 @@ use medproof_ledger::{chain::saved_signing_copy, node::mark_validator_key_used};
 use medproof_server::{audit::service::AuditLog, status::service::clock_guard};
 use medproof_store::FeedPosition;
 use serde::Serialize;
-use std::{path::Path, thread, time::Duration};
+use std::{path::Path, thread};
 
 /// The operator's decisions about a takeover.
 #[derive(Clone, Copy, Debug)]
@@ -196,8 +196,13 @@ fn is_being_written(repository: &Repository) -> Result<bool> {
     if before.is_some_and(|heartbeat| heartbeat.state != WriterState::Running) {
         return Ok(false);
     }
-    thread::sleep(LIVENESS_WAIT);
-    Ok(repository.heartbeat()? != before)
+    for _ in 0..MAX_MISSED_HEARTBEATS {
+        thread::sleep(HEARTBEAT_INTERVAL);
+        if repository.heartbeat()? != before {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Replaces the advice to put a key file back by the advice to find a newer kit.
@@ -211,5 +216,5 @@ fn blame_kit(problem: &mut NodeError) {
     *problem = NodeError::new(Code::NodeKitOutdated).with("path", format_args!("keys/{file}"));
 }
 
-/// The time in which a running node writes at least one heartbeat.
-const LIVENESS_WAIT: Duration = Duration::from_secs(5);
+/// The number of missed heartbeats after which the old node counts as stopped.
+const MAX_MISSED_HEARTBEATS: usize = 4;

@@ -35,12 +35,12 @@ fn an_unmounted_kit_is_reported_and_prevents_erasures() {
     let hospital = Hospital::backed_up(SETUP);
     fs::rename(hospital.path("safe"), hospital.path("unmounted")).unwrap();
     fs::create_dir(hospital.path("safe")).unwrap();
+    let erase = format!("patient erase {} --yes", hospital.patient);
+    assert!(hospital.node.output(&erase).contains("Nothing was erased"));
     for line in ["status", "doctor", "backup status"] {
         hospital.node.wait_for_output(line, "cannot update");
         assert!(!hospital.node.call(line).status.success());
     }
-    let erase = format!("patient erase {} --yes", hospital.patient);
-    assert!(hospital.node.output(&erase).contains("Nothing was erased"));
     fs::rename(hospital.path("unmounted"), hospital.path("safe")).expect("no kit was written below the share");
     hospital.node.wait_for_output(&erase, "Erased the patient");
 }

@@ -10,12 +10,16 @@ mod uploader;
 
 pub use setup::SetupRequest;
 
-use crate::{kit::Kit, repository::WriterState, settings::BackupSettings};
+use crate::{
+    kit::Kit,
+    repository::{Repository, WriterState},
+    settings::BackupSettings,
+};
 use maintenance::Maintenance;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder::DataFolder,
+    folder::{self, DataFolder},
 };
 use medproof_ledger::{chain::is_backup_synchronous, node::Node};
 use medproof_store::{FeedState, StoreView};
@@ -47,6 +51,11 @@ impl BackupService {
         node.ledger().store().set_barrier(Arc::<Progress>::clone(&progress));
         let (maintenance, uploader, kit, threads) = Default::default();
         let service = Arc::new(Self { node, progress, maintenance, uploader, kit, threads });
+        let weak = Arc::downgrade(&service);
+        service
+            .node
+            .backup_health()
+            .set_probe(move || weak.upgrade().ok_or_else(|| NodeError::new(Code::NodeStopped))?.probe());
         service.spawn("backup-upload", Self::run_uploader)?;
         Ok(service)
     }
@@ -88,7 +97,7 @@ impl BackupService {
             if let Some(error) = &state.failure {
                 return error.clone();
             }
-            self.node.set_backup_warnings(state.warnings(is_stalled));
+            self.node.backup_health().set_warnings(state.warnings(is_stalled));
         }
     }
 
@@ -127,6 +136,18 @@ impl BackupService {
         let refreshed = Kit::refresh(settings, self.node.folder(), min_epoch);
         self.progress.lock().kit_error = refreshed.clone().err();
         refreshed
+    }
+
+    /// Writes to the backup and rewrites the kit, to show that both would take a new key.
+    fn probe(&self) -> Result {
+        let Some(settings) = self.progress.settings() else { return Ok(()) };
+        let repository = Repository::new(&settings.storage, self.node.folder())?;
+        repository.require_marker()?;
+        repository.objects.probe()?;
+        self.flush()?;
+        self.refresh_kit(&settings, 0)?;
+        let _held = lock(&self.kit);
+        folder::write_private(&settings.kit, &folder::read(&settings.kit)?)
     }
 
     fn run_uploader(&self) {

@@ -48,7 +48,9 @@ pub fn check_start(folder: &DataFolder, view: &StoreView) -> Result<BootTime> {
     }
     if certifies_alone(folder, view)? {
         let error = NodeError::new(Code::NodeClockUnconfirmed).with("found", format_second(current.now()));
-        return Err(error.with("known", format_second(trusted.now())));
+        return Err(error
+            .with("known", format_second(trusted.now()))
+            .with("count", current.ms_after(trusted) / HOUR_MS));
     }
     // The other validators refuse a wrong time. An estimate would keep this node from voting with them.
     Ok(if trusted.is_measured { trusted } else { current })

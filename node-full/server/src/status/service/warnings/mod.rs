@@ -88,7 +88,7 @@ pub(crate) fn of_running_node(
         ("log", Ok(lost_log_lines())),
     ];
     warnings.extend(of_process.into_iter().filter_map(|(name, outcome)| to_warning(name, outcome, language)));
-    let of_backup = node.backup_warnings().into_iter();
+    let of_backup = node.backup_health().warnings().into_iter();
     warnings.extend(of_backup.filter_map(|problem| to_warning("backup", Err(problem), language)));
     warnings.sort_by_key(|warning| !warning.is_failure());
     warnings
