@@ -1,7 +1,7 @@
 //! The one list of warnings that `status`, `doctor`, the console, the metrics and the log show.
 //!
-//! To add a warning, write a check and list it in [`CHECKS`]. A check that needs the running process goes into
-//! [`of_running_node`].
+//! To add a warning, write a check and list it in `CHECKS`. A check that needs the running process goes into
+//! `of_running_node`.
 
 mod checks;
 
