@@ -17,7 +17,7 @@ pub struct PeerConnection {
     /// Whether this node lacks a subscription of the peer, and so sends it no votes or no blocks. With more than four
     /// peers, the engine's state does not always show this.
     pub is_unsubscribed: bool,
-    /// What the peer has sent.
+    /// The traffic received from the peer.
     pub traffic: PeerTraffic,
 }
 
