@@ -65,6 +65,10 @@ pub enum MessageType {
     MemberInfo = 14,
     /// A recall or withdrawal notice.
     Notice = 15,
+    /// The text of a leaflet.
+    LeafletDocument = 16,
+    /// A product's leaflets in one language and market, with their proof.
+    LeafletProof = 17,
 }
 
 /// An error in decoding a message.

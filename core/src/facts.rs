@@ -19,6 +19,7 @@ pub use crate::compat::in_facts::*;
 use crate::{
     encoding::DecodeError,
     event::MemberRole,
+    hash::Digest,
     identity::{Day, MemberId, PackId, ProductCode, Sscc},
     keys::KeyNumber,
     leaf::{self, Leaf, LeafError, LeafPathBuilder, MAX_UNIT_DEPTH, PackLocation, ParentUnitId, UnitLocation},
@@ -131,6 +132,8 @@ pub struct LedgerDataForScan {
     pub(crate) has_conflicting_products: bool,
     /// The contract that a contract value key names, if it exists.
     pub(crate) contract: Option<ProvedContract>,
+    /// The hash of the list that a leaflets key names, if it exists.
+    pub(crate) leaflets: Option<Digest>,
     /// Whether the proof contains a leaf or state code that this client is too old to understand.
     pub(crate) newer: bool,
 }
@@ -193,6 +196,7 @@ pub fn derive<'a>(
             LookupKey::Record(id) => derivation.standalone(paths.record(id), leaf::RECORD)?,
             LookupKey::Member(member) => derivation.standalone(paths.member(*member), leaf::MEMBER)?,
             LookupKey::ContractValue(key) => derivation.contract_value(key)?,
+            LookupKey::Leaflets(code) => derivation.leaflets(code)?,
         }
     }
     Ok(derivation.facts)
@@ -465,6 +469,15 @@ impl<'d, 'a> LedgerDataBuilder<'d, 'a> {
         };
         if let (Some(Leaf::ContractFrozen(is_frozen)), false) = (frozen, self.unread) {
             self.facts.contract = Some(ProvedContract { contract, is_frozen, value });
+        }
+        Ok(())
+    }
+
+    /// Looks up a product and, if it is registered, the hash of its list of leaflets.
+    fn leaflets(&mut self, code: &ProductCode) -> Result<(), ProofCoverageError> {
+        let Some(product) = self.product(code)? else { return Ok(()) };
+        if let Some(Leaf::Leaflets(hash)) = self.optional(&self.paths.leaflets(&product), leaf::LEAFLETS)? {
+            self.facts.leaflets = Some(hash);
         }
         Ok(())
     }

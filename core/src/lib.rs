@@ -34,6 +34,7 @@ pub mod identity;
 pub mod info;
 pub mod keys;
 pub mod leaf;
+pub mod leaflet;
 pub mod log;
 pub mod notice;
 pub mod plain;

@@ -7,7 +7,9 @@ mod bundle;
 mod contract;
 #[doc(hidden)]
 pub mod flat;
+mod identifiers;
 mod inquiry;
+mod leaflet;
 mod message;
 mod notice;
 mod seller;
@@ -16,6 +18,7 @@ mod settle;
 pub use bundle::{Happening, MemberInfo, Opened, ProductInfo};
 pub use contract::ContractValue;
 pub use inquiry::{Attempt, Fault, Finding, Inquiry, InquiryDetails, Question, Reply};
+pub use leaflet::{Leaflet, LeafletEdition, LeafletNode, LeafletPublication};
 pub use message::read_message;
 pub use notice::Recalled;
 pub use seller::Seller;
@@ -34,6 +37,7 @@ use crate::{
     verdict::ItemLevel,
 };
 use alloc::{string::String, vec::Vec};
+use identifiers::{hex, parse_product_and_lot};
 
 #[cfg(feature = "serde")]
 use serde::{Deserialize, Serialize};

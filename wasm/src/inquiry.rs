@@ -47,6 +47,23 @@ impl Inquiry {
         Self(plain::Inquiry::contract_value(contract, key))
     }
 
+    /// Creates an inquiry for the current leaflet of a lot. `saved` is an earlier copy to use if no node proves one.
+    pub fn leaflet(
+        product: &str,
+        lot: Option<String>,
+        language: &str,
+        market: &str,
+        saved: Option<Vec<u8>>,
+    ) -> JsResult<Self> {
+        plain::Inquiry::leaflet(product, lot.as_deref(), language, market, saved).map(Self).map_err(thrown)
+    }
+
+    /// Creates an inquiry for a leaflet's picture. The finding's `proof` is the file.
+    #[wasm_bindgen(js_name = leafletPicture)]
+    pub fn leaflet_picture(hash: &str) -> Self {
+        Self(plain::Inquiry::leaflet_picture(hash))
+    }
+
     /// Returns the first requests. The nodes are tried in the given order.
     #[wasm_bindgen(unchecked_return_type = "Question[]")]
     pub fn begin(&mut self, client: &mut Client, nodes: Vec<String>, now_ms: u64) -> JsResult<JsValue> {
@@ -68,6 +85,12 @@ impl Inquiry {
     /// Returns the request log and the results that `finding` does not have.
     pub fn details(&self) -> JsResult<Ts<InquiryDetails>> {
         record(Ok(self.0.details()))
+    }
+
+    /// Returns the result of `leaflet`, or null for any other inquiry.
+    #[wasm_bindgen(js_name = leafletResult, unchecked_return_type = "Leaflet | null")]
+    pub fn leaflet_result(&self) -> JsResult<JsValue> {
+        serialize(&self.0.leaflet_result())
     }
 }
 

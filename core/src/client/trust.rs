@@ -17,7 +17,7 @@ impl Client {
     ///
     /// The trusting period starts at the time of the newest trusted header. Call this once, before accepting any new
     /// header.
-    pub(super) fn check_period(&self, now: UnixMillis) -> Result<(), BoxedTrustError> {
+    pub(crate) fn check_period(&self, now: UnixMillis) -> Result<(), BoxedTrustError> {
         if let Some(height) = self.forked_at {
             return Err(TrustError::Fork { height }.into());
         }

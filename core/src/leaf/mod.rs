@@ -53,6 +53,7 @@ pub(crate) const RECORD: u8 = 12;
 pub(crate) const CONTRACT_FROZEN: u8 = 20;
 pub(crate) const CONTRACT: u8 = 21;
 pub(crate) const CONTRACT_VALUE: u8 = 22;
+pub(crate) const LEAFLETS: u8 = 24;
 
 /// A decoded value of the state tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -104,6 +105,10 @@ pub enum Leaf {
     ContractValue(String),
     /// A salted part of a contract's code, settings or private state. Only the rules and members' nodes read it.
     ContractData(Vec<u8>),
+    /// The hash of the list of a product's current leaflets.
+    Leaflets(Digest),
+    /// A marker for a leaflet's file in the event log: true for a picture. Only the rules and members' nodes read it.
+    LeafletFile(bool),
 }
 
 /// An error in decoding a leaf.
@@ -157,11 +162,11 @@ impl Leaf {
             Self::Member(member) => member.put(&mut out),
             Self::Key(key) => key.put(&mut out),
             Self::Record(record) => record.put(&mut out),
-            Self::Validators(digest) => digest.put(&mut out),
+            Self::Validators(digest) | Self::Leaflets(digest) => digest.put(&mut out),
             Self::Parameters(parameters) => parameters.put(&mut out),
             Self::Counter(counter) => counter.put(&mut out),
             Self::RecordedProduct(product) => product.put(&mut out),
-            Self::LotMoved(flag) | Self::ContractFrozen(flag) => out.push(u8::from(*flag)),
+            Self::LotMoved(flag) | Self::ContractFrozen(flag) | Self::LeafletFile(flag) => out.push(u8::from(*flag)),
             Self::Contract(contract) => contract.put(&mut out),
             Self::ContractValue(text) => put_bytes16(&mut out, text.as_bytes()),
             Self::ContractData(data) => put_bytes16(&mut out, data),
@@ -194,6 +199,8 @@ impl Leaf {
             Self::Contract(_) => CONTRACT,
             Self::ContractValue(_) => CONTRACT_VALUE,
             Self::ContractData(_) => 23,
+            Self::Leaflets(_) => LEAFLETS,
+            Self::LeafletFile(_) => 25,
         }
     }
 
@@ -226,6 +233,8 @@ impl Leaf {
                 Self::ContractValue(text.unwrap_or_default().into())
             }
             23 => Self::ContractData(reader.vector(2, 32, 1_020).to_vec()),
+            LEAFLETS => Self::Leaflets(Digest::read(reader)),
+            25 => Self::LeafletFile(reader.bit()),
             _ => return None,
         })
     }
@@ -245,7 +254,7 @@ mod tests {
             assert_eq!(Leaf::from_value(&[version]), Err(LeafError::Newer));
             assert_eq!(Leaf::from_value(&[version, 15, 1]), Err(LeafError::Newer));
         }
-        for leaf_type in (0..=255).filter(|number| !(1..=23).contains(number)) {
+        for leaf_type in (0..=255).filter(|number| !(1..=25).contains(number)) {
             assert_eq!(Leaf::from_value(&[LEAF_VERSION, leaf_type, 1, 2, 3]), Err(LeafError::Newer));
         }
     }
@@ -275,6 +284,8 @@ mod tests {
             (Leaf::Contract(ContractLeaf { code: digest, owner: crate::identity::MemberId(2) }), 21),
             (Leaf::ContractValue("已确认".into()), 22),
             (Leaf::ContractData(vec![3; 40]), 23),
+            (Leaf::Leaflets(digest), 24),
+            (Leaf::LeafletFile(true), 25),
         ] {
             let value = leaf.to_value();
             assert_eq!(value.get(..2), Some(&[0, number][..]));

@@ -28,6 +28,8 @@
 //! | | 1 contract | contract u32 | contract u32 |
 //! | | 2 public value | contract u32 | contract u32 ‖ key |
 //! | | 3 data | set by the rules | set by the rules |
+//! | 6 leaflets | 0 list | product code | product code |
+//! | | 1 file | file hash 32 | file hash 32 |
 //!
 //! A product or pack code has only one path. It therefore cannot be both a canonical code and an alias.
 
@@ -60,6 +62,8 @@ pub enum LeafFamily {
     Chain = 4,
     /// Ledger contracts.
     Contracts = 5,
+    /// Leaflets.
+    Leaflets = 6,
 }
 
 /// The value of a path's `kind` field for a product or product alias.
@@ -238,6 +242,17 @@ impl<'a> LeafPathBuilder<'a> {
     /// Returns the path of contract data that only members read.
     pub fn contract_data(&self, owner: &[u8], identity: &[u8]) -> Path {
         self.path(LeafFamily::Contracts, 3, owner, identity)
+    }
+
+    /// Returns the path of the list of a product's leaflets, by its canonical code.
+    pub fn leaflets(&self, product: &ProductCode) -> Path {
+        let identity = product.to_wire();
+        self.path(LeafFamily::Leaflets, 0, &identity, &identity)
+    }
+
+    /// Returns the path of the marker for a leaflet's file with this hash.
+    pub fn leaflet_file(&self, file: &Digest) -> Path {
+        self.path(LeafFamily::Leaflets, 1, &file.0, &file.0)
     }
 
     fn path(&self, family: LeafFamily, kind: u8, owner: &[u8], identity: &[u8]) -> Path {

@@ -1,8 +1,8 @@
 //! Flat records for the public values of contracts.
 
-use super::{Client, Policy, Problem};
+use super::{Client, Policy, Problem, hex};
 use crate::{client::ContractVerdict, header::UnixMillis, leaf::ContractId};
-use alloc::{format, string::String};
+use alloc::string::String;
 
 #[cfg(feature = "serde")]
 use serde::Serialize;
@@ -70,7 +70,7 @@ impl From<ContractVerdict> for ContractValue {
         let contract = proved.as_ref().map(|proved| proved.contract);
         Self {
             status,
-            code_hash: contract.map(|contract| contract.code.0.iter().map(|byte| format!("{byte:02x}")).collect()),
+            code_hash: contract.map(|contract| hex(&contract.code.0)),
             owner: contract.map(|contract| contract.owner.0),
             frozen: proved.as_ref().map(|proved| proved.is_frozen),
             value: proved.and_then(|proved| proved.value),

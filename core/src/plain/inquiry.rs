@@ -10,6 +10,7 @@
 
 mod details;
 mod judge;
+mod leaflet;
 mod question;
 mod scan_lookup;
 mod subject;

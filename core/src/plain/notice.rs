@@ -1,13 +1,7 @@
 //! Flat records for recall notices.
 
-use super::{Client, MemberInfo, Problem};
-use crate::{
-    client,
-    encoding::{DecodeError, WireFormat},
-    header::UnixMillis,
-    identity::{Lot, ProductCode},
-};
-use alloc::vec::Vec;
+use super::{Client, MemberInfo, Problem, parse_product_and_lot};
+use crate::{client, header::UnixMillis};
 
 #[cfg(feature = "serde")]
 use serde::Serialize;
@@ -45,11 +39,7 @@ impl Client {
         notice: &[u8],
         now_ms: u64,
     ) -> Result<Recalled, Problem> {
-        let (scheme, code) = product.split_once(':').unwrap_or_default();
-        let mut wire = Vec::from([scheme.bytes().next().unwrap_or_default().wrapping_sub(b'0'), code.len() as u8]);
-        wire.extend_from_slice(code.as_bytes());
-        let product = ProductCode::from_wire(&wire)?;
-        let lot = lot.map(Lot::new).transpose().map_err(|_| DecodeError::Text)?;
+        let (product, lot) = parse_product_and_lot(product, lot)?;
         Ok(self.0.verify_notice(&product, lot.as_ref(), notice, UnixMillis(now_ms))?.into())
     }
 }

@@ -25,6 +25,8 @@ pub enum LookupKey {
     Member(MemberId),
     /// A ledger contract's public value. Never used for scans.
     ContractValue(ContractValueKey),
+    /// The list of a product's leaflets. Never used for scans.
+    Leaflets(ProductCode),
 }
 
 /// A ledger contract and the key of one of its public values.
@@ -80,10 +82,14 @@ impl WireFormat for LookupKey {
             Self::Record(_) => 5,
             Self::Member(_) => 6,
             Self::ContractValue(_) => 7,
+            Self::Leaflets(_) => 8,
         };
         put_number(out, kind, 1);
         match self {
-            Self::Product(product) | Self::Lot(product, _) | Self::Pack(PackId { product, .. }) => product.put(out),
+            Self::Product(product)
+            | Self::Leaflets(product)
+            | Self::Lot(product, _)
+            | Self::Pack(PackId { product, .. }) => product.put(out),
             Self::Unit(sscc) => sscc.put(out),
             Self::Record(id) => put(out, id),
             Self::Member(member) => put_number(out, u64::from(member.0), 4),
@@ -116,6 +122,7 @@ impl DecodeField for LookupKey {
                 reader.require(key.is_ok(), DecodeError::Text);
                 Self::ContractValue(ContractValueKey { contract, key: key.unwrap_or_default().into() })
             }
+            8 => Self::Leaflets(ProductCode::read(reader)),
             kind => {
                 reader.require(kind == 5, DecodeError::Value);
                 Self::Record(bytes32(reader))

@@ -6,6 +6,7 @@
 //!       ‖ header ‖ certificate ‖ state proof
 //! key   = 1 ‖ product code | 2 ‖ product code ‖ lot | 3 ‖ product code ‖ serial | 4 ‖ SSCC u64
 //!       | 5 ‖ record id 32 | 6 ‖ member u32 | 7 ‖ contract u32 ‖ key (u8 length, 1..=128 bytes of UTF-8)
+//!       | 8 ‖ product code
 //! ```
 //!
 //! The keys list the items that were requested. A verifier derives the keys from its own scans and checks that they

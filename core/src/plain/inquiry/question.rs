@@ -1,6 +1,10 @@
 //! Node queries and their HTTP requests.
 
-use crate::{plain::Client, scan::write};
+use crate::{
+    leaflet::MAX_FILE_BYTES,
+    plain::{Client, hex},
+    scan::write,
+};
 use alloc::{
     format,
     string::{String, ToString},
@@ -52,6 +56,10 @@ pub(super) enum NodeQuery {
     Seller { domain: String },
     /// A proof of a contract's public value.
     ContractValue { contract: u32, key: String },
+    /// A product's leaflets in the edition that suits a reader, with their proof.
+    Leaflet { product: String, language: String, market: String },
+    /// A leaflet's picture.
+    LeafletPicture { hash: String },
 }
 
 impl NodeQuery {
@@ -84,7 +92,7 @@ impl NodeQuery {
             Self::Update => "update",
             Self::Bucket { .. } => "bucket",
             Self::Proof { .. } | Self::Proofs { .. } | Self::ContractValue { .. } => "proof",
-            Self::Bundle { .. } | Self::Names { .. } => "bundle",
+            Self::Bundle { .. } | Self::Names { .. } | Self::Leaflet { .. } | Self::LeafletPicture { .. } => "bundle",
             Self::Notice { .. } => "notice",
             Self::Seller { .. } => "seller",
         }
@@ -119,6 +127,15 @@ impl NodeQuery {
             Self::ContractValue { contract, key } => {
                 Question::get(node, &format!("v1/contracts/{contract}/proof"), &[("key", key), have])
             }
+            Self::Leaflet { product, language, market } => Question::get(
+                node,
+                "v1/leaflets/proof",
+                &[("product", product), ("language", language), ("market", market), have],
+            ),
+            Self::LeafletPicture { hash } => Question {
+                most_bytes: MAX_FILE_BYTES as u32,
+                ..Question::get(node, "v1/leaflets/picture", &[("hash", hash)])
+            },
         }
     }
 }
@@ -142,8 +159,7 @@ impl Question {
 /// Returns the first `bits` bits of the pack's path, rounded up to whole hex digits.
 fn prefix(client: &Client, scan: &str, bits: u8) -> String {
     let bytes = client.bucket_prefix(scan, bits).unwrap_or_default();
-    let digits: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-    digits.chars().take(usize::from(bits).div_ceil(4)).collect()
+    hex(&bytes).chars().take(usize::from(bits).div_ceil(4)).collect()
 }
 
 /// Encodes text as a JSON string (RFC 8259 section 7).

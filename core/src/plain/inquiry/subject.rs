@@ -1,8 +1,9 @@
-//! The things that an inquiry can look up: one scan, several scans, a product, a recall, a seller or a contract's value.
+//! The things that an inquiry can look up: scans, a product, a recall, a seller, a contract's value or a leaflet.
 
 use super::{
     Finding, InquiryDetails,
     judge::{Findings, Rank, ResponseEvaluation, ResponseQuality, problem, retry_reason},
+    leaflet::{LeafletLookup, judge_picture},
     question::NodeQuery,
     scan_lookup::ScanLookup,
 };
@@ -18,7 +19,7 @@ use crate::{
     proof::ContractValueKey,
     verdict::{self, Policy, ProofOrigin, Purpose, TrustStatus},
 };
-use alloc::{string::String, vec::Vec};
+use alloc::{boxed::Box, string::String, vec::Vec};
 
 /// The item that an inquiry looks up.
 #[derive(Clone, Debug)]
@@ -35,6 +36,10 @@ pub(super) enum InquiryTarget {
     Seller { domain: String },
     /// A contract's public value.
     ContractValue { contract: u32, key: String },
+    /// A product's leaflet.
+    Leaflet(Box<LeafletLookup>),
+    /// A leaflet's picture.
+    LeafletPicture { hash: String },
 }
 
 /// Several scans, and the codes to request for them.
@@ -74,13 +79,13 @@ impl InquiryTarget {
             Self::Scans(scans) => !scans.codes.is_empty(),
             Self::Seller { domain } => is_domain(domain),
             Self::ContractValue { contract, key } => ContractValueKey::new(ContractId(*contract), key).is_some(),
-            Self::Product { .. } | Self::Recall { .. } => true,
+            Self::Product { .. } | Self::Recall { .. } | Self::Leaflet(_) | Self::LeafletPicture { .. } => true,
         }
     }
 
-    /// Returns true if the client must first update to the newest header. Names and recall notices do not go stale.
+    /// Returns true if the client must first update to the newest header. Names, notices and pictures do not go stale.
     pub(super) const fn needs_newest_header(&self) -> bool {
-        !matches!(self, Self::Product { .. } | Self::Recall { .. })
+        !matches!(self, Self::Product { .. } | Self::Recall { .. } | Self::LeafletPicture { .. })
     }
 
     /// Returns true if the client's state may have changed and must be saved.
@@ -99,11 +104,13 @@ impl InquiryTarget {
             Self::ContractValue { contract, key } => {
                 Some(NodeQuery::ContractValue { contract: *contract, key: key.clone() })
             }
+            Self::Leaflet(lookup) => Some(lookup.node_query()),
+            Self::LeafletPicture { hash } => Some(NodeQuery::LeafletPicture { hash: hash.clone() }),
         }
     }
 
     pub(super) fn judge(
-        &self,
+        &mut self,
         client: &mut Client,
         query: &NodeQuery,
         response: &[u8],
@@ -121,14 +128,17 @@ impl InquiryTarget {
             }
             Self::Seller { domain } => judge_seller(client, domain, response, now_ms),
             Self::ContractValue { contract, key } => judge_contract(client, *contract, key, response, now_ms),
+            Self::Leaflet(lookup) => lookup.judge(client, response, now_ms),
+            Self::LeafletPicture { hash } => judge_picture(hash, response),
         }
     }
 
     /// Returns the result to use if no node sent a usable response.
-    pub(super) fn without_nodes(&self, client: &mut Client, now_ms: u64) -> Findings {
+    pub(super) fn without_nodes(&mut self, client: &mut Client, now_ms: u64) -> Findings {
         let needs_no_proof = !self.needs_nodes() || client.0.forked_at().is_some();
         let findings = match self {
             Self::Scan(scan) => return scan.without_nodes(client, now_ms),
+            Self::Leaflet(lookup) => return lookup.without_nodes(client, now_ms),
             Self::Scans(scans) if needs_no_proof => scans.judge(client, &[], now_ms).findings,
             Self::Seller { domain } if needs_no_proof => judge_seller(client, domain, &[], now_ms).findings,
             Self::ContractValue { contract, key } if needs_no_proof => {
