@@ -38,6 +38,7 @@ fn code_texts_appear_only_in_their_tables() {
         "contracts",
         "demo",
         "epcis",
+        "leaflets",
         "ledger",
         "lists",
         "records",
