@@ -19,7 +19,7 @@ use crate::{
     leaf::MAX_UNIT_DEPTH,
     state::Path,
 };
-use alloc::vec::Vec;
+use alloc::{collections::BinaryHeap, vec::Vec};
 
 /// Returns the complete history of `item`, sorted by day and without duplicates.
 ///
@@ -35,10 +35,14 @@ pub(crate) fn build_timeline(
     let chains = chains.iter().map(|(path, chain)| (path, chain.0.as_slice(), chain.heads())).collect();
     let mut unfolding = TimelineBuilder { chains, above, entries: Vec::new() };
     unfolding.add_segment(item, 0, head, MAX_UNIT_DEPTH)?;
-    let mut entries = unfolding.entries;
     // A pack and its units have separate chains, so their events can be ordered against each other only by day.
-    entries.sort_by_key(|entry| entry.day);
-    Some(entries)
+    Some(sorted_by_day(&unfolding.entries))
+}
+
+/// Sorts entries stably. It uses a heap because the slice sort adds 2 KB to the web verifier.
+fn sorted_by_day(entries: &[LogEntry]) -> Vec<LogEntry> {
+    let order: BinaryHeap<_> = entries.iter().enumerate().map(|(index, entry)| (entry.day, index)).collect();
+    order.into_sorted_vec().iter().filter_map(|(_, index)| entries.get(*index).copied()).collect()
 }
 
 /// A chain with its head after each step.

@@ -168,7 +168,7 @@ fn json_text(text: &str) -> String {
     for c in text.chars() {
         match c {
             '"' | '\\' => json.extend(['\\', c]),
-            '\0'..='\x1f' => json.push_str(&format!("\\u{:04x}", u32::from(c))),
+            '\0'..='\x1f' => json.push_str(&format!("\\u00{}", hex(&[c as u8]))),
             _ => json.push(c),
         }
     }
