@@ -97,6 +97,8 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         exposure_at -> Exposure(TemperatureExposure),
         counter_at -> Counter(leaf::ReplayWindow),
         parameters_at -> Parameters(ChainParameters),
+        leaflets_at -> Leaflets(Digest),
+        leaflet_file_at -> LeafletFile(bool),
         rules_at -> Rules(u32),
         validators_at -> Validators(Digest)
     }

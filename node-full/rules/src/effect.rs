@@ -10,6 +10,7 @@ use medproof_core::{
     info::{MemberInfo, ProductInfo},
     keys::KeyNumber,
     leaf::{self, ChainParameters, ParentUnitId, TemperatureExposure},
+    leaflet::LeafletList,
     state::Path,
     validators::ValidatorSet,
 };
@@ -54,6 +55,13 @@ pub enum LeafEffect {
         after: leaf::Product,
         /// The product's details, if the event included them. The leaf stores only their hash.
         info: Option<ProductInfo>,
+    },
+    /// A leaflet was published or withdrawn.
+    Leaflets {
+        /// The product's canonical code.
+        product: ProductCode,
+        /// The updated list. The leaf stores only its hash.
+        after: LeafletList,
     },
     /// An alias (an additional code) was added to a product.
     ProductAlias {

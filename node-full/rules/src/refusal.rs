@@ -268,6 +268,10 @@ rules! {
     ContractFrozen = "rules.contract.frozen",
     ContractRefused = "rules.contract.refused",
     ContractFailed = "rules.contract.failed",
+    LeafletOutdated = "rules.leaflet.outdated",
+    LeafletFile = "rules.leaflet.file",
+    LeafletTooMany = "rules.leaflet.too-many",
+    LeafletAbsent = "rules.leaflet.absent",
     ;
     "rules.state.active-pack",
     "rules.state.in-transit-pack",

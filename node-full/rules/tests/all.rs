@@ -12,6 +12,7 @@
 mod bodies;
 mod contracts;
 mod invariants;
+mod leaflets;
 mod ledger;
 mod packs;
 mod proofs;

@@ -2,11 +2,11 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::contracts;
 use crate::ledger::{
     HOSPITAL, LIMITS, SITE, TestLedger, lot_name, member_info, pack, product, product_info, public_key, set_of,
     signing_key, unit,
 };
+use crate::{contracts, leaflets};
 use medproof_core::{
     certificate::SignerSet,
     hash::Digest,
@@ -223,6 +223,9 @@ fn samples() -> Vec<EventBody> {
             reason: SuspicionReason::LooksFalsified,
             packs: PackIdList(vec![pack(1, "B"), pack(1, "A")]),
         }),
+        leaflets::file(b"file"),
+        leaflets::publish(leaflets::draft(&Default::default(), &["L2", "L1"])),
+        leaflets::withdraw(&Default::default(), 1),
         contracts::publish(b"code"),
         contracts::create(2, Some(1)),
         contracts::follow(1),

@@ -4,6 +4,7 @@
 
 mod contracts;
 mod governance;
+mod leaflets;
 
 use crate::ledger;
 use crate::ledger::{
@@ -51,7 +52,7 @@ impl TriggeredRefusalCodes {
 #[test]
 fn every_code_is_reached() {
     let mut coverage = TriggeredRefusalCodes::default();
-    let scenarios: [fn(&mut TriggeredRefusalCodes); 21] = [
+    let scenarios: [fn(&mut TriggeredRefusalCodes); 22] = [
         envelope,
         numbers,
         members,
@@ -73,6 +74,7 @@ fn every_code_is_reached() {
         holds_and_readings,
         trade_and_records,
         contracts::contracts,
+        leaflets::leaflets,
     ];
     scenarios.iter().for_each(|scenario| scenario(&mut coverage));
     let missing: Vec<_> = CODES.iter().filter(|code| !coverage.0.contains(*code)).collect();

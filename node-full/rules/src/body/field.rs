@@ -1,6 +1,6 @@
 //! Encoding of the fields in an event body.
 
-use super::items::EventSalt;
+use super::{LeafletOriginal, items::EventSalt};
 use medproof_core::{
     certificate::SignerSet,
     encoding::{DecodeError, Message, Reader, WireFormat, put_bytes16, put_count16},
@@ -11,6 +11,7 @@ use medproof_core::{
     info::{MemberInfo, ProductInfo},
     keys::{KeyNumber, PublicKey, Signature},
     leaf::{ContractId, ParentUnitId},
+    leaflet::{Edition, LeafletList, LeafletVersion},
     validators::ValidatorSet,
 };
 
@@ -94,6 +95,7 @@ macro_rules! by_wire {
     )*};
 }
 by_wire!(Digest, ProductCode, PackId, Lot, Serial, PublicKey, Signature, ParentUnitId, ValidatorSet, SignerSet);
+by_wire!(Edition, LeafletList, LeafletOriginal);
 
 macro_rules! number {
     ($($type:ident: $read:ident),*) => {$(
@@ -109,7 +111,7 @@ macro_rules! number {
     )*};
 }
 pub(crate) use number;
-number!(MemberId: u32, KeyNumber: u16, Day: u32, UnixMillis: u64, EventKind: u16, ContractId: u32);
+number!(MemberId: u32, KeyNumber: u16, Day: u32, UnixMillis: u64, EventKind: u16, ContractId: u32, LeafletVersion: u32);
 
 /// Implements [`BodyField`] for messages of at most 2,048 bytes with a two-byte length prefix.
 macro_rules! message {
@@ -184,6 +186,16 @@ impl<const N: usize> BodyField for [u8; N] {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         reader.array()
+    }
+}
+
+impl<T: BodyField> BodyField for Box<T> {
+    fn put(&self, out: &mut Vec<u8>) {
+        T::put(self, out);
+    }
+
+    fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        T::get(reader).map(Self::new)
     }
 }
 

@@ -5,6 +5,7 @@ pub(crate) mod contracts;
 pub(crate) mod governance;
 pub(crate) mod holds;
 pub(crate) mod keys;
+pub(crate) mod leaflets;
 pub(crate) mod lots;
 pub(crate) mod members;
 pub(crate) mod movement;

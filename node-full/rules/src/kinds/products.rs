@@ -280,7 +280,7 @@ pub(super) fn put_recorded(
     context.effects.push(LeafEffect::Product { product: product.clone(), before, after, info });
 }
 
-fn require_issuer_or_regulator(
+pub(super) fn require_issuer_or_regulator(
     context: &mut ExecutionContext<'_, '_>,
     code: &ProductCode,
 ) -> Result<(), ExecutionError> {
