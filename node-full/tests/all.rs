@@ -61,6 +61,7 @@ mod idempotency;
 mod item_details;
 mod killed;
 mod labels;
+mod leaflets;
 mod lists;
 mod lists_cli;
 mod log_levels;

@@ -283,9 +283,16 @@ fn every_phrase_in_use_exists_in_both_languages() {
         assert!(!chinese.is_ascii(), "{key}");
     }
     let families: BTreeSet<&str> = phrases.keys().filter_map(|key| Some(key.split_once('.')?.0)).collect();
-    let files = ["basics/src", "server/src/api", "src/cli", "src/cli/contract"]
-        .into_iter()
-        .flat_map(|folder| fs::read_dir(sources.join(folder)).unwrap());
+    let files = [
+        "basics/src",
+        "server/src/api",
+        "src/cli",
+        "src/cli/contract",
+        "src/cli/leaflet",
+        "server/src/leaflets/service",
+    ]
+    .into_iter()
+    .flat_map(|folder| fs::read_dir(sources.join(folder)).unwrap());
     for path in files.map(|entry| entry.unwrap().path()).filter(|path| path.extension().is_some_and(|end| end == "rs"))
     {
         for literal in fs::read_to_string(&path).unwrap().split('"') {

@@ -5,9 +5,10 @@ use medproof_tests::{calendar, report};
 use std::{fs, path::Path, process::Command};
 
 /// The pages in reading order. `LANGUAGE` is a placeholder for the language suffix.
-const PAGES: [&str; 8] = [
+const PAGES: [&str; 9] = [
     "README.LANGUAGE.md",
     "docs/lists.LANGUAGE.md",
+    "docs/leaflets.LANGUAGE.md",
     "docs/patients.LANGUAGE.md",
     "docs/fhir.LANGUAGE.md",
     "docs/operate.LANGUAGE.md",
@@ -183,7 +184,14 @@ fn create_input_files(folder: &Path, language: &str) {
     let list = write(ListFileFormat::Xlsx, &["GTIN", "名称", "批号", "有效期", "序列号"], &[row]).expect("a list");
     let patients = read(&format!("docs/patients.{language}.md"));
     let vaccination = patients.split("```json\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
-    let files = [("stock.xlsx", &*list), ("vaccination.json", vaccination.as_bytes())];
+    let leaflets = read(&format!("docs/leaflets.{language}.md"));
+    let leaflet = leaflets.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
+    let files = [
+        ("stock.xlsx", &*list),
+        ("vaccination.json", vaccination.as_bytes()),
+        ("leaflet.txt", leaflet.as_bytes()),
+        ("approved.pdf", b"%PDF-1.7"),
+    ];
     files.iter().for_each(|(name, bytes)| fs::write(folder.join(name), bytes).expect("written"));
 }
 

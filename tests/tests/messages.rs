@@ -19,7 +19,7 @@ const ENGLISH: &str = include_str!("../../core/messages/en.json");
 const CHINESE: &str = include_str!("../../core/messages/zh-Hans.json");
 
 /// Prefixes of reason codes. String literals in core that start with one are treated as codes.
-const REASON_PREFIXES: [&str; 10] = [
+const REASON_PREFIXES: [&str; 11] = [
     "trust.",
     "freshness.",
     "identifier.",
@@ -30,6 +30,7 @@ const REASON_PREFIXES: [&str; 10] = [
     "bundle.",
     "seller.",
     "contract.",
+    "leaflet.",
 ];
 
 /// Prefixes of the node's error and message codes.
@@ -144,6 +145,7 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
     ),
     ("cli.anchor.", &["day"]),
     ("node.contract.in-force", &["contract"]),
+    ("request.leaflet-same", &["version"]),
     ("rules.contract.", &["cause", "contract", "name", "sentence"]),
     ("cli.capture.fault", &["expected", "found"]),
     ("cli.demo", &["console"]),
@@ -457,7 +459,7 @@ fn bad_unknown_and_could_not_check_are_distinct() {
             "identifier.typed" => &["cannot-tell"],
             _ if is_refusal || code.starts_with("identifier.scan.") => &["cannot-tell"],
             _ if code.starts_with("freshness.") => &["note", "cannot-tell"],
-            _ if code.starts_with("contract.") => &["cannot-tell"],
+            _ if code.starts_with("contract.") || code.starts_with("leaflet.") => &["cannot-tell"],
             _ if code.starts_with("seller.") => &["warn", "cannot-tell"],
             _ => &["note", "warn", "bad"],
         };

@@ -1,6 +1,7 @@
 //! The demo: one year of supply chain activity in a fictional region, generated from a seed on a new chain.
 
 mod calendar;
+mod leaflets;
 pub mod outcomes;
 pub mod patients;
 pub mod pharmacy;

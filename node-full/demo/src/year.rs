@@ -3,7 +3,7 @@
 use crate::{
     HOSPITAL,
     calendar::Calendar,
-    patients,
+    leaflets, patients,
     pharmacy::{Pharmacy, end_of_month},
     purchase::{Purchase, TradeSide},
     region::{self, DemoMedicine, DemoMember, SeededRng},
@@ -33,6 +33,7 @@ use medproof_rules::{
     },
 };
 use std::{
+    collections::BTreeMap,
     num::NonZero,
     sync::{Arc, OnceLock},
 };
@@ -134,7 +135,24 @@ impl DemoYearGenerator {
             (maker(number), Role::Manufacturer, Act::ProductRegister(act))
         });
         year.submit_acts(register.collect()).await?;
+        year.publish_leaflets().await?;
         Ok(year)
+    }
+
+    /// Publishes example leaflets for the medicines of the regional lots, which the samples come from.
+    async fn publish_leaflets(&self) -> Result {
+        let lots: BTreeMap<_, _> = self.batches.iter().map(|lot| (&lot.medicine.gtin, lot)).collect();
+        for example in leaflets::EXAMPLES {
+            let (mut files, mut publications) = (Vec::new(), Vec::new());
+            for lot in lots.values() {
+                let (file, publication) = leaflets::actions(&self.node, lot.maker, &lot.medicine, example)?;
+                files.push((lot.maker, Role::Manufacturer, file));
+                publications.push((lot.maker, Role::Manufacturer, publication));
+            }
+            self.submit_acts(files).await?;
+            self.submit_acts(publications).await?;
+        }
+        Ok(())
     }
 
     /// Returns the lots.

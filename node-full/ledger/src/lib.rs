@@ -24,6 +24,7 @@ pub mod items;
 pub mod joining;
 mod key_files;
 pub mod lag;
+pub mod leaflets;
 pub mod network_file;
 pub mod node;
 pub mod notices;

@@ -28,6 +28,7 @@ pub mod http;
 pub mod inventory;
 pub mod items;
 pub mod labels;
+pub mod leaflets;
 pub mod medicines;
 pub mod members;
 pub mod packs;

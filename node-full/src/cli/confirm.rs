@@ -26,6 +26,11 @@ impl ConfirmationArgs {
         }
     }
 
+    /// Returns true if the user has agreed already, or can be asked.
+    pub(super) fn is_possible(&self) -> bool {
+        self.yes || is_interactive()
+    }
+
     /// Like `require`, but the question is the translated phrase `key`. `target` supplies the text for the phrase's
     /// `{target}` placeholder, and is called only if the question is shown.
     pub(super) fn require_for(&self, output: &Printer, key: &str, target: impl FnOnce() -> String) -> Result<()> {

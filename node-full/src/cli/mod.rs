@@ -54,6 +54,7 @@ mod join;
 mod keys;
 mod labels;
 mod lan;
+mod leaflet;
 mod list_columns;
 mod medicine;
 mod medicine_details;
@@ -164,6 +165,9 @@ enum Command {
     #[command(subcommand)]
     Unit(goods::UnitCommand),
     Label(print_labels::LabelCommand),
+    /// Publish and read package leaflets.
+    #[command(subcommand)]
+    Leaflet(leaflet::LeafletCommand),
     /// Receive deliveries, also from suppliers and manufacturers who are not members.
     #[command(subcommand)]
     GoodsIn(goods_in::GoodsInCommand),
@@ -338,6 +342,7 @@ impl Command {
             Self::Stock(stock) => stock.perform(context),
             Self::Stocktake(stocktake) => stocktake.perform(context),
             Self::Label(label) => label.perform(context),
+            Self::Leaflet(leaflet) => leaflet.perform(context),
             Self::Capture(capture) => capture.perform(context),
             Self::Import(import) => import.perform(context),
             Self::Export(export) => export.perform(context),

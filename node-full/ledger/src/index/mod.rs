@@ -4,12 +4,14 @@
 //! configured to read from PostgreSQL reads the pack and unit tables from there instead.
 
 mod contracts;
+mod leaflets;
 mod lot_packs;
 pub mod project;
 mod read;
 pub(crate) mod tables;
 
 pub use contracts::LoggedRun;
+pub use leaflets::LeafletRecord;
 pub use lot_packs::PackStanding;
 pub use read::{HolderAndLocation, LedgerIndex, NO_ISSUER, StockEntry};
 pub(crate) use read::{IndexOverlay, as_ordinary, stock_row};

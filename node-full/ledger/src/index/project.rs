@@ -78,6 +78,7 @@ impl<'a> IndexProjection<'a> {
         if let Some(TradeId(trade)) = trade_of(&applied.body.act) {
             self.put(tables::TRADE, &tables::pair_key(&trade, &position), Vec::new());
         }
+        self.leaflet(index, applied);
         self.effects(index, head.member, &applied.effects)
     }
 

@@ -17,6 +17,7 @@
 //! | idempotency | member u32 ‖ request digest | log index of the first event with it |
 //! | trade | trade id ‖ log index of the step, or of a movement that refers to it | empty |
 //! | contract | see [`super::contracts`] | |
+//! | leaflet | see [`super::leaflets`] | |
 
 use medproof_core::{
     custody::{CustodyChainHead, CustodyStep},
@@ -45,13 +46,14 @@ pub(crate) const KIND: &str = "kind";
 pub(crate) const IDEMPOTENCY: &str = "idempotency";
 pub(crate) const TRADE: &str = "trade";
 pub(crate) const CONTRACT: &str = "contract";
+pub(crate) const LEAFLET: &str = "leaflet";
 
 /// The tables whose size grows with the number of packs. Consensus and proofs need none of them.
 pub(crate) const ITEM_TABLES: [&str; 5] = [ITEM, STEP, INSIDE, CONTENTS, STOCK];
 
 /// The tables that every node stores locally.
-pub(crate) const EVENT_TABLES: [&str; 10] =
-    [SALT, PRODUCT, LOT, ALIAS, MEMBER, EVENT, KIND, IDEMPOTENCY, TRADE, CONTRACT];
+pub(crate) const EVENT_TABLES: [&str; 11] =
+    [SALT, PRODUCT, LOT, ALIAS, MEMBER, EVENT, KIND, IDEMPOTENCY, TRADE, CONTRACT, LEAFLET];
 
 /// A marker table, which has a row while the store lacks [`ITEM_TABLES`].
 pub(crate) const WITHOUT_ITEMS: &str = "without-items";

@@ -87,6 +87,10 @@ pub(crate) fn cacheable_for(seconds: u32, mut response: Response) -> Response {
     response
 }
 
+/// The Content-Security-Policy of a file that somebody else wrote.
+pub(crate) const SANDBOX_POLICY: &str = "default-src 'none'; frame-ancestors 'none'; sandbox";
+
+pub(crate) const BINARY: &str = "application/octet-stream";
 pub(crate) const JSON: &str = "application/json";
 pub(crate) const JPEG: &str = "image/jpeg";
 pub(crate) const ANCHOR: &str = "application/vnd.medproof.anchor";
@@ -96,6 +100,7 @@ pub(crate) const BUCKET: &str = "application/vnd.medproof.bucket";
 pub(crate) const REFUSAL: &str = "application/vnd.medproof.refusal+json";
 pub(crate) const BUNDLE: &str = "application/vnd.medproof.bundle";
 pub(crate) const NOTICE: &str = "application/vnd.medproof.notice";
+pub(crate) const LEAFLET: &str = "application/vnd.medproof.leaflet";
 pub(crate) const DISCLOSURE: &str = "application/vnd.medproof.disclosure";
 pub(crate) const FORK: &str = "application/vnd.medproof.fork";
 pub(crate) const EVENT: &str = "application/vnd.medproof.event";

@@ -12,6 +12,7 @@ const FEATURES: &[&[Route]] = &[
     crate::auth::routes::ROUTES,
     crate::audit::routes::ROUTES,
     crate::medicines::routes::ROUTES,
+    crate::leaflets::routes::ROUTES,
     crate::catalogue::routes::ROUTES,
     crate::packs::routes::ROUTES,
     crate::items::routes::ROUTES,

@@ -63,7 +63,7 @@ pub(crate) async fn photo(
     let photo = block_in_place(|| service::photo(&app, caller, &id, app.auth().clock.now()))?;
     let headers = [
         (header::CONTENT_DISPOSITION, "attachment; filename=\"photo.jpg\""),
-        (header::CONTENT_SECURITY_POLICY, "default-src 'none'; frame-ancestors 'none'; sandbox"),
+        (header::CONTENT_SECURITY_POLICY, response::SANDBOX_POLICY),
         // The upload shares this path, and public paths may be cached by default.
         (header::CACHE_CONTROL, "no-store"),
     ];

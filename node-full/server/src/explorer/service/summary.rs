@@ -108,6 +108,9 @@ fn product_and_lot(act: &Act) -> Option<(&ProductCode, Option<&Lot>)> {
         Act::ProductAlias(fields) => (&fields.canonical, None),
         Act::ProductRecallReason(fields) => (&fields.measure.product, None),
         Act::ProductRecord(fields) | Act::ProductTakeOver(fields) => (&fields.product, None),
+        Act::LeafletFile(fields) => (&fields.product, None),
+        Act::LeafletPublish(fields) => (&fields.product, None),
+        Act::LeafletWithdraw(fields) => (&fields.product, None),
         Act::LotRelease(fields) | Act::LotRecord(fields) => (&fields.product, Some(&fields.lot)),
         Act::LotQuarantine(fields)
         | Act::LotReleaseQuarantine(fields)

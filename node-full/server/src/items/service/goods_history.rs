@@ -65,10 +65,11 @@ fn catch_up(viewer: &Viewer<'_>) -> Result {
     }
 }
 
-/// Returns the kinds of events on products and lots.
+/// Returns the kinds of events on products and lots. Leaflets have their own history.
 fn kinds() -> Vec<EventKind> {
     let range = number::PRODUCT_REGISTER..number::PACK_REGISTER;
-    KINDS.iter().map(|kind| kind.number).filter(|kind| range.contains(kind)).collect()
+    let leaflets = number::LEAFLET_FILE..=number::LEAFLET_WITHDRAW;
+    KINDS.iter().map(|kind| kind.number).filter(|kind| range.contains(kind) && !leaflets.contains(kind)).collect()
 }
 
 /// Builds the prefix of a subject's keys. A lot's encoding starts with its length, which is never zero.

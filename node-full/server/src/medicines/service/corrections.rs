@@ -101,7 +101,8 @@ pub(crate) fn history(services: &Services, code: &str) -> Result<MedicineHistory
     Ok(MedicineHistory { changes })
 }
 
-fn canonical(index: &LedgerIndex<'_>, code: &str) -> Result<ProductCode, Problem> {
+/// Returns the canonical code of a registered product.
+pub(crate) fn canonical(index: &LedgerIndex<'_>, code: &str) -> Result<ProductCode, Problem> {
     Ok(index.product(&names::product(code)?)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?.0)
 }
 

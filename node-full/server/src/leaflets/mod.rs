@@ -1,0 +1,6 @@
+//! Leaflets: preview, publication and history for staff, and proofs for everyone.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;
+pub mod types;
