@@ -122,6 +122,7 @@ impl Builder {
     /// Appends a container whose children came from [`Self::close`].
     pub(crate) fn push(&mut self, container: Node) -> Result {
         self.node_count += 1;
+        self.text_bytes += container.text.len();
         self.blocks.push(container);
         self.check_size()
     }

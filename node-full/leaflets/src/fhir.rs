@@ -29,6 +29,8 @@ impl<'a> Reader<'_, 'a> {
         match element.name.as_str() {
             "Bundle" | "Composition" => self.has_resource = true,
             "epi" | "entry" | "resource" | "contained" => {}
+            // A patient summary is a Composition too, and must not be published by mistake.
+            "Patient" => return Err(Cause::Patient.with("line", element.line)),
             _ => return Ok(()),
         }
         let language =

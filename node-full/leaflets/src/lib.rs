@@ -94,10 +94,16 @@ pub fn convert(source: &[u8], pictures: &[(String, Vec<u8>)]) -> Result<Conversi
 
 /// Parses XML or JSON. Returns `None` for plain text.
 fn parse(source: &str) -> Result<Option<xml::Element>> {
+    // A title may start with a bracket too. Damaged XML or JSON must never pass as text.
+    let is_text = || source.contains("\n【") && !FORMAT_SIGNS.iter().any(|sign| source.contains(sign));
     match source.trim_start().chars().next() {
+        Some('<' | '{') if is_text() => Ok(None),
         Some('<') => xml::parse(source, xml::Origin::File).map(Some),
         Some('{') => json::parse(source).map(Some),
         Some(_) => Ok(None),
         None => Err(Cause::Empty.into()),
     }
 }
+
+const FORMAT_SIGNS: [&str; 9] =
+    ["<?xml", "<!", "xmlns", "<Bundle", "<Composition", "<document", "<html", "</p>", "\":"];

@@ -1,1 +1,11 @@
-//! The converter's integration tests.
+//! The converter's integration tests, built as one binary.
+
+#![allow(clippy::indexing_slicing, clippy::panic, clippy::unwrap_used, reason = "a test fails by panicking")]
+
+mod fixtures;
+mod formats;
+mod markup;
+mod properties;
+mod refusals;
+mod suite;
+mod words;

@@ -30,12 +30,17 @@ impl Style {
         style.apply_name(element);
         style.apply_attributes(element)?;
         let css = without_comments(element.attribute("style").unwrap_or_default()).to_ascii_lowercase();
-        for (property, value) in css.split(';').filter_map(|declaration| declaration.split_once(':')) {
-            let (property, value) = (property.trim(), value.split('!').next().unwrap_or_default().trim());
+        let declarations = css.split(';').filter_map(|declaration| declaration.split('!').next()?.split_once(':'));
+        let declarations = declarations.map(|(property, value)| (property.trim(), value.trim()));
+        let is_relative = declarations.clone().any(|declaration| declaration == ("position", "relative"));
+        let is_small = declarations.clone().any(|(property, size)| property == "font-size" && is_small(size));
+        for (property, value) in declarations {
+            // Small text at the top of its line looks like an exponent.
+            let value = if is_small && matches!(value, "top" | "text-top") { "super" } else { value };
             if value != "inherit" {
                 style.is_hidden |= hides(property, value);
                 style.apply_font(property, value);
-                style.apply_layout(property, value, element, css.contains("relative"))?;
+                style.apply_layout(property, value, element, is_relative)?;
             }
         }
         style.is_hidden |= style.is_white && !style.has_background && !element.own_text().trim().is_empty();
@@ -168,6 +173,10 @@ fn hides(property: &str, value: &str) -> bool {
     }
 }
 
+fn is_small(size: &str) -> bool {
+    size.contains("small") || points(size).is_some_and(|size| size < MIN_BODY_POINTS)
+}
+
 fn is_white(colour: &str) -> bool {
     matches!(colour.replace(' ', "").as_str(), "white" | "#fff" | "#ffffff" | "rgb(255,255,255)")
 }
@@ -195,4 +204,5 @@ fn without_comments(css: &str) -> String {
 
 /// Word exports shift whole sentences by up to 1 point, and exponents by 3.5 or more.
 const MIN_SCRIPT_POINTS: f32 = 1.5;
+const MIN_BODY_POINTS: f32 = 10.0;
 const OFF_PAGE_POINTS: f32 = 700.0;
