@@ -5,12 +5,13 @@ use crate::{
     HOSPITAL,
     outcomes::scan,
     roles::staff,
-    year::{DemoLot, DemoYearGenerator, PACKS_PER_CASE},
+    year::{DemoLot, DemoYearGenerator, PACKS_PER_CASE, event},
 };
 use medproof_basics::{caller::StaffRole, error::Result, rows::RowStore};
 use medproof_core::{hash::Digest, header::UnixMillis, identity::PackId, leaf::Leaf};
-use medproof_ledger::{chain::Ledger, index::LedgerIndex, node::Node};
+use medproof_ledger::{chain::Ledger, genesis_file::Role, index::LedgerIndex, node::Node};
 use medproof_records::{AccessContext, DispensedPack, FhirResource, FhirResourceType, PatientRecordStore};
+use medproof_rules::body::{Act, RecordCommit};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -33,6 +34,22 @@ pub fn enter(node: &Node, year: &DemoYearGenerator) -> Result {
         }
     }
     Ok(())
+}
+
+/// Puts the records' commitments on the ledger in a few blocks. A running node would make a block for each, and push
+/// everything else off the explorer's first pages.
+pub async fn commit_records(year: &DemoYearGenerator) -> Result {
+    let records = open_records(&year.node);
+    loop {
+        let due = records.due(UnixMillis(u64::MAX), None)?;
+        if due.is_empty() {
+            return Ok(());
+        }
+        let acts =
+            due.iter().map(|due| Act::RecordCommit(RecordCommit { record: due.record, commitment: due.commitment }));
+        year.submit_events(acts.map(|act| event(HOSPITAL, Role::Hospital, act)).collect()).await?;
+        due.into_iter().try_for_each(|due| records.committed(due))?;
+    }
 }
 
 /// Creates the patients, and returns their IDs.

@@ -101,6 +101,7 @@ impl DemoCommand {
                     ended = consensus.ended() => return Err(ended_early(ended).into()),
                 };
                 patients::enter(&node, &year)?;
+                patients::commit_records(&year).await?;
                 write_demo_file(&node, &year)?;
             }
             update_connection_details(&node, &urls)?;
