@@ -74,7 +74,6 @@ async fn only_the_issuer_or_a_regulator_publishes() {
         assert_eq!(response.status.as_u16(), if may { 200 } else { 403 }, "{}", response.text());
     }
     let old = TestNode::with_rules_version(2).await;
-    old.product(GTIN, false).await;
     let token = old.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
     let response = old.call("POST", PREVIEW, Some(&token), &request("一日 1 片", json!({})).to_string()).await;
     assert_eq!(response.code(), "request.leaflet-old-rules");

@@ -2,7 +2,8 @@
 
 use medproof_core::{
     anchor, bucket, bundle, certificate, client, custody, disclosure, encoding, event, facts, fork, genesis, handover,
-    hash, header, identity, info, keys, leaf, log, notice, plain, proof, prove, scan, state, validators, verdict,
+    hash, header, identity, info, keys, leaf, leaflet, log, notice, plain, proof, prove, scan, state, validators,
+    verdict,
 };
 use std::{
     collections::BTreeSet,
@@ -55,6 +56,17 @@ fn every_public_type_has_its_name() {
     values::<facts::ProvedContract>();
     values::<proof::ContractValueKey>();
     values::<leaf::ContractLeaf>();
+    values::<leaflet::Document>();
+    values::<leaflet::Edition>();
+    values::<leaflet::LeafletEntry>();
+    values::<leaflet::LeafletList>();
+    values::<leaflet::LeafletProof>();
+    values::<leaflet::LeafletVersion>();
+    values::<leaflet::Node>();
+    values::<leaflet::NodeKind>();
+    values::<client::LeafletQuery>();
+    values::<client::ProvedLeaflets>();
+    errors::<client::LeafletError>();
     values::<client::Update>();
     values::<leaf::Leaf>();
     values::<leaf::ReplayWindow>();
@@ -204,6 +216,10 @@ fn records_of_the_bindings_go_through_json() {
     records::<plain::Axes>();
     records::<plain::Contents>();
     records::<plain::ContractValue>();
+    records::<plain::Leaflet>();
+    records::<plain::LeafletEdition>();
+    records::<plain::LeafletNode>();
+    records::<plain::LeafletPublication>();
     records::<plain::Issuer>();
     records::<plain::Happening>();
     records::<plain::Many>();

@@ -38,7 +38,7 @@ fn verify_modified(scene: &ChainFixture, text: &str, queried: &[Path], change: i
 }
 
 /// Returns one leaf of each type, with its type number.
-fn samples(ledger: &Ledger) -> [(u8, Leaf); 23] {
+fn samples(ledger: &Ledger) -> [(u8, Leaf); 25] {
     let other = PackId { product: product_code(2), serial: Serial::new("S").expect("a serial") };
     let member = |path| medproof_core::leaf::Leaf::from_value(ledger.tree.get(&path).expect("present"));
     let paths = ledger.paths();
@@ -69,6 +69,8 @@ fn samples(ledger: &Ledger) -> [(u8, Leaf); 23] {
         (21, Leaf::Contract(ContractLeaf { code: sha256(b"code"), owner: MANUFACTURER })),
         (22, Leaf::ContractValue("1".into())),
         (23, Leaf::ContractData(vec![0; 32])),
+        (24, Leaf::Leaflets(sha256(b"list"))),
+        (25, Leaf::LeafletFile(true)),
     ]
 }
 

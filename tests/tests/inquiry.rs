@@ -1,5 +1,7 @@
 //! Tests the client's request flow against each `NodeBehaviour` of a simulated dishonest node, without a network.
 
+mod leaflets;
+
 use medproof_core::{
     encoding::Message,
     plain::{Client, Finding, Inquiry, InquiryDetails, Question, Reply},

@@ -16,6 +16,7 @@ MAX_SERIAL = 20
 SSCC_LIMIT = 10**18
 
 KEY_PRODUCT, KEY_LOT, KEY_PACK, KEY_UNIT, KEY_RECORD, KEY_MEMBER, KEY_CONTRACT = 1, 2, 3, 4, 5, 6, 7
+KEY_LEAFLETS = 8
 MAX_CONTRACT_KEY = 128
 
 
@@ -96,7 +97,7 @@ class Key:
             return head + self.contract.to_bytes(4, "big") + bytes([len(text)]) + text
         if self.kind == KEY_RECORD or self.product is None:
             return head + self.record
-        tail = b"" if self.kind == KEY_PRODUCT else encode_sized(self.text)
+        tail = b"" if self.kind in (KEY_PRODUCT, KEY_LEAFLETS) else encode_sized(self.text)
         return head + self.product.encode() + tail
 
 
@@ -156,9 +157,9 @@ def read_pack(reader: Reader) -> Pack:
 
 
 def read_key(reader: Reader) -> Key:
-    """One of the seven kinds of key of section 9."""
+    """One of the eight kinds of key of section 9."""
     kind = reader.u8()
-    if kind == KEY_PRODUCT:
+    if kind in (KEY_PRODUCT, KEY_LEAFLETS):
         return Key(kind, product=read_product(reader))
     if kind in (KEY_LOT, KEY_PACK):
         return Key(kind, product=read_product(reader), text=read_set_82(reader))

@@ -426,10 +426,20 @@ def _read_contract_data(reader: Reader) -> OtherLeaf:
     return OtherLeaf(23)
 
 
+def _read_leaflets(reader: Reader) -> OtherLeaf:
+    reader.hash32()
+    return OtherLeaf(24)
+
+
+def _read_leaflet_file(reader: Reader) -> OtherLeaf:
+    reader.flag()
+    return OtherLeaf(25)
+
+
 _READERS: dict[int, Callable[[Reader], LeafValue]] = {
     1: _read_product_leaf, 2: _read_product_alias, 3: _read_lot, 4: _read_pack_leaf, 5: _read_pack_alias,
     6: _read_retired, 7: _read_head, 8: _read_unit, 9: _read_exposure, 10: _read_member, 11: _read_key,
     12: _read_record, 13: _read_validators, 14: _read_parameters, 15: _read_rules, 16: _read_counter,
     17: _read_recorded_product, 18: _read_recorded_lot, 19: _read_lot_moved, 20: _read_frozen, 21: _read_contract,
-    22: _read_contract_value, 23: _read_contract_data,
+    22: _read_contract_value, 23: _read_contract_data, 24: _read_leaflets, 25: _read_leaflet_file,
 }

@@ -8,12 +8,14 @@ pub enum NodeBehaviour {
     /// Responds correctly.
     Honest,
     /// Serves a state in which nothing was recalled or dispensed. That state does not match the signed header.
+    /// Changes the dose in a leaflet.
     Tampered,
     /// Serves forged buckets like `Tampered`, and returns an error for requests about a single pack.
     ForgedThenError,
     /// Responds like `Tampered`, but with a success status other than 200.
     OtherStatus,
-    /// Omits a required leaf from each proof, normally the lot's leaf or a contract's frozen flag.
+    /// Omits a required leaf from each proof, normally the lot's leaf or a contract's frozen flag. Claims that there is
+    /// no leaflet.
     Incomplete,
     /// Shows the chain as it was a day ago.
     Old,
@@ -41,10 +43,11 @@ pub enum NodeBehaviour {
     Redirect,
     /// Rejects every bucket request, so that the client has to reveal which pack it is checking.
     Nosy,
-    /// Returns the same seller for every domain, and the proof for another key of a contract.
+    /// Returns the same seller for every domain, and the proof for another key of a contract or for another product's
+    /// leaflet.
     Impostor,
     /// Returns another seller's member information, with its domain replaced by the requested one, and another
-    /// contract's value under the requested key.
+    /// contract's value or product's leaflet under the requested key.
     Renamed,
 }
 

@@ -6,6 +6,7 @@
 mod behaviour;
 mod contracts;
 mod http;
+mod leaflets;
 mod live_world;
 mod outcomes;
 mod recall;
@@ -15,6 +16,7 @@ mod world;
 pub use behaviour::NodeBehaviour;
 pub use contracts::{ContractValueCase, contract_value_cases};
 pub use http::{now_ms, serve};
+pub use leaflets::{LeafletCase, leaflet_cases};
 pub use live_world::BlockProducingChains;
 pub use outcomes::{
     AMBIGUOUS_SCANS, AmbiguousScan, CACHED_PROOF_CASES, EXPECTED_VERDICTS, OUTCOMES, VerdictCase, describe, settle,

@@ -209,6 +209,7 @@ pub fn describe(world: &LyingNodeChains, base: &str, now_ms: u64) -> Value {
         "answers": answers.into_iter().collect::<Map<_, _>>(),
         "kept": cached_cases,
         "contract_values": super::contract_value_cases().iter().map(super::ContractValueCase::to_json).collect::<Vec<_>>(),
+        "leaflets": super::leaflet_cases().iter().map(super::LeafletCase::to_json).collect::<Vec<_>>(),
         "several": case.collect::<Map<_, _>>(),
     })
 }

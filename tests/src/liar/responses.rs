@@ -2,7 +2,7 @@
 
 use super::{
     behaviour::NodeBehaviour,
-    contracts,
+    contracts, leaflets,
     world::{ChainSnapshot, LyingNodeChains, PRODUCTS, SELLERS, flipped, info},
 };
 use crate::{
@@ -98,6 +98,8 @@ impl ScriptedNode<'_> {
                 None => parameter(query, "code").and_then(|code| self.bundle(code)),
             },
             ["v1", "contracts", contract, "proof"] => self.contract_value(contract, query),
+            ["v1", "leaflets", "proof"] => self.leaflets(query),
+            ["v1", "leaflets", "picture"] => Some(MockResponse::bytes("image/gif", leaflets::picture(self.behaviour))),
             ["v1", "notices"] => self.notice(query),
             ["v1", "buckets", bits, hex] => {
                 parameter(query, "product").and_then(|product| self.bucket(bits, hex, &product))
@@ -195,6 +197,12 @@ impl ScriptedNode<'_> {
         let (contract, key) = (contract.parse().ok()?, parameter(query, "key")?);
         let proof = contracts::proof(self.ledger(), &self.block(), self.behaviour, contract, &key);
         Some(MockResponse::of("proof", proof.to_bytes()))
+    }
+
+    fn leaflets(&self, query: &str) -> Option<MockResponse> {
+        let request = ["product", "language", "market"].map(|name| parameter(query, name).unwrap_or_default());
+        let proof = leaflets::proof(&self.snapshot().ledger, &self.block(), self.behaviour, request)?;
+        Some(MockResponse::bytes("application/vnd.medproof.leaflet", proof.to_bytes()))
     }
 
     /// Builds the recall notice, or returns `None` if `query` does not name the recalled lot.

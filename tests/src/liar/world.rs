@@ -1,6 +1,6 @@
 //! The chains that the lying node serves.
 
-use super::{RecallOrder, contracts};
+use super::{RecallOrder, contracts, leaflets};
 use crate::{
     ledger::{CertifiedHeader, Ledger, TestValidators},
     rng::Rng,
@@ -149,6 +149,7 @@ fn seal_at(ledger: &mut Ledger, time_ms: u64) -> CertifiedHeader {
 fn register(ledger: &mut Ledger, now_ms: u64) {
     SELLERS.iter().for_each(|seller| seller.put(ledger, 1));
     contracts::register(ledger);
+    leaflets::register(ledger, false);
     for n in 1..=PRODUCTS {
         let product = Product { info_hash: info(n).hash(), random_serials: n != 2, ..stock::product() };
         ledger.put_product(n, product);
@@ -188,6 +189,7 @@ fn apply_recent_events(ledger: &mut Ledger, now_ms: u64) -> RecallOrder {
     }
     SELLERS[1].put(ledger, 2);
     contracts::apply_recent_events(ledger);
+    leaflets::register(ledger, true);
     let lot = Lot::new("LOT-RECALLED").expect("a lot");
     let path = ledger.paths().lot(&product_code(1), &lot);
     let Ok(Leaf::Lot(known)) = Leaf::from_value(&ledger.values[&path]) else { panic!("the lot was written") };

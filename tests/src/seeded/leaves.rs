@@ -15,7 +15,7 @@ use medproof_core::{
 };
 
 /// The leaf types of the state tree, ordered by type number starting at 1.
-pub const LEAVES: [WireFormatCase; 23] = [
+pub const LEAVES: [WireFormatCase; 25] = [
     leaf::<1>("leaf-product"),
     leaf::<2>("leaf-product-alias"),
     leaf::<3>("leaf-lot"),
@@ -39,6 +39,8 @@ pub const LEAVES: [WireFormatCase; 23] = [
     leaf::<21>("leaf-contract"),
     leaf::<22>("leaf-contract-value"),
     leaf::<23>("leaf-contract-data"),
+    leaf::<24>("leaf-leaflets"),
+    leaf::<25>("leaf-leaflet-file"),
 ];
 
 const fn leaf<const TYPE: u8>(name: &'static str) -> WireFormatCase {
@@ -75,6 +77,8 @@ fn of_type(number: u8, rng: &mut Rng) -> Leaf {
         21 => Leaf::Contract(ContractLeaf { code: GenerateFromSeed::seeded(rng), owner: MemberId(rng.number()) }),
         22 => Leaf::ContractValue(rng.text("abc 012\né已确认", 1, 300)),
         23 => Leaf::ContractData(rng.list(32, 1_020, |rng| rng.number())),
+        24 => Leaf::Leaflets(GenerateFromSeed::seeded(rng)),
+        25 => Leaf::LeafletFile(rng.flag()),
         _ => unreachable!("23 types"),
     }
 }

@@ -21,6 +21,7 @@ use medproof_core::{
     handover::ValidatorSetChange,
     header::{Header, HeaderFields, UnixMillis},
     info::{MemberInfo, ProductInfo},
+    leaflet::{Document, LeafletProof},
     log::{LeafIndex, TreeSize},
     notice::RecallNotice,
     proof::{LookupKey, Proof, QrProof},
@@ -32,7 +33,7 @@ use medproof_core::{
 
 /// The top-level message types. Each starts with the magic bytes, the message type, the format version and the
 /// cryptographic suite.
-pub const MESSAGES: [WireFormatCase; 15] = [
+pub const MESSAGES: [WireFormatCase; 17] = [
     WireFormatCase::message::<Genesis>("genesis"),
     HEADER,
     WireFormatCase::message::<Anchor>("anchor"),
@@ -48,6 +49,8 @@ pub const MESSAGES: [WireFormatCase; 15] = [
     WireFormatCase::message::<Bundle>("bundle"),
     WireFormatCase::message::<RecallNotice>("notice"),
     WireFormatCase::message::<MemberInfo>("member-info"),
+    WireFormatCase::message::<Document>("leaflet-document"),
+    WireFormatCase::message::<LeafletProof>("leaflet-proof"),
 ];
 
 const HEADER: WireFormatCase = WireFormatCase {

@@ -2,6 +2,7 @@
 //!
 //! The encoding hashes, the byte-flipping tests, and the fuzz targets and their seeds are built on this module.
 
+mod leaflets;
 mod leaves;
 mod messages;
 mod parts;

@@ -12,6 +12,7 @@ use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode, ProductCodeScheme, Serial, Sscc},
     keys::{KeyNumber, PublicKey, Signature},
     leaf::{LotRef, PackLocation, ParentUnitId, UnitLocation},
+    leaflet::LeafletList,
     log::{LogHash, LogProof, TreeSize},
     proof::LookupKey,
     state::{BucketProof, InMemoryTree, NodeHash, Path, Prefix, StateProof},
@@ -19,7 +20,7 @@ use medproof_core::{
 };
 
 /// The parts that make up messages and leaves.
-pub const PARTS: [WireFormatCase; 25] = [
+pub const PARTS: [WireFormatCase; 26] = [
     WireFormatCase::part::<Digest>("digest"),
     WireFormatCase::part::<PublicKey>("public-key"),
     WireFormatCase::part::<Signature>("signature"),
@@ -45,6 +46,7 @@ pub const PARTS: [WireFormatCase; 25] = [
     WireFormatCase::part::<EventHeader>("event-head"),
     WireFormatCase::part::<LogEntry>("log-entry"),
     WireFormatCase::part::<CustodyChain>("custody-chain"),
+    WireFormatCase::part::<LeafletList>("leaflet-list"),
 ];
 
 const DIGITS: &str = "0123456789";
