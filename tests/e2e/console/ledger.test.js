@@ -27,6 +27,13 @@ async function search(page, text) {
   await click(page, "Find");
 }
 
+// The next tests look for the dispensing among the 20 newest blocks.
+test("the year's records share blocks, so that they do not fill the first page", async () => {
+  const { events } = await asked(node, "/v1/ledger/events?kind=record-commit&most=100");
+  const blocks = new Set(events.map(({ height }) => height));
+  assert.ok(blocks.size < events.length / 2, `${events.length} records in ${blocks.size} blocks`);
+});
+
 test("the public browses, searches and verifies, and sees no contents", async (t) => {
   const page = await openConsole(t, browser, node, null);
   await click(page, "Browse the public ledger");
