@@ -7,6 +7,7 @@ export const paths = {
   item: (code: string): string => `/scan/${encode(code)}`,
   medicine: (product: string): string => `/medicines/${encode(product)}`,
   batch: (product: string, lot: string): string => `/medicines/${encode(product)}/batches/${encode(lot)}`,
+  newLeaflet: (product: string): string => `/medicines/${encode(product)}/leaflets/new`,
   patient: (id: string): string => `/patients/${encode(id)}`,
   dispense: (patientId: string): string => `/dispense?patient=${encode(patientId)}`,
   order: (id: string): string => `/orders/${encode(id)}`,

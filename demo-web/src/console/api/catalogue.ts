@@ -1,5 +1,5 @@
 import type { Catalogue } from "@medproof/verify/explain";
-import { useQuery } from "@tanstack/react-query";
+import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import files from "medproof:node-messages";
 import { catalogue as verifierCatalogue, pinned } from "../../shared/pinned.js";
 import { type Language, useLanguage } from "../i18n/language.js";
@@ -11,5 +11,8 @@ async function fetchCatalogue(language: Language): Promise<Catalogue> {
 
 const options = (language: Language) => ({ queryKey: ["catalogue", language], queryFn: () => fetchCatalogue(language), staleTime: "static" as const, gcTime: Infinity });
 
-/** Returns the verifier's and the node's messages in the user's language, once they have loaded. */
-export const useCatalogue = (): Catalogue | undefined => useQuery(options(useLanguage())).data;
+/** Queries the verifier's and the node's messages in the user's language. */
+export const useCatalogueQuery = (): UseQueryResult<Catalogue> => useQuery(options(useLanguage()));
+
+/** Returns those messages, once they have loaded. */
+export const useCatalogue = (): Catalogue | undefined => useCatalogueQuery().data;

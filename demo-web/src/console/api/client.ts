@@ -69,7 +69,8 @@ async function addIdempotencyKey(request: Request, pathname: string): Promise<st
 
 async function fetchWhole(request: Request): Promise<Response> {
   const isChange = request.headers.has(KEY_HEADER) || ["PUT", "DELETE"].includes(request.method);
-  const timeout = request.headers.get("content-type") === "application/octet-stream" ? UPLOAD_TIMEOUT_MS : TIMEOUT_MS;
+  const hasFiles = request.headers.get("content-type") === "application/octet-stream" || FILE_OPERATIONS.includes(`${request.method} ${new URL(request.url).pathname}`);
+  const timeout = hasFiles ? FILE_TIMEOUT_MS : TIMEOUT_MS;
   let response: Response;
   try {
     response = await fetch(request, { credentials: "omit", cache: "no-store", signal: AbortSignal.timeout(timeout) });
@@ -89,4 +90,7 @@ export function randomKey(): string {
 
 const KEY_HEADER = "idempotency-key";
 const TIMEOUT_MS = 30_000;
-const UPLOAD_TIMEOUT_MS = 300_000;
+const FILE_TIMEOUT_MS = 300_000;
+
+/** Operations that transfer megabytes without being a plain upload. */
+const FILE_OPERATIONS = ["POST /v1/leaflets", "POST /v1/leaflets/preview", "GET /v1/leaflets/original"];

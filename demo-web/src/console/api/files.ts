@@ -8,8 +8,13 @@ export async function uploadFile<T>(path: string, file: Blob): Promise<T> {
 }
 
 /** Encodes a file for a JSON request. */
-export async function toBase64(file: Blob): Promise<string> {
-  return btoa(Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""));
+export function toBase64(file: Blob): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.addEventListener("load", () => resolve((reader.result as string).split(";base64,")[1] ?? ""));
+    reader.addEventListener("error", () => reject(reader.error));
+    reader.readAsDataURL(file);
+  });
 }
 
 /** Saves the response to a request as the file `name`. */

@@ -1550,6 +1550,109 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/leaflets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists a product's current and former leaflets */
+        get: operations["get_leaflets"];
+        put?: never;
+        /** Publishes a previewed leaflet, as the product's issuer or a regulator */
+        post: operations["post_leaflets"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/leaflets/original": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns a leaflet's source file or approved original */
+        get: operations["get_leaflets_original"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/leaflets/picture": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns a leaflet's picture or a pack's photo */
+        get: operations["get_leaflets_picture"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/leaflets/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Converts a leaflet and shows the effect of publishing it */
+        post: operations["post_leaflets_preview"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/leaflets/proof": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns a product's current leaflets in one language and market, or their absence, with the proof */
+        get: operations["get_leaflets_proof"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/leaflets/withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Withdraws a current leaflet */
+        post: operations["post_leaflets_withdraw"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/ledger/blocks": {
         parameters: {
             query?: never;
@@ -5174,6 +5277,103 @@ export interface components {
              */
             serials?: string[];
         };
+        /** @description An element of a leaflet's text. It has the same shape as the verifier's `LeafletNode`. */
+        LeafletElement: {
+            /** @description The children, in reading order. */
+            children: components["schemas"]["LeafletElement"][];
+            /**
+             * Format: uint8
+             * @description The number of columns that a cell spans.
+             */
+            columns: number;
+            /** @description The hash of a picture's file. */
+            file: string | null;
+            /** @description The kind, as listed in `docs/leaflet-format.md`. */
+            kind: string;
+            /**
+             * Format: uint8
+             * @description A heading's level.
+             */
+            level: number;
+            /**
+             * Format: uint8
+             * @description The number of rows that a cell spans.
+             */
+            rows: number;
+            /** @description The text, a picture's description, or a list item's marker. */
+            text: string;
+        };
+        /** @description All versions of a product's leaflets, newest first. */
+        LeafletHistory: {
+            /** @description The versions. */
+            leaflets: components["schemas"]["LeafletSummary"][];
+            /** @description Whether the caller may publish and withdraw this product's leaflets. */
+            may_publish: boolean;
+        };
+        /** @description A converted leaflet, and the effect of publishing it. */
+        LeafletPreview: {
+            /** @description The text as patients would see it. */
+            blocks: components["schemas"]["LeafletElement"][];
+            /** @description The value that confirms this preview. It expires when the product's leaflets change. */
+            confirmation: string;
+            /** @description The source's format: `fhir-epi`, `spl` or `text`. */
+            format: string;
+            /** @description The leaflet as it would be published. */
+            leaflet: components["schemas"]["LeafletSummary"];
+            /** @description The product's name and strength, for comparison with the text. */
+            medicine: string;
+            /** @description The pictures and the photo. Each is named by its hash. */
+            pictures: components["schemas"]["LeafletUpload"][];
+            /** @description The current leaflets that it replaces, for some or all of their batches. */
+            replaces: components["schemas"]["LeafletSummary"][];
+            /** @description Things to check before publishing, in the request's language. */
+            warnings: string[];
+        };
+        /** @description One version of a leaflet. */
+        LeafletSummary: {
+            /** @description The day of publication, YYYY-MM-DD in UTC. */
+            day: string;
+            /** @description A lowercase BCP 47 tag. */
+            language: string;
+            /** @description The batches that it applies to, or none for all batches. */
+            lots: string[];
+            /** @description A country code, or an empty string for all markets. */
+            market: string;
+            /** @description The names of the files kept beside it: the source, then the approved original if there is one. */
+            originals: string[];
+            /** @description The hash of the pack's photo. */
+            photo: string | null;
+            /** @description The publisher's English name. */
+            publisher_en: string;
+            /** @description The publisher's Chinese name. */
+            publisher_zh: string;
+            /** @description Whether it was published as a safety change. */
+            safety_change: boolean;
+            /** @description `current`, `replaced` or `withdrawn`. */
+            status: string;
+            /**
+             * Format: uint32
+             * @description The number of the publication. Each product counts across all its languages.
+             */
+            version: number;
+        };
+        /** @description A file in a request or response. */
+        LeafletUpload: {
+            /** @description The file's bytes in Base64. */
+            content: string;
+            /** @description The file's name, without a folder. */
+            name: string;
+        };
+        /** @description A current leaflet to withdraw. The version that it replaced does not come back. */
+        LeafletWithdrawal: {
+            /** @description GTIN-14, or scheme:code. */
+            product: string;
+            /**
+             * Format: uint32
+             * @description The leaflet's version.
+             */
+            version: number;
+        };
         /** @description A block, with all that a client needs to rebuild its header and check its signatures. Hashes are hexadecimal. */
         LedgerBlock: {
             /**
@@ -6160,6 +6360,53 @@ export interface components {
             /** @description The invoice number, unique for the order. */
             number: string;
         };
+        /** @description A leaflet to preview or publish. */
+        NewLeaflet: {
+            /**
+             * @description The `confirmation` of this request's preview. Publishing requires it.
+             * @default null
+             */
+            confirmation?: string | null;
+            /**
+             * @description A BCP 47 tag, such as `en` or `zh-Hans`. The default is the language that the source states.
+             * @default null
+             */
+            language?: string | null;
+            /**
+             * @description The batches that it applies to. The default is all batches without a leaflet of their own.
+             * @default []
+             */
+            lots?: string[];
+            /**
+             * @description A country code, such as `CN`. The default is all markets.
+             * @default null
+             */
+            market?: string | null;
+            /**
+             * @description The approved original, such as a PDF of at most 8 MB. The source is always kept as well.
+             * @default null
+             */
+            original?: components["schemas"]["LeafletUpload"] | null;
+            /**
+             * @description A photo of the pack: PNG, JPEG, GIF or WebP of at most 1 MB.
+             * @default null
+             */
+            photo?: components["schemas"]["LeafletUpload"] | null;
+            /**
+             * @description The picture files that the source refers to by name. At most 1 MB each.
+             * @default []
+             */
+            pictures?: components["schemas"]["LeafletUpload"][];
+            /** @description GTIN-14, or scheme:code. */
+            product: string;
+            /**
+             * @description Whether patients who saved the medicine are told that its safety information changed.
+             * @default false
+             */
+            safety_change?: boolean;
+            /** @description The text: FHIR ePI as XML or JSON, SPL, or text with 【】 headings. At most 8 MB. */
+            source: components["schemas"]["LeafletUpload"];
+        };
         /** @description A lot to release. */
         NewLot: {
             /** @description The expiry date, `YYYY-MM-DD`. */
@@ -6967,6 +7214,16 @@ export interface components {
             lines: components["schemas"]["OrderLine"][];
             /** @description The supplier. */
             supplier: components["schemas"]["Supplier"];
+        };
+        /** @description The result of publishing a leaflet. */
+        PublishedLeaflet: {
+            /** @description The event that published it. */
+            recorded: components["schemas"]["Recorded"];
+            /**
+             * Format: uint32
+             * @description The new version.
+             */
+            version: number;
         };
         /** @description An order with its progress. */
         PurchaseOrder: {
@@ -12203,6 +12460,278 @@ export interface operations {
                 content: {
                     "application/pdf": unknown;
                     "application/zpl": unknown;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_leaflets: {
+        parameters: {
+            query: {
+                /** @description GTIN-14, or scheme:code */
+                product: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LeafletHistory"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LeafletHistory"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_leaflets: {
+        parameters: {
+            query?: {
+                /** @description the member role in which to act */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 16777216 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewLeaflet"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PublishedLeaflet"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PublishedLeaflet"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_leaflets_original: {
+        parameters: {
+            query: {
+                /** @description GTIN-14, or scheme:code */
+                product: string;
+                /** @description the leaflet's version */
+                version: string;
+                /** @description the position in `originals`, from 0; the default is the last */
+                index?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": unknown;
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": unknown;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_leaflets_picture: {
+        parameters: {
+            query: {
+                /** @description the file's SHA-256 hash in hex */
+                hash: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "image/gif": unknown;
+                    "image/jpeg": unknown;
+                    "image/png": unknown;
+                    "image/webp": unknown;
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "image/gif": unknown;
+                    "image/jpeg": unknown;
+                    "image/png": unknown;
+                    "image/webp": unknown;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_leaflets_preview: {
+        parameters: {
+            query?: {
+                /** @description the member role in which to act */
+                as?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 16777216 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewLeaflet"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LeafletPreview"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LeafletPreview"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_leaflets_proof: {
+        parameters: {
+            query: {
+                /** @description GTIN-14, or scheme:code */
+                product: string;
+                /** @description the reader's language, as a BCP 47 tag */
+                language?: string;
+                /** @description the reader's country, such as CN */
+                market?: string;
+                /** @description the client's newest height */
+                have?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/vnd.medproof.leaflet": unknown;
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/vnd.medproof.leaflet": unknown;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_leaflets_withdraw: {
+        parameters: {
+            query?: {
+                /** @description the member role in which to act */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["LeafletWithdrawal"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
                 };
             };
             default: components["responses"]["Problem"];

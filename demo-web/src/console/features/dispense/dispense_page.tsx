@@ -4,12 +4,13 @@ import { useSearchParams } from "react-router";
 import { CodeInput } from "../../components/fields.js";
 import { useMessages } from "../../i18n/messages.js";
 import { playSound } from "../../scanner/sounds.js";
+import { LeafletDialog } from "../leaflets/leaflet_dialog.js";
 import { patientName } from "../patients/api.js";
 import { PatientSearch } from "../patients/patient_search.js";
 import { Banner, Failures } from "./banner.js";
 import { MedicineByName } from "./by_name.js";
 import { LineTable } from "./line_table.js";
-import { dispensingOf, type Line, type Round, sourceOf } from "./lines.js";
+import { dispensingOf, type Line, lotOf, type Round, sourceOf } from "./lines.js";
 import { MESSAGES } from "./messages.js";
 import { OpenedPacks } from "./opened.js";
 import { PatientBar } from "./patient_bar.js";
@@ -20,7 +21,7 @@ import { UndoDialog } from "./undo_dialog.js";
 import { useLineWords } from "./wording.js";
 
 interface OpenDialog {
-  kind: "undo" | "report";
+  kind: "undo" | "report" | "leaflet";
   line: Line;
 }
 
@@ -90,10 +91,11 @@ function ScanFields(): ReactNode {
 const Lists = memo(function Lists({ round, lines, onDialog }: { round: Round | undefined; lines: Line[]; onDialog: (dialog: OpenDialog) => void }): ReactNode {
   const t = useMessages(MESSAGES);
   const onUndo = (line: Line): void => onDialog({ kind: "undo", line });
+  const onLeaflet = (line: Line): void => onDialog({ kind: "leaflet", line });
   const [params, setParams] = useSearchParams();
   const items = [
-    ...(round ? [{ key: "patient", label: t("thisPatient"), children: <LineTable lines={lines.filter((line) => line.round === round)} showsPatient={false} onUndo={onUndo} /> }] : []),
-    { key: "all", label: t("allScans"), children: <LineTable lines={lines} showsPatient onUndo={onUndo} /> },
+    ...(round ? [{ key: "patient", label: t("thisPatient"), children: <LineTable lines={lines.filter((line) => line.round === round)} showsPatient={false} onUndo={onUndo} onLeaflet={onLeaflet} /> }] : []),
+    { key: "all", label: t("allScans"), children: <LineTable lines={lines} showsPatient onUndo={onUndo} onLeaflet={onLeaflet} /> },
     { key: "opened", label: t("opened"), children: <OpenedPacks /> },
   ];
   const activeKey = (items.find(({ key }) => key === params.get("tab")) ?? items[0])?.key ?? "";
@@ -109,6 +111,10 @@ function LineDialog({ kind, line, onClose }: OpenDialog & { onClose: () => void 
     playSound("refusal");
     void message.warning(t("scanIgnored"));
   };
+  if (kind === "leaflet") {
+    const lot = line.check?.axes.lot_ledger ?? lotOf(line);
+    return line.medicine && <LeafletDialog medicine={line.medicine} lot={lot || undefined} onScan={onScan} onClose={onClose} />;
+  }
   const shared = { medicine: words.summary(line), onScan, onClose };
   if (kind === "report") return <ReportDialog code={line.code} reasons={line.check?.reasons ?? []} {...shared} />;
   return <UndoDialog source={sourceOf(line)} dispensingId={dispensingOf(line)?.id ?? ""} {...shared} />;

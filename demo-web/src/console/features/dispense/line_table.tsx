@@ -9,6 +9,7 @@ import { Code, type Tone } from "../../components/display.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
+import { MESSAGES as LEAFLET_MESSAGES } from "../leaflets/messages.js";
 import { patientName } from "../patients/api.js";
 import { UNDO } from "./api.js";
 import { expiryOf, isGiven, isPack, type Line, lotOf } from "./lines.js";
@@ -19,11 +20,13 @@ interface LineTableProps {
   lines: Line[];
   showsPatient: boolean;
   onUndo?: (line: Line) => void;
+  onLeaflet?: (line: Line) => void;
 }
 
 /** A table of scans and their outcomes. On narrow screens it has fewer columns, so that the result stays in sight. */
-export function LineTable({ lines, showsPatient, onUndo }: LineTableProps): ReactNode {
+export function LineTable({ lines, showsPatient, onUndo, onLeaflet }: LineTableProps): ReactNode {
   const [t, common, words, user] = [useMessages(MESSAGES), useMessages(COMMON), useLineWords(), useUser()];
+  const leaflets = useMessages(LEAFLET_MESSAGES);
   const { md: isWide = true, xl: isWidest = true } = Grid.useBreakpoint();
   const nameOf = ({ round }: Line): string => (round ? patientName(round.patient) : "");
   const result = (line: Line): ReactNode => {
@@ -33,6 +36,7 @@ export function LineTable({ lines, showsPatient, onUndo }: LineTableProps): Reac
   const actions = (line: Line): ReactNode => (
     <Flex gap="small" align="center" wrap={!isWide} className="dispense-actions">
       {isPack(line) && <Link to={paths.item(line.code)}>{t("details")}</Link>}
+      {onLeaflet && line.medicine && <Button type="link" size="small" onClick={() => onLeaflet(line)}>{leaflets("leaflet")}</Button>}
       {onUndo && user.may(UNDO) && line.outcome.state === "dispensed" && isGiven(line) && <Button type="link" size="small" onClick={() => onUndo(line)}>{t("undo")}</Button>}
     </Flex>
   );
@@ -45,8 +49,8 @@ export function LineTable({ lines, showsPatient, onUndo }: LineTableProps): Reac
       (isWidest || !showsPatient) && { title: common("batch"), value: lotOf, render: (line) => <Code>{lotOf(line)}</Code> },
       isWidest && { title: common("expiry"), width: 120, render: expiryOf },
       { title: common("quantity"), render: (line) => words.quantity(line) },
-      { title: t("result"), width: isWidest ? 280 : 210, value: (line) => words.outcome(line).label, render: result },
-      { title: common("actions"), width: 110, render: actions },
+      { title: t("result"), width: isWidest ? 280 : 170, value: (line) => words.outcome(line).label, render: result },
+      { title: common("actions"), width: 170, render: actions },
     ] : [
       { title: common("medicine"), render: compact },
       { title: common("actions"), width: 80, render: actions },

@@ -15,6 +15,7 @@ import { formatNumber } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { translate, useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
+import { LeafletButton } from "../leaflets/leaflet_dialog.js";
 import { Subject } from "./action_dialog.js";
 import { batchStates, Facts, GoodsLinks, Heading, ItemLink, itemStates, locationName, RestrictionAlert, Section, StateTags } from "./display.js";
 import { History } from "./history.js";
@@ -35,6 +36,7 @@ export function BatchPage(): ReactNode {
   const actions = batch && (
     <>
       {batch.actions.includes("shorten-expiry") && <Button onClick={() => setCorrected(batch)}>{form("correctExpiry")}</Button>}
+      <LeafletButton medicine={batch} lot={batch.lot} />
       <GoodsLinks goods={batch} lot={lot} />
     </>
   );

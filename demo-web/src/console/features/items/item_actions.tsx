@@ -7,6 +7,7 @@ import { useLanguage } from "../../i18n/language.js";
 import { translate, useMessages } from "../../i18n/messages.js";
 import { ReportDialog } from "../dispense/report_dialog.js";
 import { UndoDialog } from "../dispense/undo_dialog.js";
+import { LeafletButton } from "../leaflets/leaflet_dialog.js";
 import { ActionDialog, type ItemDialogProps } from "./action_dialog.js";
 import { DispenseDialog } from "./dispense_dialog.js";
 import { itemStates } from "./display.js";
@@ -36,6 +37,7 @@ export function ItemActions({ found, name, isCurrent }: { found: Found; name: st
       {actions.filter(isProminent).map((allowed, index) => (
         <Button key={allowed.action} type={index === 0 && PRIMARY.includes(allowed.action) ? "primary" : "default"} danger={allowed.action === "destroy"} onClick={() => start(allowed)}>{label(allowed)}</Button>
       ))}
+      {item?.batch && <LeafletButton medicine={item.batch} lot={item.batch.lot} />}
       {serial && user.may("post /v1/alerts") && <Button onClick={() => setOpen("report")}>{t("report")}</Button>}
       {others.length > 0 && <Dropdown trigger={["click"]} autoFocus menu={{ items: others }}><Button icon={<DownOutlined aria-hidden />} iconPlacement="end">{t("more")}</Button></Dropdown>}
       {open === "report" ? <ReportDialog code={code} medicine={name} reasons={suspicions(found)} onClose={close} /> : open && <Dialog {...open} code={code} name={name} onClose={close} />}

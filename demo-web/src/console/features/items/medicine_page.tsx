@@ -14,6 +14,8 @@ import { COMMON } from "../../i18n/common.js";
 import { formatNumber } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
+import { LeafletButton } from "../leaflets/leaflet_dialog.js";
+import { LeafletList } from "../leaflets/leaflet_list.js";
 import { batchStates, Facts, GoodsLinks, Heading, limitsText, RestrictionAlert, Section, StateTags } from "./display.js";
 import { History, INFO_FIELDS } from "./history.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
@@ -34,6 +36,7 @@ export function MedicinePage(): ReactNode {
     <>
       {medicine.actions.includes("take-over") && <Button type="primary" onClick={() => setEdit({ medicine, isTakeOver: true })}>{form("takeOver")}</Button>}
       {medicine.actions.includes("change") && <Button onClick={() => setEdit({ medicine, isTakeOver: false })}>{form("change")}</Button>}
+      <LeafletButton medicine={medicine} />
       <GoodsLinks goods={medicine} />
     </>
   );
@@ -60,6 +63,7 @@ function Content({ medicine }: { medicine: Medicine }): ReactNode {
         [t("onHand"), typeof onHand === "number" && formatNumber(onHand)],
       ]} />
       <Batches product={product} hasStock={typeof onHand === "number"} />
+      <LeafletList medicine={medicine} />
       <History history={medicine.history} />
     </>
   );
