@@ -7,8 +7,8 @@
 import type { Axes, Policy, Verdict } from "./glue/medproof_wasm.js";
 
 export type {
-  Advanced, AnchorInfo, Axes, Contents, ContractValue, Happening, Issuer, Many, ManySettled, MemberInfo, Opened, Policy, Problem,
-  ProductInfo, Reading, Recalled, ScanInfo, Seller, Settled, States, Verdict,
+  Advanced, AnchorInfo, Axes, Contents, ContractValue, Happening, Issuer, Leaflet, LeafletEdition, LeafletNode, LeafletPublication,
+  Many, ManySettled, MemberInfo, Opened, Policy, Problem, ProductInfo, Reading, Recalled, ScanInfo, Seller, Settled, States, Verdict,
 } from "./glue/medproof_wasm.js";
 
 /** The role of the person who checks the pack. */

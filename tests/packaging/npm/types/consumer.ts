@@ -1,8 +1,8 @@
 // A program that uses all of the package's types; it is compiled, not run.
 
-import { type Overall, type Policy, VerifyError, load } from "@medproof/verify";
+import { type LeafletNode, type Overall, type Policy, VerifyError, load } from "@medproof/verify";
 import { type Catalogue, explain } from "@medproof/verify/explain";
-import { Checker, IndexedStorage } from "@medproof/verify/flow";
+import { Checker, IndexedStorage, type LeafletAnswer } from "@medproof/verify/flow";
 import { load as loadFull } from "@medproof/verify/full";
 import { load as loadInline } from "@medproof/verify/inline";
 import english from "@medproof/verify/messages/en.json" with { type: "json" };
@@ -42,6 +42,11 @@ export async function sells(anchor: Uint8Array, domain: string): Promise<string 
 export async function overrides(checker: Checker): Promise<string | null> {
   const { status, value, reason } = await checker.checkContractValue(3, "overrides");
   return status === "not-proved" ? reason : value;
+}
+
+export async function leaflet(checker: Checker, earlier: LeafletAnswer): Promise<[LeafletNode[], Uint8Array | null]> {
+  const { blocks, publication } = await checker.leaflet(earlier.product, { lot: earlier.lot, language: "zh-Hans", market: "CN", saved: earlier.proof });
+  return [blocks, publication?.photo ? await checker.leafletPicture(publication.photo) : null];
 }
 
 export function code(thrown: unknown): string {

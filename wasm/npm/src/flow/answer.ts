@@ -1,4 +1,4 @@
-import type { Contents, ContractValue, Opened, ScanInfo, Seller, Verdict } from "../records.js";
+import type { Contents, ContractValue, Leaflet, Opened, ScanInfo, Seller, Verdict } from "../records.js";
 
 /** What a node learnt: a bucket hides the pack and shows the product, `exact` shows the pack. */
 export type Lookup = "bucket" | "exact" | "carried";
@@ -61,6 +61,14 @@ export interface SellerAnswer extends Common {
 
 /** The answer about a contract's public value. Read `status` first: a null `value` alone does not prove absence. */
 export interface ContractValueAnswer extends Common, ContractValue {}
+
+/** The answer about a leaflet. Read `status` and `is_current` first. `proof` is the copy to save. */
+export interface LeafletAnswer extends Common, Leaflet {
+  /** The product that the answer is about, as `scheme:code`. */
+  product: string;
+  /** The lot for which the text was chosen. */
+  lot: string | null;
+}
 
 /** What was proved beside the verdict about one scan. */
 export interface OpenedAnswer extends Common {

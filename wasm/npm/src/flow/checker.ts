@@ -3,7 +3,7 @@ import { VerifyError, problem } from "../error.js";
 import { Inquiry } from "../glue/medproof_wasm.js";
 import type { ProductInfo, Purpose, Reading, Recalled, ScanInfo } from "../records.js";
 import type { Verifier } from "../verifier.js";
-import type { Answer, Attempt, Common, ContractValueAnswer, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
+import type { Answer, Attempt, Common, ContractValueAnswer, LeafletAnswer, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
 import { type Environment, type Outcome, runInquiry } from "./session.js";
 import { IndexedStorage, type Storage, VolatileStorage } from "./storage.js";
 import { Transport, baseUrl } from "./transport.js";
@@ -20,11 +20,23 @@ export interface Options<Anchor = Uint8Array> {
   /** The default is IndexedDB, where it exists. */
   storage?: Storage;
   lookup?: LookupPolicy;
-  /** The timeout of one request. The default is 4,000 ms. */
+  /** The timeout of one request. The default is 4,000 ms. A leaflet or picture may take 30 times as long while data arrives. */
   timeoutMs?: number;
   /** The clock of this device, in ms since 1970 UTC. */
   now?: () => number;
   fetch?: typeof fetch;
+}
+
+/** The choice of a leaflet. */
+export interface LeafletOptions {
+  /** The pack's lot, preferably the verdict's `lot_ledger`. It is never sent. The default is the lot in the scan. */
+  lot?: string | null | undefined;
+  /** The reader's language, as a BCP 47 tag. The default is `en`. */
+  language?: string | undefined;
+  /** The reader's country, such as `CN`. */
+  market?: string | undefined;
+  /** The `proof` of an earlier answer. It is verified again and used if no node proves anything. */
+  saved?: Uint8Array | null | undefined;
 }
 
 /** Answers scans by the steps of `docs/client.md`. The verifier decides what to request and which response counts. */
@@ -118,6 +130,37 @@ export class Checker {
     return { ...common(outcome, result.reason !== "contract.no-answer"), ...result };
   }
 
+  /**
+   * Fetches the current leaflet, or the proof that there is none. `productOrScan` is one of a reading's `products`, or a scan.
+   * Nodes learn the product, language and market, but neither the lot nor the pack.
+   */
+  async leaflet(productOrScan: string, options: LeafletOptions = {}): Promise<LeafletAnswer> {
+    const environment = this.#environment;
+    const readings = /^\d:/.test(argument.text(productOrScan)) ? [] : environment.verifier.parseScan(productOrScan).readings;
+    const [first = productOrScan, ...others] = agreed(readings, "products") ?? [];
+    const choice = { ...options, lot: options.lot === undefined ? agreed(readings, "lot") : options.lot };
+    let answer = await findLeaflet(environment, first, choice);
+    for (const product of others) {
+      if (answer.status === "unknown-product") answer = await findLeaflet(environment, product, choice);
+      else if (answer.status === "not-proved" && options.saved) {
+        // The copy may be for a later code. Ask no node, or it could choose the code by withholding an answer.
+        const copy = await findLeaflet({ ...environment, nodes: [] }, product, choice);
+        if (copy.proof) answer = { ...copy, reason: answer.reason, attempts: answer.attempts };
+      }
+    }
+    return answer;
+  }
+
+  /**
+   * Fetches a PNG, JPEG, GIF or WebP file, or returns null if no node sends one with this hash. Fetch all of a leaflet's `pictures`,
+   * or nodes can infer the lot.
+   */
+  async leafletPicture(hash: string): Promise<Uint8Array | null> {
+    // A hash needs no trusted state, so a slow download does not hold the lock that checks wait for.
+    const environment = { ...this.#environment, storage: new VolatileStorage() };
+    return (await runInquiry(environment, () => Inquiry.leafletPicture(argument.text(hash)))).proof;
+  }
+
   async #check(scan: string, read: ScanInfo, purpose: Purpose, lookup: string, carried: Uint8Array | null | undefined): Promise<Answer> {
     const outcome = await this.#inquire(scan, purpose, lookup, carried);
     const { verdict, reading, proof, choices } = outcome;
@@ -131,6 +174,19 @@ export class Checker {
   #inquire(scan: string, purpose: Purpose, lookup: string, carried: Uint8Array | null | undefined): Promise<Outcome> {
     return runInquiry(this.#environment, () => Inquiry.check(scan, argument.text(purpose), argument.text(lookup), argument.optional(carried, argument.bytes)));
   }
+}
+
+async function findLeaflet(environment: Environment, product: string, options: LeafletOptions): Promise<LeafletAnswer> {
+  const { lot = null, language = "en", market = "", saved } = options;
+  const outcome = await runInquiry(environment, () =>
+    Inquiry.leaflet(product, argument.optional(lot, argument.text), argument.text(language), argument.text(market), argument.optional(saved, argument.bytes)));
+  if (outcome.leaflet === null) throw new VerifyError(problem("verifier.failed"));
+  return { ...common(outcome, outcome.leaflet.reason !== "leaflet.no-answer"), ...outcome.leaflet, product, lot };
+}
+
+/** Returns a field's value if all readings of a scan agree on it. */
+function agreed<Field extends "products" | "lot">(readings: Reading[], field: Field): Reading[Field] | undefined {
+  return new Set(readings.map((reading) => JSON.stringify(reading[field]))).size === 1 ? readings[0]?.[field] : undefined;
 }
 
 /** Returns the fields that all answers share. */

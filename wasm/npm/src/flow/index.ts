@@ -2,6 +2,6 @@
  * The network flow of `docs/client.md`: ask nodes, believe none of them, store what is trusted, then answer.
  */
 
-export { Checker, type Options } from "./checker.js";
-export type { Answer, Attempt, Common, ContractValueAnswer, Lookup, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
+export { Checker, type LeafletOptions, type Options } from "./checker.js";
+export type { Answer, Attempt, Common, ContractValueAnswer, LeafletAnswer, Lookup, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
 export { IndexedStorage, VolatileStorage, type Storage } from "./storage.js";

@@ -1,6 +1,6 @@
 import * as argument from "../arguments.js";
 import { attempt } from "../error.js";
-import { type Finding, type Inquiry, type InquiryDetails, Reply } from "../glue/medproof_wasm.js";
+import { type Finding, type Inquiry, type InquiryDetails, type Leaflet, Reply } from "../glue/medproof_wasm.js";
 import type { Client, Verifier } from "../verifier.js";
 import type { Storage } from "./storage.js";
 import { type Transport, watchTimeouts } from "./transport.js";
@@ -15,8 +15,12 @@ export interface Environment {
   now: () => number;
 }
 
+interface InquiryResult extends Finding, InquiryDetails {
+  leaflet: Leaflet | null;
+}
+
 /** The result of an inquiry, and the state of the client afterwards. */
-export interface Outcome extends Finding, InquiryDetails {
+export interface Outcome extends InquiryResult {
   stored: boolean;
   resumed: boolean;
   fork: Uint8Array | null;
@@ -56,7 +60,7 @@ function restore({ verifier, anchor }: Environment, memory: Uint8Array | null | 
 }
 
 /** Sends the inquiry's requests and passes the replies back, until it is finished. Frees the inquiry. */
-async function exchange(environment: Environment, { inner }: Client, inquiry: Inquiry, silent: string[]): Promise<Finding & InquiryDetails> {
+async function exchange(environment: Environment, { inner }: Client, inquiry: Inquiry, silent: string[]): Promise<InquiryResult> {
   const { nodes, transport, now } = environment;
   const nowMs = (): bigint => argument.milliseconds(now());
   try {
@@ -65,7 +69,7 @@ async function exchange(environment: Environment, { inner }: Client, inquiry: In
       const replies = await Promise.all(questions.map(async (question) => (silent.includes(question.node) ? Reply.broken("timeout") : transport.send(question))));
       questions = attempt(() => inquiry.next(inner, replies, nowMs()));
     }
-    return attempt(() => ({ ...inquiry.finding(), ...inquiry.details() }));
+    return attempt(() => ({ ...inquiry.finding(), ...inquiry.details(), leaflet: inquiry.leafletResult() }));
   } finally {
     inquiry.free();
   }

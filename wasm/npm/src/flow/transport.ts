@@ -12,20 +12,39 @@ export class Transport {
 
   /** Sends one request. The promise never rejects. */
   async send({ node, url, body, most_bytes: maxBytes }: Question): Promise<Reply> {
-    const signal = AbortSignal.timeout(this.#timeoutMs);
+    const { signal, extend, cancel } = deadline(this.#timeoutMs);
     const init = body
       ? { method: "POST", body: new TextDecoder().decode(body), headers: { "content-type": "application/json" } }
       : { headers: { accept: `*/*, ${REFUSAL}` } };
     try {
       const response = await this.#fetch(new URL(url), { ...init, ...PRIVATE, signal });
       if (!response.ok || response.headers.get("content-type") === REFUSAL) return await refusal(response);
-      const bytes = await readBody(response, maxBytes);
+      const bytes = await readBody(response, maxBytes, url.startsWith(`${node}v1/leaflets/`) ? extend : undefined);
       return bytes ? Reply.answered(bytes) : Reply.broken("too-large");
     } catch {
       if (signal.aborted) timeoutCounts.set(node, (timeoutCounts.get(node) ?? 0) + 1);
       return Reply.broken(signal.aborted ? "timeout" : "network");
+    } finally {
+      cancel();
     }
   }
+}
+
+/** Starts a timeout. A large download may `extend` it whenever data arrives, up to `MAX_TIMEOUTS` times its length. */
+function deadline(timeoutMs: number): { signal: AbortSignal; extend: () => void; cancel: () => void } {
+  const controller = new AbortController();
+  const endMs = performance.now() + timeoutMs * MAX_TIMEOUTS;
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const cancel = (): void => { clearTimeout(timer); };
+  const abort = (): void => { controller.abort(new DOMException("the request timed out", "TimeoutError")); };
+  const extend = (): void => {
+    const leftMs = endMs - performance.now();
+    cancel();
+    if (leftMs > 0) timer = setTimeout(abort, Math.min(timeoutMs, leftMs, MAX_TIMER_MS));
+    else abort();
+  };
+  extend();
+  return { signal: controller.signal, extend, cancel };
 }
 
 /** The number of timeouts for each node, across all checkers of this page. */
@@ -45,13 +64,14 @@ export function baseUrl(address: string | URL): string {
 }
 
 /** Reads the whole body, or returns null if it is longer than `maxBytes`. */
-async function readBody(response: Response, maxBytes: number): Promise<Uint8Array | null> {
+async function readBody(response: Response, maxBytes: number, onData?: () => void): Promise<Uint8Array | null> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   const reader = response.body?.getReader();
   while (reader) {
     const { done, value } = await reader.read();
     if (done) break;
+    onData?.();
     length += value.length;
     if (length > maxBytes) {
       await reader.cancel();
@@ -96,3 +116,6 @@ const PRIVATE: RequestInit = { credentials: "omit", referrerPolicy: "no-referrer
 const REFUSAL = "application/vnd.medproof.refusal+json";
 
 const MAX_PROBLEM_BYTES = 64 * 1024;
+const MAX_TIMEOUTS = 30;
+/** Longer timers fire at once. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
