@@ -4,6 +4,7 @@ import { defineConfig } from "vite";
 import { classicScript } from "./classic_script.ts";
 import { BUILD } from "./own_page.ts";
 import { pinnedFiles } from "./pinned_files.ts";
+import { plainImports } from "./plain_imports.ts";
 import { savedPage } from "./saved_page.ts";
 
 /** A service worker keeps its name: it is what the next build is compared with. */
@@ -11,15 +12,6 @@ const FIXED: Record<string, string> = { sw: "[name].js" };
 
 /** Selects the files to cache offline. Skips the large, rarely used QR writer and the demonstration's start page. */
 const isSaved = (file: string) => file !== "index.html" && !/zxing_writer|demo_start/.test(file);
-
-/** `import()` without Vite's helper, which loads styles beforehand: no part of the page has styles of its own. */
-function plainImports(): Plugin {
-  return {
-    name: "medproof-plain-imports",
-    enforce: "pre",
-    load: (id) => (id === "\0vite/preload-helper.js" ? "export const __vitePreload = (load) => load();" : null),
-  };
-}
 
 /** Writes the icon into the page: one request less. */
 function iconWithin(): Plugin {
@@ -42,8 +34,8 @@ function atOnce(id: string, build: { getModuleInfo(id: string): { importers: str
 
 export default defineConfig({
   base: "./",
-  plugins: [plainImports(), iconWithin(), pinnedFiles(), classicScript("kept.js", "src/saved/kept.ts"), savedPage("sw.js", isSaved)],
-  worker: { format: "es", plugins: () => [pinnedFiles()] },
+  plugins: [plainImports(), iconWithin(), pinnedFiles("columns"), classicScript("kept.js", "src/saved/kept.ts"), savedPage("sw.js", isSaved)],
+  worker: { format: "es", plugins: () => [pinnedFiles("columns")] },
   build: {
     ...BUILD,
     rollupOptions: {

@@ -4,6 +4,8 @@ import type { Plugin } from "vite";
 import { defineConfig } from "vite";
 import { BUILD } from "./own_page.ts";
 import { integrityOf, pinnedFiles } from "./pinned_files.ts";
+import { pinnedModule } from "./pinned_module.ts";
+import { plainImports } from "./plain_imports.ts";
 import { widgetZip } from "./widget_zip.ts";
 
 /** Writes down what the script's `integrity` attribute must say. */
@@ -31,7 +33,10 @@ function fullWasmAlias(): Plugin {
 export default defineConfig({
   base: "./",
   publicDir: false,
-  plugins: [pinnedFiles(), integrityFile("medproof-verify.js"), widgetZip(), fullWasmAlias()],
+  plugins: [
+    plainImports(), pinnedFiles(), pinnedModule("medproof:leaflet-reader", "medproof-leaflet.js", "src/shared/leaflet/dialog.ts"),
+    integrityFile("medproof-verify.js"), widgetZip(), fullWasmAlias(),
+  ],
   build: {
     ...BUILD,
     modulePreload: { polyfill: false },

@@ -66,7 +66,7 @@ test("a kept pack that was recalled since says so when the page opens, until a p
     assert.equal(await page.locator(".packs .status").innerText(), says("overall.do-not-use.holder", language));
     await inspect(page, language, "cabinet", { site: "recalled-since" });
     await pictures(page, `recalled-since-${language}-cabinet`);
-    await page.locator(".packs .ways button").nth(1).click();
+    await page.locator(".packs .ways button").nth(2).click();
     await page.locator(".qr").waitFor({ timeout: 20_000 });
     await inspect(page, language, "share", { site: "recalled-since" });
     const code = await page.locator(".qr").screenshot();
@@ -170,9 +170,13 @@ test("an installed page checks kept packs once a day while it is closed, and not
   await page.goto(`${page.server.url}/sw.js`);
   // Opening the list has checked the pack.
   await remember(page, { overall: "ok", reasons: [], news: null, askedMs: 0, checkedMs: Date.now() - 30 * HOUR_MS });
+  const yesterday = { edition: { language: "en", market: "" }, version: 1, safetyVersion: 0 };
+  await remember(page, { leafletSeen: yesterday, leafletLatest: yesterday });
   await day();
-  const notified = await first(page, async (registration) => (await registration.getNotifications()).flatMap(({ title, body }) => [title, body]));
+  const notified = await first(page, async (registration) => (await registration.getNotifications({ tag: "kept" })).flatMap(({ title, body }) => [title, body]));
   assert.deepEqual(notified, ["My medicines", "A medicine that you keep must no longer be used. Open the page to see which."]);
+  const changed = await first(page, async (registration) => (await registration.getNotifications({ tag: "leaflet" })).map(({ body }) => body));
+  assert.deepEqual(changed, ["The leaflet of one of your medicines has a safety change."]);
   await page.goto(page.server.url);
   await page.locator(".news", { hasText: "Recalled since you last looked" }).waitFor();
   await page.context().close();

@@ -18,6 +18,8 @@ test("both languages have the same labels with the same placeholders", () => {
   const pairs = [
     [labels("patient/words/en.ts"), labels("patient/words/zh-hans.ts")],
     [labels("patient/words/kept/en.ts"), labels("patient/words/kept/zh-hans.ts")],
+    [labels("patient/words/screens/en.ts"), labels("patient/words/screens/zh-hans.ts")],
+    [labels("shared/leaflet/words/en.ts"), labels("shared/leaflet/words/zh-hans.ts")],
     [labels("my/words/en.ts"), labels("my/words/zh-hans.ts")],
     [labels("playground/words/en.ts"), labels("playground/words/zh-hans.ts")],
     [labels("playground/words/fields/en.ts"), labels("playground/words/fields/zh-hans.ts")],

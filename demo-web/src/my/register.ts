@@ -18,7 +18,7 @@ export async function today(scans: string[]): Promise<Map<string, Today>> {
   const found = new Map<string, Today>();
   const different = [...new Set(scans)];
   if (different.length === 0) return found;
-  const checker = await begun();
+  const checker = await hospitalChecker();
   for (let from = 0; from < different.length; from += AT_ONCE) {
     const part = different.slice(from, from + AT_ONCE);
     const { verdicts, scans: read } = await checker.checkMany(part, "holder");
@@ -30,7 +30,8 @@ export async function today(scans: string[]): Promise<Map<string, Today>> {
   return found;
 }
 
-async function begun(): Promise<Checker> {
+/** Creates a checker that asks only this hospital's node, and stores nothing. */
+export async function hospitalChecker(): Promise<Checker> {
   const [ready, trusted] = await Promise.all([verifier(), anchor()]);
   const client = ready.client(trusted);
   const { fingerprint } = client.anchor();

@@ -1,5 +1,5 @@
 import { button } from "../shared/fields.js";
-import { catalogueOf } from "../shared/language.js";
+import { voiceFor } from "../shared/voice.js";
 import type { App } from "./app.js";
 
 /** A button that reads `lines` aloud, and stops; it is there only where the device itself has a voice for the language. */
@@ -27,12 +27,4 @@ export function aloud({ text, language }: App, lines: () => string[]): HTMLEleme
 /** Nobody is read to who has gone on. */
 export function hush(): void {
   globalThis.speechSynthesis?.cancel();
-}
-
-/** What other voices say is first sent to a server of the browser's maker, whom nobody's medicines concern. */
-function voiceFor(language: string): SpeechSynthesisVoice | undefined {
-  const spoken = catalogueOf(language) === "en" ? /^en\b/i : /^(zh|cmn)\b/i;
-  const own = (globalThis.speechSynthesis?.getVoices() ?? []).filter(({ lang, localService }) => localService && spoken.test(lang.replace("_", "-")));
-  // Cantonese is written alike and read otherwise.
-  return own.find(({ lang }) => !/HK|MO/i.test(lang)) ?? own[0];
 }

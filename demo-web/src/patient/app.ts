@@ -32,13 +32,15 @@ export interface Session {
   /** Whether the camera or a photo has just filled that field, so that the codes are checked at once. */
   hasScannedCodes: boolean;
   lookup: Lookup | null;
+  /** The saved pack whose leaflet was opened without its answer. */
+  savedId: string | null;
 }
 
 /** A code as it was typed. */
 export type Typed = Record<"code" | "serial" | "lot", string>;
 
 /** Before a pack is in hand. */
-export const NO_PACK = { scan: null, read: null, typed: null, isCompared: false, isDenied: false, confirmedDay: null, purpose: null, answer: null, answers: null, carried: null };
+export const NO_PACK = { scan: null, read: null, typed: null, isCompared: false, isDenied: false, confirmedDay: null, purpose: null, answer: null, answers: null, carried: null, savedId: null };
 
 /** What every screen has at hand. */
 export interface App {
@@ -47,7 +49,7 @@ export interface App {
   readonly text: PageWords;
   readonly check: Check;
   readonly packs: Packs;
-  /** Says `renewed` when more may be known about the kept packs. */
+  /** Says `renewed` when more may be known about the kept packs, and `saved` when one is added. */
   readonly news: EventTarget;
   readonly scanner: Scanner;
   readonly nodes: readonly string[];
@@ -75,5 +77,5 @@ export interface Shown {
 
 export type Screen = (app: App) => Shown | Promise<Shown>;
 
-export const SCREENS = ["start", "camera", "collect", "type", "reading", "confirm", "answer", "cabinet", "several", "pharmacist", "report", "about"] as const;
+export const SCREENS = ["start", "camera", "collect", "type", "reading", "confirm", "answer", "leaflet", "cabinet", "several", "pharmacist", "report", "about"] as const;
 export type ScreenName = (typeof SCREENS)[number];

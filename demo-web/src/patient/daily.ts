@@ -18,7 +18,7 @@ export async function checkDaily(app: App): Promise<boolean> {
   if (!sync) return false;
   // Refused where the page is not installed.
   const isTaken = await sync.register("kept", { minInterval: DAY_MS }).then(() => true, () => false);
-  if (isTaken) await tell({ nodes, language, title: text.cabinetTitle, warning: text.dailyWarning });
+  if (isTaken) await tell({ nodes, language, title: text.cabinetTitle, warning: text.dailyWarning, safetyChange: text.dailySafetyChange });
   return isTaken;
 }
 

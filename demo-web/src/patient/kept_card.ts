@@ -6,6 +6,9 @@ import { toneShape } from "../shared/answer/panel.js";
 import { sourceLines } from "../shared/answer/recorded.js";
 import { type App, NO_PACK } from "./app.js";
 import { isSoonOver, keptFor, openDay, statusOf } from "./kept.js";
+import { openSavedLeaflet } from "./leaflet/announcements.js";
+import { namesProduct } from "./leaflet/copies.js";
+import { eraseUnsaved } from "./leaflet/files.js";
 import { nameOf } from "./news.js";
 import { type Pack, daysLeft, isRecalled } from "./packs.js";
 import type { Confirmation } from "./recheck.js";
@@ -30,7 +33,8 @@ export function keptCard(app: App, catalogue: Catalogue, pack: Pack, confirmatio
     return made;
   };
   // Nothing of a hospital's record stays behind: others may use this device.
-  const remove = () => void (pack.hospital ? packs.remove(pack.id) : packs.renew(pack.id, { isKept: false })).then(() => changed(text.cabinetRemoved, pack));
+  const remove = () => void (pack.hospital ? packs.remove(pack.id) : packs.renew(pack.id, { isKept: false }))
+    .then(() => eraseUnsaved(packs).finally(() => changed(text.cabinetRemoved, pack)));
   return element("li", { class: overall.severity, "data-id": pack.id },
     element("div", { class: "head" }, toneShape(overall.severity),
       element("div", {}, element("h2", { tabindex: "-1" }, medicine), element("p", { class: "status" }, overall.title), ...badges(app, pack),
@@ -43,6 +47,7 @@ export function keptCard(app: App, catalogue: Catalogue, pack: Pack, confirmatio
     pack.proof ? null : element("p", { class: "hint" }, text.cabinetBare),
     element("div", { class: "ways" },
       act(text.cabinetOpen, () => openPack(app, pack)),
+      namesProduct(pack) && act(text.cabinetLeaflet, () => openSavedLeaflet(app, pack)),
       act(text.share, () => more.replaceChildren(...(more.querySelector(".sharing") ? [] : [sharing(app, pack)]))),
       act(text.label, () => more.replaceChildren(...(more.querySelector("form") ? [] : [labelForm(app, pack, changed)]))),
       act(text.cabinetRemove, remove)),
@@ -70,13 +75,23 @@ function shownStatus(app: App, catalogue: Catalogue, pack: Pack, confirmation: C
 }
 
 /** Builds the reasons for a warning, and names a hospital as the source. A recall needs no reason, because it has a badge. */
-function reasonLines(catalogue: Catalogue, pack: Pack, severity: Sentence["severity"]): HTMLElement[] {
+export function reasonLines(catalogue: Catalogue, pack: Pack, severity: Sentence["severity"]): HTMLElement[] {
   const codes = (severity !== "warn" && severity !== "bad") || isRecalled(pack) ? [] : pack.reasons;
   const titles = codes.map((code) => sentence(catalogue, code))
     // Some titles need values that are not stored.
     .filter((reason) => reason.severity === severity && !reason.title.includes("{"))
     .map(({ title }) => title);
   return [...new Set([...titles, ...sourceLines(catalogue, pack.reasons)])].map((title) => element("p", { class: "reason" }, title));
+}
+
+/** Returns the headline of a pack that must not be used. */
+export function stopLine(app: App, pack: Pack): string {
+  const text = keptWords(app);
+  const isExpired = pack.expiryDay !== null && daysLeft(pack.expiryDay, Date.now()) < 0;
+  const stop = (cause: string) => filled(text.holderStop, { cause });
+  if (isRecalled(pack)) return stop(pack.reasons.some((code) => code.startsWith("state.recalled")) ? text.causeRecalled : text.causeWithdrawn);
+  if (pack.isDenied === true) return stop(text.causeCopied);
+  return isExpired ? stop(text.causeExpired) : text.savedStop;
 }
 
 /** Shows the answer about a saved pack. */

@@ -1,13 +1,15 @@
 import type { Overall, Purpose, Reading, Recalled, ScanInfo } from "@medproof/verify";
 import { idOf, packId } from "../shared/pack.js";
 import { gtinOfPzn } from "../shared/product.js";
+import { finished, objectStore } from "./database.js";
 import type { HospitalRecord } from "./hospital_record.js";
 import type { News } from "./kept.js";
+import type { LeafletState } from "./leaflet/versions.js";
 
 export { daysLeft, dispensedDayOf, packId } from "../shared/pack.js";
 
 /** A pack that was checked: what it was, what came out, and the proof, to be judged again without a connection. */
-export interface Pack {
+export interface Pack extends LeafletState {
   id: string;
   scan: string;
   /** A code with the reading that counts and no other, where an answer said which. */
@@ -131,34 +133,4 @@ export async function forgetAll(): Promise<void> {
 }
 
 const DAY_MS = 86_400_000;
-const STORE = "packs";
-
-/** What `work` finds or does, in one transaction; it has ended. */
-async function inStore<T>(mode: IDBTransactionMode, work: (store: IDBObjectStore) => Promise<T>): Promise<T> {
-  const opening = indexedDB.open("medproof-page", 1);
-  opening.onupgradeneeded = () => opening.result.createObjectStore(STORE, { keyPath: "id" });
-  const database = await finished(opening);
-  try {
-    const transaction = database.transaction(STORE, mode);
-    const [result] = await Promise.all([work(transaction.objectStore(STORE)), ended(transaction)]);
-    return result;
-  } finally {
-    database.close();
-  }
-}
-
-/** A write that was taken may still find no room. */
-function ended(transaction: IDBTransaction): Promise<void> {
-  return new Promise((resolve, reject) => {
-    transaction.oncomplete = () => resolve();
-    transaction.onabort = () => reject(transaction.error);
-  });
-}
-
-function finished<T>(request: IDBRequest<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-    if (request instanceof IDBOpenDBRequest) request.onblocked = () => reject(new Error("another window is in the way"));
-  });
-}
+const inStore = objectStore("medproof-page", "packs");

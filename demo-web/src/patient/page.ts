@@ -6,13 +6,10 @@ import { icon } from "../shared/icon.js";
 import { once } from "../shared/once.js";
 import { type App, NO_PACK, SCREENS, type Screen, type ScreenName, type Session, type Shown, type Typed } from "./app.js";
 import { asLargeAsBefore, largerText } from "./larger.js";
-import { about } from "./screens/about.js";
 import { answer } from "./screens/answer.js";
-import { camera, collect } from "./screens/camera.js";
 import { confirm } from "./screens/confirm.js";
 import { pharmacist } from "./screens/pharmacist.js";
 import { reading } from "./screens/reading.js";
-import { report } from "./screens/report.js";
 import { start } from "./screens/start.js";
 import { type } from "./screens/type.js";
 import { carriedIn, carry } from "./take.js";
@@ -21,7 +18,12 @@ import { type PageWords, pageWords } from "./words/index.js";
 /** What the page is made of. */
 export type Parts = Pick<App, "nodes" | "hotline" | "anchor" | "check" | "packs" | "scanner"> & { catalogue(language: string): Promise<Catalogue> };
 
-// Few visitors come to these.
+// The answer for a pack's link or a typed code needs none of these.
+const camera: Screen = async (app) => (await import("./screens/camera.js")).camera(app);
+const collect: Screen = async (app) => (await import("./screens/camera.js")).collect(app);
+const about: Screen = async (app) => (await import("./screens/about.js")).about(app);
+const leaflet: Screen = async (app) => (await import("./screens/leaflet.js")).leaflet(app);
+const report: Screen = async (app) => (await import("./screens/report.js")).report(app);
 const cabinet: Screen = async (app) => (await import("./screens/cabinet.js")).cabinet(app);
 const several: Screen = async (app) => (await import("./screens/several.js")).several(app);
 
@@ -32,7 +34,7 @@ const startOrDemo: Screen = async (app) => {
   return import("./demo/demo_start.js").then(({ withDemo }) => withDemo(app, shown)).catch(() => shown);
 };
 
-const screens: Record<ScreenName, Screen> = { start: startOrDemo, camera, collect, type, reading, confirm, answer, cabinet, several, pharmacist, report, about };
+const screens: Record<ScreenName, Screen> = { start: startOrDemo, camera, collect, type, reading, confirm, answer, leaflet, cabinet, several, pharmacist, report, about };
 
 /** The page: one screen at a time, and what is known about the pack in hand. */
 export class Page implements App {

@@ -2,7 +2,7 @@
 
 import type { Session } from "./app.js";
 import { type Failure, type Receipt, type Report, send, sendPhoto } from "./report.js";
-import { preparePhoto, type ReportPhoto } from "./report_photo.js";
+import { preparePhoto, type ReportPhoto } from "../shared/photo.js";
 
 export class ReportDraft {
   signs: string[];

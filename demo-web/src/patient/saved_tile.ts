@@ -8,15 +8,18 @@ import { button } from "../shared/fields.js";
 import { filled } from "../shared/language.js";
 import type { App } from "./app.js";
 import { AGAIN_MS, byUrgency, isConfirmed, openDay, statusOf } from "./kept.js";
-import { openPack } from "./kept_card.js";
+import { openPack, stopLine } from "./kept_card.js";
+import { announceLeaflets } from "./leaflet/announcements.js";
 import { nameOf } from "./news.js";
-import { daysLeft, isRecalled, type Pack } from "./packs.js";
+import type { Pack } from "./packs.js";
 import { refresh } from "./watch.js";
 import { keptWords } from "./words/kept/index.js";
 
 /** A tile, and the function that keeps it current until the signal aborts. */
 export interface SavedTile {
   content: HTMLElement;
+  /** The announcements of changed leaflets. */
+  leaflets: HTMLElement;
   watch(signal: AbortSignal): void;
 }
 
@@ -25,8 +28,10 @@ export function savedTile(app: App, saved: Pack[]): SavedTile {
   const text = keptWords(app);
   const list = element("ul", {});
   const all = button("", "row", () => { app.go("cabinet"); }, "way-cabinet");
+  const leaflets = element("div", { role: "status" });
   let isChecking = true;
   const draw = (packs: Pack[]) => {
+    announceLeaflets(app, packs, leaflets);
     const focused = list.querySelector<HTMLElement>(":focus")?.dataset["id"];
     const rows = byUrgency(packs, Date.now()).slice(0, MAX_ROWS).map((pack) => row(app, pack, isChecking));
     all.textContent = filled(text.savedAll, { count: packs.length });
@@ -53,7 +58,7 @@ export function savedTile(app: App, saved: Pack[]): SavedTile {
     void check();
   };
   draw(saved);
-  return { content: element("section", { class: "tile menu", id: "saved-medicines" }, element("h2", {}, text.cabinetTitle), list, all), watch };
+  return { content: element("section", { class: "tile menu", id: "saved-medicines" }, element("h2", {}, text.cabinetTitle), list, all), leaflets, watch };
 }
 
 function row(app: App, pack: Pack, isChecking: boolean): HTMLElement {
@@ -78,15 +83,6 @@ function statusLine(app: App, pack: Pack, isChecking: boolean): [Severity, strin
   if (unconfirmed !== null) return ["note", filled(text.gotItThen, { day: day(app.language, unconfirmed) })];
   const time = new Intl.DateTimeFormat(app.language, { timeStyle: "short", numberingSystem: "latn" }).format(pack.checkedMs);
   return ["ok", filled(pack.reasons.includes(RECORDED) ? text.savedRecorded : text.savedGood, { time })];
-}
-
-function stopLine(app: App, pack: Pack): string {
-  const text = keptWords(app);
-  const isExpired = pack.expiryDay !== null && daysLeft(pack.expiryDay, Date.now()) < 0;
-  const stop = (cause: string) => filled(text.holderStop, { cause });
-  if (isRecalled(pack)) return stop(pack.reasons.some((code) => code.startsWith("state.recalled")) ? text.causeRecalled : text.causeWithdrawn);
-  if (pack.isDenied === true) return stop(text.causeCopied);
-  return isExpired ? stop(text.causeExpired) : text.savedStop;
 }
 
 const MAX_ROWS = 4;

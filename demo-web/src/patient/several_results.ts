@@ -15,6 +15,7 @@ import { medicineOf, namesOf } from "./medicine.js";
 import { dispensedDayOf, packId } from "./packs.js";
 import { type LotsLoader, lotsNotice } from "./recalled_lots.js";
 import { digitsIn } from "./scan/digits.js";
+import { screenWords } from "./words/screens/index.js";
 
 /** The result of checking several codes. */
 export interface Checked {
@@ -46,7 +47,7 @@ interface Item {
 
 /** Builds the summary panel, and the list of packs with the most urgent first. */
 export function severalResults(app: App, catalogue: Catalogue, checked: Checked, onConfirm: (scan: string) => void): { summary: HTMLElement; details: HTMLElement } {
-  const { text } = app;
+  const text = screenWords(app);
   const items = itemsOf(app, catalogue, checked).sort((left, right) => URGENCY.indexOf(left.tone) - URGENCY.indexOf(right.tone));
   const listed = items.filter(({ tone }) => tone !== "ok");
   const problems = listed.filter(({ tone }) => tone !== "note").length;
@@ -92,7 +93,8 @@ function repeatedIds(scans: string[], answer: ManyAnswer): Set<string> {
 }
 
 /** Warns of a copy. The pack cannot be opened, because its own answer knows nothing of the twin and could be green. */
-function asDuplicate({ text }: App, item: Item): Item {
+function asDuplicate(app: App, item: Item): Item {
+  const text = screenWords(app);
   const warnings = item.tone === "ok" || item.tone === "note" ? [] : item.lines;
   return { ...item, tone: item.tone === "bad" ? "bad" : "warn", lines: [text.severalTwice, ...warnings], packs: [] };
 }
@@ -104,9 +106,9 @@ function openButtons(app: App, { tone, packs }: Item, { purpose, buyer }: Checke
     app.go("answer");
   };
   const buttons = packs.map(({ scan, label }) => {
-    const name = filled(app.text.severalOpenPack, { code: label });
+    const name = filled(screenWords(app).severalOpenPack, { code: label });
     // A row of good packs does not list their serials.
-    const made = button(tone === "ok" ? name : app.text.severalOpen, "plain open", () => { void open(scan); });
+    const made = button(tone === "ok" ? name : screenWords(app).severalOpen, "plain open", () => { void open(scan); });
     made.setAttribute("aria-label", name);
     return made;
   });
@@ -130,11 +132,13 @@ function lotsLoader({ check }: App): LotsLoader {
   };
 }
 
-function typoSummary({ text }: App, { axes }: Verdict): Summary {
+function typoSummary(app: App, { axes }: Verdict): Summary {
+  const text = screenWords(app);
   return { tone: "warn", code: null, headline: axes.identifier === "registered" ? text.severalMismatch : text.severalTyped, lines: [], next: null };
 }
 
-function confirmButton({ text }: App, { unconfirmed }: Item, onConfirm: (scan: string) => void): HTMLElement | null {
+function confirmButton(app: App, { unconfirmed }: Item, onConfirm: (scan: string) => void): HTMLElement | null {
+  const text = screenWords(app);
   if (unconfirmed === undefined) return null;
   const confirm = button(text.severalConfirm, "plain", () => { onConfirm(unconfirmed); });
   confirm.setAttribute("aria-label", `${text.severalConfirm}: ${shortened(unconfirmed)}`);
@@ -156,7 +160,8 @@ function summaryOf(app: App, catalogue: Catalogue, purpose: Purpose, reading: Re
 }
 
 /** Merges the packs without a problem into one row for each medicine. */
-function groupedByProduct({ text }: App, items: Item[]): Item[] {
+function groupedByProduct(app: App, items: Item[]): Item[] {
+  const text = screenWords(app);
   const counts = new Map<string | undefined, number>();
   for (const { tone, product } of items) if (tone === "ok") counts.set(product, (counts.get(product) ?? 0) + 1);
   return [...counts].slice(0, MAX_ROWS).map(([product, count]) => {

@@ -1,6 +1,7 @@
 import type { App } from "./app.js";
 import { checkDaily } from "./daily.js";
 import { renewAll } from "./kept.js";
+import { refreshLeaflets } from "./leaflet/refresh.js";
 import { namesOf } from "./medicine.js";
 import type { Pack } from "./packs.js";
 
@@ -13,6 +14,7 @@ export function watch(app: App): void {
     void run();
   });
   addEventListener("online", () => void run());
+  app.news.addEventListener("saved", () => refreshLeaflets(app));
   setInterval(() => void run(), INTERVAL_MS);
   void run();
   void checkDaily(app);
@@ -30,6 +32,7 @@ let running: Promise<void> | null = null;
 async function renewAndTell(app: App): Promise<void> {
   if (await renewAll(app.packs, app.check.quietly)) tell(app);
   if (await learnNames(app)) tell(app);
+  refreshLeaflets(app);
 }
 
 /** Whoever keeps a pack at once may leave before its name is known; whether one is known now. */

@@ -1,17 +1,21 @@
 // What the service worker loads to check kept packs while no page is open.
 
 import { load, supportsSimd } from "@medproof/verify";
+import { Checker } from "@medproof/verify/flow";
 import { checkSaved } from "../patient/check/saved_check.js";
 import { renewAll } from "../patient/kept.js";
+import { refreshCopies } from "../patient/leaflet/copies.js";
+import { leafletNews } from "../patient/leaflet/versions.js";
 import { Packs } from "../patient/packs.js";
+import { preferredEdition } from "../shared/leaflet/edition.js";
 import { once } from "../shared/once.js";
-import { heard } from "./told.js";
+import { heard, type Told } from "./told.js";
 
 declare const self: ServiceWorkerGlobalScope;
 /** Set by the build: the verifier's wasm files. */
 declare const MEDPROOF_WASM: Record<"simd" | "fallback", { url: string; integrity: string }>;
 
-/** Asks about the kept packs as the page does, and says if one of them must no longer be used. */
+/** Asks about the kept packs as the page does, and says if one of them must no longer be used or has a safety change. */
 export type CheckKept = (anchor: () => Promise<Response>) => Promise<void>;
 
 const checkKept: CheckKept = async (anchor) => {
@@ -24,15 +28,30 @@ const checkKept: CheckKept = async (anchor) => {
     anchor: new Uint8Array(await (await anchor()).arrayBuffer()),
   }));
   await renewAll(packs, async (...request) => checkSaved({ ...(await started()), nodes: told.nodes }, ...request));
-  const isNew = (await warned(packs)).some((id) => !before.includes(id));
-  if (!isNew || Notification.permission !== "granted") return;
-  const icon = new URL("icon.svg", self.registration.scope).href;
-  await self.registration.showNotification(told.title, { body: told.warning, lang: told.language, icon, tag: "kept" });
+  if ((await warned(packs)).some((id) => !before.includes(id))) await notify(told, told.warning, "kept");
+  if (!(await hasKept())) return;
+  const known = await safetyChanges(packs);
+  await refreshCopies({ packs, check: new Checker({ ...(await started()), nodes: told.nodes }) }, preferredEdition(told.language));
+  const isChanged = (await safetyChanges(packs)).some((change) => !known.includes(change));
+  if (isChanged && told.safetyChange !== undefined) await notify(told, told.safetyChange, "leaflet");
 };
+
+async function notify({ title, language }: Told, body: string, tag: string): Promise<void> {
+  if (Notification.permission !== "granted") return;
+  const icon = new URL("icon.svg", self.registration.scope).href;
+  await self.registration.showNotification(title, { body, lang: language, icon, tag });
+}
+
+/** Lists the safety changes that the patient has not opened. */
+async function safetyChanges(packs: Packs): Promise<string[]> {
+  return (await packs.kept()).filter((pack) => leafletNews(pack) === "leafletSafety").map(({ id, leafletLatest }) => `${id} ${leafletLatest?.safetyVersion}`);
+}
+
+const hasKept = async (): Promise<boolean> => (await new Packs().kept()).length > 0;
 
 /** The packs with a warning that nobody has seen yet. */
 async function warned(packs: Packs): Promise<string[]> {
   return (await packs.kept()).filter(({ news }) => news === "recalled" || news === "bad").map(({ id }) => id);
 }
 
-Object.assign(self, { checkKept, unusedWasm: MEDPROOF_WASM[supportsSimd() ? "fallback" : "simd"].url });
+Object.assign(self, { checkKept, hasKept, unusedWasm: MEDPROOF_WASM[supportsSimd() ? "fallback" : "simd"].url });

@@ -2,7 +2,7 @@
 
 import type { CheckKept } from "./kept.js";
 
-declare const self: ServiceWorkerGlobalScope & { checkKept: CheckKept; unusedWasm: string };
+declare const self: ServiceWorkerGlobalScope & { checkKept: CheckKept; hasKept: () => Promise<boolean>; unusedWasm: string };
 /** Set by the build: the page's files, and a name that changes with them. */
 declare const MEDPROOF_FILES: string[];
 declare const MEDPROOF_VERSION: string;
@@ -12,6 +12,8 @@ const ROOT = self.registration.scope;
 const PAGE = new URL("index.html", ROOT).href;
 const ANCHOR = new URL("anchor.mpanchor", ROOT).href;
 const files = new Set(MEDPROOF_FILES.map((file) => new URL(file, ROOT).href));
+/** The leaflet reader. It is saved only for visitors who have saved a medicine. */
+const readerFiles = [...files].filter((file) => file.includes("/assets/leaflet"));
 
 /** Loaded when it is needed. A worker that is installed gets only what it had loaded before. */
 const KEPT = new URL(`kept.js?${MEDPROOF_VERSION}`, ROOT).href;
@@ -27,6 +29,9 @@ self.addEventListener("fetch", (event) => {
   if (mode === "navigate" && isPage(new URL(url))) event.respondWith(newest(event.request, PAGE));
   else if (url === ANCHOR) event.respondWith(newest(event.request, ANCHOR));
   else if (files.has(url)) event.respondWith(kept(event.request));
+});
+self.addEventListener("message", (event) => {
+  if (event.data === "save-reader") event.waitUntil(saveReader());
 });
 // Once a day at most, where a browser does so for a page that a person installed.
 self.addEventListener("periodicsync", (event) => {
@@ -47,9 +52,16 @@ async function showPage(): Promise<void> {
 async function fillCache(): Promise<void> {
   const cache = await caches.open(CACHE);
   // What is named by its hash may come out of the browser's own cache: the page has most of it.
-  const needed = [...files].filter((file) => file !== new URL(self.unusedWasm, ROOT).href);
+  const needed = [...files].filter((file) => file !== new URL(self.unusedWasm, ROOT).href && !readerFiles.includes(file));
   const asked = [...needed.map((file) => new Request(file)), ...[PAGE, ANCHOR].map((file) => new Request(file, { cache: "reload", credentials: "omit" }))];
   await cache.addAll(asked);
+  if (await self.hasKept()) await saveReader();
+}
+
+async function saveReader(): Promise<void> {
+  const cache = await caches.open(CACHE);
+  const saved = (await cache.keys()).map(({ url }) => url);
+  await cache.addAll(readerFiles.filter((file) => !saved.includes(file)));
 }
 
 async function dropOthers(): Promise<void> {

@@ -5,6 +5,8 @@ export interface Told {
   /** The words of a notification. They name no medicine: a locked screen shows them to everybody. */
   title: string;
   warning: string;
+  /** Missing if an earlier version of the page stored this. */
+  safetyChange?: string;
 }
 
 export async function tell(told: Told): Promise<void> {

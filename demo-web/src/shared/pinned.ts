@@ -4,7 +4,11 @@ import { catalogueOf } from "./language.js";
 
 /** The sentences in the language of a BCP 47 tag, if they are the very ones that this script was built with. */
 export async function catalogue(language: string): Promise<Catalogue> {
-  return (await (await pinned(files[catalogueOf(language)])).json()) as Catalogue;
+  const file = (await (await pinned(files[catalogueOf(language)])).json()) as Catalogue | [string[], string[], string[], string[], string[]];
+  if (!Array.isArray(file)) return file;
+  // The patient page's build stores one array per field.
+  const [codes, title, detail, next, severity] = file;
+  return Object.fromEntries(codes.map((code, row) => [code, { title: title[row], detail: detail[row], next: next[row], severity: severity[row] }])) as Catalogue;
 }
 
 /** A file, if it is the very one that this script was built with. */

@@ -4,6 +4,7 @@ import type { Purpose, Reading, Verdict } from "@medproof/verify";
 import { age, moment, sentence } from "@medproof/verify/explain";
 import type { Answer } from "@medproof/verify/flow";
 import { type AnswerState, assess, type Assessment, differs, PATIENT_PURPOSES, soleReading } from "../shared/answer/assess.js";
+import { leafletButton, mayHaveLeaflet } from "../shared/answer/leaflet_button.js";
 import { packValues } from "../shared/answer/medicine.js";
 import { nextStepTile, purposeButtons, questionTile, type ReplyHandlers } from "../shared/answer/next_step.js";
 import { panel, proofLines, showRecall } from "../shared/answer/panel.js";
@@ -26,6 +27,8 @@ import type { Words } from "./words.js";
 export interface CardHandlers extends ReplyHandlers {
   /** Receives a worse answer that came with the pack's journey. */
   onNews: (answer: Answer) => void;
+  /** Opens the leaflet. Rejects if the reader does not load. */
+  onLeaflet: (answer: Answer) => Promise<void>;
 }
 
 /** The line that stands for a closed card. `color` names a CSS variable. */
@@ -86,6 +89,7 @@ export class Cards {
       reading ? element("section", { class: "tile medicine" }, this.#medicineLine, packValues(setting, reading, verdict, summary),
         ...(lots && listing ? lotNotes(lots, text) : [])) : null,
       element("div", { class: "tile menu" },
+        mayHaveLeaflet(answer) && leafletButton(text, () => this.#handlers.onLeaflet(answer)),
         this.#purposeRow(state),
         hasJourney(verdict) && this.#journeyRow(verdict, state.purpose ?? "holder"),
         row("shield", text.how, "how", howChecked(text, catalogue, answer, explanation, { fingerprint, recordOf: recordAge(setting, verdict) }))),

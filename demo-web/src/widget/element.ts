@@ -1,4 +1,5 @@
 import type { Purpose } from "@medproof/verify";
+import type { Answer } from "@medproof/verify/flow";
 import ANSWER_STYLE from "../shared/answer/answer.css?inline";
 import { isFresh } from "../shared/answer/assess.js";
 import DETAILS_STYLE from "../shared/card/style.css?inline";
@@ -9,6 +10,7 @@ import CARD_STYLE from "./card.css?inline";
 import { Cards, failureCard } from "./card.js";
 import { type Checked, check } from "./check.js";
 import { isDenied, setDenied } from "./denials.js";
+import { loadReader, readerOptions } from "./leaflet.js";
 import LINE_STYLE from "./line.css?inline";
 import { behindLine } from "./line.js";
 import { bare } from "./product.js";
@@ -67,7 +69,10 @@ export class MedproofVerify extends HTMLElement {
     const run = ++this.#run;
     const product = this.hasAttribute("product") ? bare(this.getAttribute("product")) : null;
     const code = this.getAttribute("code") || product || "";
-    if (code !== this.#replies.code) this.#replies = { code, purpose: null, confirmedDay: null };
+    if (code !== this.#replies.code) {
+      this.#replies = { code, purpose: null, confirmedDay: null };
+      this.#root.querySelector(".leaflet-dialog")?.remove();
+    }
     if (!code) {
       // Inside <medproof-variants> the product is missing until the customer chooses a variant.
       if (!this.closest("medproof-variants")) console.warn('MedProof: there is nothing to check. Set the attribute "product" or "code".');
@@ -109,8 +114,18 @@ export class MedproofVerify extends HTMLElement {
         else drawIfFresh();
       },
       onNews: (news) => this.#showChecked({ ...checked, answer: news, answers: null, checkedMs: Date.now() }),
+      onLeaflet: (shown) => this.#openLeaflet(checked, shown),
     });
     draw();
+  }
+
+  async #openLeaflet({ setting, checkedMs }: Checked, answer: Answer): Promise<void> {
+    const run = this.#run;
+    const { openLeafletDialog } = await loadReader();
+    if (run !== this.#run || !this.isConnected) return;
+    openLeafletDialog(this.#live, { ...readerOptions(setting, answer), medicine: this.#live.querySelector("#medicine")?.textContent });
+    // The pack may have been recalled while the page was open.
+    if (!isFresh(checkedMs)) this.#plan();
   }
 
   #showAnswer(card: HTMLElement): void {

@@ -7,6 +7,7 @@ import { pairs } from "../../shared/fields.js";
 import type { About, App, Shown } from "../app.js";
 import { given, lotIn, nameIn } from "../items.js";
 import { judge, scanIn } from "../judged.js";
+import { leafletRow } from "../leaflet.js";
 import { type Today, today } from "../register.js";
 
 /** One medicine: what the record says, and all that was checked about its pack. */
@@ -14,18 +15,20 @@ export async function medicine(app: App, { entry }: About): Promise<Shown> {
   const { text, language } = app;
   if (!entry) throw new TypeError("there is a medicine");
   const [packs, catalogue] = await Promise.all([today([scanIn(entry)].filter((scan) => scan !== null)).catch(() => new Map<string, Today>()), app.catalogue()]);
-  const { explanation, answer, reasons } = judge(catalogue, language, entry, packs);
+  const judged = judge(catalogue, language, entry, packs);
+  const { explanation, answer, reasons } = judged;
   const footnotes = { lookup: text.exact, node: location.host, fingerprint: null, notes: [], proof: null };
   const lines = [...(answer.detail ? [answer.detail] : []), ...reasons.map(({ title }) => title)];
   const summary = { tone: answer.severity, code: answer.code, headline: answer.title, lines, next: answer.next ? { title: text.next, text: answer.next } : null };
+  const drawn = element("div", {}, panel(summary), nextStepTile(summary));
   return {
     title: text.medicineTitle,
     heading: nameIn(app, entry),
     content: [
       element("p", {}, given(app, entry)),
       pairs([text.pack, entry.contained?.[0]?.identifier?.[0]?.value], [text.lot, lotIn(entry)]),
-      panel(summary),
-      nextStepTile(summary),
+      drawn,
+      leafletRow(app, judged, drawn),
       explanation && folded(text.how, "how", under(answerDetails(text, explanation, footnotes))),
     ],
   };

@@ -129,6 +129,8 @@ export const english = {
   checkBadNext: "It was changed, or belongs to another record. Do not rely on it. Ask for a new file.",
   checkAbsent: "This could not be checked",
   checkAbsentNext: "The register has no such record, or not yet. This says nothing about the person who gave you the file. Try again in a quarter of an hour.",
+  readLeaflet: "Read the leaflet",
+  noLeafletReader: "The leaflet could not be opened. Reload the page, or read the printed leaflet.",
 };
 
 export type MyWords = Record<keyof typeof english, string>;

@@ -130,4 +130,6 @@ export const chinese: MyWords = {
   checkBadNext: "文件被改动过，或属于另一条记录。请勿采信，并请对方重新提供。",
   checkAbsent: "未能核验",
   checkAbsentNext: "登记系统中没有这条记录，或尚未写入。这不说明出示文件的人有问题。请一刻钟后再试。",
+  readLeaflet: "查看说明书",
+  noLeafletReader: "未能打开说明书。请刷新页面，或查阅纸质说明书。",
 };

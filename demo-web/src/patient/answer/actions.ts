@@ -58,6 +58,7 @@ function keepButton(app: App, pack: Pack, status: HTMLElement): HTMLElement {
       const [{ lasting }] = await Promise.all([import("../lasting.js"), persisted]);
       status.after(lasting(app));
     };
+    app.news.dispatchEvent(new Event("saved"));
     // Loading the list now lets it open without a connection later.
     await Promise.allSettled([app.watchKept(), import("../screens/cabinet.js"), explainEviction()]);
   };

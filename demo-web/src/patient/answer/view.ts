@@ -1,6 +1,7 @@
 import type { Catalogue } from "@medproof/verify/explain";
 import type { Answer } from "@medproof/verify/flow";
 import { assess, type Assessment, soleReading } from "../../shared/answer/assess.js";
+import { leafletButton, mayHaveLeaflet } from "../../shared/answer/leaflet_button.js";
 import { nextStepTile, questionTile } from "../../shared/answer/next_step.js";
 import { panel, proofLines, showRecall } from "../../shared/answer/panel.js";
 import { hasJourney } from "../../shared/answer/rows.js";
@@ -83,8 +84,9 @@ function layout(app: App, answer: Answer | null, pack: Pack | null, { summary, q
   const step = question ?? nextStepTile(summary);
   const spoken = () => [...content.querySelectorAll(SPOKEN)].map((line) => line.textContent).filter((line) => line !== "");
   const lots = answer && lotsNotice(app, soleReading(answer), answer.verdict, summary.tone);
+  const leaflet = answer && mayHaveLeaflet(answer) && leafletButton(app.text, () => { app.go("leaflet"); });
   const content: HTMLElement = element("div", {}, parts.panel, lots, step, medicineTile(app, answer, pack, summary), primary,
-    element("div", { class: "tile menu" }, ...rows, report, how ?? null),
+    element("div", { class: "tile menu" }, leaflet, ...rows, report, how ?? null),
     element("div", { class: "options" }, ...secondary, aloud(app, spoken)));
   return { headline: summary.headline, tone: summary.tone, panel: parts.panel, content };
 }

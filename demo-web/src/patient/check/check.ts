@@ -32,6 +32,8 @@ export class Check {
   readonly product = (code: string) => this.#ask("product", code) as ReturnType<Calls["product"]>;
   /** Proves which lots of a product are recalled. `product` is `scheme:code`. */
   readonly recalledLots = (product: string) => this.#ask("recalledLots", product) as ReturnType<Calls["recalledLots"]>;
+  readonly leaflet = (...values: Parameters<Calls["leaflet"]>) => this.#ask("leaflet", ...values) as ReturnType<Calls["leaflet"]>;
+  readonly leafletPicture = (hash: string) => this.#ask("leafletPicture", hash) as ReturnType<Calls["leafletPicture"]>;
   readonly several = (scans: string[], purpose: Purpose) =>
     this.#ask("several", scans, purpose) as ReturnType<Calls["several"]>;
 

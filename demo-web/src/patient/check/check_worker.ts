@@ -77,6 +77,14 @@ const calls = {
     const { checker, nodes } = await started;
     return way.first(() => findRecalledLots(checker, nodes, product));
   },
+  /** Fetches a leaflet. A long download gives way to the check of a pack. */
+  async leaflet(...values: Parameters<Checker["leaflet"]>) {
+    const options = await started;
+    return way.last((request) => new Checker({ ...options, fetch: request }).leaflet(...values));
+  },
+  async leafletPicture(hash: string) {
+    return (await started).checker.leafletPicture(hash);
+  },
   async several(...[scans, purpose]: Parameters<Checker["checkMany"]>) {
     const { checker } = await started;
     return way.first(() => checker.checkMany(scans, purpose));

@@ -5,10 +5,12 @@ import { filled } from "../../shared/language.js";
 import type { App, Shown } from "../app.js";
 import { isReadyOffline } from "../offline.js";
 import { forgetAll } from "../packs.js";
+import { screenWords } from "../words/screens/index.js";
 
 /** Whom this page trusts, whom it asks, and what leaves the device. */
 export async function about(app: App): Promise<Shown> {
-  const { text, session } = app;
+  const { session } = app;
+  const text = screenWords(app);
   const catalogue = await app.catalogue();
   const trusted = await app.about().catch(() => null);
   const firstLoad = sentence(catalogue, "not-proved.first-load");
@@ -37,7 +39,9 @@ export async function about(app: App): Promise<Shown> {
 }
 
 /** The QR code by which the phone app adds this register. What draws it is loaded when somebody wants it. */
-function codeForApp({ text, nodes: [node = ""] }: App, fingerprint: string): HTMLElement {
+function codeForApp(app: App, fingerprint: string): HTMLElement {
+  const { nodes: [node = ""] } = app;
+  const text = screenWords(app);
   const place = element("div", { class: "ways" });
   const draw = () => void import("../../shared/qr.js").then(({ qrCode }) => qrCode(`${new URL(node).origin}/#network=${fingerprint}`, text.aboutCode))
     .then((code) => place.replaceChildren(code), () => (place.textContent = text.problem));

@@ -8,6 +8,8 @@ import { dailyView } from "../daily.js";
 import { AGAIN_MS, byUrgency, keptFor, renew, renewEach } from "../kept.js";
 import { keptCard, updateStatus } from "../kept_card.js";
 import { lasting } from "../lasting.js";
+import { announceLeaflets } from "../leaflet/announcements.js";
+import { refreshLeaflets } from "../leaflet/refresh.js";
 import { newsBox } from "../news.js";
 import type { Pack } from "../packs.js";
 import { Recheck } from "../recheck.js";
@@ -18,6 +20,7 @@ export async function cabinet(app: App): Promise<Shown> {
   const text = keptWords(app);
   const list = element("ul", { class: "packs" });
   const news = element("div", { role: "status" });
+  const leaflets = element("div", { role: "status" });
   const told = element("p", { class: "told", role: "status", tabindex: "-1" });
   const asOf = element("p", { class: "printed" });
   const renewed = () => void fillList(false);
@@ -34,6 +37,7 @@ export async function cabinet(app: App): Promise<Shown> {
     const box = newsBox(app, kept, button(text.newsSeen, "plain", () => void see(app, kept).then(renewed), "news-seen"));
     // Unchanged news is not read out again, and its button keeps the focus.
     if ((box[0]?.textContent ?? "") !== news.textContent) news.replaceChildren(...box);
+    announceLeaflets(app, kept, leaflets);
     // On paper "an hour ago" says nothing by itself.
     asOf.textContent = moment(app.language, BigInt(Date.now()));
     const cards = kept.map((pack) => keptCard(app, catalogue, pack, checks.stateOf(pack), changed));
@@ -50,7 +54,7 @@ export async function cabinet(app: App): Promise<Shown> {
   const open = new AbortController();
   return {
     title: text.cabinetTitle,
-    content: [news, element("p", {}, kept.length ? text.cabinetIntro : text.cabinetEmpty), asOf,
+    content: [news, leaflets, element("p", {}, kept.length ? text.cabinetIntro : text.cabinetEmpty), asOf,
       ...(kept.length > 0 ? [ways, told, list, dailyView(app), lasting(app)] : [told]), hospitalLink(app)],
     enter: () => {
       app.news.addEventListener("renewed", renewed, { signal: open.signal });
@@ -70,9 +74,10 @@ function hospitalLink(app: App): HTMLElement | null {
 }
 
 /** Checks every pack now, and again whenever the list comes back into view, the connection returns or the answers age. */
-function keepChecking({ packs, check, news }: App, checks: Recheck, signal: AbortSignal): void {
+function keepChecking(app: App, checks: Recheck, signal: AbortSignal): void {
+  const { packs, check, news } = app;
   const announce = () => void news.dispatchEvent(new Event("renewed"));
-  const run = () => void checks.run(async () => renewEach(packs, await packs.kept(), check.quietly, announce));
+  const run = () => void checks.run(async () => renewEach(packs, await packs.kept(), check.quietly, announce)).then(() => refreshLeaflets(app));
   const runIfVisible = () => document.hidden || run();
   document.addEventListener("visibilitychange", runIfVisible, { signal });
   addEventListener("online", runIfVisible, { signal });
@@ -109,5 +114,6 @@ async function recheck(app: App, told: HTMLElement, redraw: () => void): Promise
     told.textContent = filled(keptWords(app).cabinetAsked, { done, count: kept.length });
     redraw();
   }
+  refreshLeaflets(app);
   if (done < kept.length) told.append(element("br"), keptWords(app).cabinetUnasked);
 }

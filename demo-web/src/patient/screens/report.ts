@@ -7,10 +7,12 @@ import { codeView } from "../code_view.js";
 import { MAX_NOTE_CHARS, MAX_PLACE_CHARS, toJson } from "../report.js";
 import { ReportDraft } from "../report_draft.js";
 import { reportStatus } from "./report_status.js";
+import { screenWords } from "../words/screens/index.js";
 
 /** The form for reporting a pack that looks wrong. The receipt replaces it once a node has the report. */
 export function report(app: App): Shown {
-  const { text, session } = app;
+  const { session } = app;
+  const text = screenWords(app);
   const draft = ReportDraft.of(session);
   const photo = photoField(app, draft);
   const problems = element("div", {});
@@ -35,7 +37,9 @@ export function report(app: App): Shown {
   return { title: text.reportTitle, content: [editor, status, button(text.reportSave, "plain", save, "save-report"), hotline(app)] };
 }
 
-function reportForm({ text, session, nodes }: App, draft: ReportDraft, problems: HTMLElement, photo: HTMLElement): HTMLElement {
+function reportForm(app: App, draft: ReportDraft, problems: HTMLElement, photo: HTMLElement): HTMLElement {
+  const { session, nodes } = app;
+  const text = screenWords(app);
   const signs = choices("checkbox", "signs", element("legend", {}, text.reportWhat),
     SIGNS.map(([value, label]) => ({ value, label: text[label], isChosen: draft.signs.includes(value) })));
   const note = textField("report-note", text.reportNote, text.reportNoteHint, draft.note, 4);
@@ -54,7 +58,8 @@ function reportForm({ text, session, nodes }: App, draft: ReportDraft, problems:
   return whole;
 }
 
-function photoField({ text }: App, draft: ReportDraft): { whole: HTMLElement; update: () => void } {
+function photoField(app: App, draft: ReportDraft): { whole: HTMLElement; update: () => void } {
+  const text = screenWords(app);
   const error = element("p", { class: "error", role: "alert" });
   const preview = element("div", {});
   const add = fileButton("report-photo", text.reportPhotoAdd, "plain", "image/*", (file) => { draft.setPhoto(file); });
@@ -73,7 +78,9 @@ function photoField({ text }: App, draft: ReportDraft): { whole: HTMLElement; up
   return { whole: element("fieldset", { class: "group" }, element("legend", {}, text.reportPhoto), hint, error, preview, action), update };
 }
 
-function hotline({ text, hotline }: App): HTMLElement {
+function hotline(app: App): HTMLElement {
+  const { hotline } = app;
+  const text = screenWords(app);
   const call = element("a", { href: `tel:${hotline}`, class: "plain call" }, filled(text.hotline, { number: hotline }));
   return element("div", { class: "notice" }, call, element("p", {}, text.hotlineDetail));
 }

@@ -4,10 +4,12 @@ import { filled } from "../../shared/language.js";
 import type { App } from "../app.js";
 import type { Receipt } from "../report.js";
 import type { ReportDraft } from "../report_draft.js";
+import { screenWords } from "../words/screens/index.js";
 
 /** Shows how far a report has got: being sent, not sent, or received with what happens next. */
 export function reportStatus(app: App, draft: ReportDraft): HTMLElement[] {
-  const { text, session, nodes } = app;
+  const { session, nodes } = app;
+  const text = screenWords(app);
   if (draft.isSending) return [element("p", { id: "sending", class: "told" }, text.reportSending)];
   if (draft.receipt) return received(app, draft, draft.receipt);
   if (draft.failure === "unsupported") {
@@ -17,7 +19,9 @@ export function reportStatus(app: App, draft: ReportDraft): HTMLElement[] {
   return draft.failure ? [warning(element("h2", {}, text.problem), paragraph(text.reportRefused))] : [];
 }
 
-function received({ text, session }: App, draft: ReportDraft, { id, host, kept, keepDays, photoUrl }: Receipt): HTMLElement[] {
+function received(app: App, draft: ReportDraft, { id, host, kept, keepDays, photoUrl }: Receipt): HTMLElement[] {
+  const { session } = app;
+  const text = screenWords(app);
   const report = draft.report(session);
   const written = (["note", "place"] as const).filter((part) => report[part] !== "");
   const isTextLost = written.some((part) => !kept.includes(part));

@@ -4,10 +4,11 @@ import { button, choices, form, isRight, textField } from "../../shared/fields.j
 import { filled } from "../../shared/language.js";
 import type { App, Shown } from "../app.js";
 import { severalResults } from "../several_results.js";
+import { screenWords } from "../words/screens/index.js";
 
 /** Many packs from one proof: a delivery, with its pallet counted. */
 export function several(app: App): Shown {
-  const { text } = app;
+  const text = screenWords(app);
   const codes = textField("codes", text.severalCodes, text.severalIntro, app.session.codes.replaceAll(GS, GS_SYMBOL), 8);
   // Both stay where they are: what changes in a status is read aloud.
   const told = element("div", { role: "status" });
@@ -41,7 +42,7 @@ export function several(app: App): Shown {
 }
 
 async function run(app: App, scans: string[], purpose: Purpose | undefined, isScanned: boolean, told: HTMLElement, result: HTMLElement): Promise<void> {
-  const { text } = app;
+  const text = screenWords(app);
   const checking = element("p", { class: "told" }, text.checking);
   told.replaceChildren(checking);
   result.replaceChildren();

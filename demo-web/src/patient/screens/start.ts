@@ -23,6 +23,7 @@ export async function start(app: App): Promise<Shown> {
     title: text.startTitle,
     content: [
       known,
+      saved?.leaflets ?? null,
       app.session.carried ? element("p", { class: "notice" }, text.savedOpen) : null,
       element("p", { class: "intro" }, text.startIntro),
       packPicture(text),

@@ -50,6 +50,16 @@ export const english = {
   dailyNotify: "Notify me of recalls",
   dailyNotified: "It notifies you if you must no longer use one of them.",
   dailyWarning: "A medicine that you keep must no longer be used. Open the page to see which.",
+  cabinetLeaflet: "Leaflet",
+  leafletSafety: "Safety change in the leaflet: {medicine}",
+  leafletChanged: "The leaflet has changed: {medicine}",
+  leafletFirst: "A leaflet is now available: {medicine}",
+  leafletWithdrawn: "The saved leaflet was withdrawn: {medicine}",
+  leafletSafetyNote: "The safety information has changed since you last looked. Read it, and ask your pharmacist if you are unsure.",
+  leafletChangedNote: "This leaflet has changed since you last looked.",
+  leafletWithdrawnNote: "The leaflet that you saved was withdrawn.",
+  leafletUnchecked: "Could not check for a new recall",
+  dailySafetyChange: "The leaflet of one of your medicines has a safety change.",
 };
 
 export type KeptWords = Record<keyof typeof english, string>;

@@ -55,6 +55,8 @@ export const english = {
   codeUnit: "Case or pallet",
   fromSaved: "From a saved answer, {age} old",
   savedUnchecked: "Could not be checked just now. A recall since the last check would not show.",
+  readLeaflet: "Read the leaflet",
+  noLeafletReader: "The leaflet could not be opened. Reload the page, or read the printed leaflet.",
 };
 
 export type AnswerLabels = Record<keyof typeof english, string>;

@@ -55,4 +55,6 @@ export const chinese: AnswerLabels = {
   codeUnit: "箱或托盘",
   fromSaved: "来自保存的结果，距今 {age}",
   savedUnchecked: "本次未能联网核验。上次核验后如有召回，此处不会显示。",
+  readLeaflet: "查看说明书",
+  noLeafletReader: "未能打开说明书。请刷新页面，或查阅纸质说明书。",
 };

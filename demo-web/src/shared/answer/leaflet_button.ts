@@ -1,0 +1,32 @@
+import type { Answer } from "@medproof/verify/flow";
+import { element } from "../dom.js";
+import { button } from "../fields.js";
+import { icon } from "../icon.js";
+import { soleReading } from "./assess.js";
+import type { AnswerWords } from "./words/en.js";
+
+/** Returns true if the answer names one product that may be registered. */
+export const mayHaveLeaflet = (answer: Answer): boolean =>
+  soleReading(answer)?.products[0] !== undefined && answer.verdict?.reasons.includes("identifier.unknown-product") !== true;
+
+/** Returns the lot that selects the pack's leaflet. */
+export const lotOf = (answer: Answer): string | null => answer.verdict?.axes.lot_ledger ?? soleReading(answer)?.lot ?? null;
+
+/** Builds the row that opens the leaflet. It says so if `open` fails, and ignores presses while it runs. */
+export function leafletButton(text: Pick<AnswerWords, "readLeaflet" | "noLeafletReader">, open: () => unknown): HTMLElement {
+  const failure = element("div", { role: "alert" });
+  const run = async () => {
+    if (row.hasAttribute("aria-busy")) return;
+    row.setAttribute("aria-busy", "true");
+    failure.textContent = "";
+    try {
+      await open();
+    } catch {
+      failure.textContent = text.noLeafletReader;
+    }
+    row.removeAttribute("aria-busy");
+  };
+  const row = button(text.readLeaflet, "row", () => void run(), "way-leaflet");
+  row.prepend(icon("book"));
+  return element("div", { part: "leaflet" }, row, failure);
+}
