@@ -2,8 +2,8 @@
 //! requests.
 
 use crate::{
-    Client, ClientError, ContractValue, Many, Opened, ProductInfo, Purpose, Reading, Recalled, Seller, Verdict,
-    record::record,
+    Client, ClientError, ContractValue, Leaflet, Many, Opened, ProductInfo, Purpose, Reading, Recalled, Seller,
+    Verdict, record::record,
 };
 use medproof_core::plain;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -191,6 +191,29 @@ impl Inquiry {
         Self::new(client, plain::Inquiry::recalled(&product, lot.as_deref()))
     }
 
+    /// Creates an inquiry for the current leaflet of `lot`. Nodes learn the product, language and market, but not the
+    /// lot. `leaflet_result` returns the result, and the finding's `proof` is the copy to save.
+    ///
+    /// `product` has the form `<scheme number>:<code>`, `language` is a BCP 47 tag, and `market` is a country code or
+    /// empty. If no node proves anything, the copy in `saved` is used.
+    #[uniffi::constructor]
+    pub fn leaflet(
+        client: Arc<Client>,
+        product: String,
+        lot: Option<String>,
+        language: String,
+        market: String,
+        saved: Option<Vec<u8>>,
+    ) -> Result<Arc<Self>, ClientError> {
+        Ok(Self::new(client, plain::Inquiry::leaflet(&product, lot.as_deref(), &language, &market, saved)?))
+    }
+
+    /// Creates an inquiry for one of a leaflet's `pictures`. The finding's `proof` is the file, if a node sent it.
+    #[uniffi::constructor]
+    pub fn leaflet_picture(client: Arc<Client>, hash: String) -> Arc<Self> {
+        Self::new(client, plain::Inquiry::leaflet_picture(&hash))
+    }
+
     /// Returns the first requests. All `nodes` are queried for their newest header at once; then the nodes in `order`
     /// are tried one by one.
     pub fn begin(&self, nodes: Vec<String>, order: Vec<String>, now_ms: u64) -> Vec<Question> {
@@ -221,6 +244,11 @@ impl Inquiry {
     /// Returns the request log and the results that `finding` does not have.
     pub fn details(&self) -> InquiryDetails {
         self.with(|inquiry, _| inquiry.details()).into()
+    }
+
+    /// Returns the result of `leaflet`, or nothing for any other inquiry. Call this once no requests are left.
+    pub fn leaflet_result(&self) -> Option<Leaflet> {
+        self.with(|inquiry, _| inquiry.leaflet_result()).map(Leaflet::from)
     }
 }
 

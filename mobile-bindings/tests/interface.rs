@@ -7,12 +7,13 @@ use medproof_mobile::{Client, ClientError, Mode, Policy, Purpose, check_fork, re
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const SOURCES: [&str; 10] = [
+const SOURCES: [&str; 11] = [
     include_str!("../src/bundle.rs"),
     include_str!("../src/client.rs"),
     include_str!("../src/contract.rs"),
     include_str!("../src/functions.rs"),
     include_str!("../src/inquiry.rs"),
+    include_str!("../src/leaflet.rs"),
     include_str!("../src/notice.rs"),
     include_str!("../src/policy.rs"),
     include_str!("../src/record.rs"),

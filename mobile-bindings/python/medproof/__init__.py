@@ -4,7 +4,7 @@ The light client and its records are those of the Rust crate ``medproof-core`` u
 """
 
 from medproof.answer import Message, Messages, Overall
-from medproof.checker import Checker, ManyOutcome, Outcome
+from medproof.checker import Checker, LeafletOutcome, ManyOutcome, Outcome
 from medproof.lookup import Failure, Lookup, LookupPolicy
 from medproof.medproof_mobile import (
     Advanced,
@@ -16,6 +16,10 @@ from medproof.medproof_mobile import (
     ContractValue,
     Happening,
     Issuer,
+    Leaflet,
+    LeafletEdition,
+    LeafletNode,
+    LeafletPublication,
     Many,
     ManySettled,
     MemberInfo,
@@ -51,6 +55,11 @@ __all__ = [
     "Failure",
     "Happening",
     "Issuer",
+    "Leaflet",
+    "LeafletEdition",
+    "LeafletNode",
+    "LeafletOutcome",
+    "LeafletPublication",
     "Lookup",
     "LookupPolicy",
     "Many",

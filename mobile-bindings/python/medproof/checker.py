@@ -18,6 +18,7 @@ from medproof.medproof_mobile import (
     ContractValue,
     Finding,
     Inquiry,
+    Leaflet,
     Many,
     Opened,
     Purpose,
@@ -61,6 +62,16 @@ class ManyOutcome:
     node: str | None = None
     proof: bytes | None = None
     history_shown: bool = False
+    failures: list[Failure] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class LeafletOutcome:
+    """The result of a leaflet lookup. ``proof`` is the copy to save, and ``node`` the node that just proved it."""
+
+    leaflet: Leaflet
+    node: str | None = None
+    proof: bytes | None = None
     failures: list[Failure] = field(default_factory=list)
 
 
@@ -129,6 +140,24 @@ class Checker:
         result = inquiry.details().contract_value
         assert result is not None, "this inquiry always has a result"
         return result
+
+    def leaflet(
+        self, product: str, lot: str | None, language: str, market: str = "", saved: bytes | None = None
+    ) -> LeafletOutcome:
+        """Fetches and verifies the current leaflet of a lot. Nodes learn the product, language and market only.
+
+        ``product`` is one of ``Reading.products``. ``saved`` is an earlier ``proof``, used if no node proves anything.
+        Raises ``ClientError`` if the product or lot is malformed.
+        """
+        inquiry = Inquiry.leaflet(self._client, product, lot, language, market, saved)
+        found = self._ask(inquiry)
+        leaflet = inquiry.leaflet_result()
+        assert leaflet is not None, "this inquiry always has a result"
+        return LeafletOutcome(leaflet, found.node, found.proof, failures(found))
+
+    def leaflet_picture(self, hash: str) -> bytes | None:
+        """Fetches one of ``Leaflet.pictures``. Returns ``None`` if no node sends a picture with this hash."""
+        return self._ask(Inquiry.leaflet_picture(self._client, hash)).proof
 
     def _ask(self, inquiry: Inquiry) -> Finding:
         """Carries questions and replies until the finding is there."""

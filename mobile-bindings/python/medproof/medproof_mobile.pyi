@@ -353,6 +353,77 @@ class Client(ClientProtocol):
     def verify_many(self, scans: list[str], proof: bytes, now_ms: int, policy: Policy) -> Many: ...
     def verify_record(self, disclosure: bytes, proof: bytes, now_ms: int) -> bool | None: ...
 
+class Leaflet:
+    status: str
+    is_current: bool
+    reason: str | None
+    time_ms: int | None
+    publication: LeafletPublication | None
+    blocks: list[LeafletNode]
+    varies_by_batch: bool
+    pictures: list[str]
+    editions: list[LeafletEdition]
+    def __init__(
+        self,
+        *,
+        status: str,
+        is_current: bool,
+        reason: str | None,
+        time_ms: int | None,
+        publication: LeafletPublication | None,
+        blocks: list[LeafletNode],
+        varies_by_batch: bool,
+        pictures: list[str],
+        editions: list[LeafletEdition],
+    ) -> None: ...
+
+class LeafletPublication:
+    edition: LeafletEdition
+    version: int
+    safety_version: int
+    day: int
+    publisher_zh: str
+    publisher_en: str
+    role: int
+    photo: str | None
+    def __init__(
+        self,
+        *,
+        edition: LeafletEdition,
+        version: int,
+        safety_version: int,
+        day: int,
+        publisher_zh: str,
+        publisher_en: str,
+        role: int,
+        photo: str | None,
+    ) -> None: ...
+
+class LeafletEdition:
+    language: str
+    market: str
+    def __init__(self, *, language: str, market: str) -> None: ...
+
+class LeafletNode:
+    kind: str
+    text: str
+    level: int
+    columns: int
+    rows: int
+    file: str | None
+    children: list[LeafletNode]
+    def __init__(
+        self,
+        *,
+        kind: str,
+        text: str,
+        level: int,
+        columns: int,
+        rows: int,
+        file: str | None,
+        children: list[LeafletNode],
+    ) -> None: ...
+
 class Question:
     node: str
     url: str
@@ -455,11 +526,18 @@ class Inquiry(InquiryProtocol):
     def contract_value(cls, client: Client, contract: int, key: str) -> Inquiry: ...
     @classmethod
     def recalled(cls, client: Client, product: str, lot: str | None) -> Inquiry: ...
+    @classmethod
+    def leaflet(
+        cls, client: Client, product: str, lot: str | None, language: str, market: str, saved: bytes | None
+    ) -> Inquiry: ...
+    @classmethod
+    def leaflet_picture(cls, client: Client, hash: str) -> Inquiry: ...
     def begin(self, nodes: list[str], order: list[str], now_ms: int) -> list[Question]: ...
     def next(self, replies: list[Reply], now_ms: int) -> list[Question]: ...
     def memory(self) -> bytes | None: ...
     def finding(self) -> Finding: ...
     def details(self) -> InquiryDetails: ...
+    def leaflet_result(self) -> Leaflet | None: ...
 
 def parse_scan(text: str, strict: bool) -> ScanInfo: ...
 def scan_codes(text: str) -> list[str]: ...

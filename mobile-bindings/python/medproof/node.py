@@ -2,32 +2,42 @@
 
 from __future__ import annotations
 
+import gzip
 import http.client
+import io
 import ipaddress
 import json
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
+import zlib
 
 from medproof.medproof_mobile import Question, Reply
 
 MAX_REFUSAL_BYTES = 64 * 1_024
 MAX_BITS = 0xFFFF_FFFF
 
+#: A leaflet or picture can have a megabyte, so it may take this many timeouts while bytes keep arriving.
+LEAFLET_TIMEOUT_FACTOR = 15
+
 
 def send(question: Question, timeout_s: float) -> Reply:
     """How one request ended."""
     headers = {} if question.body is None else {"Content-Type": "application/json"}
+    is_leaflet = "/v1/leaflets/" in question.url.partition("?")[0]
+    if is_leaflet:
+        headers["Accept-Encoding"] = "gzip"
     request = urllib.request.Request(question.url, question.body, headers)
-    deadline = time.monotonic() + timeout_s
+    deadline = time.monotonic() + timeout_s * (LEAFLET_TIMEOUT_FACTOR if is_leaflet else 1)
     try:
         with (DIRECT_OPENER if is_loopback(question.url) else OPENER).open(request, timeout=timeout_s) as answer:
             promised = answer.length or 0
             body = read_bounded(answer, question.most_bytes, deadline)
         if len(body) < promised:
             return Reply.BROKEN(f"broke off after {len(body)} of {promised} bytes")
-        return Reply.ANSWERED(body)
+        is_gzip = answer.headers.get("Content-Encoding", "").lower() == "gzip"
+        return Reply.ANSWERED(decompress(body, question.most_bytes) if is_gzip else body)
     except urllib.error.HTTPError as refused:
         with refused:
             return refusal(refused, deadline)
@@ -55,6 +65,18 @@ def read_bounded(answer: http.client.HTTPResponse | urllib.error.HTTPError, most
         if time.monotonic() > deadline:
             raise OSError("too slow")
     return bytes(body)
+
+
+def decompress(body: bytes, max_bytes: int) -> bytes:
+    """Decompresses gzip. Raises ``OSError`` if it is damaged or expands beyond ``max_bytes``."""
+    try:
+        with gzip.GzipFile(fileobj=io.BytesIO(body)) as file:
+            content = file.read(max_bytes + 1)
+    except (EOFError, zlib.error) as damaged:
+        raise OSError("damaged gzip") from damaged
+    if len(content) > max_bytes:
+        raise OSError(f"more than {max_bytes} bytes")
+    return content
 
 
 def refusal(refused: urllib.error.HTTPError, deadline: float) -> Reply:

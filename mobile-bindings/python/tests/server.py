@@ -12,7 +12,7 @@ Answer = Callable[[str], tuple[int, bytes]]
 
 
 @contextlib.contextmanager
-def serving(answer: Answer) -> Iterator[tuple[str, list[str]]]:
+def serving(answer: Answer, is_gzip: bool = False) -> Iterator[tuple[str, list[str]]]:
     asked: list[str] = []
 
     class Handler(BaseHTTPRequestHandler):
@@ -23,6 +23,8 @@ def serving(answer: Answer) -> Iterator[tuple[str, list[str]]]:
                 self.send_response(status)
                 if status == 302:
                     self.send_header("Location", "http://127.0.0.1:1/")
+                if is_gzip and self.headers["Accept-Encoding"] == "gzip":
+                    self.send_header("Content-Encoding", "gzip")
                 self.send_header("Content-Length", str(len(body)))
                 self.end_headers()
                 self.wfile.write(body)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import hashlib
 import io
 import json
 import os
@@ -87,6 +88,28 @@ class Liar(unittest.TestCase):
             self.assertEqual((found.status, found.value, found.frozen, found.reason), expected, case)
         self.assertTrue(cases)
         report("contract values from the lying node", len(cases))
+
+    def test_no_node_forges_or_hides_a_leaflet(self) -> None:
+        cases = self.world["leaflets"]
+        for case in cases:
+            checker = self.checker(*case["nodes"])
+            leaflet = checker.leaflet(case["product"], case["lot"], case["language"], case["market"]).leaflet
+            version = leaflet.publication.version if leaflet.publication else None
+            text = leaflet.blocks[1].children[0].text if leaflet.blocks else None
+            expected = (case["status"], case["version"], case["text"], case["reason"])
+            self.assertEqual((leaflet.status, version, text, leaflet.reason), expected, case)
+        self.assertTrue(cases)
+        report("leaflets from the lying node", len(cases))
+
+    def test_a_saved_leaflet_is_not_current_and_a_changed_picture_is_refused(self) -> None:
+        product = self.world["leaflets"][0]["product"]
+        online = self.checker("honest").leaflet(product, None, "en")
+        offline = self.checker("error").leaflet(product, None, "en", saved=online.proof).leaflet
+        self.assertEqual((online.leaflet.is_current, offline.is_current), (True, False))
+        self.assertEqual(offline.blocks, online.leaflet.blocks)
+        self.assertIsNone(self.checker("tampered").leaflet_picture(offline.pictures[0]))
+        picture = self.checker("tampered", "honest").leaflet_picture(offline.pictures[0])
+        self.assertEqual(hashlib.sha256(picture or b"").hexdigest(), offline.pictures[0])
 
     def test_each_behaviour_gets_its_answer_alone_and_beside_an_honest_node(self) -> None:
         for behaviour, stated in self.world["answers"].items():

@@ -132,6 +132,8 @@ def inquiries(client: Client, scan: str, one: bytes) -> list[Inquiry]:
         Inquiry.check_many(client, [scan, "hello"], Purpose.RECEIVER),
         Inquiry.recalled(client, product, "L1"),
         Inquiry.contract_value(client, 1, "overrides"),
+        Inquiry.leaflet(client, product, "L1", "en", "", one),
+        Inquiry.leaflet_picture(client, "00" * 32),
     ]
 
 

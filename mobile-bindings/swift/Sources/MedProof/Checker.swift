@@ -36,6 +36,18 @@ public struct ManyOutcome: Sendable {
     public var failures: [Failure] = []
 }
 
+/// The result of a leaflet lookup.
+public struct LeafletOutcome: Sendable {
+    /// The verified result. Read its `status` and `isCurrent` first.
+    public let leaflet: Leaflet
+    /// The node that just proved it.
+    public let node: URL?
+    /// The copy to save.
+    public let proof: Data?
+    /// The failed requests.
+    public let failures: [Failure]
+}
+
 /// Checks scans against nodes of which it believes none (`docs/client.md`).
 ///
 /// A memory that cannot be read is an error; to begin anew from the anchor instead would forget the newest
@@ -110,6 +122,28 @@ public final class Checker: Sendable {
             preconditionFailure("this inquiry always has a result")
         }
         return result
+    }
+
+    /// Fetches and verifies the current leaflet of a lot. Nodes learn the product, language and market only.
+    ///
+    /// `product` is one of `Reading.products`. `saved` is an earlier `proof`, used if no node proves anything. Throws
+    /// `ClientError` if the product or lot is malformed.
+    public func leaflet(
+        product: String, lot: String?, language: String, market: String = "", saved: Data? = nil
+    ) async throws -> LeafletOutcome {
+        let inquiry = try Inquiry.leaflet(
+            client: client, product: product, lot: lot, language: language, market: market, saved: saved)
+        let found = try await ask(inquiry)
+        guard let result = inquiry.leafletResult() else {
+            preconditionFailure("this inquiry always has a result")
+        }
+        return LeafletOutcome(
+            leaflet: result, node: found.node.flatMap(node), proof: found.proof, failures: failures(found))
+    }
+
+    /// Fetches one of `Leaflet.pictures`. Returns nil if no node sends a picture with this hash.
+    public func leafletPicture(hash: String) async throws -> Data? {
+        try await ask(Inquiry.leafletPicture(client: client, hash: hash)).proof
     }
 
     /// Carries questions and replies until the finding is there.

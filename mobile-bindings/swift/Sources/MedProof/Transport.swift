@@ -29,7 +29,8 @@ public final class HttpTransport: NSObject, Transport, URLSessionTaskDelegate {
     public func ask(_ address: URL, body: Data?) async throws -> Data {
         let configuration = URLSessionConfiguration.ephemeral
         configuration.timeoutIntervalForRequest = timeoutSeconds
-        configuration.timeoutIntervalForResource = timeoutSeconds
+        let isLeaflet = address.path.contains("/v1/leaflets/")
+        configuration.timeoutIntervalForResource = isLeaflet ? timeoutSeconds * leafletTimeoutFactor : timeoutSeconds
         configuration.httpCookieStorage = nil
         configuration.urlCache = nil
         let session = URLSession(configuration: configuration, delegate: self, delegateQueue: nil)
@@ -81,5 +82,7 @@ extension Transport {
     }
 }
 
+/// A leaflet or picture can have a megabyte, so it may take this many timeouts while bytes keep arriving.
+private let leafletTimeoutFactor: Double = 15
 private let maxBytes = 16 * 1_024 * 1_024
 private let maxRefusalBytes = 64 * 1_024

@@ -58,6 +58,39 @@ final class LiarTests: XCTestCase {
         Vectors.report("behaviours of the lying node", nodes.count)
     }
 
+    func testNoNodeForgesOrHidesALeaflet() async throws {
+        let cases = world["leaflets"].items
+        for stated in cases {
+            let nodes = stated["nodes"].items.compactMap(\.string)
+            let found = try await checker(nodes).leaflet(
+                product: stated.text("product"), lot: stated["lot"].string, language: stated.text("language"),
+                market: stated.text("market"))
+            let version: JSON = found.leaflet.publication.map { JSON.number(Int64($0.version)) } ?? JSON.null
+            let text: String? = found.leaflet.blocks.dropFirst().first?.children.first?.text
+            XCTAssertEqual(found.leaflet.status, stated.text("status"), "\(stated)")
+            XCTAssertEqual(version, stated["version"], "\(stated)")
+            XCTAssertEqual(text, stated["text"].string, "\(stated)")
+            XCTAssertEqual(found.leaflet.reason, stated["reason"].string, "\(stated)")
+        }
+        XCTAssertFalse(cases.isEmpty)
+        Vectors.report("leaflets from the lying node", cases.count)
+    }
+
+    func testASavedLeafletIsNotCurrentAndAChangedPictureIsRefused() async throws {
+        let product = try XCTUnwrap(world["leaflets"].items.first).text("product")
+        let online = try await checker(["honest"]).leaflet(product: product, lot: nil, language: "en")
+        let offline = try await checker(["error"]).leaflet(
+            product: product, lot: nil, language: "en", saved: online.proof)
+        XCTAssertTrue(online.leaflet.isCurrent)
+        XCTAssertFalse(offline.leaflet.isCurrent)
+        XCTAssertEqual(offline.leaflet.blocks, online.leaflet.blocks)
+        let picture = try XCTUnwrap(offline.leaflet.pictures.first)
+        let changed = try await checker(["tampered"]).leafletPicture(hash: picture)
+        XCTAssertNil(changed)
+        let original = try await checker(["tampered", "honest"]).leafletPicture(hash: picture)
+        XCTAssertNotNil(original)
+    }
+
     func testANodeThatWasAskedExactlyHasLearntThePack() async throws {
         let found = try await ask("recalled", ["tampered", "honest"])
         XCTAssertEqual(found.node, node("honest"))

@@ -42,6 +42,9 @@ class ManyOutcome(
     val failures: List<Failure>,
 )
 
+/** The result of a leaflet lookup. `proof` is the copy to save, and `node` the node that just proved it. */
+class LeafletOutcome(val leaflet: Leaflet, val node: String?, val proof: ByteArray?, val failures: List<Failure>)
+
 /**
  * Checks scans against nodes of which it believes none (`docs/client.md`).
  *
@@ -131,6 +134,23 @@ class Checker(
         exchange(it)
         checkNotNull(it.details().contractValue) { "this inquiry always has a result" }
     }
+
+    /**
+     * Fetches and verifies the current leaflet of a lot. Nodes learn the product, language and market only.
+     *
+     * `product` is one of `Reading.products`. `saved` is an earlier `proof`, used if no node proves anything. Throws
+     * [ClientException] if the product or lot is malformed.
+     */
+    @JvmOverloads
+    fun leaflet(product: String, lot: String?, language: String, market: String = "", saved: ByteArray? = null): LeafletOutcome =
+        Inquiry.leaflet(client, product, lot, language, market, saved).use {
+            exchange(it)
+            val found = it.finding()
+            LeafletOutcome(checkNotNull(it.leafletResult()) { "this inquiry always has a result" }, found.node, found.proof, found.failures())
+        }
+
+    /** Fetches one of [Leaflet.pictures]. Returns null if no node sends a picture with this hash. */
+    fun leafletPicture(hash: String): ByteArray? = ask(Inquiry.leafletPicture(client, hash)).proof
 
     override fun close() = client.close()
 

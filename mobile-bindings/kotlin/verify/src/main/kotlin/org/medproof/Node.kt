@@ -5,16 +5,19 @@ import java.io.IOException
 import java.io.InputStream
 import java.net.HttpURLConnection
 import java.net.URI
+import java.util.zip.GZIPInputStream
 
 /** Carries a question to its node. What that sends is bytes; nothing here believes them. */
 internal fun Question.send(timeoutMs: Int): Reply {
-    val deadline = System.nanoTime() + timeoutMs * 1_000_000L
+    val isLeaflet = "/v1/leaflets/" in url.substringBefore('?')
+    val deadline = System.nanoTime() + timeoutMs * 1_000_000L * (if (isLeaflet) LEAFLET_TIMEOUT_FACTOR else 1)
     val connection = URI(url).toURL().openConnection() as HttpURLConnection
     connection.connectTimeout = timeoutMs
     connection.readTimeout = timeoutMs
     // A node that sends the client elsewhere would choose who learns what is asked.
     connection.instanceFollowRedirects = false
     connection.useCaches = false
+    if (isLeaflet) connection.setRequestProperty("Accept-Encoding", "gzip")
     return try {
         body?.let(connection::post)
         val status = connection.responseCode
@@ -39,7 +42,8 @@ private fun HttpURLConnection.post(body: ByteArray) {
 private fun HttpURLConnection.whole(most: Int, deadline: Long): ByteArray {
     val sent = inputStream.use { it.readBounded(most, deadline) }
     if (sent.size < contentLengthLong) throw IOException("broke off after ${sent.size} of $contentLengthLong bytes")
-    return sent
+    if (!contentEncoding.equals("gzip", ignoreCase = true)) return sent
+    return GZIPInputStream(sent.inputStream()).use { it.readBounded(most, deadline) }
 }
 
 /** Nothing of a refusal is believed: two members are picked out, where the platforms share no JSON library. */
@@ -66,6 +70,8 @@ private fun InputStream.readBounded(most: Int, deadline: Long): ByteArray {
     }
 }
 
+/** A leaflet or picture can have a megabyte, so it may take this many timeouts while bytes keep arriving. */
+private const val LEAFLET_TIMEOUT_FACTOR = 15
 private const val MAX_REFUSAL_BYTES = 64 * 1_024
 private val CODE = Regex("\"type\"[ \t\r\n]*:[ \t\r\n]*\"([a-z0-9.-]{1,100})\"")
 private val BITS = Regex("\"bits\"[ \t\r\n]*:[ \t\r\n]*([0-9]{1,3})(?![0-9A-Za-z_])")

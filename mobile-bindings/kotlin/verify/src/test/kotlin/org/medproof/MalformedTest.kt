@@ -32,7 +32,10 @@ class MalformedTest {
             Modifier.isPublic(it.modifiers) && !it.isSynthetic && !it.name.startsWith("uniffi") && it.name != "use"
         }
         val methods = listOf(ClientInterface::class, InquiryInterface::class).flatMap { it.java.declaredMethods.toList() }
-        val made = setOf("Client", "resume", "check", "checkCarried", "checkMany", "recalled", "product", "seller", "contractValue")
+        val made = setOf(
+            "Client", "resume", "check", "checkCarried", "checkMany", "recalled", "product", "seller", "contractValue", "leaflet",
+            "leafletPicture",
+        )
         assertEquals((functions + methods).map { plainName(it.name) }.toSet() + made, called)
     }
 
@@ -92,6 +95,9 @@ class MalformedTest {
             "product" to { end(Inquiry.product(client, text), input) },
             "seller" to { end(Inquiry.seller(client, "shop.example"), input) },
             "contractValue" to { end(Inquiry.contractValue(client, 1u, "overrides"), input) },
+            "leaflet" to { end(Inquiry.leaflet(client, "1:09504000059101", "L1", text, "", input), input) },
+            "leafletPicture" to { end(Inquiry.leafletPicture(client, text), input) },
+            "leafletResult" to { Inquiry.leaflet(client, "1:09504000059101", text, "en", "", null).use { it.leafletResult() } },
             "details" to { Inquiry.seller(client, text).use { it.details() } },
             "begin" to { Inquiry.recalled(client, text, null).use { it.begin(listOf(text), listOf(text), time) } },
             "next" to { Inquiry.recalled(client, text, null).use { it.next(listOf(Reply.Answered(input)), time) } },

@@ -89,6 +89,33 @@ class LiarTest {
     }
 
     @Test
+    fun noNodeForgesOrHidesALeaflet() {
+        val cases = world["leaflets"].asJsonArray.map { it.asJsonObject }
+        for (case in cases) {
+            val field = { name: String -> case[name].takeUnless { it.isJsonNull }?.asString }
+            val leaflet = checker(case["nodes"].asJsonArray.map { it.asString }).use {
+                it.leaflet(case["product"].asString, field("lot"), case["language"].asString, case["market"].asString).leaflet
+            }
+            val text = leaflet.blocks.getOrNull(1)?.children?.single()?.text
+            val found = listOf(leaflet.status, leaflet.publication?.version?.toString(), text, leaflet.reason)
+            assertEquals(listOf("status", "version", "text", "reason").map(field), found, case.toString())
+        }
+        assertTrue(cases.isNotEmpty())
+        report("leaflets from the lying node", cases.size)
+    }
+
+    @Test
+    fun aSavedLeafletIsNotCurrentAndAChangedPictureIsRefused() {
+        val product = world["leaflets"].asJsonArray[0].asJsonObject["product"].asString
+        val online = checker(listOf("honest")).use { it.leaflet(product, null, "en") }
+        val offline = checker(listOf("error")).use { it.leaflet(product, null, "en", saved = online.proof) }.leaflet
+        assertEquals(true to false, online.leaflet.isCurrent to offline.isCurrent)
+        assertEquals(online.leaflet.blocks, offline.blocks)
+        assertNull(checker(listOf("tampered")).use { it.leafletPicture(offline.pictures.single()) })
+        assertNotNull(checker(listOf("tampered", "honest")).use { it.leafletPicture(offline.pictures.single()) })
+    }
+
+    @Test
     fun aForkIsNoAnswerWhoeverElseIsHonest() {
         val found = assertIs<Outcome.Answered>(ask("recalled", "honest", "fork"))
         assertEquals("cannot-tell" to listOf("trust.fork"), found.verdict.overall to found.verdict.reasons)
