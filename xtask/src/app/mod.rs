@@ -46,6 +46,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     build_native_libraries(&options.abis)?;
     kotlin::package()?;
     scanner::provide()?;
+    remove_classes()?;
     command::run(maven().args(["--quiet", "package", "-Dmaven.test.skip=true"]))?;
     let nodes = if options.nodes.is_empty() { vec![DEMO_NODE_URL.to_owned()] } else { options.nodes.clone() };
     let anchor = options.anchor.clone().map_or_else(demo_anchor, Ok)?;
@@ -74,6 +75,11 @@ fn build_native_libraries(abis: &[String]) -> Result {
     sh.arg(script).arg(folder().join("lib")).args(abis).env("LIBRARIES", "mobile scanner");
     sh.env("CARGO_TARGET_DIR", paths::target());
     command::run(sh.env_remove("LD_LIBRARY_PATH"))
+}
+
+/// Removes the classes of an earlier build. Kotlin would otherwise link calls to their outdated signatures.
+fn remove_classes() -> Result {
+    ["build/classes", "build/test-classes"].into_iter().try_for_each(|classes| recreate_dir(&folder().join(classes)))
 }
 
 /// Returns the Maven command for the app's classes and tests.

@@ -1,12 +1,12 @@
 //! The `app` stage of `cargo xtask test`: the linters, and the app's UI tests on the JVM against a local node.
 
 use super::options::AppOptions;
-use super::{apk, folder, lint, maven, scanner, tools};
+use super::{apk, folder, lint, maven, remove_classes, scanner, tools};
 use crate::bindings::{kotlin, recreate_dir};
 use crate::demonstration::{self, DemoNode};
 use crate::maven::TEST_ONLY_GOALS;
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, all_passed, build_cache, command};
+use crate::{Result, all_passed, build_cache, command, programs};
 use std::{env, fs};
 
 /// Builds the app's classes, its tests and their dependencies, once per run.
@@ -16,6 +16,7 @@ pub(crate) fn build() -> Result {
         apk::unpack(&tools::tool("monitor")?, &folder().join("monitor"))?;
         kotlin::package()?;
         scanner::provide()?;
+        remove_classes()?;
         command::run(maven().args(["--quiet", "test-compile"]))
     })
 }
@@ -59,6 +60,7 @@ fn test(run: &mut TestRun, api_level: u32) -> Result {
     test.args(TEST_ONLY_GOALS).arg(format!("-Dmedproof.node={}", node.url));
     test.arg(format!("-Dmedproof.demo={}", node.demo_json().display()));
     test.arg(format!("-Dmedproof.api={api_level}"));
+    test.env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
     if api_level != API_LEVELS[0] {
         // These tests do not use Android, so run them only on the first API level.
         test.arg("-Dsurefire.excludes=**/PatternsTest*,**/CodeReaderTest*,**/PhotographsTest*,**/*$*");

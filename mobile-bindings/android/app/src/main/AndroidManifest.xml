@@ -9,6 +9,12 @@
     <uses-permission android:name="android.permission.RECEIVE_BOOT_COMPLETED" />
     <uses-feature android:name="android.hardware.camera.autofocus" android:required="false" />
     <uses-feature android:name="android.hardware.camera" android:required="false" />
+    <!-- From Android 11 on, an app finds speech engines only if it declares this. -->
+    <queries>
+        <intent>
+            <action android:name="android.intent.action.TTS_SERVICE" />
+        </intent>
+    </queries>
 
     <!-- `usesCleartextTraffic` follows the nodes' addresses. What the app remembers belongs to this phone: no backup takes it. -->
     <application

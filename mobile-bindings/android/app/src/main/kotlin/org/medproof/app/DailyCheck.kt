@@ -6,16 +6,23 @@ import android.app.job.JobScheduler
 import android.app.job.JobService
 import android.content.ComponentName
 import android.content.Context
+import org.medproof.app.leaflet.LeafletRenewal
 
 /** Checks the kept packs about once a day, also while the app is closed. No node learns which packs they are. */
 class DailyCheck : JobService() {
     private var renewal: Renewal? = null
+    private var leaflets: LeafletRenewal? = null
 
     override fun onStartJob(job: JobParameters): Boolean {
         val cabinet = Cabinet(this)
-        renewal = Renewal({ Medproof.of(this, it) }, cabinet, onConfirmed = { Notices.tell(this, cabinet.all()) }) { isComplete ->
-            Notices.tell(this, cabinet.all())
-            jobFinished(job, !isComplete)
+        val medproofOf = { network: String -> Medproof.of(this, network) }
+        val announce = { Notices.tell(this, cabinet.all()) }
+        renewal = Renewal(medproofOf, cabinet, onConfirmed = { announce() }) { isComplete ->
+            announce()
+            leaflets = LeafletRenewal(renewal?.reachable.orEmpty(), medproofOf, cabinet, Words.of(this).edition, announce) { areCurrent ->
+                jobFinished(job, !isComplete || !areCurrent)
+            }
+            leaflets?.run()
         }
         renewal?.go()
         return true
@@ -23,6 +30,7 @@ class DailyCheck : JobService() {
 
     override fun onStopJob(job: JobParameters): Boolean {
         renewal?.cancel()
+        leaflets?.cancel()
         return true
     }
 

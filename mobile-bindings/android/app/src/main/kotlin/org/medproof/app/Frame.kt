@@ -36,8 +36,7 @@ class Frame(context: Context, val words: Words, private val colours: Colours, ho
     fun show(screen: Screen, app: App, isMoved: Boolean) {
         val column = LinearLayout(context).apply {
             orientation = VERTICAL
-            // Lines of a length that the eye can follow, on a tablet as well.
-            val side = maxOf(dp(16), (resources.displayMetrics.widthPixels - dp(WIDEST)) / 2)
+            val side = context.sideMargin()
             if (!screen.isFullBleed) setPadding(side, dp(12), side, dp(40))
             describePane(screen.title(words))
         }
@@ -93,8 +92,9 @@ class Frame(context: Context, val words: Words, private val colours: Colours, ho
     }
 
     private fun dp(length: Int) = Math.round(length * density)
-
-    private companion object {
-        const val WIDEST = 640
-    }
 }
+
+/** Returns the side margin in pixels that keeps lines readable, on a tablet as well. */
+internal fun Context.sideMargin(): Int = resources.displayMetrics.run { Math.round(maxOf(16 * density, (widthPixels - MAX_LINE_DP * density) / 2)) }
+
+private const val MAX_LINE_DP = 640

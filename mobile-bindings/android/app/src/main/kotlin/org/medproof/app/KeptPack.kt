@@ -6,6 +6,7 @@ import org.medproof.Outcome
 import org.medproof.Purpose
 import org.medproof.Reading
 import org.medproof.app.answer.dispensedDayOf
+import org.medproof.app.leaflet.SavedLeaflet
 import java.util.Base64
 
 /** What became of a kept pack while nobody looked, and the label that says so. */
@@ -46,6 +47,8 @@ data class KeptPack(
     val confirmedDay: Long? = null,
     /** True if its holder did not get it on that day. [Cabinet] stores this separately, also for packs that are not kept. */
     val isDenied: Boolean = false,
+    /** Null until a node has proved its leaflet, or that it has none. */
+    val leaflet: SavedLeaflet? = null,
 ) {
     val isBad get() = overall == "do-not-use"
 
@@ -55,6 +58,12 @@ data class KeptPack(
 
     /** The medicine, or else its number. */
     fun name(words: Words): String = medicine?.inWords(words) ?: "${words["codeProduct"]} ${product ?: "–"}"
+
+    /** Returns the announcement of a leaflet change that its owner has not opened yet. */
+    fun leafletNews(words: Words): String? = leaflet?.news?.let { words[it.label, "medicine" to name(words)] }
+
+    /** Returns the pack to check again. */
+    fun toPack(): Pack = Pack(code, isCompared = true, purpose = purpose, network = network)
 
     /** Days until the last day of use; negative if that is over. */
     fun daysLeft(nowMs: Long): Long? = expiryDay?.let { it - nowMs / DAY_MS }
@@ -107,6 +116,7 @@ data class KeptPack(
         put("checkedMs", checkedMs).put("proof", Base64.getEncoder().encodeToString(proof)).put("news", news?.name).put("isSoonTold", isSoonTold)
         medicine?.run { put("medicine", JSONArray(listOf(english, chinese, strength, packSize))) }
         put("recall", recall?.toJson()).put("network", network).put("dispensedDay", dispensedDay).put("confirmedDay", confirmedDay)
+        put("leaflet", leaflet?.toJson())
         toString()
     }
 
@@ -143,6 +153,7 @@ data class KeptPack(
                 list("medicine")?.let { (english, chinese, strength, packSize) -> Medicine(english, chinese, strength, packSize) },
                 text("news")?.let(News::valueOf), optBoolean("isSoonTold"), optJSONObject("recall")?.let(Recall::fromJson),
                 optString("network"), day("dispensedDay"), day("confirmedDay"),
+                leaflet = optJSONObject("leaflet")?.let(SavedLeaflet::fromJson),
             )
         }
 

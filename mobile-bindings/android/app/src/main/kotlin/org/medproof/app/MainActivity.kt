@@ -19,6 +19,7 @@ class MainActivity : Activity(), App {
     override val medproof get() = Medproof.of(this)
     override val cabinet by lazy { Cabinet(this) }
     override val networks by lazy { Networks(this) }
+    override val words get() = frame.words
     private val picker = FilePicker(this)
     private val backGesture = BackGesture(this, ::back)
     private lateinit var frame: Frame

@@ -6,12 +6,15 @@ import android.os.Looper
 import org.medproof.Checker
 import org.medproof.ClientException
 import org.medproof.FileMemory
+import org.medproof.LeafletEdition
+import org.medproof.LeafletOutcome
 import org.medproof.LookupPolicy
 import org.medproof.Many
 import org.medproof.Outcome
 import org.medproof.ProductInfo
 import org.medproof.Purpose
 import java.io.File
+import java.util.concurrent.Callable
 import java.util.concurrent.ConcurrentHashMap
 import java.util.concurrent.Executor
 import java.util.concurrent.ExecutorService
@@ -25,6 +28,7 @@ class Medproof(val network: Network) {
     private val memory = FileMemory(file)
     private val worker = Executors.newSingleThreadExecutor()
     private val helper = Executors.newSingleThreadExecutor()
+    private val downloader = Executors.newSingleThreadExecutor()
     private val main = Handler(Looper.getMainLooper())
     private val names = ConcurrentHashMap<String, ProductInfo>()
     private val checker by lazy { open() }
@@ -34,6 +38,9 @@ class Medproof(val network: Network) {
 
     /** Does work without the checker: questions do not wait for it. */
     fun <T> beside(work: () -> T, then: (Result<T>) -> Unit) = on(helper, work, then)
+
+    /** Runs work on leaflets in order, on a thread of its own: checks do not wait for pictures. */
+    fun <T> download(work: () -> T, then: (Result<T>) -> Unit) = on(downloader, work, then)
 
     private fun <T> on(thread: Executor, work: () -> T, then: (Result<T>) -> Unit) {
         thread.execute {
@@ -72,6 +79,13 @@ class Medproof(val network: Network) {
         return checker.recalled(product, lot)?.let(::Recall)
     }
 
+    /** Fetches a leaflet between checks: a newer header from a concurrent one would make its proof stale. Only from [download]. */
+    fun leaflet(product: String, lot: String?, edition: LeafletEdition, saved: ByteArray?): LeafletOutcome =
+        worker.submit(Callable { checker.leaflet(product, lot, edition.language, edition.market, saved) }).get()
+
+    /** Fetches a leaflet's picture. Only from [download]. */
+    fun leafletPicture(hash: String): ByteArray? = checker.leafletPicture(hash)
+
     /** What is trusted. Only from [ask]. */
     fun trusted() = checker.anchor()
 
@@ -97,7 +111,7 @@ class Medproof(val network: Network) {
         /** A register was removed, or is found elsewhere now. What it is being asked still ends. */
         @Synchronized
         fun forget(network: String) {
-            shared.remove(network)?.run { listOf(worker, helper).forEach(ExecutorService::shutdown) }
+            shared.remove(network)?.run { listOf(worker, helper, downloader).forEach(ExecutorService::shutdown) }
         }
 
         /** Reads all registers again; `other` takes the place of its own. */

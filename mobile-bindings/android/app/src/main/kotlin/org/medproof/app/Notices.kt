@@ -9,10 +9,13 @@ import android.content.Context
 import android.content.Intent
 import android.content.pm.PackageManager
 import android.os.Build
+import org.medproof.app.leaflet.LeafletNews
 
 /** Tells a person about their packs while the app is closed. */
 object Notices {
     private const val CHANNEL = "packs"
+    private const val PACK_ID = 0
+    private const val LEAFLET_ID = 1
 
     /** Says what is new about each pack. What was said before is not said again. */
     fun tell(context: Context, packs: List<KeptPack>) {
@@ -24,13 +27,19 @@ object Notices {
         if (!isAllowed) return
         val shown = manager.activeNotifications.map { it.tag to it.notification.extras.getString(Notification.EXTRA_TEXT) }
         for (pack in packs) {
-            val text = words[(pack.news ?: continue).label, "medicine" to pack.name(words)]
-            if (pack.id to text !in shown) manager.notify(pack.id, 0, notification(context, words, text))
+            val news = pack.news?.let { words[it.label, "medicine" to pack.name(words)] }
+            val safetyChange = pack.leafletNews(words).takeIf { pack.leaflet?.news == LeafletNews.SAFETY }
+            for ((id, text) in listOf(PACK_ID to news, LEAFLET_ID to safetyChange)) {
+                if (text != null && pack.id to text !in shown) manager.notify(pack.id, id, notification(context, words, text))
+            }
         }
     }
 
     /** A person has seen them. */
     fun withdraw(context: Context) = context.service<NotificationManager>().cancelAll()
+
+    /** Removes the notification about a pack's leaflet. */
+    fun withdrawLeaflet(context: Context, packId: String) = context.service<NotificationManager>().cancel(packId, LEAFLET_ID)
 
     private fun notification(context: Context, words: Words, text: String): Notification {
         val open = Intent(context, MainActivity::class.java).setAction(Handed.MY_MEDICINES)

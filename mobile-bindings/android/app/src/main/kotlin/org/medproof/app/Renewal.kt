@@ -23,6 +23,9 @@ class Renewal(
     /** Registers whose nodes did not answer about one pack: the others would wait as long for nothing. */
     private val silent = mutableSetOf<String>()
 
+    /** The packs whose register has not failed to answer. */
+    val reachable: List<KeptPack> get() = packs.filter { it.network !in silent }
+
     /** Begins, or goes on with the next pack. */
     fun go() {
         if (isCancelled) return

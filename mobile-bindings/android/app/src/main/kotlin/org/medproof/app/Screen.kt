@@ -46,6 +46,10 @@ interface App {
     val medproof: Medproof
     val cabinet: Cabinet
     val networks: Networks
+    val words: Words
+
+    /** Returns true while the activity is being recreated, as when the phone is turned. */
+    fun isChangingConfigurations(): Boolean
 
     /** Checks with the register that a pack was checked with before; without a name, or after that was removed, with the usual one. */
     fun medproof(network: String?): Medproof

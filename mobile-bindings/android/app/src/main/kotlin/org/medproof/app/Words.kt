@@ -1,6 +1,7 @@
 package org.medproof.app
 
 import android.content.Context
+import org.medproof.LeafletEdition
 import org.medproof.Message
 import org.medproof.Messages
 import org.medproof.Reading
@@ -18,12 +19,15 @@ import java.util.Properties
  *
  * Labels whose key the patient page has too are its words; the app's own begin with `app.`.
  */
-class Words(language: String) {
+class Words(language: String, country: String = "") {
     /** `en` or `zh-Hans`. */
     val tag = if (language.startsWith("zh")) "zh-Hans" else "en"
     val messages = Messages(tag)
-    private val locale: Locale = if (tag == "en") Locale.UK else Locale.SIMPLIFIED_CHINESE
+    val locale: Locale = if (tag == "en") Locale.UK else Locale.SIMPLIFIED_CHINESE
     private val labels = Properties()
+
+    /** The leaflet edition to ask for. Its language may be one that the app itself lacks. */
+    val edition = LeafletEdition(if (tag == "en") language else tag, country)
 
     init {
         javaClass.getResourceAsStream("words-$tag.properties")!!.reader().use(labels::load)
@@ -76,7 +80,8 @@ class Words(language: String) {
         /** In the language that the person chose, else in the phone's. */
         fun of(context: Context): Words {
             val chosen = context.getSharedPreferences(SETTINGS, Context.MODE_PRIVATE).getString(LANGUAGE, null)
-            return Words(chosen ?: context.resources.configuration.locales[0].language)
+            val phone = context.resources.configuration.locales[0]
+            return Words(chosen ?: phone.toLanguageTag().substringBefore('-'), phone.country)
         }
 
         /** From now on in `language`. */

@@ -9,6 +9,7 @@ import java.net.HttpURLConnection
 import java.net.InetSocketAddress
 import java.net.Socket
 import java.net.URI
+import java.util.Base64
 import java.util.concurrent.CountDownLatch
 
 /** The demonstration node that the tests ask, and what its `demo.json` states. The file has tokens for its staff. */
@@ -45,12 +46,28 @@ object Demonstration {
 
     /** Recalls a lot, as the regulator. */
     fun recall(gtin: String, lot: String) {
-        val connection = URI("$node/v1/recalls").toURL().openConnection() as HttpURLConnection
+        post("/v1/recalls", JSONObject(mapOf("measure" to "recall", "product" to "1:$gtin", "lot" to lot)))
+    }
+
+    /** Publishes a leaflet for the product of `scan` as the regulator, and returns its version. */
+    fun publishLeaflet(scan: String, source: String, vararg fields: Pair<String, Any>): Int {
+        val request = JSONObject(mapOf("product" to scan.substring(5, 19), "language" to "en", "source" to upload(source.toByteArray())) + fields)
+        request.put("confirmation", post("/v1/leaflets/preview", request).getString("confirmation"))
+        return post("/v1/leaflets", request).getInt("version")
+    }
+
+    /** Wraps a file for [publishLeaflet]. */
+    fun upload(content: ByteArray) = JSONObject(mapOf("name" to "example", "content" to Base64.getEncoder().encodeToString(content)))
+
+    /** Sends a request as the regulator. */
+    fun post(path: String, body: JSONObject): JSONObject {
+        val connection = URI("$node$path").toURL().openConnection() as HttpURLConnection
         connection.doOutput = true
         connection.setRequestProperty("Content-Type", "application/json")
         connection.setRequestProperty("Authorization", "Bearer ${demo.getJSONObject("tokens").getString("regulator")}")
-        connection.outputStream.use { it.write(JSONObject(mapOf("measure" to "recall", "product" to "1:$gtin", "lot" to lot)).toString().toByteArray()) }
+        connection.outputStream.use { it.write(body.toString().toByteArray()) }
         check(connection.responseCode in 200..299) { "${connection.responseCode}: ${connection.errorStream?.reader()?.readText()}" }
+        return JSONObject(connection.inputStream.use { it.reader().readText() })
     }
 
     /** The register of the app, with a node that nobody can reach: the port is taken, and nothing listens there. */
@@ -60,7 +77,8 @@ object Demonstration {
     fun useNode(address: String) {
         val before = Medproof.of(RuntimeEnvironment.getApplication())
         // Two checkers must not write the same memory.
-        val idle = CountDownLatch(1)
+        val idle = CountDownLatch(2)
+        before.download({ idle.countDown() }) {}
         before.ask({ idle.countDown() }) {}
         idle.await()
         val own = before.network

@@ -13,9 +13,12 @@ internal object Labels {
 
     fun ofPage(language: String): Map<String, String> {
         val sources = File(System.getProperty("medproof.checkout"), "demo-web/src")
-        val folders = listOf("shared/card/words", "shared/answer/words", "shared/words", "patient/words", "patient/words/kept")
-        val files = folders.map { File(sources, "$it/$language.ts") }
-        return files.flatMap { LABEL.findAll(it.readText()) }.associate { it.groupValues[1] to it.groupValues[2].replace("\\\"", "\"") }
+        val folders = listOf("shared/card/words", "shared/answer/words", "shared/words", "patient/words", "patient/words/kept", "patient/words/screens")
+        val prefixes = folders.associateWith { "" } + ("shared/leaflet/words" to "leaflet.")
+        return prefixes.flatMap { (folder, prefix) ->
+            val labels = LABEL.findAll(File(sources, "$folder/$language.ts").readText())
+            labels.map { prefix + it.groupValues[1] to it.groupValues[2].replace("\\\"", "\"") }
+        }.toMap()
     }
 
     private val LABEL = Regex("^ {2}(\\w+): \"((?:[^\"\\\\]|\\\\.)*)\",$", RegexOption.MULTILINE)

@@ -148,10 +148,16 @@ class Person(intent: Intent? = null) : AutoCloseable {
 
     /** Saves a picture of the whole screen, as far down as it goes, where pictures are wanted. */
     fun picture(name: String) {
-        val folder = System.getProperty("medproof.pictures").orEmpty().ifEmpty { return }
+        if (System.getProperty("medproof.pictures").isNullOrEmpty()) return
         val root = layOut()
         val picture = Bitmap.createBitmap(root.width, root.height, Bitmap.Config.ARGB_8888)
         root.draw(Canvas(picture))
+        picture(name, picture)
+    }
+
+    /** Saves a picture of something other than the screen, where pictures are wanted. */
+    fun picture(name: String, picture: Bitmap) {
+        val folder = System.getProperty("medproof.pictures").orEmpty().ifEmpty { return }
         File(folder).mkdirs()
         File(folder, "app-$name.png").outputStream().use { picture.compress(Bitmap.CompressFormat.PNG, 100, it) }
     }

@@ -1,6 +1,7 @@
 package org.medproof.app.answer
 
 import android.os.SystemClock
+import org.medproof.LookupPolicy
 import org.medproof.Outcome
 import org.medproof.Purpose
 import org.medproof.app.KeptPack
@@ -24,11 +25,30 @@ class CheckResult(
     val keptAnswer: Outcome.Answered? = null,
 ) {
     val time: CheckTime = CheckTime()
+
+    /** Combines the verdicts with the user's replies about `pack`. */
+    fun facts(pack: Pack, isDenied: Boolean): Facts {
+        val answer = answers[pack.purpose ?: Purpose.HOLDER]
+        return Facts(
+            verdicts = answers.mapValues { it.value.verdict },
+            reading = answer?.reading ?: literalReading(pack.scan),
+            isCurrent = answer?.node != null,
+            failure = failure,
+            purpose = pack.purpose,
+            confirmedDay = pack.confirmedDay,
+            isDenied = isDenied,
+        )
+    }
+
+    companion object {
+        /** Returns the result of a check that could not run. */
+        fun notStarted(): CheckResult = CheckResult(emptyMap(), Failed.NO_START)
+    }
 }
 
 /** Checks a pack. If no node answers, only the proof of `kept` is reused: batch and expiry date always come from the scan. */
-fun Medproof.checkPack(pack: Pack, kept: KeptPack?): CheckResult {
-    val outcome = check(pack.scan, Purpose.HOLDER, pack.carried ?: kept?.proof)
+fun Medproof.checkPack(pack: Pack, kept: KeptPack?, lookup: LookupPolicy = LookupPolicy.BUCKET): CheckResult {
+    val outcome = check(pack.scan, Purpose.HOLDER, pack.carried ?: kept?.proof, lookup)
     var holder = outcome as? Outcome.Answered ?: return CheckResult(emptyMap(), Failed.of(outcome))
     // An opened file may be about another pack. It must not hide what is known about this one.
     if (pack.carried != null && kept != null && holder.node == null && holder.verdict.overall == "cannot-tell") {

@@ -12,13 +12,13 @@ fun codesInPhoto(context: Context, file: Uri): List<String> = bytesOf(context, f
 /** A photo in grey; nothing if the file is none. */
 fun greyOf(file: ByteArray): Grey? = decodePhoto(file)?.let(::greyOf)
 
-/** Decodes a photo, or returns null. One of more pixels than phones have memory for is made smaller while it is read. */
-fun decodePhoto(file: ByteArray): Bitmap? {
+/** Decodes a photo, or returns null. It is scaled down to `maxPixels` while it is read, and refused above `maxSourcePixels`. */
+fun decodePhoto(file: ByteArray, maxPixels: Long = MOST_PIXELS, maxSourcePixels: Long = Long.MAX_VALUE): Bitmap? {
     val size = BitmapFactory.Options().apply { inJustDecodeBounds = true }
     BitmapFactory.decodeByteArray(file, 0, file.size, size)
-    if (size.outWidth <= 0) return null
+    if (size.outWidth <= 0 || size.outWidth.toLong() * size.outHeight > maxSourcePixels) return null
     val options = BitmapFactory.Options().apply {
-        inSampleSize = generateSequence(1) { it * 2 }.first { size.outWidth.toLong() * size.outHeight / (it * it) <= MOST_PIXELS }
+        inSampleSize = generateSequence(1) { it * 2 }.first { size.outWidth.toLong() * size.outHeight / (it * it) <= maxPixels }
     }
     return BitmapFactory.decodeByteArray(file, 0, file.size, options)
 }

@@ -5,6 +5,7 @@ import android.os.Build
 import android.widget.TextView
 import org.medproof.Outcome
 import org.medproof.Purpose
+import org.medproof.Reading
 import org.medproof.app.App
 import org.medproof.app.Icon
 import org.medproof.app.KeptPack
@@ -16,13 +17,11 @@ import org.medproof.app.Screen
 import org.medproof.app.Words
 import org.medproof.app.answer.CheckResult
 import org.medproof.app.answer.Facts
-import org.medproof.app.answer.Failed
 import org.medproof.app.answer.Summary
 import org.medproof.app.answer.checkPack
 import org.medproof.app.answer.dayQuestion
 import org.medproof.app.answer.dispensedDayOf
 import org.medproof.app.answer.howRow
-import org.medproof.app.answer.literalReading
 import org.medproof.app.answer.mayBeTypo
 import org.medproof.app.answer.medicineTile
 import org.medproof.app.answer.proofLine
@@ -31,6 +30,7 @@ import org.medproof.app.answer.purposeRow
 import org.medproof.app.answer.savedLines
 import org.medproof.app.answer.summarize
 import org.medproof.app.answer.verdictPanel
+import org.medproof.app.leaflet.LeafletSource
 import org.medproof.app.report.Report
 import org.medproof.parseScan
 import org.medproof.scanCodes
@@ -59,7 +59,7 @@ class Answer(private var pack: Pack) : Screen() {
             told(words["checking"])
             return check(app)
         }
-        val facts = factsOf(result, app)
+        val facts = result.facts(pack, ids.any(app.cabinet::isDenied))
         val summary = summarize(words, facts, System.currentTimeMillis())
         val cause = panel(result, summary)
         nextStep(app, facts, summary)
@@ -77,16 +77,6 @@ class Answer(private var pack: Pack) : Screen() {
     override fun resume(app: App) {
         if (result?.time?.isStale == true) checkAgain()
     }
-
-    private fun factsOf(result: CheckResult, app: App) = Facts(
-        verdicts = result.answers.mapValues { it.value.verdict },
-        reading = answer?.reading ?: literalReading(pack.scan),
-        isCurrent = answer?.node != null,
-        failure = result.failure,
-        purpose = pack.purpose,
-        confirmedDay = pack.confirmedDay,
-        isDenied = ids.any(app.cabinet::isDenied),
-    )
 
     private fun Page.panel(result: CheckResult, summary: Summary): TextView? = verdictPanel(summary) {
         val proved = answer?.takeIf { it.verdict.axes.trust == "quorum" } ?: return@verdictPanel
@@ -130,6 +120,9 @@ class Answer(private var pack: Pack) : Screen() {
         primary?.let { main(words[it.label], it.run) }
         if (facts.isDenied) plain(words["notYoursBack"]) { reply(app, true) }
         menu {
+            facts.reading?.takeIf { it.products.isNotEmpty() && facts.verdict?.axes?.identifier != "unknown-product" }?.let { reading ->
+                row(words["readLeaflet"], Icon.LEAFLET) { app.go(leaflet(app, reading)) }
+            }
             if (facts.differs(Purpose.entries)) purposeRow(pack.purpose, ::choose)
             answer?.takeIf { it.verdict.axes.run { identifier == "registered" && level != "product" } }?.let { found ->
                 row(words["happened"], Icon.ROUTE) { app.go(journey(found)) }
@@ -144,6 +137,12 @@ class Answer(private var pack: Pack) : Screen() {
         // An unreadable code may be a person's, as on a wristband.
         val code = if (readings.isEmpty()) "" else answer?.code ?: pack.scan
         return Report(code, facts.verdict, answer?.proof, setOfNotNull("not-given-to-me".takeIf { facts.isDenied }))
+    }
+
+    private fun leaflet(app: App, reading: Reading): Screen {
+        val id = KeptPack.id(reading, network)
+        val lot = answer?.verdict?.axes?.lotLedger ?: app.cabinet.find(id)?.lot ?: reading.lot
+        return LeafletScreen(pack.copy(scan = answer?.code ?: pack.scan, network = network), id, reading.products, lot, ::medicine, result)
     }
 
     private fun journey(found: Outcome.Answered) =
@@ -174,7 +173,10 @@ class Answer(private var pack: Pack) : Screen() {
     }
 
     private fun keep(app: App) {
-        app.cabinet.keep(packToKeep() ?: return)
+        val kept = packToKeep() ?: return
+        app.cabinet.keep(kept)
+        val leaflet = LeafletSource(app.medproof(network), app.cabinet, kept, app.words.edition)
+        app.medproof(network).download({ leaflet.refresh(isNew = true) }) {}
         isKept = true
         redraw()
         if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.TIRAMISU) app.askPermission(POST_NOTIFICATIONS)
@@ -191,7 +193,7 @@ class Answer(private var pack: Pack) : Screen() {
         val checked = pack
         app.medproof(network).ask({ checkPack(checked, kept) }) { outcome ->
             isChecking = false
-            result = outcome.getOrElse { CheckResult(emptyMap(), Failed.NO_START) }
+            result = outcome.getOrElse { CheckResult.notStarted() }
             adopt(app, kept?.takeIf { it.id in ids })
             val question = answer?.let(::questionOf)
             if (question != null) host?.replace(question) else redraw()

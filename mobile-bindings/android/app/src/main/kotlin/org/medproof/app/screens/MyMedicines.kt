@@ -3,18 +3,21 @@ package org.medproof.app.screens
 import android.graphics.Typeface
 import org.medproof.app.App
 import org.medproof.app.KeptPack
-import org.medproof.app.Pack
 import org.medproof.app.Page
 import org.medproof.app.RECORDED
 import org.medproof.app.Renewal
 import org.medproof.app.Screen
 import org.medproof.app.Words
+import org.medproof.app.leaflet.LeafletNews
+import org.medproof.app.leaflet.LeafletRenewal
+import org.medproof.app.leaflet.products
 import org.medproof.app.shown
 
 /** The packs that a person keeps. They are checked whenever the list is opened, and only that check makes one green. */
 class MyMedicines : Screen() {
     private var doneLabel: String? = null
     private var renewal: Renewal? = null
+    private var leaflets: LeafletRenewal? = null
     private val confirmed = mutableSetOf<String>()
 
     override fun title(words: Words) = words["cabinetTitle"]
@@ -34,6 +37,7 @@ class MyMedicines : Screen() {
 
     override fun pause() {
         renewal?.cancel()
+        leaflets?.cancel()
         renewal = null
         confirmed.clear()
     }
@@ -56,6 +60,7 @@ class MyMedicines : Screen() {
                 if (RECORDED in pack.reasons) text(words.say(RECORDED).title)
                 pack.news?.let { text(words[it.label, "medicine" to pack.name(words)]) }
             }
+            pack.leafletNews(words)?.let { notice(it, colours.tone(if (pack.leaflet?.news == LeafletNews.SAFETY) "warn" else "note")) }
             val expiry = pack.expiryDay?.let { words.day(it.toUInt()) }
             pairs(listOfNotNull(
                 pack.serial?.let { words["codeSerial"] to shown(it) },
@@ -66,8 +71,11 @@ class MyMedicines : Screen() {
             val ageMs = now - pack.checkedMs
             hint(if (ageMs < 60_000) words["cabinetJustChecked"] else words["cabinetChecked", "age" to words.messages.age(ageMs.toULong())])
             // A screen reader says whose button it is.
-            plain(words["cabinetOpen"]) { app.go(Answer(Pack(pack.code, isCompared = true, purpose = pack.purpose, network = pack.network))) }
+            plain(words["cabinetOpen"]) { app.go(Answer(pack.toPack())) }
                 .contentDescription = "${words["cabinetOpen"]}: ${pack.name(words)}"
+            if (pack.products.isNotEmpty()) {
+                plain(words["readLeaflet"]) { app.go(LeafletScreen(pack)) }.contentDescription = "${words["readLeaflet"]}: ${pack.name(words)}"
+            }
             link(words["cabinetRemove"]) { remove(app, pack) }.contentDescription = "${words["cabinetRemove"]}: ${pack.name(words)}"
         }
     }
@@ -91,6 +99,8 @@ class MyMedicines : Screen() {
             redraw()
         }
         renewal = Renewal({ app.medproof(it) }, app.cabinet, onConfirmed = onConfirmed) { isComplete ->
+            leaflets = LeafletRenewal(renewal?.reachable.orEmpty(), { app.medproof(it) }, app.cabinet, app.words.edition, { redraw() })
+            leaflets?.run()
             renewal = null
             doneLabel = if (isComplete) null else "app.unconfirmed"
             redraw()

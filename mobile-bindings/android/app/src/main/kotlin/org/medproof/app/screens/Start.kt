@@ -56,9 +56,11 @@ class Start(private val saved: ByteArray? = null, private val isNoAnswer: Boolea
         val packs = app.cabinet.all()
         val news = packs.mapNotNull { pack -> pack.news?.let { words[it.label, "medicine" to pack.name(words)] } }
         val bad = packs.count { it.isUnusable }
-        if (news.isEmpty() && bad == 0) return
-        notice("", colours.tone("bad")) {
-            news.forEach { text(it) }
+        val leafletNews = packs.mapNotNull { it.leafletNews(words) }.distinct()
+        val isUrgent = news.isNotEmpty() || bad > 0
+        if (!isUrgent && leafletNews.isEmpty()) return
+        notice("", colours.tone(if (isUrgent) "bad" else "warn")) {
+            (news + leafletNews).forEach { text(it) }
             link(words["noticeBad", "count" to bad].takeIf { bad > 0 } ?: words["cabinetLink"]) { app.go(MyMedicines()) }
         }
     }
