@@ -96,17 +96,12 @@ impl ProvedLeaflets {
     }
 
     /// Returns the leaflet that names `lot`, or else the one for all lots.
+    ///
+    /// A lot with its own leaflet in any edition never gets a general one, because its formulation may differ.
     pub fn for_lot(&self, lot: Option<&Lot>) -> Option<(&LeafletEntry, &Document)> {
-        let mut general = None;
-        for leaflet @ (entry, _) in self.edition() {
-            if lot.is_some_and(|lot| entry.lots.contains(lot)) {
-                return Some(leaflet);
-            }
-            if entry.lots.is_empty() {
-                general = Some(leaflet);
-            }
-        }
-        general
+        let names_lot = |entry: &LeafletEntry| lot.is_some_and(|lot| entry.lots.contains(lot));
+        let has_own = self.list.entries.iter().any(names_lot);
+        self.edition().find(|(entry, _)| if has_own { names_lot(entry) } else { entry.lots.is_empty() })
     }
 }
 

@@ -20,7 +20,7 @@ use tsify::Tsify;
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Leaflet {
     /// `published`: this is the pack's leaflet. `none`: the product has no leaflet. `other-batches`: in this language and
-    /// market, only certain batches have one. `unknown-product`: the code is not on the ledger. All four are proved;
+    /// market, only other batches have one. `unknown-product`: the code is not on the ledger. All four are proved;
     /// `not-proved` says nothing.
     #[cfg_attr(
         feature = "typescript",
@@ -126,9 +126,9 @@ impl Leaflet {
         let Some(proved) = proved else { return result };
         for entry in &proved.list().entries {
             push_distinct(&mut result.editions, entry.into());
+            result.varies_by_batch |= !entry.lots.is_empty();
         }
         for (entry, document) in proved.edition() {
-            result.varies_by_batch |= !entry.lots.is_empty();
             for file in entry.photo.iter().chain(document.pictures()) {
                 push_distinct(&mut result.pictures, hex(&file.0));
             }

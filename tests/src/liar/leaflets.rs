@@ -69,6 +69,7 @@ pub fn leaflet_cases() -> Vec<LeafletCase> {
         honest(1, Some(LOT), "de", "published", Some((5, DOSE_EN))),
         honest(1, Some(OWN_LOT), "en-GB", "published", Some((3, OWN_LOT_DOSE))),
         honest(1, Some(LOT), "fr", "other-batches", None),
+        honest(1, Some(OWN_LOT), "zh", "other-batches", None),
         honest(3, Some(LOT), "en", "none", None),
         honest(UNKNOWN_PRODUCT, None, "en", "unknown-product", None),
         target.refused(vec![Fork, Honest], "trust.fork"),
