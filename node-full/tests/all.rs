@@ -25,6 +25,7 @@ mod cases;
 mod catalogue;
 mod cli;
 mod cli_fixture;
+mod cli_leaflets;
 mod cli_messages;
 mod cold_chain;
 mod contract_blocks;

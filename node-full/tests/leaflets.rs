@@ -101,7 +101,7 @@ async fn a_refusal_names_its_cause() {
     let chain = SupplyChain::new().await;
     for (change, cause) in [
         (json!({ "language": "cn" }), "`cn` is not a language"),
-        (json!({ "market": "China" }), "`China` is not a country"),
+        (json!({ "market": "ZH" }), "`ZH` is not a country"),
         (json!({ "source": upload("a.txt", "【Dose】One a day".as_bytes()) }), "does not state its language"),
         (json!({ "source": upload("a.txt", b"") }), "`a.txt` is empty"),
         (json!({ "source": upload("a.pdf", b"%PDF-1.7\n") }), "PDF"),
@@ -112,6 +112,32 @@ async fn a_refusal_names_its_cause() {
         let response = chain.post(MAKER, PREVIEW, &request("一日 1 片", change)).await;
         assert!(response.status.is_client_error() && response.text().contains(cause), "{cause}: {}", response.text());
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_preview_warns_of_likely_mistakes() {
+    let chain = SupplyChain::new().await;
+    let english = || upload("en.txt", "Amoxicillin\n【Dose】One a day".as_bytes());
+    publish(&chain, MAKER, request("一日 2 片", json!({}))).await;
+    publish(&chain, MAKER, request("一日 1 片\n【禁忌】过敏者禁用", json!({}))).await;
+    let warnings = async |dose, more| chain.ok(MAKER, PREVIEW, &request(dose, more)).await["warnings"].to_string();
+    assert_eq!(warnings("一日 1 片\n【禁忌】无\n【规 格】500MG", json!({})).await, "[]");
+    for (dose, more, expected) in [
+        ("一日 2 片", json!({}), "text of version 1 (zh-hans)"),
+        ("一日 1", json!({}), "missing: 禁忌"),
+        ("一次 500 mg\n【规格】1500 mg", json!({}), "than the registered 500 mg"),
+        ("一次 50?g", json!({}), "contains ?g"),
+        ("一日 3 片", json!({ "language": "en" }), "own language is zh-hans"),
+        ("一日 3 片", json!({ "market": "cn" }), "do not get this text: 2 (zh-hans)"),
+        ("", json!({ "source": upload("a.txt", "布洛芬片\n【规格】略".as_bytes()) }), "does not mention 阿莫西林"),
+        ("", json!({ "source": english(), "language": "en", "lots": ["L2"] }), "chosen batches: 2 (zh-hans)"),
+    ] {
+        let found = warnings(dose, more).await;
+        assert!(found.contains(expected), "{expected}: {found}");
+    }
+    publish(&chain, MAKER, request("", json!({ "source": english(), "language": "en", "lots": ["L2"] }))).await;
+    assert!(warnings("一日 3 片", json!({})).await.contains("publish it for them: L2"));
+    assert_eq!(read(&chain, GTIN, "L2").await.status, "other-batches");
 }
 
 /// Builds a request for a leaflet with this dose. The fields of `more` take precedence.

@@ -86,10 +86,10 @@ const SUBSTITUTIONS: [(&str, &str); 9] = [
     ("http://127.0.0.1:7410", "$NODE"),
 ];
 
-/// The commands that are expected to exit with a non-zero code, as (part of the command, exit code). The first needs
-/// interactive confirmation. The second gives a "do not use" verdict, as the manual says.
+/// The commands that are expected to exit with a non-zero code, as (part of the command, exit code). The first two need
+/// interactive confirmation. The third gives a "do not use" verdict, as the manual says.
 const EXIT_CODES: [(&str, u8); 3] =
-    [("leaflet.txt --lot", 2), ("medproof import stock.xlsx  ", 1), ("--purpose receiver", 4)];
+    [("leaflet.txt --lot", 1), ("medproof import stock.xlsx  ", 1), ("--purpose receiver", 4)];
 
 /// Shell functions that run each step and fail the test on an unexpected exit code.
 const PRELUDE: &str = r#"

@@ -26,6 +26,11 @@ impl ConfirmationArgs {
         }
     }
 
+    /// Returns true if the user agreed in advance, without seeing the question.
+    pub(super) const fn is_given(&self) -> bool {
+        self.yes
+    }
+
     /// Returns true if the user has agreed already, or can be asked.
     pub(super) fn is_possible(&self) -> bool {
         self.yes || is_interactive()

@@ -95,7 +95,7 @@ fn responses(document: &Value) -> InterfaceSummary {
 }
 
 fn offered<'a>(document: &'a Value, note: fn(&mut InterfaceExtractor<'a>, &str, &Value)) -> InterfaceSummary {
-    let mut routes = InterfaceExtractor { document, found: InterfaceSummary::default() };
+    let mut routes = InterfaceExtractor { document, found: InterfaceSummary::default(), enclosing: Vec::new() };
     for (path, item) in properties(&document["paths"]) {
         for (method, operation) in properties(item).filter(|(method, _)| METHODS.contains(&method.as_str())) {
             note(&mut routes, &format!("{} {path}", method.to_uppercase()), operation);
@@ -107,6 +107,8 @@ fn offered<'a>(document: &'a Value, note: fn(&mut InterfaceExtractor<'a>, &str, 
 struct InterfaceExtractor<'a> {
     document: &'a Value,
     found: InterfaceSummary,
+    /// The schemas around the current one. A recursive schema is expanded once.
+    enclosing: Vec<Value>,
 }
 
 /// Whether a value is part of a request or of a response. Adding a required request field breaks callers, and so does
@@ -170,6 +172,10 @@ impl InterfaceExtractor<'_> {
     }
 
     fn value(&mut self, path: &str, schema: &Value, direction: MessageDirection) {
+        if self.enclosing.contains(schema) {
+            return;
+        }
+        self.enclosing.push(schema.clone());
         let schema = self.resolved(schema);
         for (keyword, value) in properties(&schema) {
             match (keyword.as_str(), direction) {
@@ -198,6 +204,7 @@ impl InterfaceExtractor<'_> {
                 (_, MessageDirection::Response) => {}
             }
         }
+        self.enclosing.pop();
     }
 
     /// Returns the features and requirements of one variant of an `anyOf` or `oneOf` schema.

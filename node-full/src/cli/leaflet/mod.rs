@@ -3,10 +3,10 @@
 mod publish;
 mod show;
 mod text;
+mod withdraw;
 
 use super::{
     CommandContext,
-    confirm::ConfirmationArgs,
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
@@ -14,7 +14,7 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError, folder};
-use medproof_server::leaflets::types::{LeafletHistory, LeafletSummary, LeafletWithdrawal};
+use medproof_server::leaflets::types::{LeafletHistory, LeafletSummary};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -30,21 +30,9 @@ pub(crate) enum LeafletCommand {
     /// Verify and print a medicine's current leaflet.
     Show(show::ShowArgs),
     /// Withdraw a leaflet. The version that it replaced does not come back.
-    Withdraw(WithdrawArgs),
+    Withdraw(withdraw::WithdrawArgs),
     /// Save a leaflet's approved original, or its source file if it has none.
     Original(OriginalArgs),
-}
-
-/// A leaflet to withdraw.
-#[derive(Debug, Args)]
-pub(crate) struct WithdrawArgs {
-    #[command(flatten)]
-    leaflet: VersionArgs,
-    /// The role to act in, such as `hospital`; defaults to the first permitted role.
-    #[arg(long = "as", value_name = "ROLE")]
-    role: Option<String>,
-    #[command(flatten)]
-    confirmation: ConfirmationArgs,
 }
 
 /// An original to save.
@@ -84,19 +72,6 @@ impl LeafletCommand {
                 ))
             }
         }
-    }
-}
-
-impl WithdrawArgs {
-    fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
-        let (VersionArgs { product, number: version }, output) = (self.leaflet, &context.output);
-        let node = NodeClient::in_role(context, self.role.as_deref())?;
-        let name = DisplayNameResolver::new(context).product(&product);
-        self.confirmation
-            .require(|| output.phrase("leaflet.ask-withdraw", &[("version", &version), ("product", &name)]))?;
-        let role = self.role.as_deref().map(|role| ("as", role));
-        let receipt = node.post("/v1/leaflets/withdraw", role.as_slice(), &LeafletWithdrawal { product, version })?;
-        Ok(output.recorded("done.leaflet-withdraw", &[("version", &version), ("product", &name)], receipt))
     }
 }
 

@@ -11,7 +11,7 @@ use super::{
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
-use medproof_basics::{error::NodeError, text::printable};
+use medproof_basics::error::NodeError;
 use medproof_server::leaflets::types::{LeafletPreview, LeafletSummary, LeafletUpload, NewLeaflet, PublishedLeaflet};
 use serde_json::json;
 use std::{
@@ -34,7 +34,7 @@ pub(crate) struct PublishArgs {
     #[arg(long)]
     market: Option<String>,
     /// The batches that it applies to, separated by commas. The default is all batches.
-    #[arg(long = "lot", value_name = "LOT", value_delimiter = ',')]
+    #[arg(long = "lot", value_name = "LOT")]
     lots: Vec<String>,
     /// Tell patients who saved the medicine that its safety information changed.
     #[arg(long)]
@@ -51,26 +51,29 @@ pub(crate) struct PublishArgs {
     /// The role to act in, such as `hospital`; defaults to the first permitted role.
     #[arg(long = "as", value_name = "ROLE")]
     role: Option<String>,
+    /// With `--yes`, publish even if the preview has warnings.
+    #[arg(long)]
+    accept_warnings: bool,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
 }
 
 impl PublishArgs {
-    /// Without a terminal and without `--yes`, only prints the preview.
+    /// Only prints the preview if nobody can be asked, or if `--yes` would pass over a warning.
     pub(super) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let (output, node) = (&context.output, NodeClient::in_role(context, self.role.as_deref())?);
         let (mut request, role) = (self.request(output)?, self.role.as_deref().map(|role| ("as", role)));
         let response = node.post("/v1/leaflets/preview", role.as_slice(), &request)?;
         let preview: LeafletPreview = typed(&response)?;
         let mut lines = preview_lines(context, &preview);
-        if !self.confirmation.is_possible() {
-            lines.push(output.phrase("leaflet.not-published", &[]));
-            return Ok(CommandOutput { exit: 2, ..CommandOutput::lines(lines, response) });
+        let has_open_warnings = !preview.warnings.is_empty() && !self.accept_warnings;
+        if !self.confirmation.is_possible() || (self.confirmation.is_given() && has_open_warnings) {
+            let options = if has_open_warnings { "--yes --accept-warnings" } else { "--yes" };
+            lines.push(output.phrase("leaflet.not-published", &[("options", &options)]));
+            return Ok(CommandOutput { exit: 1, ..CommandOutput::lines(lines, response) });
         }
-        self.confirmation.require(|| {
-            eprintln!("{}", printable(&lines.join("\n")));
-            output.phrase("leaflet.ask-publish", &[("product", &preview.medicine)])
-        })?;
+        lines.push(output.phrase("leaflet.ask-publish", &[("product", &preview.medicine)]));
+        self.confirmation.require(|| lines.join("\n"))?;
         request.confirmation = Some(preview.confirmation);
         let PublishedLeaflet { version, recorded } = typed(&node.post("/v1/leaflets", role.as_slice(), &request)?)?;
         let mut lines = vec![
@@ -91,7 +94,7 @@ impl PublishArgs {
             product: self.product.clone(),
             language: self.leaflet_language.clone(),
             market: self.market.clone(),
-            lots: self.lots.clone(),
+            lots: self.lots.iter().flat_map(|lots| lots.split([',', '，', '、'])).map(String::from).collect(),
             safety_change: self.safety_change,
             source: read(&self.file)?,
             pictures: self.pictures.iter().map(&mut read).collect::<Result<_>>()?,

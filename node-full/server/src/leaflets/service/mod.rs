@@ -4,6 +4,7 @@ mod draft;
 mod edition;
 mod preview;
 pub(crate) mod read;
+mod warnings;
 
 pub(crate) use preview::preview;
 
