@@ -126,3 +126,20 @@ test("a first leaflet, a new version, a missed safety change and a withdrawal ar
   await announced("已撤回");
   await read(null, /已撤回.*暂无电子说明书/s);
 });
+
+test("a batch's own leaflet in another language ends the saved one, and the patient is led to it", OPTIONS, async (context) => {
+  const { gtin, scan } = await newProduct(node);
+  await publish(node, gtin, textSource("One a day."));
+  const page = await holding(context, scan);
+  await page.locator("#keep").click();
+  await hasSeen(page, 1);
+  await publish(node, gtin, upload("zh.txt", "示例说明书\n【用法用量】一日半片。"), { language: "zh-Hans", lots: ["WARD7"], safety_change: true });
+  await openList(page);
+  assert.equal(await openLeaflet(page, ".leaflet-news button"), "other-batches");
+  const shown = await page.locator(".reader").innerText();
+  assert.match(shown, /safety information may have changed.*another language or market/s);
+  assert.doesNotMatch(shown, /One a day|Read the printed leaflet/);
+  const choice = page.locator(".leaflet select");
+  await choice.selectOption({ label: await choice.locator("option", { hasText: /Chinese|中文/ }).textContent() });
+  await showsText(page, "一日半片");
+});

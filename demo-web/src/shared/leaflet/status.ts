@@ -44,7 +44,8 @@ function absenceLines({ text }: Locale, catalogue: Catalogue, answer: LeafletAns
   if (!answer) return [text.notLoaded, text.usePrinted];
   if (answer.status === "none") return [text.none, text.usePrinted];
   if (answer.status === "unknown-product") return [text.unknownProduct, text.usePrinted];
-  if (answer.status === "other-batches") return answer.lot === null ? [text.needsBatch, text.variesByBatch] : [text.otherBatches, text.usePrinted];
+  if (answer.status === "other-batches" && answer.lot === null) return [text.needsBatch, text.variesByBatch];
+  if (answer.status === "other-batches") return [text.otherBatches, answer.editions.length > 1 ? text.chooseEdition : text.usePrinted];
   const { code, title, detail, next } = sentence(catalogue, answer.reason ?? "leaflet.no-answer");
   // The advice of other codes is about packs.
   return code.startsWith("leaflet.") ? [title, detail, next] : [text.notVerified, title, text.usePrinted];

@@ -62,7 +62,7 @@ export const PUBLISH_MESSAGES = defineMessages({
   lots: ["Batch numbers", "批号"],
   lotsHint: ["Choose batches, or type their numbers with commas between them.", "可从列表中选择，或输入批号并用逗号分隔。"],
   lotsMissing: ["Enter at least one batch number", "请至少填写一个批号"],
-  safetyHint: ["Patients who saved this medicine are told that its safety information changed.", "已保存该药品的患者将收到安全性信息变更提醒。"],
+  safetyHint: ["Only patients who saved the leaflet of this language and market are told. Publish the change for the others too.", "仅提醒保存了该语言和市场说明书的患者。其他语言和市场请分别发布。"],
   tooLarge: ["{name} is larger than {most} MB. Choose a smaller file.", "{name} 超过 {most} MB，请选择较小的文件。"],
   totalTooLarge: ["Together the files are larger than {most} MB. Use smaller pictures or a smaller original.", "文件合计超过 {most} MB，请压缩插图或原件。"],
   unreadable: ["{name} could not be read. It may have changed or moved: choose it again.", "无法读取 {name}，文件可能已修改或移动，请重新选择。"],

@@ -54,10 +54,10 @@ export const english = {
   leafletSafety: "Safety change in the leaflet: {medicine}",
   leafletChanged: "The leaflet has changed: {medicine}",
   leafletFirst: "A leaflet is now available: {medicine}",
-  leafletWithdrawn: "The saved leaflet was withdrawn: {medicine}",
+  leafletWithdrawn: "The saved leaflet was withdrawn or no longer applies: {medicine}",
   leafletSafetyNote: "The safety information has changed since you last looked. Read it, and ask your pharmacist if you are unsure.",
   leafletChangedNote: "This leaflet has changed since you last looked.",
-  leafletWithdrawnNote: "The leaflet that you saved was withdrawn.",
+  leafletWithdrawnNote: "The leaflet that you saved was withdrawn or no longer applies to your batch. The safety information may have changed: ask your pharmacist.",
   leafletUnchecked: "Could not check for a new recall",
   dailySafetyChange: "The leaflet of one of your medicines has a safety change.",
 };

@@ -56,10 +56,10 @@ export const chinese: KeptWords = {
   leafletSafety: "说明书安全性信息有修订：{medicine}",
   leafletChanged: "说明书已更新：{medicine}",
   leafletFirst: "已发布电子说明书：{medicine}",
-  leafletWithdrawn: "已保存的说明书已撤回：{medicine}",
+  leafletWithdrawn: "已保存的说明书已撤回或不再适用：{medicine}",
   leafletSafetyNote: "自您上次查看后，安全性信息有修订。请仔细阅读，如有疑问请咨询药师。",
   leafletChangedNote: "自您上次查看后，说明书已更新。",
-  leafletWithdrawnNote: "您之前保存的说明书已撤回。",
+  leafletWithdrawnNote: "您之前保存的说明书已撤回或不再适用于本批次，安全性信息可能有修订，请咨询药师。",
   leafletUnchecked: "未能查询最新召回信息",
   dailySafetyChange: "您有药品的说明书修订了安全性信息。",
 };

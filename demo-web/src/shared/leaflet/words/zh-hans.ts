@@ -13,6 +13,7 @@ export const chinese: LeafletWords = {
   savedStatus: "这是{time} 保存的结果，此后可能有变化。",
   none: "该药品暂无电子说明书",
   otherBatches: "本批次暂无该语言和销售地区的说明书",
+  chooseEdition: "本批次可能有其他语言或销售地区的说明书，内容可能比纸质说明书新。请在此切换查看，或咨询药师。",
   needsBatch: "该药品的说明书因批次而异",
   unknownProduct: "该产品未登记，无法提供说明书",
   notLoaded: "未能加载说明书",

@@ -45,18 +45,10 @@ internal class LeafletStatus(private val words: Words, private val content: Leaf
 
             leaflet.status == "unknown-product" -> listOf(words["leaflet.unknownProduct"], advice)
 
-            leaflet.status == "other-batches" -> listOf(
-                words[
-                    if (content.lot ==
-                        null
-                    ) {
-                        "leaflet.needsBatch"
-                    } else {
-                        "leaflet.otherBatches"
-                    },
-                ],
-                advice,
-            )
+            leaflet.status == "other-batches" && content.lot == null -> listOf(words["leaflet.needsBatch"], advice)
+
+            leaflet.status == "other-batches" ->
+                listOf(words["leaflet.otherBatches"], if (leaflet.editions.size > 1) words["leaflet.chooseEdition"] else advice)
 
             reason.code.startsWith("leaflet.") -> listOf(reason.title, reason.detail, reason.next)
 
