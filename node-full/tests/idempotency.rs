@@ -100,6 +100,23 @@ fn product_requests() -> Vec<TestRequest> {
     ]
 }
 
+/// Builds the requests that publish and withdraw a leaflet. Its source file is on the ledger already, so each makes one
+/// event.
+async fn leaflet_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let confirmed = async |market: &str| {
+        let source = json!({ "name": "a.txt", "content": STANDARD.encode("【Dose】One a day") });
+        let mut body = json!({ "product": GTIN, "language": "en", "market": market, "source": source });
+        let preview = server.call("POST", "/v1/leaflets/preview", Some(token), &body.to_string()).await;
+        body["confirmation"] = preview.json()["confirmation"].take();
+        body
+    };
+    server.call("POST", "/v1/leaflets", Some(token), &confirmed("US").await.to_string()).await;
+    vec![
+        json_request("/v1/leaflets", "", confirmed("GB").await),
+        json_request("/v1/leaflets/withdraw", "", json!({ "product": GTIN, "version": 1 })),
+    ]
+}
+
 /// Builds the requests that admit a member, change roles and keys, and place an order.
 fn member_requests(chain_id: &Digest) -> Vec<TestRequest> {
     let key = |member, number| MemberKey::new(member, KeyNumber(number), &[number as u8; 32]);
@@ -435,6 +452,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
     calls.push(list);
     calls.extend(dispensing_requests(&server, &token).await);
     calls.extend(product_requests());
+    calls.extend(leaflet_requests(&server, &token).await);
     calls.push(settle);
     calls.extend(suspect_requests(&server, &token).await);
     calls.push(report_erasure(&server).await);

@@ -124,7 +124,12 @@ impl ThreeNodeFixture {
                 "lots/details" | "lots/packs" => {
                     requests.extend(self.lots.iter().skip(1).map(|lot| format!("{path}?{lot}")))
                 }
-                "recalled-lots" => {
+                // The demonstration's leaflets have no pictures.
+                "leaflets/picture" => {}
+                "leaflets/original" => {
+                    requests.push(format!("{path}?version=1&{}", self.lots[1].split('&').next().unwrap()))
+                }
+                "recalled-lots" | "leaflets" | "leaflets/proof" => {
                     requests.extend(self.lots.iter().map(|lot| format!("{path}?{}", lot.split('&').next().unwrap())))
                 }
                 "export/{list}" => requests
