@@ -4,6 +4,7 @@ use crate::{
     cli_fixture::{CliFixture, GTIN},
     cli_messages::{prints, run_on_terminal},
 };
+use serde_json::json;
 use std::fs;
 
 #[test]
@@ -29,6 +30,7 @@ fn leaflets_need_confirmation_and_recalls_come_first() {
     prints(&cli, &format!("recall add --product {GTIN} --lot L1"), 0, "Recalled");
     prints(&cli, &format!("{show} --lot L1"), 4, "DO NOT USE lot L1");
     prints(&cli, &show, 0, "DO NOT USE lot L1");
+    assert_eq!(cli.json(&["leaflet", "show", GTIN])["restrictions"], json!([{ "lot": "L1", "state": "recalled" }]));
 
     prints(&cli, &format!("leaflet withdraw {GTIN} 2"), 1, "get the one for all batches");
     prints(&cli, &format!("leaflet withdraw {GTIN} 2 --yes"), 0, "Withdrew version 2");

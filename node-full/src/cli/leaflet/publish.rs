@@ -36,7 +36,7 @@ pub(crate) struct PublishArgs {
     /// The batches that it applies to, separated by commas. The default is all batches.
     #[arg(long = "lot", value_name = "LOT")]
     lots: Vec<String>,
-    /// Tell patients who saved the medicine that its safety information changed.
+    /// Announce a safety change to patients who saved the leaflet in this language and market.
     #[arg(long)]
     safety_change: bool,
     /// The picture files that the text refers to.

@@ -55,7 +55,8 @@ impl ShowArgs {
         let inquiry = Inquiry::leaflet(&medicine.product.product, lot, language, market, None).map_err(refused)?;
         let leaflet = run(context, &node, inquiry)?.leaflet_result().ok_or_else(|| NodeError::new(Code::CliAnswer))?;
         if let Some(reason) = leaflet.reason {
-            return Ok(CommandOutput { exit: 6, ..CommandOutput::message(OutputMessage::new(reason), json!(leaflet)) });
+            let view = json!({ "leaflet": leaflet });
+            return Ok(CommandOutput { exit: 6, ..CommandOutput::message(OutputMessage::new(reason), view) });
         }
         let (names, restrictions) = (DisplayNameResolver::new(context), self.restrictions(&medicine));
         let mut lines = Vec::from_iter(restrictions.iter().map(|(lot, state)| {
@@ -75,7 +76,9 @@ impl ShowArgs {
             Some(_) => 0,
             None => 5,
         };
-        Ok(CommandOutput { exit, ..CommandOutput::lines(lines, json!(leaflet)) })
+        let restrictions = restrictions.iter().map(|(lot, state)| json!({ "lot": lot, "state": state }));
+        let view = json!({ "restrictions": Vec::from_iter(restrictions), "leaflet": leaflet });
+        Ok(CommandOutput { exit, ..CommandOutput::lines(lines, view) })
     }
 
     /// Replaces the scan of a pack or batch with its product and its registered lot.
