@@ -1,4 +1,4 @@
-//! Checks that the code samples in `docs/mobile.{en,zh}.md` match compiled sources line by line.
+//! Checks that the code samples in `docs/mobile.{en,zh}.md` and the READMEs match compiled sources line by line.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
@@ -33,6 +33,18 @@ fn doc_samples_match_compiled_code() {
                     "{page} shows other {language}: {block:#?}"
                 );
             }
+        }
+    }
+}
+
+#[test]
+fn readme_sample_matches_compiled_code() {
+    let source = lines(include_str!("../kotlin/samples/src/main/kotlin/org/medproof/samples/FirstCheck.kt"));
+    for page in ["../README.md", "../README.zh.md"] {
+        let blocks = blocks(&fs::read_to_string(page).unwrap(), "kotlin");
+        assert!(!blocks.is_empty(), "{page} shows no kotlin");
+        for block in blocks {
+            assert!(contains_block(&source, &block), "{page} shows other kotlin: {block:#?}");
         }
     }
 }

@@ -1,4 +1,4 @@
-// The examples in the README of the package, as they stand there: in a new project with the packed package, asking a demonstration node.
+// Runs the examples of the package's and the project's READMEs in a new project, against a demonstration node.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -30,8 +30,8 @@ withDemo(async (started) => {
 });
 
 /** The first example in a language. */
-function example(language) {
-  const [, text] = readme.match(new RegExp(`\n\`\`\`${language}\n([^]*?)\n\`\`\`\n`));
+function example(language, markdown = readme) {
+  const [, text] = markdown.match(new RegExp(`\n\`\`\`${language}\n([^]*?)\n\`\`\`\n`));
   return text;
 }
 
@@ -97,3 +97,28 @@ test("the React example runs in a new project from Vite's TypeScript template, b
     assert.deepEqual(errors, [], url);
   }
 });
+
+for (const name of ["README.md", "README.zh.md"]) {
+  const markdown = readFileSync(join(import.meta.dirname, "../../..", name), "utf8");
+
+  test(`the JavaScript of the project's ${name} prints what it promises`, { timeout: 60_000 }, () => {
+    const [, expected] = markdown.match(/(?:prints|输出) `([^`]+)`/);
+    put("front.mjs", example("js", markdown));
+    assert.equal(execFileSync(process.execPath, ["front.mjs"], { cwd: project, encoding: "utf8" }), `${expected}\n`);
+  });
+
+  test(`the HTML of the project's ${name} shows the promised seal`, { timeout: 60_000 }, async (context) => {
+    const [, expected] = markdown.match(/(?:The seal says|核验标识显示) `([^`]+)`/);
+    // The layout of the shop's zip file.
+    cpSync(join(process.env.MEDPROOF_SITE, "widget/v1"), join(project, "medproof/v1"), { recursive: true });
+    put("medproof/anchor.mpanchor", Buffer.from(here.node.demo.anchor, "base64"));
+    const html = example("html", markdown).replace("http://127.0.0.1:7410", here.node.url);
+    put("shop.html", `<!doctype html><meta charset="utf-8">${html}`);
+
+    const server = await serve({ "/": project }, undefined, { policy: "" });
+    const page = await here.browser.newPage();
+    context.after(() => page.close().then(server.close));
+    await page.goto(`${server.url}/shop.html`);
+    await page.locator("medproof-verify summary").first().getByText(expected).waitFor({ timeout: 30_000 });
+  });
+}
