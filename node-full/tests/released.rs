@@ -13,6 +13,8 @@ mod commands;
 mod data;
 #[path = "released/interface.rs"]
 mod interface;
+#[path = "released/pharmacy.rs"]
+mod pharmacy;
 #[path = "released/record.rs"]
 mod record;
 #[path = "released/routes.rs"]

@@ -1,5 +1,7 @@
 //! Compares a release's JSON responses with the current ones. A response may gain fields but must not lose any.
 
+use medproof_basics::clock::format_day;
+use medproof_tests::calendar;
 use serde_json::Value;
 
 /// Lists the paths where `now` lacks a field of `before` or has a different value.
@@ -11,7 +13,28 @@ pub(super) fn differences(before: &Value, now: &Value) -> Vec<String> {
 
 /// Removes the fields that change with the next block, the time of the request or the node's port.
 pub(super) fn without_volatile_fields(json: Value) -> Value {
-    without(json, &["age_ms", "height", "time_ms", "creationDate", "link", "fullUrl"])
+    without(json, &["age_ms", "height", "time_ms", "creationDate", "link", "fullUrl", "runs"])
+}
+
+/// Removes the state of each counted batch that has expired by today.
+pub(super) fn without_expired_states(mut json: Value) -> Value {
+    let today = format_day(calendar::today());
+    for balance in json.get_mut("balances").and_then(Value::as_array_mut).into_iter().flatten() {
+        if balance["expiry"].as_str().is_some_and(|expiry| *expiry < *today) {
+            *balance = without(balance.take(), &["is_usable", "state"]);
+        }
+    }
+    json
+}
+
+/// Removes the alerts that contracts have raised since the release, because stock has expired.
+pub(super) fn without_newer_alerts(mut now: Value, before: &Value) -> Value {
+    if let Some(alerts) = now.get_mut("alerts").and_then(Value::as_array_mut) {
+        // IDs start with the time, and the newest alert is first.
+        alerts
+            .retain(|alert| alert["cause"] != "contract" || alert["id"].as_str() <= before["alerts"][0]["id"].as_str());
+    }
+    now
 }
 
 /// Removes the named fields at every depth.

@@ -4,7 +4,7 @@ use super::data::{ReleaseFixture, text};
 use serde_json::Value;
 use std::fs;
 
-/// A client that authenticates to the running node with a machine token.
+/// A client that authenticates to the running node as a machine and a pharmacist.
 pub(super) struct ApiClient {
     agent: ureq::Agent,
     url: String,
@@ -15,7 +15,17 @@ impl ApiClient {
     pub(super) fn new(fixture: &ReleaseFixture) -> Self {
         let run: Value =
             serde_json::from_slice(&fs::read(fixture.data().join("run.json")).expect("read")).expect("JSON");
-        let token = fixture.json(&["token", "--subject", "his", "--staff", "machine", "--purpose", "TREAT"]);
+        let token = fixture.json(&[
+            "token",
+            "--subject",
+            "his",
+            "--staff",
+            "machine",
+            "--staff",
+            "pharmacist",
+            "--purpose",
+            "TREAT",
+        ]);
         Self {
             agent: ureq::Agent::config_builder().http_status_as_error(false).proxy(None).build().into(),
             url: text(&run["api"]),

@@ -1,7 +1,7 @@
 //! Runs the current binary on the data directory, backup, proofs and audit log of each release.
 
 use super::{
-    answers::{differences, without, without_volatile_fields},
+    answers::{differences, without, without_expired_states, without_newer_alerts, without_volatile_fields},
     api::ApiClient,
     external_releases, read, releases,
 };
@@ -54,6 +54,13 @@ fn restored_backup_gives_the_same_responses() {
 }
 
 #[test]
+fn recovered_continuous_backup_gives_the_same_responses() {
+    let recovered: Vec<_> = releases().into_iter().filter_map(ReleaseFixture::recover).collect();
+    assert!(!recovered.is_empty());
+    recovered.iter().for_each(ReleaseFixture::assert_usable);
+}
+
+#[test]
 fn saved_proofs_verify_at_their_time() {
     releases().into_iter().for_each(|release| ReleaseFixture::unpack(release).assert_proofs());
 }
@@ -76,15 +83,28 @@ fn external_release_data_passes_the_same_checks() {
 }
 
 impl ReleaseFixture {
-    fn unpack(release: PathBuf) -> Self {
-        let temp_dir = tempfile::tempdir().expect("a folder");
-        let mut tar = Command::new("tar");
-        let archive = ["node.tar.gz", "node.tar.xz"].map(|name| release.join(name)).into_iter().find(|at| at.exists());
-        tar.arg("-xf").arg(archive.expect("an archive")).arg("-C").arg(temp_dir.path());
-        assert!(tar.status().expect("tar runs").success());
-        let fixture = Self { release, temp_dir };
+    pub(super) fn unpack(release: PathBuf) -> Self {
+        let fixture = Self::extract(release, "node").expect("an archive");
         fixture.adjust_config();
         fixture
+    }
+
+    /// Recovers a node from the release's continuous backup, if it has one.
+    pub(super) fn recover(release: PathBuf) -> Option<Self> {
+        let fixture = Self::extract(release, "backup")?;
+        let [kit, code, backup] = ["kit/hospital.mpkit", "recovery-code.txt", "backup"].map(|name| fixture.file(name));
+        fixture.json(&["recover", "--kit", &kit, "--code-file", &code, "--from", &backup, "--force"]);
+        fixture.adjust_config();
+        Some(fixture)
+    }
+
+    fn extract(release: PathBuf, name: &str) -> Option<Self> {
+        let archives = ["gz", "xz"].map(|ending| release.join(format!("{name}.tar.{ending}")));
+        let archive = archives.iter().find(|path| path.exists())?;
+        let temp_dir = tempfile::tempdir().expect("a folder");
+        let status = Command::new("tar").arg("-xf").arg(archive).arg("-C").arg(temp_dir.path()).status();
+        assert!(status.expect("tar runs").success());
+        Some(Self { release, temp_dir })
     }
 
     /// Creates a new data directory for recording a release.
@@ -136,7 +156,7 @@ impl ReleaseFixture {
 
     /// Checks that `genesis.toml` still produces the released `genesis.bin`. Nodes that join the chain later start from
     /// `genesis.toml`.
-    fn assert_genesis(&self) {
+    pub(super) fn assert_genesis(&self) {
         let file = GenesisFile::load(&self.data().join("genesis.toml")).expect("read");
         assert_eq!(
             file.genesis().expect("a genesis").to_bytes(),
@@ -178,6 +198,16 @@ impl ReleaseFixture {
 
     /// Checks that the ledger opens (after a migration, if required), responds as before and accepts new events.
     fn assert_usable(&self) {
+        let node = self.upgrade_and_run();
+        self.assert_same_responses();
+        self.assert_accepts_new_events();
+        self.assert_moves_to_newest_rules();
+        node.stop();
+        self.assert_fsck_clean();
+    }
+
+    /// Takes an operator's steps after an upgrade, and starts the node.
+    pub(super) fn upgrade_and_run(&self) -> RunningNode {
         let checked = self.call(&["fsck"]);
         if String::from_utf8_lossy(&checked.stderr).contains("store.older-version") {
             self.json(&["migrate"]);
@@ -187,15 +217,14 @@ impl ReleaseFixture {
         if self.data().join("clock.json").exists() {
             self.json(&["clock", "confirm"]);
         }
-        let node = self.run();
+        self.run()
+    }
+
+    pub(super) fn assert_same_responses(&self) {
         self.assert_verdicts();
         self.assert_commands();
         self.assert_routes();
         self.assert_login();
-        self.assert_accepts_new_events();
-        self.assert_moves_to_newest_rules();
-        node.stop();
-        self.assert_fsck_clean();
     }
 
     pub(super) fn assert_fsck_clean(&self) {
@@ -226,7 +255,7 @@ impl ReleaseFixture {
         }
         for (scan, purpose, expected) in expected {
             let view = verdict(self, &scan, &purpose);
-            if has_expired(&view) {
+            if has_expired(&view) && !expected.contains(EXPIRED) {
                 // The lot has expired since the release, so expect the recorded reasons plus the expiry reason.
                 let mut reasons = reasons(&view);
                 let position = reasons.iter().position(|reason| reason == EXPIRED).expect("the expiry is a reason");
@@ -264,14 +293,16 @@ impl ReleaseFixture {
             let mut before = without_volatile_fields(
                 serde_json::from_str(&read(&self.release, &format!("answers/{file}"))).expect("JSON"),
             );
-            // The release counted its one quarantined pack as available, which was wrong.
-            if path == "/v1/stock/levels" {
+            // This release counted its one quarantined pack as available, which was wrong.
+            if path == "/v1/stock/levels" && self.release.ends_with("22be789") {
                 before["levels"][0]["packs"] = json!(before["levels"][0]["packs"].as_u64().expect("a count") - 1);
             }
             // Stock levels count only unexpired packs, so ignore the pack count once the lot has expired.
             let is_outdated = path == "/v1/stock/levels" && has_expired(&verdict(self, &scan("A1"), "holder"));
             let before = without(before, if is_outdated { &["packs"] } else { &[] });
-            assert_eq!(differences(&before, &api.get(path)), [""; 0], "{}: {path}", self.release.display());
+            let before = without_expired_states(before);
+            let now = without_newer_alerts(api.get(path), &before);
+            assert_eq!(differences(&before, &now), [""; 0], "{}: {path}", self.release.display());
         }
     }
 
@@ -297,16 +328,20 @@ impl ReleaseFixture {
         assert_eq!(self.json(&["query", &scan, "--purpose", "holder"])["overall"], "ok");
     }
 
-    /// Checks that the chain records an outside pack only after its validators have approved rules version 3.
+    /// Checks that the chain records an outside pack. An older chain first needs its validators to approve rules
+    /// version 3.
     fn assert_moves_to_newest_rules(&self) {
         let outside = format!("(01)09504000001537(17){}(10)A(21)A1", calendar::expiry_yymmdd());
         let (receive, request) =
             (["goods-in", "receive", "--name-en", "Example", "--pack-size", "1", &outside], self.file("rules.json"));
-        assert!(String::from_utf8_lossy(&self.call(&receive).stderr).contains("rules.event.kind"));
-        self.json(&["parameters", "change", "--rules-version", "3", "--for-approval", &request]);
-        self.json(&["approval", "sign", &request, "--yes"]);
-        self.json(&["approval", "send", &request, "--yes"]);
-        assert_eq!(self.json(&receive)["number"], 1);
+        let receipts = ApiClient::new(self).get("/v1/goods-in")["receipts"].as_array().expect("receipts").len();
+        if ["1e0e874", "22be789"].iter().any(|commit| self.release.ends_with(commit)) {
+            assert!(String::from_utf8_lossy(&self.call(&receive).stderr).contains("rules.event.kind"));
+            self.json(&["parameters", "change", "--rules-version", "3", "--for-approval", &request]);
+            self.json(&["approval", "sign", &request, "--yes"]);
+            self.json(&["approval", "send", &request, "--yes"]);
+        }
+        assert_eq!(self.json(&receive)["number"], receipts + 1);
         self.json(&["pack", "dispense", &outside]);
         assert_eq!(self.json(&["query", &scan("NEW1"), "--purpose", "holder"])["overall"], "ok");
     }

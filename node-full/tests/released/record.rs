@@ -37,13 +37,22 @@ const COMMANDS: [&[&str]; 13] = [
 ];
 
 /// The routes whose responses must stay the same in every later version.
-const ROUTES: [&str; 10] = [
+const ROUTES: [&str; 19] = [
     "/v1/medicines",
     "/v1/stock",
     "/v1/stock/levels",
     "/v1/wards",
     "/v1/recalls",
     "/v1/packs/opened",
+    "/v1/goods-in",
+    "/v1/stock/counted",
+    "/v1/stock/journal",
+    "/v1/stocktakes",
+    "/v1/purchase-orders",
+    "/v1/recalls/notices",
+    "/v1/catalogues",
+    "/v1/contracts",
+    "/v1/leaflets?product=09504000059101",
     "/epcis/events",
     "/epcis/queries",
     "/epcis/queries/quiet/subscriptions",
@@ -67,6 +76,7 @@ fn record() {
     fill(&fixture);
     fill_boxes(&fixture);
     fill_settings(&fixture);
+    fill_pharmacy(&fixture);
     write("account.json", fixture.json(&["account", "add", "--staff", "nurse", "Example Nurse"]).to_string());
     let mut expected = String::new();
     for serial in ["A1", "A2", "A3", "A4", "A5", "A6", "B1", "C1", "C2", "C3", "C4", "C5", "C6", "ZZ"] {
@@ -81,15 +91,30 @@ fn record() {
     write("answers.json", answers(&fixture));
     record_routes(&fixture, &release.join("answers"));
     fixture.json(&["audit", "export", "--out", &release.join("audit.log").display().to_string()]);
-    fixture.json(&["backup", &fixture.file("backup")]);
+    record_continuous_backup(&fixture, &release);
     node.stop();
+    fixture.json(&["backup", &fixture.file("backup")]);
     fixture.assert_fsck_clean();
     // Remove the file that ties the signing state to this directory, so that the validator can sign wherever the
     // archive is unpacked.
     fs::remove_file(fixture.data().join("signing/place")).expect("removed");
-    let mut tar = Command::new("tar");
-    tar.arg("-czf").arg(release.join("node.tar.gz")).arg("-C").arg(fixture.file("")).args(["node", "backup"]);
-    assert!(tar.status().expect("tar runs").success());
+    archive(&fixture.file(""), &["node", "backup"], &release.join("node.tar.gz"));
+}
+
+/// Archives a continuous backup with its kit and code. The node then turns it off, because its path is temporary.
+fn record_continuous_backup(fixture: &ReleaseFixture, release: &Path) {
+    let folder = fixture.file("continuous");
+    fs::create_dir(&folder).expect("made");
+    let kit = format!("{folder}/kit/hospital.mpkit");
+    let setup = fixture.json(&["backup", "setup", &format!("{folder}/backup"), "--kit", &kit]);
+    fs::write(format!("{folder}/recovery-code.txt"), text(&setup["recovery_code"])).expect("written");
+    archive(&folder, &["backup", "kit", "recovery-code.txt"], &release.join("backup.tar.gz"));
+    fixture.json(&["backup", "off"]);
+}
+
+fn archive(folder: &str, names: &[&str], to: &Path) {
+    let status = Command::new("tar").arg("-czf").arg(to).args(["-C", folder]).args(names).status();
+    assert!(status.expect("tar runs").success());
 }
 
 /// Runs all [`COMMANDS`] and returns their output as JSON.
@@ -167,6 +192,31 @@ fn fill_settings(fixture: &ReleaseFixture) {
     let subscription =
         json!({ "dest": "https://receiver.example/events", "stream": true, "signatureToken": "example" });
     api.post("/epcis/queries/quiet/subscriptions", "subscription", &subscription);
+}
+
+/// Adds an order, outside packs, counted stock, a stocktake, a recall notice, a catalogue, contracts and a leaflet.
+fn fill_pharmacy(fixture: &ReleaseFixture) {
+    let catalogue = fixture.file("catalogue.csv");
+    fs::write(&catalogue, "Name,GTIN\nGlucose,09504000059125\n").expect("written");
+    let leaflet = fixture.file("leaflet.txt");
+    fs::write(&leaflet, "Amoxicillin\n【Dose】One a day").expect("written");
+    let batch = format!("--lot B7 --expiry {}", calendar::expiry_date());
+    for line in [
+        "order create --supplier Example --number PO-1 --currency CNY --line 09504000059118=100@2.50",
+        &format!("goods-in receive --order PO-1 --name-zh 氯化钠注射液 --quantity 60 {batch} 09504000059118"),
+        &format!("goods-in receive --name-zh 布洛芬缓释胶囊 --pack-size 20 {batch} 81234560000000000017"),
+        "stock move --product 09504000059118 --lot B7 --quantity 10 --to 三病区",
+        "stock write-off --product 09504000059118 --lot B7 --quantity 1 --reason Broken",
+        "stock anchor",
+        "stocktake start",
+        "recall notice add --product 3:8123456 --lot B7 --class 2 --cause contaminated --issuer Example --reference R-7",
+        &format!("catalogue import {catalogue}"),
+        "contract enable shelf-life",
+        "contract enable three-way-match",
+        &format!("leaflet publish {GTIN} {leaflet} --in en --yes"),
+    ] {
+        fixture.json(&line.split(' ').collect::<Vec<_>>());
+    }
 }
 
 fn event() -> Value {

@@ -5,15 +5,16 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { after, test } from "node:test";
 
 const PRIVATE = /^ +(#private|private .*|protected .*);\n/gm;
 const today = dirname(createRequire(import.meta.url).resolve("@medproof/verify/package.json"));
 const released = join(process.env.MEDPROOF_VECTORS, "../released");
+const place = mkdtempSync(join(tmpdir(), "medproof-types-"));
+record(join(place, "current"));
 if (process.env.MEDPROOF_RECORD) record(join(process.env.MEDPROOF_RECORD, "npm-types"));
 const releases = readdirSync(released).filter((name) => existsSync(join(released, name, "npm-types")));
-const place = mkdtempSync(join(tmpdir(), "medproof-types-"));
 after(() => rmSync(place, { recursive: true }));
 
 // One thing is taken from the first release, or added to it: what the compiler says then, or nothing.
@@ -56,7 +57,7 @@ for (const release of releases) {
   const types = join(released, release, "npm-types");
   const folder = join(place, release);
   plain(types, join(folder, "before"));
-  write(join(folder, "today"), types, join(today, "dist"), exportsOf(today));
+  write(join(folder, "today"), types, join(place, "current"), exportsOf(today));
   const changes = release === "1e0e874" ? CHANGES : [];
   changes.forEach(([file, from, to], number) => {
     const changed = join(folder, "changed");
@@ -85,6 +86,7 @@ for (const release of releases) {
 /** Keeps today's types as those of a release. */
 function record(folder) {
   cpSync(join(today, "dist"), folder, { recursive: true, filter: (path) => !/\.(js|wasm)$/.test(path) });
+  cpSync(join(today, "messages"), join(folder, "messages"), { recursive: true, filter: (path) => !path.endsWith(".json") });
   cpSync(join(today, "package.json"), join(folder, "package.json"));
   for (const name of readdirSync(folder, { recursive: true }).filter((name) => name.endsWith(".d.ts"))) {
     writeFileSync(join(folder, name), readFileSync(join(folder, name), "utf8").replace(PRIVATE, ""));
@@ -144,6 +146,7 @@ function plain(from, to) {
   for (const name of readdirSync(from, { recursive: true }).filter((name) => name.endsWith(".d.ts"))) {
     const seen = readFileSync(join(from, name), "utf8")
       .replace(PRIVATE, "")
+      .replace("@medproof/verify/explain", `./${relative(dirname(name), "explain.js")}`)
       .replace(/^export declare function (\w+)(.*);$/gm, 'export declare const $1: { call$2 }["call"];');
     for (const [kind, text] of [["words", seen], ["shape", seen.replace(/"[^"\n]+"(?: \| "[^"\n]+")+/g, "string")]]) {
       mkdirSync(dirname(join(to, kind, name)), { recursive: true });
