@@ -59,6 +59,62 @@ fn a_backup_stops_claiming_completeness_before_the_node_stops_waiting_for_it() {
 }
 
 #[test]
+fn setup_on_a_replaced_disk_starts_a_new_backup() {
+    let mut hospital = Hospital::backed_up(SETUP);
+    let node = hospital.node.clone();
+    std::os::unix::fs::symlink("backup", hospital.path("link")).unwrap();
+    let cases = [(SETUP, true), (SETUP, false), ("backup setup link --kit safe/kit", true), (SYNCHRONOUS, true)];
+    for (pack, (line, is_running)) in cases.into_iter().enumerate() {
+        replace_disk(&hospital, &format!("dead-disk-{pack}"));
+        hospital.dispense(&node, pack);
+        if !is_running {
+            hospital.stop();
+        }
+        hospital.set_up(line);
+        hospital.process = None;
+        hospital.process = Some(run(&node));
+        assert_eq!(node.json("backup verify")["patients"], 1, "{line}");
+    }
+    hospital.stop();
+    let new = hospital.machine("new");
+    new.json(RECOVER);
+    let _process = run(&new);
+    assert_eq!(hospital.records(&new), cases.len());
+}
+
+#[test]
+fn a_share_that_returns_after_setup_does_not_stop_the_node() {
+    let mut hospital = Hospital::backed_up(SETUP);
+    let node = hospital.node.clone();
+    replace_disk(&hospital, "share");
+    hospital.set_up(SETUP);
+    hospital.stop();
+    fs::remove_dir_all(hospital.path("backup")).unwrap();
+    fs::rename(hospital.path("share"), hospital.path("backup")).unwrap();
+    let _process = run(&node);
+    hospital.dispense(&node, 0);
+}
+
+#[test]
+fn a_lost_synchronous_backup_must_be_given_up_before_setup() {
+    let mut hospital = Hospital::backed_up(SYNCHRONOUS);
+    let node = hospital.node.clone();
+    hospital.stop();
+    replace_disk(&hospital, "dead-disk");
+    assert_eq!(refusal(&node, SETUP), "node.backup.unreachable");
+    node.json("backup off --force");
+    hospital.set_up(SYNCHRONOUS);
+    let _process = run(&node);
+    hospital.dispense(&node, 0);
+    assert_eq!(node.json("backup verify")["completeness"], "complete");
+}
+
+fn replace_disk(hospital: &Hospital, old_name: &str) {
+    fs::rename(hospital.path("backup"), hospital.path(old_name)).unwrap();
+    fs::create_dir_all(hospital.path("backup")).unwrap();
+}
+
+#[test]
 fn full_backups_follow_the_schedule_and_old_ones_are_deleted() {
     let dir = tempfile::tempdir().unwrap();
     let node = NodeHandle::new(dir.path(), 1);

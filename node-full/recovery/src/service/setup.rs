@@ -76,7 +76,11 @@ impl BackupService {
 
     /// Returns the term in which to start writing to `repository`, or `None` if the node writes to it already.
     fn new_term(&self, repository: &Repository, new: &BackupSettings) -> Result<Option<u64>> {
-        let Some(last) = repository.segment_positions()?.pop() else { return Ok(Some(1)) };
+        let Some(last) = repository.segment_positions()?.pop() else {
+            // An empty repository may be a new disk at the old location. The current term then ends in it, and reusing
+            // that term would make those last segments look like another node's.
+            return Ok(Some(self.node.view().feed()?.map_or(1, |feed| feed.next.term + 1)));
+        };
         if repository
             .heartbeat()?
             .is_some_and(|head| head.state == WriterState::TurnedOff && head.next.term >= last.term)
@@ -85,7 +89,8 @@ impl BackupService {
         }
         let is_current = match self.progress.settings().filter(|_| recording_feed(&self.node.view()).is_ok()) {
             Some(old) => {
-                repository.is_original(&old.identity)? || (!old.synchronous && old.storage.url == new.storage.url)
+                repository.is_original(&old.identity)?
+                    || (!old.synchronous && is_same_location(&old.storage.url, &new.storage.url))
             }
             None => false,
         };
@@ -165,6 +170,12 @@ fn prepare_locations(data: &DataFolder, settings: &BackupSettings) -> Result {
         return Err(NodeError::new(Code::NodeKitTaken).with("path", settings.kit.display()));
     }
     Ok(())
+}
+
+/// Returns true if both URLs name one bucket or folder, also through a symbolic link.
+fn is_same_location(left: &str, right: &str) -> bool {
+    let resolve = |url| fs::canonicalize(local_folder(url)?).ok();
+    left == right || resolve(left).is_some_and(|folder| Some(folder) == resolve(right))
 }
 
 /// Creates a folder unless it exists, but not its parent, which may be a mistyped or unmounted share.
