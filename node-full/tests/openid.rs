@@ -11,7 +11,11 @@ use axum::{
 };
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use ed25519_dalek::{Signer, SigningKey};
-use medproof_basics::{clock::Clock, config::Config, folder::DataFolder};
+use medproof_basics::{
+    clock::Clock,
+    config::{Config, OpenIdConfig},
+    folder::DataFolder,
+};
 use medproof_ledger::node::{self, Node};
 use medproof_server::access::{PurposeOfUse, StaffRole};
 use ring::hmac;
@@ -32,10 +36,10 @@ struct OpenIdFixture {
 
 impl OpenIdFixture {
     async fn new() -> Self {
-        Self::with_issuer(str::to_owned).await
+        Self::with_settings(|_| {}).await
     }
 
-    async fn with_issuer(configured: impl FnOnce(&str) -> String) -> Self {
+    async fn with_settings(change: impl FnOnce(&mut OpenIdConfig)) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let issuer = format!("http://{}", listener.local_addr().expect("an address"));
         let responses = Arc::new(Mutex::new(HashMap::<String, Value>::new()));
@@ -50,8 +54,9 @@ impl OpenIdFixture {
         let folder = DataFolder::new(temp_dir.path().join("data"));
         node::init(&folder, "Hospital", jiff::Timestamp::now()).expect("made");
         let mut config = Config::load(&folder).expect("read");
-        config.login.openid_issuer = Some(configured(&issuer));
+        config.login.openid_issuer = Some(issuer.clone());
         config.login.openid_scopes = vec!["email".into(), "staff".into()];
+        change(&mut config.login);
         let node = Arc::new(Node::open(folder, config, Clock::wall()).expect("opened"));
         let setup = Self { server: TestNode::without_consensus(temp_dir, node), issuer, responses };
         setup.serve(DISCOVERY, setup.metadata());
@@ -101,7 +106,7 @@ impl OpenIdFixture {
         let parameters = self.parameters().await;
         let mut claims = json!({
             "iss": self.issuer, "sub": "7", "aud": "medproof", "exp": now_s() + 3_600, "nonce": parameters["nonce"],
-            "preferred_username": "anna",
+            "preferred_username": "anna", "iat": now_s(), "auth_time": now_s(),
         });
         let fields = claims.as_object_mut().unwrap();
         fields.extend(changes.as_object().unwrap().clone());
@@ -199,6 +204,33 @@ async fn id_token_must_match_the_login() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_provider_must_ask_for_credentials_again() {
+    let setup = OpenIdFixture::new().await;
+    let parameters = setup.parameters().await;
+    assert_eq!([&parameters["prompt"], &parameters["max_age"]], ["login", "0"]);
+    for changes in [
+        json!({ "auth_time": now_s() - 50 }),
+        json!({ "auth_time": null }),
+        json!({ "auth_time": "now" }),
+        json!({ "iat": null }),
+    ] {
+        assert_eq!(setup.login(changes.clone(), signed(1)).await, REFUSED, "{changes}");
+    }
+    let slow_clock = json!({ "iat": now_s() - 300, "auth_time": now_s() - 300 });
+    assert_eq!(setup.login(slow_clock, signed(1)).await, "Anna");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_setting_lets_the_provider_reuse_its_session() {
+    let setup = OpenIdFixture::with_settings(|login| login.openid_reuse_session = true).await;
+    let parameters = setup.parameters().await;
+    assert_eq!([parameters.get("prompt"), parameters.get("max_age")], [None, None]);
+    for auth_time in [json!(now_s() - 3_600), Value::Null] {
+        assert_eq!(setup.login(json!({ "auth_time": auth_time }), signed(1)).await, "Anna");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_account_stays_with_its_first_subject_until_it_is_unlinked() {
     let setup = OpenIdFixture::new().await;
     let login = |sub: &str, name: &str| setup.login(json!({ "sub": sub, "preferred_username": name }), signed(1));
@@ -239,7 +271,11 @@ async fn the_issuer_and_its_endpoints_need_tls_or_loopback() {
     }
     // The issuer URL does reach the mock provider, but it must be rejected: `localhost:80` is only its user info, and
     // the real host comes after the `@`.
-    let setup = OpenIdFixture::with_issuer(|issuer| issuer.replace("http://", "http://localhost:80@")).await;
+    let setup = OpenIdFixture::with_settings(|login| {
+        login.openid_issuer =
+            login.openid_issuer.take().map(|issuer| issuer.replace("http://", "http://localhost:80@"));
+    })
+    .await;
     let response = setup.begin().await;
     assert!(response.code() == REFUSED && response.text().contains("login.openid_issuer"), "{}", response.text());
 }

@@ -51,7 +51,10 @@ async function openProvider(t) {
 
 /** Logs in at the provider, and gives the consent that it asks for. */
 async function enter(t, name) {
-  const page = await openProvider(t);
+  return logInAtProvider(await openProvider(t), name);
+}
+
+async function logInAtProvider(page, name) {
   await page.locator('input[name="login"]').fill(name);
   await page.locator('input[name="password"]').fill("any");
   await page.locator('button[type="submit"]').click();
@@ -68,6 +71,15 @@ test("an account belongs to the first person of its name, until an administrator
   await chooseFromMenu(admin, "More for Anna", "Unlink single sign-on");
   await confirm(admin, "Unlink single sign-on");
   await heading(await enter(t, "anna/2"), "Dashboard");
+});
+
+test("after a logout, the next person in the same browser must log in as themselves", async (t) => {
+  for (const name of ["Early", "Late"]) await asked(node, "/v1/accounts", { name, staff: ["nurse"] }, node.demo.tokens.admin);
+  const page = await enter(t, "early");
+  await chooseFromMenu(page, "Early", "Log out");
+  await click(page, "Log in with your organisation’s account");
+  await logInAtProvider(page, "late");
+  await page.getByRole("button", { name: "Late" }).waitFor();
 });
 
 test("the login service's error is shown", async (t) => {

@@ -155,6 +155,10 @@ pub struct OpenIdConfig {
     pub openid_scopes: Vec<String>,
     /// A PEM file with the CA certificates for the OpenID provider. Defaults to the system's CA certificates.
     pub openid_authorities: Option<PathBuf>,
+    /// Whether the provider may log a user in from its own session, without asking for credentials. In a shared
+    /// browser, the next person can then log in as the previous one.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub openid_reuse_session: bool,
 }
 
 impl OpenIdConfig {
@@ -261,6 +265,7 @@ impl Default for OpenIdConfig {
             openid_claim: "preferred_username".into(),
             openid_scopes: vec!["openid".into(), "profile".into()],
             openid_authorities: None,
+            openid_reuse_session: false,
         }
     }
 }

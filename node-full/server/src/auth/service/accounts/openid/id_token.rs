@@ -9,6 +9,7 @@ use jsonwebtoken::{
 use medproof_basics::error::{NodeError, Result};
 use serde::Deserialize;
 use serde_json::{Map, Value};
+use std::time::Duration;
 
 /// The provider's published keys. Each is parsed separately, so that one key of an unknown type does not make the
 /// others unusable.
@@ -77,6 +78,19 @@ impl KeySet {
 }
 
 impl Claims {
+    /// Fails unless the user gave credentials at most `max_age` before the token was issued. Both times are the
+    /// provider's, so the node's clock does not matter.
+    pub(super) fn require_login_within(&self, max_age: Duration) -> Result {
+        let time_s = |claim: &str| {
+            let missing = || provider_error(format!("it sends no `{claim}`; see `login.openid_reuse_session`"));
+            self.others.get(claim).and_then(Value::as_f64).ok_or_else(missing)
+        };
+        if time_s("iat")? - time_s("auth_time")? > max_age.as_secs_f64() + ROUNDING_TOLERANCE_S {
+            return Err(provider_error("it reused an earlier login; log out there, and try again"));
+        }
+        Ok(())
+    }
+
     /// Applies the rules that OpenID Connect adds to those of a JWT.
     fn check(self, expected: &ExpectedClaims<'_>) -> Result<Self> {
         let is_only_audience = match &self.aud {
@@ -113,3 +127,6 @@ fn invalid(error: &Error) -> NodeError {
 }
 
 const CLOCK_TOLERANCE_S: u64 = 60;
+
+/// Allows for times in whole seconds, from two of the provider's servers.
+const ROUNDING_TOLERANCE_S: f64 = 2.0;

@@ -129,6 +129,7 @@ impl OpenIdClient {
                 ("code_challenge", &challenge),
                 ("code_challenge_method", "S256"),
             ])
+            .extend_pairs(if self.settings.openid_reuse_session { &[] } else { FRESH_LOGIN })
             .finish();
         let sign = if service.authorization_endpoint.contains('?') { '&' } else { '?' };
         let address = format!("{}{sign}{query}", service.authorization_endpoint);
@@ -141,13 +142,19 @@ impl OpenIdClient {
     /// Exchanges `code` with the provider and returns the identity in its ID token.
     pub(crate) fn identify(&self, code: &str, state: &str) -> Result<OpenIdIdentity> {
         let _permit = self.requests.try_acquire().map_err(|_| NodeError::new(Code::NodeBusy))?;
-        let begun =
-            self.lock().get_mut(state).filter(|pending| pending.is_live()).and_then(|pending| pending.begun.take());
-        let begun = begun.ok_or_else(|| NodeError::new(Code::AccessLoginOver))?;
+        let (begun, since) = self
+            .lock()
+            .get_mut(state)
+            .filter(|pending| pending.is_live())
+            .and_then(|pending| Some((pending.begun.take()?, pending.since)))
+            .ok_or_else(|| NodeError::new(Code::AccessLoginOver))?;
         let tokens = self.exchange(code, &begun)?;
         let AuthorizationRequest { service, nonce, .. } = begun;
         let expected = ExpectedClaims { issuer: &service.issuer, client: &self.settings.openid_client, nonce: &nonce };
         let claims = id_token::verify(&tokens.id_token, &self.get(&service.jwks_uri, None)?, &expected)?;
+        if !self.settings.openid_reuse_session {
+            claims.require_login_within(since.elapsed())?;
+        }
         let name = self.name(&claims, &service, &tokens.access_token)?;
         self.lock().remove(state);
         Ok(OpenIdIdentity { subject: OpenIdSubject { issuer: service.issuer, sub: claims.sub }, name })
@@ -290,6 +297,10 @@ pub(super) fn printable(text: &str) -> String {
     let is_plain = |c: char| c.is_ascii_graphic() || c.is_alphanumeric() || "，。：；！？、（）".contains(c);
     text.chars().take(MAX_SHOWN_CHARS).map(|c| if is_plain(c) { c } else { ' ' }).collect()
 }
+
+/// The parameters that make the provider ask for credentials, and report in `auth_time` when it did (OpenID Connect Core
+/// 1.0, section 3.1.2.1). The browser can remove them, so only that claim is evidence.
+const FRESH_LOGIN: &[(&str, &str)] = &[("prompt", "login"), ("max_age", "0")];
 
 /// Maximum duration of a login at the provider.
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(600);
