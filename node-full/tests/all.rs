@@ -120,4 +120,5 @@ mod vaccines;
 mod validators;
 mod verification;
 mod ward;
+mod without_proc;
 mod witnesses;

@@ -165,7 +165,7 @@ pub fn read_private(path: &Path) -> Result<Vec<u8>> {
     if mode & 0o077 != 0 {
         return Err(NodeError::new(Code::NodeKeyMode).with("path", path.display()).with("mode", format!("{mode:o}")));
     }
-    if Some(metadata.uid()) != current_uid() {
+    if metadata.uid() != rustix::process::geteuid().as_raw() {
         return Err(NodeError::new(Code::NodeKeyOwner).with("path", path.display()));
     }
     fs::read(path).map_err(|cause| NodeError::file(path, &cause))
@@ -185,11 +185,6 @@ pub fn read_toml<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
         let line = before.map(|before| format!("line {}: ", before.split('\n').count()));
         NodeError::contents(path, line.unwrap_or_default() + cause.message()).with_source(cause)
     })
-}
-
-/// Returns the user id of this process.
-fn current_uid() -> Option<u32> {
-    fs::metadata("/proc/self").ok().map(|metadata| metadata.uid())
 }
 
 /// Creates a file that only its owner can read. Returns false if the file already exists. If several writers race,

@@ -5,8 +5,17 @@ use medproof_basics::{
     error::{NodeError, Result},
     folder::{self, DataFolder},
 };
+use rustix::{
+    io::Errno,
+    process::{Pid, test_kill_process},
+};
 use serde::{Deserialize, Serialize};
-use std::{fs, net::SocketAddr, path::Path};
+use std::{
+    fs,
+    net::{SocketAddr, TcpStream},
+    path::Path,
+    time::Duration,
+};
 
 /// The contents of `run.json`.
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -49,7 +58,21 @@ impl RunningNodeInfo {
             return false;
         }
         let name = |process: &str| fs::read_to_string(Path::new("/proc").join(process).join("comm")).ok();
-        name(&self.pid.to_string()).is_some_and(|running| Some(running) == name("self"))
+        match name("self") {
+            Some(own_name) => name(&self.pid.to_string()) == Some(own_name),
+            // macOS has no `/proc`.
+            None => self.process_exists() && self.accepts_connections(),
+        }
+    }
+
+    fn process_exists(&self) -> bool {
+        let pid = i32::try_from(self.pid).ok().and_then(Pid::from_raw);
+        pid.is_some_and(|pid| test_kill_process(pid) != Err(Errno::SRCH))
+    }
+
+    fn accepts_connections(&self) -> bool {
+        let address = self.local.trim_start_matches("http://").parse();
+        address.is_ok_and(|address| TcpStream::connect_timeout(&address, CONNECT_TIMEOUT).is_ok())
     }
 
     /// Returns the run file, or an error if no node is running on `folder`.
@@ -77,3 +100,5 @@ impl RunningNodeInfo {
         let _ = fs::remove_file(folder.run_file());
     }
 }
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
