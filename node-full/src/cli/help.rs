@@ -5,6 +5,7 @@
 
 use super::{
     CliArgs,
+    help_groups::grouped,
     output::{OutputMessage, Printer},
 };
 use clap::{
@@ -14,12 +15,13 @@ use clap::{
 use medproof_basics::{code::Code, messages::Language};
 use std::{collections::BTreeMap, env, process::ExitCode, sync::LazyLock};
 
-/// Translates the help of `command` into `language`.
+/// Translates the help of the root command into `language`, and groups its subcommands.
 pub(super) fn localised(command: Command, language: Language) -> Command {
-    match language {
+    let translated = match language {
         Language::Chinese => chinese(command, true),
         _ => command,
-    }
+    };
+    grouped(translated, language)
 }
 
 /// Returns the help language from `--language`, falling back to `LANG`.

@@ -48,6 +48,7 @@ mod export;
 mod goods;
 mod goods_in;
 mod help;
+mod help_groups;
 mod import;
 mod init;
 mod join;

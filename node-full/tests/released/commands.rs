@@ -70,8 +70,10 @@ pub(super) fn transcript(command: &str) -> String {
 }
 
 fn subcommands(help: &str) -> impl Iterator<Item = &str> {
-    let listed = help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
-    listed.filter_map(|line| line.split_whitespace().next()).filter(|name| *name != "help")
+    // Commands are the only entries below the usage line that are indented by two spaces and start with a letter.
+    let entries = help.lines().skip_while(|line| !line.starts_with("Usage: ")).take_while(|line| *line != "Options:");
+    let names = entries.filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+    names.filter(|name| name.starts_with(char::is_lowercase) && *name != "help")
 }
 
 /// Parses the output of [`transcript`] into an [`InterfaceSummary`].
