@@ -9,7 +9,7 @@ import { withLiar } from "./liar.js";
 import { choose, codeRead, headline, home, picture, says } from "./person.js";
 import { isRead } from "./photographed.js";
 import { photographs } from "./photographs.js";
-import { code128, ean13, qrCode, squareMatrix } from "./symbols.js";
+import { code128, ean13, qrCode, squareMatrix, traceCode } from "./symbols.js";
 
 const here = withLiar();
 
@@ -116,6 +116,31 @@ test("one serial in two symbols of a kind is a copy, but not in two kinds, and a
   const bars = await code128(`]d201${here.gtin()}21GIVEN-OUT`);
   await give({ ...bars, height: 60, data: Uint8Array.from([...bars.data, ...bars.data]).fill(255, 20 * bars.width, 40 * bars.width) });
   assert.match(await codeRead(page), /GIVEN-OUT/);
+  await page.context().close();
+});
+
+test("every medicine in a photo is judged, also without a serial number", { timeout: 90_000 }, async () => {
+  const { ok_buyer: good, ok: dispensed } = here.liar.outcomes;
+  const batch = (lot) => qrCode(`https://id.example/01/${here.gtin()}/10/${lot}`);
+  const [pack, other] = [await squareMatrix(good.scan), await squareMatrix(dispensed.scan)];
+  const [healthy, recalled] = [await batch("LOT-7A"), await batch("LOT-RECALLED")];
+  const page = await here.open(["honest"]);
+  const give = async (symbols) => {
+    await home(page);
+    await page.locator("#photo").setInputFiles({ name: "packs.png", mimeType: "image/png", buffer: sheet(...symbols) });
+  };
+  for (const [symbols, count] of [[[pack, other, recalled], 3], [[pack, recalled], 2], [[healthy, recalled], 2], [[recalled, healthy, recalled], 2]]) {
+    await give(symbols);
+    await page.locator("#results .verdict.bad", { hasText: `of ${count} need` }).waitFor();
+    assert.match(await page.locator("#results li.bad").innerText(), /Recalled[^]*LOT-RECALLED/);
+  }
+  await give([pack, await ean13("9504009999996")]);
+  await page.locator("#results li.unknown", { hasText: "9504009999996" }).waitFor();
+  await give(await Promise.all(Array.from({ length: 10 }, (_, number) => batch(`LOT-${number}`))));
+  await page.locator("#results h2", { hasText: "of 10 need" }).waitFor();
+  // One Chinese box has both of these.
+  await give([await traceCode("81234560000000000017"), await ean13("6901234000030")]);
+  assert.match(await codeRead(page), /8123456/);
   await page.context().close();
 });
 

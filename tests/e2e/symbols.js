@@ -20,6 +20,9 @@ export const qrCode = (text) => write(text, "QRCode", "");
 /** The GS1-128 of a scan such as `]d201…`. */
 export const code128 = async (scan) => high(await write(bracketed(scan), "Code128", "gs1"));
 
+/** The barcode of a Chinese trace code. */
+export const traceCode = async (digits) => high(await write(digits, "Code128", ""));
+
 /** The barcode for a shop's till. */
 export const ean13 = async (digits) => high(await write(digits, "EAN13", ""));
 

@@ -78,7 +78,7 @@ function itemsOf(app: App, catalogue: Catalogue, { scans, answer, purpose, buyer
     const summary = asksTypo ? typoSummary(app, verdict) : withPrintedExpiry(app, summaryOf(app, catalogue, purpose, reading, [verdict, buyer?.[index] ?? verdict]), reading);
     const { tone, headline, lines: details } = withDenial(app.text, summary, read !== undefined && denied.has(packId(scan, read)));
     const lines = !reading && digitsIn(scan)?.result === "letters" ? [app.text.digitsOnly] : [headline, ...details];
-    const label = shortened(asksTypo ? scan : (number ?? scan));
+    const label = shortened(asksTypo ? scan : (number ?? (reading?.lot ? `${app.text.codeLot} ${reading.lot}` : scan)));
     const lots = (lotsOf: LotsLoader) => lotsNotice(app, reading, verdict, tone, lotsOf);
     const packs = reading ? [{ scan, label }] : [];
     const item = { tone, lines, product: reading?.products[0]?.replace(/^\d+:/, ""), label, lots, packs, ...(asksTypo && { unconfirmed: scan }) };

@@ -1,7 +1,7 @@
 import { button } from "../shared/fields.js";
 import type { App } from "./app.js";
-import { packId } from "./packs.js";
 import { isShopCode } from "./scan/digits.js";
+import { isMedicineCode, medicineCodes } from "./scan/medicine_codes.js";
 import { Superseded } from "./scan/scanner.js";
 
 /** Goes on with the code in a photo, or says that there is none. */
@@ -18,36 +18,18 @@ export async function codeInPhoto(app: App, photo: Blob, told: HTMLElement): Pro
   else if (!(await takeCodes(app, codes))) await app.take(codes.find((code) => !isShopCode(code)) ?? codes[0]);
 }
 
-/** Checks every pack among the codes of one picture. Returns false if there is none. */
+/** Checks every medicine among the codes of one picture. Returns false if there is none, or only shop barcodes. */
 export async function takeCodes(app: App, codes: string[]): Promise<boolean> {
-  const packs = [...(await packsIn(app, codes))];
+  const code = await packCodeIn(app, codes);
+  if (code === undefined) return false;
+  const packs = [...(await medicineCodes(app, codes))];
   if (packs.length > 1) {
     Object.assign(app.session, { codes: packs.map(([, code]) => code).join("\n"), hasScannedCodes: true });
     app.go("several");
     return true;
   }
-  const code = await packCodeIn(app, codes);
-  if (code) await app.take((await carriedIn(app, code)) ? code : (packs[0]?.[1] ?? code));
-  return code !== undefined;
-}
-
-/**
- * Returns one code for each pack, case or pallet, by a key that is the same in every picture.
- * A pack may carry its number in two kinds of symbol, and a case on two labels. A serial in two symbols of one kind is two packs.
- */
-export async function packsIn({ check }: App, codes: string[]): Promise<Map<string, string>> {
-  const packs = new Map<string, string>();
-  const symbols: string[] = [];
-  for (const code of codes) {
-    const read = await check.read(code).catch(() => null);
-    if (!read?.readings.some(({ serial, sscc }) => serial ?? sscc)) continue;
-    const id = packId(code, read);
-    const symbol = `${/^\]\w\w/.exec(code)?.[0] ?? ""} ${id}`;
-    const twins = read.readings.some(({ serial }) => serial) ? symbols.filter((earlier) => earlier === symbol).length : 0;
-    symbols.push(symbol);
-    packs.set(`${twins} ${id}`, code);
-  }
-  return packs;
+  await app.take((await carriedIn(app, code)) ? code : (packs[0]?.[1] ?? code));
+  return true;
 }
 
 /** The first code that is a pack's or holds a saved answer; others stand on every box. */
@@ -55,12 +37,10 @@ async function packCodeIn(app: App, codes: string[]): Promise<string | undefined
   for (const code of codes.filter((code) => !isShopCode(code))) {
     const [read, proof] = await Promise.all([app.check.read(code).catch(() => null), carriedIn(app, code)]);
     // Where the check cannot start, the next screen says so.
-    if (proof || read?.result !== "unreadable" || !NO_PACK.test(read.code ?? "")) return code;
+    if (proof || !read || isMedicineCode(read)) return code;
   }
   return undefined;
 }
-
-const NO_PACK = /not-a-medicine-code|no-key|link|symbology|empty|urn/;
 
 /** A shop's barcode is not the code to look for, and still leads to what is known about the product. */
 export function tellShopCode(app: App, code: string, told: HTMLElement): void {

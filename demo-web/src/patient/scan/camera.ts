@@ -3,12 +3,19 @@ import { type Scanner, Superseded } from "./scanner.js";
 /** Why there is no picture: the name of the label that says it. */
 export type CameraFault = "cameraRefused" | "cameraNone" | "cameraFault" | "scannerFault";
 
+/** The settings of the Image Capture API that the page uses. */
+interface Controls {
+  torch?: boolean;
+  zoom?: number;
+}
+
 /** The live picture of a camera, looked through for codes until `stop`. */
 export class Camera {
   readonly #video: HTMLVideoElement;
   readonly #scanner: Scanner;
   #stream: MediaStream | null = null;
   #isStopped = false;
+  #controls: Controls = {};
   #rest: Promise<void> = Promise.resolve();
 
   constructor(video: HTMLVideoElement, scanner: Scanner) {
@@ -58,8 +65,39 @@ export class Camera {
   }
 
   async light(isOn: boolean): Promise<void> {
+    await this.#apply({ torch: isOn });
+  }
+
+  hasZoom(): boolean {
+    return this.#zoomRange() !== undefined;
+  }
+
+  /** Doubles the magnification, or resets it. Returns false if the camera refuses. */
+  async zoom(isZoomed: boolean): Promise<boolean> {
+    const range = this.#zoomRange();
+    if (!range) return false;
+    // Phones count from 1, or from less with a wide-angle lens. Many webcams count from 100.
+    const normal = Math.max(1, range.min);
+    return this.#apply({ zoom: Math.min(range.max, isZoomed ? 2 * normal : normal) });
+  }
+
+  #zoomRange(): { min: number; max: number } | undefined {
     const [track] = this.#stream?.getVideoTracks() ?? [];
-    await track?.applyConstraints({ advanced: [{ torch: isOn } as MediaTrackConstraintSet] });
+    const { zoom } = (track?.getCapabilities?.() ?? {}) as { zoom?: { min: number; max: number } };
+    return zoom && zoom.max > Math.max(1, zoom.min) ? zoom : undefined;
+  }
+
+  /** Sends all controls together, because new constraints replace the earlier ones. */
+  async #apply(change: Controls): Promise<boolean> {
+    const [track] = this.#stream?.getVideoTracks() ?? [];
+    const controls = { ...this.#controls, ...change };
+    try {
+      await track?.applyConstraints({ advanced: [controls as MediaTrackConstraintSet] });
+      this.#controls = controls;
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   stop(): void {

@@ -23,7 +23,7 @@ addEventListener("message", async ({ data }: MessageEvent<Picture>) => {
 
 /** The codes in a picture. A photo without one that names a pack is looked at more closely, for a limited time. */
 async function codesIn({ id, picture, isPhoto }: Picture, tellCloser: () => void): Promise<string[]> {
-  let codes = await codesBy(picture, firstLook(picture.width, picture.height), isPhoto);
+  let codes = await codesBy(picture, firstLook(picture.width, picture.height));
   if (!isPhoto || !codes.every(isShopCode)) return codes;
   tellCloser();
   const begin = performance.now();
@@ -31,7 +31,7 @@ async function codesIn({ id, picture, isPhoto }: Picture, tellCloser: () => void
     // Lets the next picture's message in.
     await new Promise((resolve) => setTimeout(resolve));
     if (newest !== id || performance.now() - begin > (codes.length ? LONGEST_FOR_ANOTHER_MS : LONGEST_MS)) break;
-    const found = await codesBy(picture, look, true);
+    const found = await codesBy(picture, look);
     if (!found.every(isShopCode)) return found;
     if (found.length > 0) codes = found;
   }
@@ -39,14 +39,15 @@ async function codesIn({ id, picture, isPhoto }: Picture, tellCloser: () => void
 }
 
 /** The texts of the codes that one look finds: GS characters and symbology identifier are kept. */
-async function codesBy(picture: ImageBitmap, look: Look, isPhoto: boolean): Promise<string[]> {
+async function codesBy(picture: ImageBitmap, look: Look): Promise<string[]> {
   const pixels = drawn(picture, look);
   for (const change of look.contrast) changeContrast(pixels, change);
   const found = await readBarcodes(pixels, {
     formats: look.turn ? ["Code128", "EANUPC"] : ["DataMatrix", "QRCode", "Code128", "EANUPC"],
-    tryHarder: isPhoto,
-    // Beside a pack's code there may be a shop's, and links to anything.
-    maxNumberOfSymbols: 8,
+    // Without this, only a DataMatrix that crosses a centre line of the picture is found.
+    tryHarder: true,
+    // The reader's maximum. A lower one would leave packs of a large photo unchecked.
+    maxNumberOfSymbols: 255,
   });
   return distinctSymbols(found).map(({ symbologyIdentifier, bytes }) => `${symbologyIdentifier}${new TextDecoder().decode(bytes)}`);
 }

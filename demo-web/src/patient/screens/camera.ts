@@ -4,7 +4,8 @@ import { filled } from "../../shared/language.js";
 import type { App, Shown } from "../app.js";
 import { Camera } from "../scan/camera.js";
 import { isShopCode } from "../scan/digits.js";
-import { codeInPhoto, packsIn, takeCodes, tellShopCode } from "../take.js";
+import { medicineCodes } from "../scan/medicine_codes.js";
+import { codeInPhoto, takeCodes, tellShopCode } from "../take.js";
 
 /** The live picture of the camera. It stops as soon as a pack's code was read. */
 export function camera(app: App): Shown {
@@ -18,9 +19,10 @@ export function camera(app: App): Shown {
 export async function collect(app: App): Promise<Shown> {
   const { text, session } = app;
   const lines = session.codes.split("\n").map((line) => line.trim()).filter(Boolean);
-  const seen = await packsIn(app, lines);
+  const seen = await medicineCodes(app, lines);
   const add = async (codes: string[], told: HTMLElement) => {
-    const found = [...(await packsIn(app, codes))].filter(([id]) => !seen.has(id));
+    // The camera passes a box's shop barcode on the way to its own code.
+    const found = [...(await medicineCodes(app, codes.filter((code) => !isShopCode(code))))].filter(([id]) => !seen.has(id));
     for (const [id, code] of found) {
       seen.set(id, code);
       lines.push(code);
@@ -58,6 +60,7 @@ function viewfinder(app: App, onCodes: (codes: string[], told: HTMLElement) => P
   const run = () => {
     told.textContent = text.cameraLooking;
     if (looking.hasLight()) options.append(lightButton(app, looking));
+    if (looking.hasZoom()) options.append(zoomButton(app, looking));
     return looking.look((codes) => onCodes(codes, told));
   };
   return {
@@ -82,4 +85,16 @@ async function take(app: App, codes: string[], told: HTMLElement): Promise<boole
 function lightButton({ text }: App, looking: Camera): HTMLElement {
   let isOn = false;
   return button(text.light, "plain", () => void looking.light((isOn = !isOn)));
+}
+
+/** Zooms in at once, because a small code has too few pixels at the distance where a phone can focus. */
+function zoomButton({ text }: App, looking: Camera): HTMLElement {
+  let isZoomed = false;
+  const toggle = async (): Promise<void> => {
+    if (await looking.zoom(!isZoomed)) isZoomed = !isZoomed;
+    control.textContent = isZoomed ? text.zoomOut : text.zoomIn;
+  };
+  const control = button(text.zoomIn, "plain", () => void toggle(), "zoom");
+  void toggle();
+  return control;
 }

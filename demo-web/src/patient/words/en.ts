@@ -40,6 +40,8 @@ export const english = {
   cameraNone: "No camera was found. Choose a photo or type the code.",
   cameraFault: "The camera could not be started. Another app may be using it. Choose a photo or type the code.",
   scannerFault: "The scanner could not be started. Reload the page, or type the code.",
+  zoomIn: "Zoom in",
+  zoomOut: "Zoom out",
   light: "Light on or off",
 
   typeTitle: "Type the code from the pack",

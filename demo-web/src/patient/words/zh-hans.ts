@@ -41,6 +41,8 @@ export const chinese: PageWords = {
   cameraNone: "没有找到摄像头。请选择照片或输入码。",
   cameraFault: "无法打开摄像头，可能正被其他应用使用。请选择照片或输入码。",
   scannerFault: "无法启动扫码功能。请重新打开页面，或输入码。",
+  zoomIn: "放大画面",
+  zoomOut: "还原画面",
   light: "开灯或关灯",
 
   typeTitle: "输入药盒上的码",
