@@ -201,6 +201,7 @@ impl DemoYearGenerator {
         calendar.go_to(350).await?;
         self.suspicions().await?;
         calendar.pharmacy_on(354).await?.receive_infusions().await?;
+        calendar.pharmacy_on(355).await?.receive_trace_codes().await?;
         calendar.pharmacy_on(356).await?.use_infusions().await?;
         calendar.go_to(358).await?;
         self.recall().await?;

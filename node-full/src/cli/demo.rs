@@ -19,7 +19,9 @@ use medproof_basics::{
 use medproof_core::encoding::Message;
 use medproof_demo::{
     outcomes::outcomes,
-    patients, recallable,
+    patients,
+    pharmacy::sample_trace_code,
+    recallable,
     roles::{console_users, staff},
     year::{DemoSize, DemoYearGenerator},
 };
@@ -155,8 +157,8 @@ fn write_demo_file(node: &Node, year: &DemoYearGenerator) -> error::Result<()> {
     save(node, &demo)
 }
 
-/// Updates the node's URLs and anchor in `demo.json`, since they can change between runs. Also adds the pack to recall,
-/// which the files of earlier releases lack.
+/// Updates the node's URLs and anchor in `demo.json`, since they can change between runs. Also adds the samples
+/// that the files of earlier releases lack.
 fn update_connection_details(node: &Node, urls: &[String]) -> error::Result<()> {
     let path = node.folder().path().join(DEMO_FILE);
     let demo: std::result::Result<Map<String, Value>, _> = serde_json::from_slice(&folder::read(&path)?);
@@ -166,6 +168,7 @@ fn update_connection_details(node: &Node, urls: &[String]) -> error::Result<()> 
     demo.insert("fingerprint".into(), json!(anchor.fingerprint()));
     demo.insert("nodes".into(), json!(urls));
     demo.insert("recallable".into(), json!(recallable::find(node)?));
+    demo.insert("trace_code".into(), json!(sample_trace_code(node)?));
     save(node, &Value::Object(demo))
 }
 

@@ -13,6 +13,7 @@ export interface RecallablePack {
 /** The part of `/demo.json` that the start page uses. */
 export interface DemoFile {
   outcomes: Record<string, { scan: string } | undefined>;
+  trace_code?: string | null;
   recallable?: RecallablePack | null;
 }
 

@@ -8,7 +8,7 @@ import { namesOf } from "../medicine.js";
 import { PURPOSE, type SampleStatus } from "./sample_status.js";
 import type { DemoWords } from "./words/en.js";
 
-/** A medicine box with its DataMatrix. It is grey until it gets a verified status. */
+/** A medicine box with its DataMatrix or trace barcode. It is grey until it gets a verified status. */
 export class SampleBox {
   readonly element: HTMLElement;
   readonly #name: HTMLElement;
@@ -39,8 +39,13 @@ export class SampleBox {
   }
 
   async #drawCode(): Promise<void> {
-    const { gs1DataMatrix } = await import("../../shared/qr.js");
-    this.#code.append(await gs1DataMatrix(bracketed(this.scan)));
+    const { code128, gs1DataMatrix } = await import("../../shared/qr.js");
+    if (this.scan.startsWith("]d2")) {
+      this.#code.append(await gs1DataMatrix(bracketed(this.scan)));
+    } else {
+      const digits = this.scan.replace(/\d{5}(?=\d)/g, "$& ");
+      this.#code.append(await code128(this.scan), `${this.words.traceCode} `, element("span", {}, digits));
+    }
   }
 
   async #drawName(): Promise<void> {

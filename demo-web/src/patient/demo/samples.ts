@@ -15,8 +15,9 @@ export class Samples {
   readonly #recall: RecallControl | undefined;
   #latestRequest = 0;
 
-  constructor(private readonly app: App, words: DemoWords, { outcomes, recallable }: DemoFile) {
+  constructor(private readonly app: App, words: DemoWords, { outcomes, recallable, trace_code: traceCode }: DemoFile) {
     this.#boxes = OUTCOMES.flatMap((name) => (outcomes[name] ? [new SampleBox(app, words, name, outcomes[name].scan)] : []));
+    if (traceCode) this.#boxes.push(new SampleBox(app, words, "trace", traceCode));
     this.sections = [element("section", {}, element("h2", {}, words.samplesTitle), element("p", { class: "hint" }, words.samplesHint),
       element("div", { class: "samples" }, ...this.#boxes.map((box) => box.element)))];
     if (!recallable) return;

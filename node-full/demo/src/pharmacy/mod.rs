@@ -13,10 +13,12 @@ mod simulation;
 mod staff_client;
 mod supply;
 mod temperature;
+mod trace_codes;
 
 pub use formulary::{FormularyEntry, Scenario};
 pub(crate) use plan::end_of_month;
 pub use plan::{ClosingStock, PharmacyPlan};
+pub use trace_codes::sample_trace_code;
 
 use crate::{
     HOSPITAL,

@@ -7,6 +7,7 @@ export const english = {
   samplesTitle: "No pack at hand? Press one, or scan it from the screen",
   samplesHint: "Each box shows the current answer for a buyer.",
   sample: "Sample pack",
+  traceCode: "Trace code",
   checking: "Checking…",
   unchecked: "Not checked",
   recallTitle: "Recall a batch, and watch the answer change",

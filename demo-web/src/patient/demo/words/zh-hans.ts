@@ -9,6 +9,7 @@ export const chinese: DemoWords = {
   samplesTitle: "手边没有药？点一盒，或对着屏幕扫码",
   samplesHint: "药盒上显示的是购药前核验的当前结果。",
   sample: "示例药品",
+  traceCode: "药品追溯码",
   checking: "正在核验…",
   unchecked: "未能核验",
   recallTitle: "召回一个批次，看结果如何变化",
