@@ -6,7 +6,7 @@ import { launch } from "../packaging/npm/browser.js";
 import { faults } from "./axe.js";
 import { servePage, startLiar } from "./liar.js";
 import { measured } from "./measured.js";
-import { picture, visit } from "./person.js";
+import { picture, SIZES, visit } from "./person.js";
 import { tour } from "./tour.js";
 
 const LANGUAGES = { en: "en-GB", "zh-Hans": "zh-CN" };
@@ -26,50 +26,47 @@ after(async () => {
 });
 
 for (const [language, locale] of Object.entries(LANGUAGES)) {
-  for (const [look, more] of Object.entries({ light: {}, dark: { colorScheme: "dark" }, forced: { forcedColors: "active" } })) {
-    test(`axe finds nothing on any state, ${language}, ${look}`, { timeout: 240_000 }, async () => {
-      const page = await visit(browser, server.url, { locale, more: { ...more, bypassCSP: true } });
-      let states = 0;
-      await tour(page, liar, async (name) => {
-        assert.deepEqual(await faults(page), [], name);
-        await picture(page, `${language}-${look}-${name}`);
-        states += 1;
-      });
-      assert.ok(states >= 17, `${states} states`);
-      await page.context().close();
+  test(`every state passes axe in all colours, fits 320 px, and shows no raw text, ${language}`, { timeout: 480_000 }, async () => {
+    const page = await visit(browser, server.url, { locale, more: { bypassCSP: true } });
+    let states = 0;
+    await tour(page, liar, async (name) => {
+      for (const check of [checkTexts, checkColours, checkNarrow]) await check(page, language, name);
+      states += 1;
     });
-  }
-
-  test(`at 320 px, with text of twice the size, nothing is cut off or under 16 px, ${language}`, { timeout: 240_000 }, async () => {
-    for (const percent of [100, 200]) {
-      const page = await visit(browser, server.url, { locale, size: "narrow" });
-      await page.evaluate((size) => (document.documentElement.style.fontSize = `${size}%`), percent);
-      await tour(page, liar, async (name) => {
-        const { smallest, overflow, lowest, language: lang, title } = await page.evaluate(measured);
-        assert.ok(smallest >= 16, `${name}: ${smallest} px`);
-        assert.ok(overflow <= 0, `${name}: ${overflow} px too wide at ${percent} %`);
-        assert.ok(lowest >= 36, `${name}: something to press is ${lowest} px high`);
-        assert.equal(lang, language, name);
-        assert.match(title, / – MedProof$/, name);
-        await picture(page, `${language}-narrow-${percent}-${name}`);
-      });
-      await page.context().close();
-    }
+    assert.ok(states >= 17, `${states} states`);
+    await page.context().close();
   });
 }
 
-test("no screen shows a placeholder, a missing text or the other language's letters", { timeout: 240_000 }, async () => {
-  for (const [language, locale] of Object.entries(LANGUAGES)) {
-    const page = await visit(browser, server.url, { locale });
-    await tour(page, liar, async (name) => {
-      const shown = await page.evaluate(() => document.querySelector("main").innerText + [...document.querySelectorAll(".card-host")].map((host) => host.shadowRoot.textContent).join(""));
-      assert.doesNotMatch(shown, /\{\w+\}|undefined|null|NaN|\[object/, `${language} ${name}`);
-      assert.doesNotMatch(shown, /\b(overall|state|trust|axis|freshness|identifier)\.[a-z-]+/, `${language} ${name}`);
-      if (language === "en") assert.doesNotMatch(shown, /[\u4e00-\u9fff]/, name);
-    });
-    await page.context().close();
+async function checkTexts(page, language, name) {
+  const shown = await page.evaluate(() => document.querySelector("main").innerText + [...document.querySelectorAll(".card-host")].map((host) => host.shadowRoot.textContent).join(""));
+  assert.doesNotMatch(shown, /\{\w+\}|undefined|null|NaN|\[object/, name);
+  assert.doesNotMatch(shown, /\b(overall|state|trust|axis|freshness|identifier)\.[a-z-]+/, name);
+  if (language === "en") assert.doesNotMatch(shown, /[\u4e00-\u9fff]/, name);
+}
+
+async function checkColours(page, language, name) {
+  for (const [look, media] of Object.entries({ dark: { colorScheme: "dark" }, forced: { forcedColors: "active" }, light: {} })) {
+    await page.emulateMedia({ colorScheme: "light", forcedColors: "none", ...media });
+    assert.deepEqual(await faults(page), [], `${name}, ${look}`);
+    await picture(page, `${language}-${look}-${name}`);
   }
-});
+}
+
+async function checkNarrow(page, language, name) {
+  await page.setViewportSize(SIZES.narrow);
+  for (const percent of [200, 100]) {
+    await page.evaluate((size) => (document.documentElement.style.fontSize = `${size}%`), percent);
+    const { smallest, overflow, lowest, language: lang, title } = await page.evaluate(measured);
+    assert.ok(smallest >= 16, `${name}: ${smallest} px`);
+    assert.ok(overflow <= 0, `${name}: ${overflow} px too wide at ${percent} %`);
+    assert.ok(lowest >= 36, `${name}: something to press is ${lowest} px high`);
+    assert.equal(lang, language, name);
+    assert.match(title, / – MedProof$/, name);
+    await picture(page, `${language}-narrow-${percent}-${name}`);
+  }
+  await page.setViewportSize(SIZES.phone);
+}
 
 /** Presses Tab until the focus is on what `selector` names. */
 async function tabTo(page, selector) {

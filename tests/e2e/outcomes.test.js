@@ -16,8 +16,8 @@ withDemo((here) => ({ node, browser } = here));
 for (const size of ["phone", "desktop"]) {
   for (const [language, locale] of [["en", "en-GB"], ["zh-Hans", "zh-CN"]]) {
     test(`each outcome, ${size}, ${language}`, { timeout: 180_000 }, async () => {
+      const page = await visit(browser, node.url, { size, locale });
       for (const [name, { scan, purpose, overall, reasons: codes }] of Object.entries(node.demo.outcomes)) {
-        const page = await visit(browser, node.url, { size, locale });
         assert.equal(await check(page, scan, purpose), says(`overall.${overall}.${purpose}`, language), name);
         assert.deepEqual(await reasons(page), listed(codes, overall, purpose, language), name);
         // By whom, when and why comes after the answer.
@@ -29,8 +29,8 @@ for (const size of ["phone", "desktop"]) {
         assert.deepEqual(page.requests.filter((url) => !url.startsWith(node.url)), [], name);
         assert.deepEqual(page.complaints, [], name);
         await picture(page, `outcome-${language}-${size}-${name}`);
-        await page.context().close();
       }
+      await page.context().close();
     });
   }
 }

@@ -185,7 +185,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>-Xmx1g</argLine>
+          <!-- The tests end before the optimising compiler would pay off. -->
+          <argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <trimStackTrace>true</trimStackTrace>
           <!-- `KeptTest` is last: it recalls a lot whose packs the other tests want in order. -->
           <runOrder>reversealphabetical</runOrder>

@@ -30,7 +30,7 @@ use medproof_server::{
     replication,
 };
 use serde_json::json;
-use std::{process::Command, sync::Arc};
+use std::{env, process::Command, sync::Arc};
 
 struct ThreeNodeFixture {
     writer: TestNode,
@@ -91,7 +91,7 @@ impl ThreeNodeFixture {
     }
 
     /// Sends both nodes every `/v1` query that reads the ledger, and asserts that their responses are equal.
-    async fn compare(&self) -> usize {
+    async fn compare(&self, round: usize) -> usize {
         let mut requests = Vec::new();
         for path in ENDPOINTS
             .iter()
@@ -147,9 +147,7 @@ impl ThreeNodeFixture {
         }
         let mut answered = 0;
         for request in &requests {
-            let members: &[MemberId] =
-                if request.contains("code=") { &[HOSPITAL] } else { &[HOSPITAL, AUTHORITY, MemberId(14)] };
-            for member in members {
+            for member in self.members_for(request, round) {
                 let status = self.assert_same_response(*member, "GET", request, "").await;
                 assert!(
                     status == 200 || request.contains("code=") || status == 404 && request.contains("notices"),
@@ -170,6 +168,19 @@ impl ThreeNodeFixture {
         assert_eq!(self.assert_same_response(HOSPITAL, "POST", &check, &json!(self.scans).to_string()).await, 200);
         assert!(answered > 300, "{answered}");
         answered
+    }
+
+    /// Returns the members that send `request` in this round, from 0 to 2.
+    fn members_for(&self, request: &str, round: usize) -> &'static [MemberId] {
+        // The progress of one of the year's lots takes a query for each pack, the same ones for every member. Unless
+        // `MEDPROOF_EVERY_QUERY` is set, only the regulator asks for it, who sees all holders, and only in one round.
+        let is_progress = |lot: &String| request.strip_prefix("/v1/recalls/progress?") == Some(lot);
+        match self.lots.iter().skip(1).position(is_progress).filter(|_| env::var_os("MEDPROOF_EVERY_QUERY").is_none()) {
+            Some(lot) if lot % 3 == round => &[AUTHORITY],
+            Some(_) => &[],
+            None if request.contains("code=") => &[HOSPITAL],
+            None => &[HOSPITAL, AUTHORITY, MemberId(14)],
+        }
     }
 
     async fn assert_same_response(&self, member: MemberId, method: &str, path: &str, body: &str) -> u16 {
@@ -263,7 +274,7 @@ async fn reader_matches_node_with_local_index() {
     nodes.follow().await;
     assert_eq!(nodes.reader_status("/v1/stock").await, 503, "the writer is behind");
     nodes.copy().await;
-    let mut responses = nodes.compare().await;
+    let mut responses = nodes.compare(0).await;
 
     // Repeat with the data split over two servers and the database ahead of the reader.
     move_partition(&postgres, &second);
@@ -278,7 +289,7 @@ async fn reader_matches_node_with_local_index() {
     expected::rows(&postgres, &nodes.plain.node.view());
     nodes.replicator = nodes.writer.node.database().unwrap().writer().await.unwrap();
     let height = nodes.copy().await;
-    responses += nodes.compare().await;
+    responses += nodes.compare(1).await;
     for _ in 0..2 {
         nodes.replicator.prune(height).await.unwrap();
     }
@@ -288,7 +299,7 @@ async fn reader_matches_node_with_local_index() {
     );
     assert_eq!(nodes.reader_status("/v1/stock").await, 503, "its versions are gone");
     nodes.follow().await;
-    responses += nodes.compare().await;
+    responses += nodes.compare(2).await;
     expected::rows(&postgres, &nodes.plain.node.view());
     assert_eq!(second.rows("SELECT count(*) > 500 FROM medproof_rows.item"), ["t"]);
 
