@@ -47,8 +47,11 @@ export function copyYear(settings = "") {
 /** Starts `medproof demo` on new data with at least this many thousand packs. The pharmacy's year replaces 90 lots. */
 export const startLarge = (thousands) => run(mkdtempSync(join(tmpdir(), "medproof-demo-")), ["--lots", `${thousands + 90}`, "--plain"]);
 
-async function run(place, more) {
-  const node = await start(place, ["demo", "--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0", "--web-dir", process.env.MEDPROOF_SITE, ...more]);
+/** Starts the demonstration on new data, with the arguments of `cargo xtask demo`. */
+export const startAsTask = () => run(mkdtempSync(join(tmpdir(), "medproof-demo-")), [], process.env.MEDPROOF_DEMO_ARGUMENTS.split("\n"));
+
+async function run(place, more, command = ["demo", "--web-dir", process.env.MEDPROOF_SITE]) {
+  const node = await start(place, [...command, "--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0", ...more]);
   return { ...node, demo: JSON.parse(readFileSync(join(node.data, "demo.json"), "utf8")) };
 }
 
@@ -76,7 +79,7 @@ export async function start(place, command) {
 
 /** Waits for `run.json`, which the node writes when it serves. */
 async function ready(data, child) {
-  for (let waited = 0; waited < 240; waited += 1) {
+  for (const deadline = Date.now() + 300_000; Date.now() < deadline; ) {
     if (child.exitCode !== null) throw new Error(`the demonstration ended with ${child.exitCode}`);
     try {
       const { api } = JSON.parse(readFileSync(join(data, "run.json"), "utf8"));
@@ -84,7 +87,7 @@ async function ready(data, child) {
     } catch {
       // Not there yet.
     }
-    await pause(500);
+    await pause(50);
   }
-  throw new Error("the demonstration was not ready within two minutes");
+  throw new Error("the demonstration was not ready within five minutes");
 }

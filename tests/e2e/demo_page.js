@@ -10,7 +10,9 @@ export const PHONE = { width: 390, height: 844 };
 
 /** Waits until every box has its name, its verified caption and its DataMatrix. */
 export async function boxesDrawn(page) {
-  for (const part of ["strong span", ".caption svg", ".code svg"]) await page.locator(`.sample ${part}`).nth(SAMPLES.length - 1).waitFor();
+  await page.locator(".sample").nth(SAMPLES.length - 1).waitFor();
+  const count = await page.locator(".sample").count();
+  for (const part of ["strong span", ".caption svg", ".code svg"]) await page.locator(`.sample ${part}`).nth(count - 1).waitFor();
 }
 
 /** Opens the start page, and waits for its boxes. */

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { startWithSamples, withDemo } from "./demo.js";
+import { startAsTask, startWithSamples, withDemo } from "./demo.js";
 import { boxesDrawn, openStart, PHONE } from "./demo_page.js";
 import { codeRead, home } from "./person.js";
 
@@ -12,10 +12,10 @@ const ANSWERS = [["ok", "ok"], ["recalled", "bad"], ["absent", "bad"]];
 const MAX_BYTES = 150 * 1024;
 
 let here;
-withDemo((started) => { here = started; }, { begin: () => startWithSamples() });
+withDemo((started) => { here = started; }, { begin: process.env.MEDPROOF_WRITE_PAGES ? startAsTask : startWithSamples });
 
 async function startPage(locale) {
-  const page = await openStart(here.browser, here.node.url, { locale, viewport: { width: 1400, height: 920 } });
+  const page = await openStart(here.browser, here.node.url, { locale, viewport: { width: 1400, height: 1020 } });
   const screenshot = await page.screenshot();
   await page.context().close();
   return [screenshot];

@@ -57,17 +57,20 @@ thread_local! {
     static IS_QUIET: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Works like [`run`], and also passes each line of standard output to `on_line`.
+/// Works like [`run`], and also passes each line of standard output and standard error to `on_line`.
 pub(crate) fn run_reading(command: &mut Command, on_line: impl FnMut(&str)) -> Result {
     show(command);
-    let mut child = command.stdout(Stdio::piped()).spawn().map_err(|cause| not_started(command, &cause))?;
-    forward_lines(child.stdout.take(), on_line)?;
+    let (reader, writer) = std::io::pipe()?;
+    let spawned = command.stdout(writer.try_clone()?).stderr(writer).spawn();
+    // The command holds the pipe's writing ends, which must close before the reader sees the end.
+    command.stdout(Stdio::inherit()).stderr(Stdio::inherit());
+    let mut child = spawned.map_err(|cause| not_started(command, &cause))?;
+    forward_lines(reader, on_line)?;
     let status = child.wait()?;
     check(command, status)
 }
 
-fn forward_lines(pipe: Option<impl Read>, mut on_line: impl FnMut(&str)) -> Result {
-    let Some(pipe) = pipe else { return Ok(()) };
+fn forward_lines(pipe: impl Read, mut on_line: impl FnMut(&str)) -> Result {
     for line in BufReader::new(pipe).split(b'\n') {
         let line = line?;
         let line = String::from_utf8_lossy(&line);

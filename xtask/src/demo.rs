@@ -4,6 +4,7 @@
 use crate::parallel::with_background;
 use crate::steps::ProgressReporter;
 use crate::{Result, app, command, expect_no_arguments, paths, programs, setup, web};
+use std::{ffi::OsString, fs, path::Path};
 
 /// Builds the node and the pages, then runs a demo node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -13,20 +14,23 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     steps.next(|| with_background(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;
     // The node's last crates compile on a single core for a minute, so build the pages in parallel.
     let (node, pages) = steps.next(|| with_background(|| programs::build(programs::NODE), web::build))?;
-    steps.last("the demonstration: its year is made once, in a quarter of a minute, then the address is shown");
+    steps.last("the demonstration: its year is made once, in half a minute, then the address is shown");
+    let data = paths::target().join("demo");
+    if fs::read_to_string(data.join("demo.json")).is_ok_and(|samples| !samples.contains(r#""trace_code": ""#)) {
+        println!("  {} holds a smaller or older demonstration; delete it to get the whole one", data.display());
+    }
     let mut program = command::program(&node.display().to_string());
-    program.arg("--data").arg(paths::target().join("demo")).arg("demo").arg("--web-dir").arg(pages);
+    command::run(program.arg("--data").arg(data).args(node_arguments(&pages)).args(arguments))
+}
+
+/// Returns the node's arguments, without its data folder. `demo_task.test.js` starts a node with the same ones.
+pub(crate) fn node_arguments(pages: &Path) -> Vec<OsString> {
+    let mut arguments = vec!["demo".into(), "--web-dir".into(), pages.into()];
     let app = app::apk_path();
     if app.exists() {
-        program.arg("--android-app").arg(app);
+        arguments.extend(["--android-app".into(), app.into()]);
     }
-    // Use a smaller data set than the default, which would keep a newcomer waiting for another minute.
-    for (flag, count) in [("--lots", "20"), ("--products", "50")] {
-        if !arguments.iter().any(|argument| argument.starts_with(flag)) {
-            program.args([flag, count]);
-        }
-    }
-    command::run(program.args(arguments))
+    arguments
 }
 
 /// Runs the light client's terminal demo.

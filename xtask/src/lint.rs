@@ -1,4 +1,4 @@
-//! Linters for TypeScript, JavaScript and Python. `.oxlintrc.json` and `ruff.toml` list the legacy files that are
+//! Linters for TypeScript, JavaScript and Python. `.eslintignore` and `ruff.toml` list the legacy files that are
 //! exempt.
 
 use crate::setup::{self, Prerequisite};

@@ -14,6 +14,7 @@ mod demonstration;
 mod dist;
 mod faults;
 mod features;
+mod format;
 mod fuzz;
 mod install;
 mod junit;
@@ -26,6 +27,7 @@ mod parallel;
 mod paths;
 mod programs;
 mod reproduce;
+mod rust_tests;
 mod sbom;
 mod setup;
 mod size;
@@ -72,9 +74,16 @@ const TASKS: &[TaskDefinition] = &[
     },
     TaskDefinition {
         name: "test",
-        arguments: "[--long] [STAGE]...",
-        about: "run every check that a change must pass, or the named stages; --long adds the stages that take hours",
+        arguments: "[--all | --long] [STAGE]...",
+        about: "run the quick check, or the named stages; --all runs all that a change must pass, \
+            and --long adds the stages that take hours",
         run: test::task,
+    },
+    TaskDefinition {
+        name: "format",
+        arguments: "",
+        about: "format Rust, TypeScript and JavaScript",
+        run: format::task,
     },
     TaskDefinition {
         name: "bench",

@@ -19,7 +19,7 @@ pub(crate) const VECTORS: &str = "vectors";
 /// The name of the binary that runs the scans from bug reports through every client.
 pub(crate) const SCANS: &str = "scans";
 
-/// Builds all binaries that the test stages need. Otherwise a stage could have to wait for clippy to release cargo's
+/// Builds all binaries that the test stages need. Otherwise a stage could have to wait for rustdoc to release cargo's
 /// build lock.
 pub(crate) fn build_all() -> Result {
     [VECTORS, NODE, LIAR, SCANS].into_iter().try_for_each(|name| build(name).map(drop))

@@ -100,6 +100,11 @@ impl TestRun {
         Ok(cases)
     }
 
+    /// Records a skipped test that no runner's output names.
+    pub(crate) fn skip(&mut self, name: &str, reason: &str) {
+        self.tally.skip(name, reason);
+    }
+
     /// Runs a cargo command through [`Self::check`].
     pub(crate) fn cargo(&mut self, arguments: &[&str]) -> Result<StageOutcome> {
         self.check(command::cargo().args(arguments))

@@ -15,13 +15,17 @@ pub(crate) struct TestCounts {
 }
 
 impl TestCounts {
-    /// Parses one line of output from cargo, Node (TAP), Python (verbose), Swift, JUnit or Maven. Other lines are
-    /// ignored.
+    /// Parses one line of output from cargo, nextest, Node (TAP), Python (verbose), Swift, JUnit or Maven. Other
+    /// lines are ignored.
     pub(crate) fn read(&mut self, line: &str) {
         if let Some((name, reason)) = skip_in(line.trim()) {
             self.skip(name, reason);
         } else if let Some(name) = line.strip_prefix("test ").and_then(|rest| rest.strip_suffix(" ... FAILED")) {
             self.failures.insert(name.to_owned());
+        } else if let Some(rest) = line.trim_start().strip_prefix("FAIL [") {
+            self.failures.extend(rest.rsplit(' ').next().map(str::to_owned));
+        } else if let Some(counts) = line.trim_start().strip_prefix("Summary [") {
+            counts.split([':', ',', '(']).for_each(|part| self.count(part));
         } else if let Some(counts) = line.strip_prefix("test result: ") {
             counts.split([';', '.']).for_each(|part| self.count(part));
         } else if let Some(counts) = line.strip_prefix("OK (").or_else(|| line.strip_prefix("FAILED (")) {
@@ -61,7 +65,11 @@ impl TestCounts {
             | ["#", "pass", passed]
             | ["Ran", passed, "test" | "tests", "in", _]
             | ["[", passed, "tests", "successful", "]"] => self.passed += number(passed),
-            [failed, "failed"] | ["#", "fail" | "cancelled", failed] | ["[", failed, "tests", "failed", "]"] => {
+            [failed, "failed"]
+            | [failed, "timed", "out"]
+            | [failed, "exec", "failed"]
+            | ["#", "fail" | "cancelled", failed]
+            | ["[", failed, "tests", "failed", "]"] => {
                 self.failed += number(failed);
             }
             ["Test", "Case", _, "passed", ..] => self.passed += 1,
@@ -143,6 +151,17 @@ mod tests {
             "test tally::tests::five_passed ... ok",
         ]);
         assert_eq!(tally.to_string(), "28 passed, 3 failed, 0 skipped");
+    }
+
+    #[test]
+    fn nextest_is_counted_by_its_summary() {
+        let mut tally = tally(&[
+            "        FAIL [   0.004s] ( 9/12) medproof-node::all http::broken",
+            "    test result: FAILED. 0 passed; 1 failed; 0 ignored",
+            "     Summary [  81.226s] 12 tests run: 9 passed (6 slow, 1 leaky), 2 failed, 1 timed out, 70 skipped",
+        ]);
+        tally.skip_passed("http::broken", "nginx is absent");
+        assert_eq!(tally.to_string(), "9 passed, 3 failed, 0 skipped");
     }
 
     #[test]

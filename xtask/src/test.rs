@@ -1,37 +1,42 @@
-//! `cargo xtask test`: every check that a change must pass.
+//! `cargo xtask test`: the quick check, and with `--all` everything that a change must pass.
 
-use crate::parallel::{cores, with_background};
+use crate::parallel::with_background;
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun, TestStage};
 use crate::{
-    Result, advisories, all_passed, app, bench, bindings, clients, command, cover, debian, faults, features, fuzz,
-    install, lint, miri, npm, paths, programs, reproduce, vectors, web, witness,
+    Result, advisories, all_passed, app, bench, bindings, clients, command, cover, debian, faults, features, format,
+    fuzz, install, lint, miri, npm, paths, programs, reproduce, rust_tests, vectors, web, witness,
 };
-use std::{env, process::Command};
+use std::process::Command;
 
-/// The stages that take only seconds. They run first.
+/// The quick check, with cheap failures first. It needs only the demonstration's tools and Chromium.
 const QUICK_STAGES: &[TestStage] = &[
-    TestStage::new("format", &[&setup::LINTERS], |run| run.cargo(&["fmt", "--all", "--check"])),
+    TestStage::new("format", format::NEEDS, format::stage),
     TestStage::new("lint", lint::NEEDS, lint::stage),
     TestStage::new("features", &[], features::stage),
+    TestStage::new("clippy", &[&setup::LINTERS], |run| run.check(&mut clippy())),
+    TestStage::new("pages", web::NEEDS, web::build_stage),
+    TestStage::new("npm-size", npm::NEEDS, npm::weight),
+    TestStage::new("tests", &[&setup::CARGO_NEXTEST, &setup::BARE_TARGET], rust_tests::quick_stage),
+    TestStage::new("doctests", &[], rust_tests::doc_stage),
+    TestStage::new("vectors", &[], vectors::stage),
+    TestStage::new("npm", NPM, npm::stage),
+    TestStage::new("journeys", web::JOURNEY_NEEDS, web::journeys_stage),
+];
+
+/// The stages that `--all` adds, in order.
+///
+/// Some of them wait for nodes and browsers, which leaves CPU time to prebuild for the later ones.
+const STAGES: &[TestStage] = &[
     TestStage::new("deny", &[&setup::CARGO_DENY], deny),
     TestStage::new("advisories", &[&setup::CARGO_DENY], advisories::stage),
     TestStage::new("node", &[&setup::NODE_PACKAGES], node),
     TestStage::new("vectors-python", &[&setup::PYTHON], vectors_python),
     TestStage::new("released-verifier", &[&setup::PYTHON], released_verifier),
-];
-
-/// The remaining stages, in order. To add a check, add an entry here.
-///
-/// The first stages mostly wait for nodes and browsers, which leaves CPU time to prebuild for the later ones.
-const STAGES: &[TestStage] = &[
-    TestStage::new("tests", &[&setup::SERVERS, &setup::OPERATIONS, &setup::BARE_TARGET], tests),
-    TestStage::new("vectors", &[], vectors::stage).with_prebuild(programs::build_all),
+    TestStage::new("system", SYSTEM, rust_tests::system_stage).with_prebuild(programs::build_all),
     TestStage::new("witness", &[], witness::stage).with_prebuild(witness::build),
     TestStage::new("bench-node", &[&setup::SERVERS], bench::node_stage)
         .with_prebuild(|| compile(bench::node_bench_command())),
-    TestStage::new("npm-size", npm::NEEDS, npm::weight).with_prebuild(|| npm::build().map(drop)),
-    TestStage::new("npm", NPM, npm::stage),
     TestStage::new("consumers", npm::consumers::NEEDS, npm::consumers::stage).with_prebuild(|| web::build().map(drop)),
     TestStage::new("web", web::TEST_NEEDS, web::stage),
     TestStage::new("mobile-size", &[], bindings::weight).with_prebuild(|| bindings::library().map(drop)),
@@ -44,8 +49,6 @@ const STAGES: &[TestStage] = &[
     TestStage::new("fhir-clients", clients::NEEDS, clients::stage).with_prebuild(clients::build),
     TestStage::new("app", app::TEST_NEEDS, app::stage).with_prebuild(app::build_tests),
     TestStage::new("fuzz", &[], fuzz::stage).with_prebuild(fuzz::build),
-    TestStage::new("clippy", &[&setup::LINTERS], |run| run.check(&mut clippy()))
-        .with_prebuild(|| command::run(&mut clippy())),
     TestStage::new("docs", &[], |run| run.check(&mut docs())).with_prebuild(|| command::run(&mut docs())),
     TestStage::new("core-plain", &[], |run| run.check(&mut core_plain())).with_prebuild(|| compile(core_plain())),
     TestStage::new("contract-sdk", &[&setup::LINTERS, &setup::BARE_TARGET], contract_sdk),
@@ -53,6 +56,7 @@ const STAGES: &[TestStage] = &[
         .with_prebuild(|| command::run(&mut no_std()?)),
 ];
 
+const SYSTEM: &[&Prerequisite] = &[&setup::CARGO_NEXTEST, &setup::SERVERS, &setup::OPERATIONS, &setup::BARE_TARGET];
 const NPM: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
 
 /// The slow stages, which `cargo xtask test --long` adds: longer versions of the regular stages, and benchmarks.
@@ -80,7 +84,7 @@ const LONG_STAGES: &[TestStage] = &[
     TestStage::new("bench-network", &[], |_| passed(bench::task(&["network"]))),
 ];
 
-/// Runs all stages, or the named ones. A failing stage does not stop the others.
+/// Runs the selected stages. A failing stage does not stop the others.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let stages = select_stages(arguments)?;
     let mut run = TestRun::begin()?;
@@ -89,10 +93,10 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     result
 }
 
-/// Returns the named stages, or all regular stages if none is named. Long stages need `--long` or their name.
+/// Returns the named stages, or else those of the flags.
 fn select_stages(arguments: &[&str]) -> Result<Vec<&'static TestStage>> {
     let (flags, names): (Vec<&str>, Vec<&str>) = arguments.iter().partition(|argument| argument.starts_with('-'));
-    if let Some(unknown) = flags.iter().find(|flag| **flag != "--long") {
+    if let Some(unknown) = flags.iter().find(|flag| !["--all", "--long"].contains(flag)) {
         return Err(format!("unexpected argument `{unknown}`").into());
     }
     let usual = || QUICK_STAGES.iter().chain(STAGES);
@@ -102,17 +106,22 @@ fn select_stages(arguments: &[&str]) -> Result<Vec<&'static TestStage>> {
         return Err(format!("there is no stage `{unknown}`; there are {}", known.join(", ")).into());
     }
     if names.is_empty() {
-        let long = if flags.is_empty() { &[] } else { LONG_STAGES };
-        return Ok(usual().chain(long).collect());
+        return Ok(match flags[..] {
+            [] => QUICK_STAGES.iter().collect(),
+            _ if flags.contains(&"--long") => all().collect(),
+            _ => usual().collect(),
+        });
     }
     Ok(all().filter(|stage| names.contains(&stage.name)).collect())
 }
 
 /// Repeats the tests with PostgreSQL through PgBouncer, and those with S3 against SeaweedFS.
 fn other_servers(run: &mut TestRun) -> Result<StageOutcome> {
-    run.check(
-        programs::tests(&["--test", "all"], "scale::").envs([("MEDPROOF_PGBOUNCER", "1"), ("MEDPROOF_SEAWEEDFS", "1")]),
-    )
+    run.check(programs::tests(&["--test", "all"], "scale::").envs([
+        ("MEDPROOF_PGBOUNCER", "1"),
+        ("MEDPROOF_SEAWEEDFS", "1"),
+        ("MEDPROOF_EVERY_QUERY", "1"),
+    ]))
 }
 
 fn passed(result: Result) -> Result<StageOutcome> {
@@ -155,18 +164,6 @@ fn run_prebuilds(stages: &[&TestStage]) -> Result {
 fn clippy() -> Command {
     cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])
 }
-
-/// Runs the Rust tests with two threads per core, because the node's tests spend more than half their time waiting for
-/// blocks and timeouts.
-fn tests(run: &mut TestRun) -> Result<StageOutcome> {
-    let mut test = cargo(&["test", "--workspace", "--all-features", "--no-fail-fast", "--", "--skip", witness::TEST]);
-    if env::var_os(THREADS).is_none() {
-        test.env(THREADS, (2 * cores()).to_string());
-    }
-    run.check(&mut test)
-}
-
-const THREADS: &str = "RUST_TEST_THREADS";
 
 fn core_plain() -> Command {
     cargo(&["test", "--package", "medproof-core", "--no-default-features", "--no-fail-fast"])
@@ -241,14 +238,24 @@ fn released_verifier(run: &mut TestRun) -> Result<StageOutcome> {
 
 #[cfg(test)]
 mod tests {
-    use super::{LONG_STAGES, QUICK_STAGES, STAGES, select_stages};
+    use super::{LONG_STAGES, QUICK_STAGES, STAGES, select_stages, setup};
 
     #[test]
     fn the_long_run_has_every_stage() {
         let count = |arguments: &[&str]| select_stages(arguments).map(|stages| stages.len()).ok();
-        assert_eq!(count(&[]), Some(QUICK_STAGES.len() + STAGES.len()));
+        assert_eq!(count(&[]), Some(QUICK_STAGES.len()));
+        assert_eq!(count(&["--all", "web"]), Some(1));
+        assert_eq!(count(&["--all"]), Some(QUICK_STAGES.len() + STAGES.len()));
         assert_eq!(count(&["--long"]), Some(QUICK_STAGES.len() + STAGES.len() + LONG_STAGES.len()));
         assert_eq!(count(&["clippy", "miri"]), Some(2));
         assert_eq!((count(&["--longer"]), count(&["cliff"])), (None, None));
+    }
+
+    #[test]
+    fn the_quick_check_needs_no_other_runtime_or_server() {
+        let heavy = [setup::JVM, setup::ICU, setup::SHOP_RUNTIMES, setup::FIREFOX, setup::SERVERS, setup::OPERATIONS];
+        for need in QUICK_STAGES.iter().flat_map(|stage| stage.needs) {
+            assert!(heavy.iter().all(|tool| tool.name != need.name), "{}", need.name);
+        }
     }
 }

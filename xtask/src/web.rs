@@ -1,9 +1,13 @@
 //! Builds the web pages, which depend on the npm package, into the target directory, and tests them in a browser.
 
+use crate::parallel::cores;
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, bindings, build_cache, command, demonstration, npm, paths, programs, reproduce, size, table};
+use crate::{
+    Result, bindings, build_cache, command, demo, demonstration, npm, paths, programs, reproduce, size, table,
+};
 use std::{
+    ffi::OsStr,
     path::{Path, PathBuf},
     process::Command,
 };
@@ -11,9 +15,20 @@ use std::{
 /// The tools needed to build the pages.
 pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES];
 
+/// The tools needed for [`journeys_stage`].
+pub(crate) const JOURNEY_NEEDS: &[&Prerequisite] =
+    &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::BROWSER];
+
 /// The tools needed to test the pages.
-pub(crate) const TEST_NEEDS: &[&Prerequisite] =
-    &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::BROWSER, &setup::SHOP_RUNTIMES];
+pub(crate) const TEST_NEEDS: &[&Prerequisite] = &[
+    &setup::WASM_TARGET,
+    &setup::NODE_PACKAGES,
+    &setup::WEB_PACKAGES,
+    &setup::BROWSER,
+    &setup::CHINESE_FONT,
+    &setup::FIREFOX,
+    &setup::SHOP_RUNTIMES,
+];
 
 /// `cargo xtask web`: builds the pages.
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -65,14 +80,40 @@ fn build_into(site: &Path, package: &Path) -> Result {
     Ok(())
 }
 
-/// Runs all tests of the pages, against the simulated dishonest node and a real node. Screenshots of each UI state go
-/// to the directory named by `MEDPROOF_PICTURES`.
-pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
+/// Builds the npm package and the pages, which checks their types. Then checks their sizes.
+pub(crate) fn build_stage(_: &mut TestRun) -> Result<StageOutcome> {
     let site = build()?;
     reproduce::check_no_local_paths(&site)?;
-    sizes(&site)?;
-    run.check(&mut in_browser(&site)?)
+    sizes(&site).map(|()| StageOutcome::Passed)
 }
+
+/// Runs the [`JOURNEYS`].
+pub(crate) fn journeys_stage(run: &mut TestRun) -> Result<StageOutcome> {
+    run.check(in_browser(&build()?)?.args(JOURNEYS))
+}
+
+/// Runs all other tests of the pages, against the simulated dishonest node and a real node. Screenshots of each UI
+/// state go to the directory named by `MEDPROOF_PICTURES`.
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
+    let mut find = command::program("find");
+    let files = command::stdout(find.args([".", "-name", "*.test.js"]).current_dir(paths::root().join("tests/e2e")))?;
+    let others = files.lines().map(|file| file.trim_start_matches("./")).filter(|file| !JOURNEYS.contains(file));
+    run.check(in_browser(&build()?)?.args(others))
+}
+
+/// The browser tests of the quick check: the demonstration, and the daily work of each main role.
+const JOURNEYS: &[&str] = &[
+    "demo_task.test.js",
+    // Patient and shop.
+    "recorded_packs.test.js",
+    "shop_listing.test.js",
+    // Nurse, goods-in, manufacturer, quality assurance with regulator, and administrator.
+    "console/dispensing.test.js",
+    "console/receiving.test.js",
+    "console/production.test.js",
+    "console/recalls.test.js",
+    "console/setup.test.js",
+];
 
 /// Runs the patient tests in WebKit. Skips them if its driver is missing and cannot be installed.
 pub(crate) fn webkit_stage(run: &mut TestRun) -> Result<StageOutcome> {
@@ -109,13 +150,13 @@ pub(crate) fn photographs(folder: &Path) -> Result {
 /// Creates the test runner command for the files in `tests/e2e`.
 fn in_browser(site: &Path) -> Result<Command> {
     let mut runner = command::program("node");
-    // Run two test files at a time, because the tests spend much of their time waiting. On a two-core machine, Node.js
-    // would run only one by default.
-    runner.args(["--test", "--test-concurrency=2", "--test-reporter=tap"]);
+    // One file more than there are cores fills the time that tests spend waiting.
+    runner.args(["--test", &format!("--test-concurrency={}", cores() + 1), "--test-reporter=tap"]);
     runner.current_dir(paths::root().join("tests/e2e"));
     runner.env("MEDPROOF_SITE", site).env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
     runner.env("MEDPROOF_NODE", programs::build(programs::NODE)?);
     runner.env("MEDPROOF_DEMO", demonstration::data()?);
+    runner.env("MEDPROOF_DEMO_ARGUMENTS", demo::node_arguments(site).join(OsStr::new("\n")));
     runner.env("MEDPROOF_TOOLS_NODE", paths::node_tests().join("node_modules"));
     Ok(runner)
 }

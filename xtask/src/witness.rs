@@ -5,7 +5,7 @@ use crate::{Result, build_cache, command, paths, programs};
 use std::path::PathBuf;
 use std::process::Command;
 
-/// The name of the test that this stage runs. The `tests` stage skips it.
+/// The name of the test that this stage runs. The `system` stage skips it.
 pub(crate) const TEST: &str = "witnesses::a_witness_cosigns";
 
 /// Builds the witness and the log reader, and runs the test that needs them.

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { extname, join, normalize } from "node:path";
+import { delimiter, extname, join, normalize } from "node:path";
 import { createRequire } from "node:module";
 
 /** The strictest policy under which the package works. */
@@ -30,10 +30,12 @@ export async function serve(folders, change = (bytes) => bytes, { policy = POLIC
   return { url: `http://127.0.0.1:${server.address().port}`, close: () => new Promise((resolve) => server.close(resolve)) };
 }
 
-const CHROMIUM = "/usr/bin/chromium";
+const onPath = (name) => process.env.PATH.split(delimiter).map((folder) => join(folder, name)).find(existsSync);
+
+const CHROMIUM = onPath("chromium");
 
 /** The same engine without the parts around it: a page takes about two thirds of the time. */
-const SHELL = "/usr/bin/chromium-headless-shell";
+const SHELL = onPath("chromium-headless-shell");
 
 /**
  * A headless Chromium that says nothing to anyone but the page's servers; `more` are further arguments. Only a `whole` one
@@ -42,5 +44,5 @@ const SHELL = "/usr/bin/chromium-headless-shell";
 export async function launch(more = [], { whole = false } = {}) {
   const { chromium } = createRequire(join(process.env.MEDPROOF_TOOLS_NODE, "x.js"))("playwright-core");
   const args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run", ...more];
-  return chromium.launch({ executablePath: process.env.MEDPROOF_CHROMIUM ?? (whole || !existsSync(SHELL) ? CHROMIUM : SHELL), args });
+  return chromium.launch({ executablePath: process.env.MEDPROOF_CHROMIUM ?? (whole || !SHELL ? CHROMIUM : SHELL), args });
 }

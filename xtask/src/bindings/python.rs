@@ -16,10 +16,8 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
         command::run(setup::package_python().args(check).current_dir(&tests))?;
     }
     let mut unittest = setup::package_python();
-    // unittest writes to standard error. Redirect it so that its results are counted.
-    let program = "import sys, unittest; sys.stderr = sys.stdout; unittest.main(module=None)";
     unittest.env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
-    run.check(unittest.args(["-B", "-c", program, "discover", "--verbose"]).current_dir(&tests))
+    run.check(unittest.args(["-B", "-m", "unittest", "discover", "--verbose"]).current_dir(&tests))
 }
 
 /// The Python sample programs: the `medproof-check` command and the quick-start example.

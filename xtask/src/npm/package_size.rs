@@ -3,11 +3,12 @@
 use super::module::SIMD;
 use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, paths, size, table};
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-/// The maximum gzipped size of the wasm module and scripts together.
-const MAX_GZIP_BYTES: u64 = 150 * 1024;
+/// The maximum gzipped size of everything that the README's example loads.
+const MAX_GZIP_BYTES: u64 = 220 * 1024;
 
 /// The maximum gzipped size that the widget's script may add to the package. Browsers check the integrity hash of a
 /// script but not of its imports, so the widget must be a single file that includes both the English and the Chinese
@@ -34,9 +35,12 @@ pub(crate) fn widget(site: &Path) -> Result {
         rows.push(row(file, sizes(file)?));
     }
     table::print("The widget", &["file", "raw", "gzip -9", "brotli"], &rows);
-    let [_, wasm, _] = sizes(SIMD.file)?;
-    let [_, gzip, _] = script;
-    let more = (gzip + wasm).saturating_sub(print(&paths::target().join("npm/verify"))?);
+    let [_, mut more, _] = script;
+    let dist = paths::target().join("npm/verify/dist");
+    for file in with_imports(&dist, &["index.js"])? {
+        let [_, gzip, _] = size::measure(&dist.join(file))?;
+        more = more.saturating_sub(gzip);
+    }
     println!("  the script adds {more} of at most {MAX_WIDGET_GZIP_BYTES} bytes by gzip to the package");
     if more > MAX_WIDGET_GZIP_BYTES {
         return Err(format!("the widget adds {more} bytes by gzip, more than {MAX_WIDGET_GZIP_BYTES}").into());
@@ -48,28 +52,31 @@ pub(crate) fn widget(site: &Path) -> Result {
 pub(super) fn print(package: &Path) -> Result<u64> {
     let mut together = [0; 3];
     let mut rows = Vec::new();
-    for file in files_loaded_by_page(&package.join("dist"))? {
+    let mut files = with_imports(&package.join("dist"), &["index.js", "flow/index.js", "explain.js"])?;
+    // A page loads one language, and the Chinese texts are the larger ones.
+    files.extend([SIMD.file, "../messages/zh-Hans.json"].map(String::from));
+    for file in files {
         let sizes = size::measure(&package.join("dist").join(&file))?;
         rows.push(row(&file, sizes));
         together.iter_mut().zip(sizes).for_each(|(sum, size)| *sum += size);
     }
     rows.push(row("together", together));
-    table::print("The npm package, as a page loads it", &["file", "raw", "gzip -9", "brotli"], &rows);
+    table::print("The npm package, as the README's example loads it", &["file", "raw", "gzip -9", "brotli"], &rows);
     let [_, gzip, _] = together;
     Ok(gzip)
 }
 
-/// Returns the wasm module, `index.js` and its imports. A page loads these files if it uses the verifier without the
-/// networking code (`flow`).
-fn files_loaded_by_page(dist: &Path) -> Result<Vec<String>> {
-    let mut files = vec![SIMD.file.to_owned(), "index.js".to_owned()];
-    let script = fs::read_to_string(dist.join("index.js"))?;
-    files.extend(
-        script
-            .split(['"', '\''])
-            .filter_map(|text| text.strip_prefix("./shared-"))
-            .map(|name| format!("shared-{name}")),
-    );
+/// Returns the entry points with all shared chunks that they import, directly or not.
+fn with_imports(dist: &Path, entries: &[&str]) -> Result<BTreeSet<String>> {
+    let mut pending: Vec<String> = entries.iter().map(ToString::to_string).collect();
+    let mut files = BTreeSet::new();
+    while let Some(file) = pending.pop() {
+        let script = fs::read_to_string(dist.join(&file))?;
+        if files.insert(file) {
+            let paths = script.split('"').filter_map(|text| text.trim_start_matches('.').strip_prefix('/'));
+            pending.extend(paths.filter(|name| name.starts_with("shared-")).map(String::from));
+        }
+    }
     Ok(files)
 }
 

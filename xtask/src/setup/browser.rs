@@ -1,4 +1,4 @@
-//! Installation of Chromium with its driver, Firefox, WebKit, a Chinese font, PHP, Ruby, and other Debian packages.
+//! Installation of Chromium, Firefox, WebKit, a Chinese font, PHP, Ruby, and other Debian packages.
 
 use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command};
@@ -6,16 +6,29 @@ use crate::{Result, command};
 pub(crate) const BROWSER: Prerequisite = Prerequisite {
     name: "browser",
     about: "tests in a browser",
-    // Firefox is optional: its tests are reported as skipped without it.
-    present: || has("chromium") && has("chromedriver") && has_chinese_font(),
+    present: || std::env::var_os("MEDPROOF_CHROMIUM").is_some() || is_on_path("chromium"),
     install: || {
-        let end = apt_install(&["chromium", "chromium-driver", "firefox-esr", "fontconfig", "fonts-wqy-microhei"])?;
+        let end = apt_install(&["chromium"])?;
         // The headless shell is faster, but not every Debian release has it. The tests fall back to the full browser.
         if matches!(end, InstallOutcome::Done) && apt_install(&["chromium-headless-shell"]).is_err() {
             println!("  without chromium-headless-shell the tests in a browser take longer");
         }
         Ok(end)
     },
+};
+
+pub(crate) const CHINESE_FONT: Prerequisite = Prerequisite {
+    name: "chinese-font",
+    about: "tests of the Chinese pages' layout",
+    present: has_chinese_font,
+    install: || apt_install(&["fontconfig", "fonts-wqy-microhei"]),
+};
+
+pub(crate) const FIREFOX: Prerequisite = Prerequisite {
+    name: "firefox",
+    about: "tests of the patient page in Firefox",
+    present: || is_on_path("firefox-esr") || is_on_path("firefox"),
+    install: || apt_install_optional(&["firefox-esr"]),
 };
 
 pub(crate) const WEBKIT: Prerequisite = Prerequisite {
@@ -46,6 +59,14 @@ pub(super) fn apt_install(packages: &[&str]) -> Result<InstallOutcome> {
         // A new machine may have a missing or outdated package list.
         command::run(command::program("apt-get").args(["update", "--quiet"]))?;
         command::run(&mut install)?;
+    }
+    Ok(InstallOutcome::Done)
+}
+
+/// Like [`apt_install`], for packages whose tests are reported as skipped without them.
+pub(super) fn apt_install_optional(packages: &[&str]) -> Result<InstallOutcome> {
+    if let InstallOutcome::Manual(command) = apt_install(packages)? {
+        println!("  some tests are skipped until you run: {command}");
     }
     Ok(InstallOutcome::Done)
 }

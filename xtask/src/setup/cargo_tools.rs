@@ -13,6 +13,13 @@ pub(crate) const CARGO_DENY: Prerequisite = Prerequisite {
     install: || install_prebuilt("cargo-deny"),
 };
 
+pub(crate) const CARGO_NEXTEST: Prerequisite = Prerequisite {
+    name: "cargo-nextest",
+    about: "the Rust tests",
+    present: || is_packaged("cargo-nextest"),
+    install: || install_prebuilt("cargo-nextest"),
+};
+
 pub(crate) const CARGO_FUZZ: Prerequisite = Prerequisite {
     name: "cargo-fuzz",
     about: "fuzzing",

@@ -19,8 +19,10 @@ mod servers;
 mod swift;
 mod wheels;
 
-pub(crate) use browser::{BROWSER, SHOP_RUNTIMES, WEBKIT};
-pub(crate) use cargo_tools::{CARGO_CYCLONEDX, CARGO_DENY, CARGO_FUZZ, CARGO_LLVM_COV, WASM_BINDGEN, WASM_PACK};
+pub(crate) use browser::{BROWSER, CHINESE_FONT, FIREFOX, SHOP_RUNTIMES, WEBKIT};
+pub(crate) use cargo_tools::{
+    CARGO_CYCLONEDX, CARGO_DENY, CARGO_FUZZ, CARGO_LLVM_COV, CARGO_NEXTEST, WASM_BINDGEN, WASM_PACK,
+};
 pub(crate) use icu::ICU;
 pub(crate) use jvm::JVM;
 pub(crate) use kotlin::{KOTLIN, debian_jar, kotlin_home};
@@ -66,8 +68,11 @@ const PARTS: &[&Prerequisite] = &[
     &JVM,
     &ICU,
     &CARGO_DENY,
+    &CARGO_NEXTEST,
     &CARGO_CYCLONEDX,
     &BROWSER,
+    &CHINESE_FONT,
+    &FIREFOX,
     &OPERATIONS,
     &WEBKIT,
     &SHOP_RUNTIMES,

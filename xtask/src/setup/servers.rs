@@ -1,6 +1,6 @@
 //! PostgreSQL, PgBouncer, nginx and S3 servers. Tests start their own instances, and report a skip if one is missing.
 
-use super::{InstallOutcome, Prerequisite, browser::apt_install};
+use super::{InstallOutcome, Prerequisite, browser::apt_install_optional};
 use crate::{Result, command, paths};
 use std::{fs, path::Path};
 
@@ -32,10 +32,8 @@ fn install_seaweedfs() -> Result<InstallOutcome> {
 }
 
 fn install() -> Result<InstallOutcome> {
-    if !missing_packages().is_empty()
-        && let InstallOutcome::Manual(command) = apt_install(&missing_packages())?
-    {
-        println!("  some tests are skipped until you run: {command}");
+    if !missing_packages().is_empty() {
+        apt_install_optional(&missing_packages())?;
     }
     if !has("go", "version") {
         println!("  the tests with S3 are skipped until you install Go");

@@ -21,5 +21,5 @@ internal object Labels {
         }.toMap()
     }
 
-    private val LABEL = Regex("^ {2}(\\w+): \"((?:[^\"\\\\]|\\\\.)*)\",$", RegexOption.MULTILINE)
+    private val LABEL = Regex("^ {2}(\\w+):\\s+\"((?:[^\"\\\\]|\\\\.)*)\",$", RegexOption.MULTILINE)
 }
