@@ -16,12 +16,21 @@ export function classicScript(file: string, source: string): Plugin {
         return { url: wasm.fileName, integrity: integrityOf(wasm.source) };
       };
       const define = {
-        MEDPROOF_WASM: JSON.stringify({ simd: pinned("medproof_wasm_bg.wasm"), fallback: pinned("medproof_wasm_fallback_bg.wasm") }),
+        MEDPROOF_WASM: JSON.stringify({
+          simd: pinned("medproof_wasm_bg.wasm"),
+          fallback: pinned("medproof_wasm_fallback_bg.wasm"),
+        }),
         // Only modules know where they lie.
         "import.meta.url": "undefined",
       };
       const output = { format: "iife", entryFileNames: file } as const;
-      const built = await build({ configFile: false, publicDir: false, logLevel: "warn", define, build: { ...BUILD, write: false, rolldownOptions: { input: source, output } } });
+      const built = await build({
+        configFile: false,
+        publicDir: false,
+        logLevel: "warn",
+        define,
+        build: { ...BUILD, write: false, rolldownOptions: { input: source, output } },
+      });
       const [script] = "output" in built ? built.output : [];
       if (!script) throw new Error(`${source} was not built`);
       this.emitFile({ type: "asset", fileName: file, source: script.code });

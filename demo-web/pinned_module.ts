@@ -9,8 +9,17 @@ export function pinnedModule(id: string, file: string, source: string): Plugin {
     resolveId: (requested) => (requested === id ? `\0${id}` : null),
     async load(requested) {
       if (requested !== `\0${id}`) return null;
-      const rolldownOptions = { input: source, preserveEntrySignatures: "strict", output: { codeSplitting: false } } as const;
-      const built = await build({ configFile: false, publicDir: false, logLevel: "warn", build: { ...BUILD, write: false, rolldownOptions } });
+      const rolldownOptions = {
+        input: source,
+        preserveEntrySignatures: "strict",
+        output: { codeSplitting: false },
+      } as const;
+      const built = await build({
+        configFile: false,
+        publicDir: false,
+        logLevel: "warn",
+        build: { ...BUILD, write: false, rolldownOptions },
+      });
       const [script] = "output" in built ? built.output : [];
       if (!script) throw new Error(`${source} was not built`);
       const reference = this.emitFile({ type: "asset", fileName: file, source: script.code });

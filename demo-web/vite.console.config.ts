@@ -11,6 +11,8 @@ export default mergeConfig(ownPage("console"), {
     // One script, so that no screen needs a download in the middle of a ward round.
     chunkSizeWarningLimit: 2_500,
     // "use client" matters only for rendering on a server.
-    rolldownOptions: { onLog: (level, log, handle) => (log.code === "MODULE_LEVEL_DIRECTIVE" ? undefined : handle(level, log)) },
+    rolldownOptions: {
+      onLog: (level, log, handle) => (log.code === "MODULE_LEVEL_DIRECTIVE" ? undefined : handle(level, log)),
+    },
   },
 } satisfies UserConfig);

@@ -6,7 +6,12 @@ import { packed } from "./src/shops/packed.ts";
 
 /** What the example is about until somebody says which register and which product. */
 const UNSET = {
-  product: "9504000000011", code: "", purpose: "buyer", look: "seal", seller: "", lang: "",
+  product: "9504000000011",
+  code: "",
+  purpose: "buyer",
+  look: "seal",
+  seller: "",
+  lang: "",
   nodes: ["https://node-a.example", "https://node-b.example"],
 };
 
@@ -19,7 +24,11 @@ export function widgetZip(): Plugin {
       const built = Object.keys(bundle).map((name) => [`medproof/v1/${name}`, read(name)] as const);
       const page = examplePage(UNSET, "en", read("integrity.txt").toString().trim(), (text) => text.unfinished);
       const style = readFileSync(new URL("src/shops/example.css", import.meta.url));
-      const files = { ...Object.fromEntries(built), "medproof/index.html": Buffer.from(page), "medproof/example.css": style };
+      const files = {
+        ...Object.fromEntries(built),
+        "medproof/index.html": Buffer.from(page),
+        "medproof/example.css": style,
+      };
       writeFileSync(join(dir, "../medproof-widget.zip"), packed(files));
     },
   };

@@ -27,16 +27,25 @@ function voices() {
 }
 
 /** Puts so many packs beside the one that is kept, each like it. */
-const copies = (page, count) => page.evaluate((count) => new Promise((resolve) => {
-  indexedDB.open("medproof-page").onsuccess = ({ target: { result: database } }) => {
-    const transaction = database.transaction("packs", "readwrite");
-    const store = transaction.objectStore("packs");
-    store.getAll().onsuccess = ({ target: { result: [pack] } }) => {
-      for (let at = 0; at < count; at += 1) store.put({ ...pack, id: `${pack.id} ${at}`, label: `Shelf ${at}` });
-    };
-    transaction.oncomplete = () => resolve(database.close());
-  };
-}), count);
+const copies = (page, count) =>
+  page.evaluate(
+    (count) =>
+      new Promise((resolve) => {
+        indexedDB.open("medproof-page").onsuccess = ({ target: { result: database } }) => {
+          const transaction = database.transaction("packs", "readwrite");
+          const store = transaction.objectStore("packs");
+          store.getAll().onsuccess = ({
+            target: {
+              result: [pack],
+            },
+          }) => {
+            for (let at = 0; at < count; at += 1) store.put({ ...pack, id: `${pack.id} ${at}`, label: `Shelf ${at}` });
+          };
+          transaction.oncomplete = () => resolve(database.close());
+        };
+      }),
+    count,
+  );
 
 test("ten kept packs fit one sheet, without anything to press", { timeout: 90_000 }, async () => {
   const page = await here.open(["honest"], { size: "desktop" });
@@ -58,7 +67,10 @@ test("ten kept packs fit one sheet, without anything to press", { timeout: 90_00
 });
 
 test("answers and kept packs are read aloud, by a voice that tells nobody", { timeout: 90_000 }, async () => {
-  for (const [language, locale, voice] of [["en", "en-GB", "en-GB"], ["zh-Hans", "zh-CN", "zh_CN"]]) {
+  for (const [language, locale, voice] of [
+    ["en", "en-GB", "en-GB"],
+    ["zh-Hans", "zh-CN", "zh_CN"],
+  ]) {
     const page = await here.open(["honest"], { locale });
     await page.addInitScript(voices);
     await reload(page);
@@ -70,8 +82,14 @@ test("answers and kept packs are read aloud, by a voice that tells nobody", { ti
     };
     const title = `${voice}: ${says("overall.do-not-use.holder", language)}`;
     const lines = await spoken();
-    const said = { en: ["Recalled. Do not take this pack.", "Speak to a pharmacist today"], "zh-Hans": ["已召回，请勿使用", "请今天咨询药师"] }[language];
-    assert.ok(said.every((line) => lines.includes(`${voice}: ${line}`)), lines.join("\n"));
+    const said = {
+      en: ["Recalled. Do not take this pack.", "Speak to a pharmacist today"],
+      "zh-Hans": ["已召回，请勿使用", "请今天咨询药师"],
+    }[language];
+    assert.ok(
+      said.every((line) => lines.includes(`${voice}: ${line}`)),
+      lines.join("\n"),
+    );
     assert.deepEqual(await spoken(), ["hush"], "a second press stops it");
     await page.locator("#keep").click();
     await home(page);
@@ -99,25 +117,33 @@ test("larger text stays, on top of what the browser is set to", { timeout: 60_00
   await page.context().close();
 });
 
-test("it is said once that a browser may delete the list, with a way to install the page", { timeout: 60_000 }, async () => {
-  const page = await here.open(["honest"], { more: { bypassCSP: true } });
-  await check(page, here.liar.outcomes.recalled.scan, "holder");
-  // As Chromium offers it, to visitors whom it knows.
-  await page.evaluate(() => dispatchEvent(Object.assign(new Event("beforeinstallprompt", { cancelable: true }), {
-    prompt: async () => {
-      window.isAsked = true;
-      return { outcome: "accepted" };
-    },
-  })));
-  await page.locator("#keep").click();
-  await page.getByText("your browser may delete My medicines").waitFor();
-  await inspect(page, "en", "lasting", { site: "answer" });
-  await page.locator("#install").click();
-  await page.locator("#lasting").waitFor({ state: "detached" });
-  assert.ok(await page.evaluate(() => window.isAsked));
-  await reload(page);
-  await page.locator("#way-cabinet").click();
-  await page.locator(".packs > li").waitFor();
-  assert.equal(await page.locator("#lasting").count(), 0);
-  await page.context().close();
-});
+test(
+  "it is said once that a browser may delete the list, with a way to install the page",
+  { timeout: 60_000 },
+  async () => {
+    const page = await here.open(["honest"], { more: { bypassCSP: true } });
+    await check(page, here.liar.outcomes.recalled.scan, "holder");
+    // As Chromium offers it, to visitors whom it knows.
+    await page.evaluate(() =>
+      dispatchEvent(
+        Object.assign(new Event("beforeinstallprompt", { cancelable: true }), {
+          prompt: async () => {
+            window.isAsked = true;
+            return { outcome: "accepted" };
+          },
+        }),
+      ),
+    );
+    await page.locator("#keep").click();
+    await page.getByText("your browser may delete My medicines").waitFor();
+    await inspect(page, "en", "lasting", { site: "answer" });
+    await page.locator("#install").click();
+    await page.locator("#lasting").waitFor({ state: "detached" });
+    assert.ok(await page.evaluate(() => window.isAsked));
+    await reload(page);
+    await page.locator("#way-cabinet").click();
+    await page.locator(".packs > li").waitFor();
+    assert.equal(await page.locator("#lasting").count(), 0);
+    await page.context().close();
+  },
+);

@@ -12,28 +12,32 @@ import { picture, visit } from "./person.js";
 const here = {};
 withDemo((given) => Object.assign(here, given));
 
-test("the app is offered with its hash where one lies beside the page, and nowhere else", { timeout: 120_000 }, async () => {
-  const place = mkdtempSync(join(tmpdir(), "medproof-app-"));
-  const file = join(place, "own.apk");
-  writeFileSync(file, "an app");
-  const node = await startDemo("--android-app", file);
-  try {
-    const page = await visit(here.browser, node.url);
-    const offer = page.locator("li", { has: page.locator("#way-app") });
-    assert.ok((await offer.innerText()).includes(createHash("sha256").update("an app").digest("hex")));
-    await picture(page, "start-app-en");
-    const [download] = await Promise.all([page.waitForEvent("download"), page.locator("#way-app").click()]);
-    assert.equal(readFileSync(await download.path(), "utf8"), "an app");
+test(
+  "the app is offered with its hash where one lies beside the page, and nowhere else",
+  { timeout: 120_000 },
+  async () => {
+    const place = mkdtempSync(join(tmpdir(), "medproof-app-"));
+    const file = join(place, "own.apk");
+    writeFileSync(file, "an app");
+    const node = await startDemo("--android-app", file);
+    try {
+      const page = await visit(here.browser, node.url);
+      const offer = page.locator("li", { has: page.locator("#way-app") });
+      assert.ok((await offer.innerText()).includes(createHash("sha256").update("an app").digest("hex")));
+      await picture(page, "start-app-en");
+      const [download] = await Promise.all([page.waitForEvent("download"), page.locator("#way-app").click()]);
+      assert.equal(readFileSync(await download.path(), "utf8"), "an app");
+      await page.context().close();
+    } finally {
+      await node.stop();
+      rmSync(place, { recursive: true });
+    }
+    const page = await visit(here.browser, here.node.url);
+    await page.locator("#way-about").waitFor();
+    assert.equal(await page.locator("#way-app").count(), 0);
     await page.context().close();
-  } finally {
-    await node.stop();
-    rmSync(place, { recursive: true });
-  }
-  const page = await visit(here.browser, here.node.url);
-  await page.locator("#way-about").waitFor();
-  assert.equal(await page.locator("#way-app").count(), 0);
-  await page.context().close();
-});
+  },
+);
 
 test("the page about itself draws the code that adds its register to the app", { timeout: 60_000 }, async () => {
   const page = await visit(here.browser, here.node.url);

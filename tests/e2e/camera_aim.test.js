@@ -13,7 +13,9 @@ function installCamera({ data, width, capabilities }) {
   const canvas = Object.assign(document.createElement("canvas"), { width: 720, height: 1280 });
   const context = canvas.getContext("2d");
   const modules = new Path2D();
-  data.forEach((shade, at) => shade === 0 && modules.rect((at % width) - width / 2, Math.floor(at / width) - width / 2, 1, 1));
+  data.forEach(
+    (shade, at) => shade === 0 && modules.rect((at % width) - width / 2, Math.floor(at / width) - width / 2, 1, 1),
+  );
   const draw = () => {
     const { x, y, angle, modulePixels } = window.label;
     const zoom = window.controls?.zoom ?? 1;
@@ -29,7 +31,9 @@ function installCamera({ data, width, capabilities }) {
     context.fillStyle = "#222222";
     context.fill(modules);
     context.font = "5px sans-serif";
-    ["PC 09504000059101", "SN CALLED-BACK", "Lot LOT-RECALLED", "EXP 05/2031"].forEach((line, row) => context.fillText(line, width / 2 + 3, 6 * row - 8));
+    ["PC 09504000059101", "SN CALLED-BACK", "Lot LOT-RECALLED", "EXP 05/2031"].forEach((line, row) =>
+      context.fillText(line, width / 2 + 3, 6 * row - 8),
+    );
     context.fillText("Amoxicillin 500 mg, 24 hard capsules. For oral use.", -55, -22);
     context.fillText("Keep out of the sight and reach of children.", -55, 25);
   };
@@ -38,7 +42,9 @@ function installCamera({ data, width, capabilities }) {
     const stream = canvas.captureStream();
     const [track] = stream.getVideoTracks();
     track.getCapabilities = () => capabilities;
-    track.applyConstraints = async ({ advanced }) => { [window.controls] = advanced; };
+    track.applyConstraints = async ({ advanced }) => {
+      [window.controls] = advanced;
+    };
     const timer = setInterval(() => (track.readyState === "live" ? draw() : clearInterval(timer)), 200);
     return stream;
   };
@@ -54,13 +60,20 @@ async function openPage(t, capabilities) {
 
 async function aimAt(page, label) {
   await home(page);
-  await page.evaluate((shown) => { window.label = shown; }, label);
+  await page.evaluate((shown) => {
+    window.label = shown;
+  }, label);
   await page.locator("#way-camera").click();
 }
 
 test("a code in each corner of the aiming frame is read", async (t) => {
   const page = await openPage(t, {});
-  for (const [x, y, angle] of [[-150, -120, 0.15], [150, -120, -0.1], [-150, 120, -0.17], [150, 120, 0.05]]) {
+  for (const [x, y, angle] of [
+    [-150, -120, 0.15],
+    [150, -120, -0.1],
+    [-150, 120, -0.17],
+    [150, 120, 0.05],
+  ]) {
     await aimAt(page, { x, y, angle, modulePixels: 3.7 });
     assert.match(await codeRead(page), /CALLED-BACK/, `${x}, ${y}`);
   }
@@ -76,7 +89,11 @@ test("the camera zooms in by itself, and reads a code that is too small without"
 test("zoom and light do not reset each other", async (t) => {
   const page = await openPage(t, { zoom: { min: 1, max: 1.5 }, torch: true });
   await aimAt(page, { x: 900, y: 0, angle: 0, modulePixels: 3 });
-  for (const [name, zoom] of [["Light on or off", 1.5], ["Zoom out", 1], ["Zoom in", 1.5]]) {
+  for (const [name, zoom] of [
+    ["Light on or off", 1.5],
+    ["Zoom out", 1],
+    ["Zoom in", 1.5],
+  ]) {
     await page.getByRole("button", { name }).click();
     assert.deepEqual(await page.evaluate(() => window.controls), { zoom, torch: true }, name);
   }

@@ -22,19 +22,25 @@ test("control and bidirectional characters are shown as U+FFFD, and the strength
   context.after(() => browser.close());
   const page = await browser.newPage();
   for (const name of ["dom", "language", "product"]) await page.addScriptTag({ content: await bundle(name) });
-  const shown = (name) => page.evaluate((name) => {
-    const { dom, language, product } = globalThis;
-    const line = dom.element("p", { "aria-label": name }, name, " 1 mg");
-    document.body.replaceChildren(line);
-    const left = (offset) => {
-      const range = new Range();
-      range.setStart(line.lastChild, offset);
-      range.setEnd(line.lastChild, offset + 1);
-      return range.getBoundingClientRect().left;
-    };
-    const texts = [line.firstChild.data, line.ariaLabel, language.filled("{name}", { name }), product.nameIn("en", { name_en: name, name_zh: "" })];
-    return { texts, isInOrder: left(1) < left(3) && left(3) < left(4) };
-  }, name);
+  const shown = (name) =>
+    page.evaluate((name) => {
+      const { dom, language, product } = globalThis;
+      const line = dom.element("p", { "aria-label": name }, name, " 1 mg");
+      document.body.replaceChildren(line);
+      const left = (offset) => {
+        const range = new Range();
+        range.setStart(line.lastChild, offset);
+        range.setEnd(line.lastChild, offset + 1);
+        return range.getBoundingClientRect().left;
+      };
+      const texts = [
+        line.firstChild.data,
+        line.ariaLabel,
+        language.filled("{name}", { name }),
+        product.nameIn("en", { name_en: name, name_zh: "" }),
+      ];
+      return { texts, isInOrder: left(1) < left(3) && left(3) < left(4) };
+    }, name);
 
   for (const hidden of "\u202e\u202b\u2067\u200f\u061c\u2028\u001b\u009b\u0000") {
     assert.deepEqual(await shown(`Zq${hidden}gm 005`), { texts: Array(4).fill("Zq\ufffdgm 005"), isInOrder: true });

@@ -13,11 +13,19 @@ const TIMEOUT = { timeout: 180_000 };
 
 /** Asks the node for a token as its own page does, except for `changes` to the headers. A null value removes a header. */
 function logIn(node, changes = {}, { role = "pharmacist", method = "POST" } = {}) {
-  const headers = Object.fromEntries(Object.entries({ "origin": node.url, "content-type": "application/json", ...changes }).filter(([, value]) => value !== null));
+  const headers = Object.fromEntries(
+    Object.entries({ origin: node.url, "content-type": "application/json", ...changes }).filter(
+      ([, value]) => value !== null,
+    ),
+  );
   return new Promise((resolve, reject) => {
     request(`${node.url}/demo/login`, { method, headers, agent: false }, (response) => {
-      response.toArray().then((chunks) => { resolve({ status: response.statusCode, headers: response.headers, body: JSON.parse(chunks.join("")) }); }, reject);
-    }).on("error", reject).end(method === "POST" ? JSON.stringify({ role }) : undefined);
+      response.toArray().then((chunks) => {
+        resolve({ status: response.statusCode, headers: response.headers, body: JSON.parse(chunks.join("")) });
+      }, reject);
+    })
+      .on("error", reject)
+      .end(method === "POST" ? JSON.stringify({ role }) : undefined);
   });
 }
 
@@ -28,8 +36,13 @@ async function assertOrdinary(context, node) {
   const browser = await launch();
   context.after(() => browser.close());
   const page = await visit(browser, node.url, { keepsPage: true });
-  await page.evaluate(async () => { await navigator.serviceWorker.ready; });
-  assert.deepEqual(page.requests.filter((url) => /demo|zxing_writer/.test(url)), []);
+  await page.evaluate(async () => {
+    await navigator.serviceWorker.ready;
+  });
+  assert.deepEqual(
+    page.requests.filter((url) => /demo|zxing_writer/.test(url)),
+    [],
+  );
   assert.deepEqual(page.complaints, []);
   assert.equal(await page.locator(".sample, .role").count(), 0);
 }
@@ -50,7 +63,10 @@ test("only the node's own local page gets a token", TIMEOUT, async (context) => 
     "a sandboxed page": { origin: "null" },
     "no origin": { origin: null },
     "DNS rebinding": { host: `other.example:${port}`, origin: `http://other.example:${port}` },
-    "a name that starts like ours": { host: `localhost.other.example:${port}`, origin: `http://localhost.other.example:${port}` },
+    "a name that starts like ours": {
+      host: `localhost.other.example:${port}`,
+      origin: `http://localhost.other.example:${port}`,
+    },
     "a forwarded request": { "x-forwarded-for": "192.0.2.7" },
   };
   for (const [name, changes] of Object.entries(refused)) {
@@ -59,7 +75,11 @@ test("only the node's own local page gets a token", TIMEOUT, async (context) => 
   }
   assert.equal((await logIn(node, { "content-type": "text/plain" })).status, 415);
   for (const role of ["patient", "machine", ""]) assert.equal((await logIn(node, {}, { role })).status, 400, role);
-  const preflight = await logIn(node, { "origin": "https://other.example", "access-control-request-method": "POST" }, { method: "OPTIONS" });
+  const preflight = await logIn(
+    node,
+    { origin: "https://other.example", "access-control-request-method": "POST" },
+    { method: "OPTIONS" },
+  );
   assert.deepEqual([preflight.status, preflight.headers["access-control-allow-origin"]], [405, undefined]);
 });
 
@@ -79,7 +99,9 @@ test("`medproof demo --plain` is an ordinary node", TIMEOUT, async (context) => 
 test("`medproof run` on a demonstration's folder is an ordinary node", TIMEOUT, async (context) => {
   const place = copyYear();
   const config = join(place, "data/config.toml");
-  const settings = readFileSync(config, "utf8").replaceAll(/^listen = .*/gm, 'listen = "127.0.0.1:0"').replace(/^web_dir = .*\n/m, "");
+  const settings = readFileSync(config, "utf8")
+    .replaceAll(/^listen = .*/gm, 'listen = "127.0.0.1:0"')
+    .replace(/^web_dir = .*\n/m, "");
   writeFileSync(config, settings.replace("[api]\n", `[api]\nweb_dir = ${JSON.stringify(process.env.MEDPROOF_SITE)}\n`));
   await assertOrdinary(context, await start(place, ["run"]));
 });

@@ -10,9 +10,16 @@ export const PHONE = { width: 390, height: 844 };
 
 /** Waits until every box has its name, its verified caption and its DataMatrix. */
 export async function boxesDrawn(page) {
-  await page.locator(".sample").nth(SAMPLES.length - 1).waitFor();
+  await page
+    .locator(".sample")
+    .nth(SAMPLES.length - 1)
+    .waitFor();
   const count = await page.locator(".sample").count();
-  for (const part of ["strong span", ".caption svg", ".code svg"]) await page.locator(`.sample ${part}`).nth(count - 1).waitFor();
+  for (const part of ["strong span", ".caption svg", ".code svg"])
+    await page
+      .locator(`.sample ${part}`)
+      .nth(count - 1)
+      .waitFor();
 }
 
 /** Opens the start page, and waits for its boxes. */
@@ -23,4 +30,5 @@ export async function openStart(browser, url, { locale = "en-GB", viewport = LAP
 }
 
 /** Returns the tone and the caption of a box. */
-export const boxStatus = (page, id) => page.locator(`#sample-${id}`).evaluate((box) => [box.classList[1], box.querySelector(".caption").textContent]);
+export const boxStatus = (page, id) =>
+  page.locator(`#sample-${id}`).evaluate((box) => [box.classList[1], box.querySelector(".caption").textContent]);

@@ -23,10 +23,18 @@ const EXPECTED = {
 };
 
 let here;
-withDemo((started) => { here = started; }, { begin: () => startWithSamples() });
+withDemo(
+  (started) => {
+    here = started;
+  },
+  { begin: () => startWithSamples() },
+);
 
 const scanOf = (id) => (here.node.demo.outcomes[id] ?? here.node.demo.recallable).scan;
-const serialOf = (id) => scanOf(id).slice("]d201".length + 16).split("\u001d")[0];
+const serialOf = (id) =>
+  scanOf(id)
+    .slice("]d201".length + 16)
+    .split("\u001d")[0];
 
 /** Asserts that the answer on the screen has this tone and starts with this caption, then returns to the start page. */
 async function assertAnswer(page, [tone, caption]) {
@@ -52,7 +60,8 @@ async function pressRecall(page, label, message) {
 test("one press on a box gives the verdict that the box shows, in both languages", TIMEOUT, async () => {
   for (const [language, locale] of LANGUAGES) {
     const page = await openStart(here.browser, here.node.url, { locale });
-    for (const id of SAMPLES) await assertBox(page, id, language === "en" ? EXPECTED[id] : [EXPECTED[id][0], (await boxStatus(page, id))[1]]);
+    for (const id of SAMPLES)
+      await assertBox(page, id, language === "en" ? EXPECTED[id] : [EXPECTED[id][0], (await boxStatus(page, id))[1]]);
     await page.context().close();
   }
 });
@@ -73,7 +82,11 @@ test("the page's scanner reads a screenshot of each box", TIMEOUT, async () => {
 async function assertLoaded(page, name) {
   await page.waitForFunction(() => document.querySelector("h1") && !document.querySelector('[aria-busy="true"]'));
   assert.equal(await page.locator(".error-alert").count(), 0, name);
-  assert.doesNotMatch(await page.locator("main").innerText(), /could not be loaded|Something went wrong|Page not found/, name);
+  assert.doesNotMatch(
+    await page.locator("main").innerText(),
+    /could not be loaded|Something went wrong|Page not found/,
+    name,
+  );
 }
 
 test("each role enters a working console with one press", TIMEOUT, async () => {
@@ -84,7 +97,11 @@ test("each role enters a working console with one press", TIMEOUT, async () => {
     await page.locator(`#role-${role}`).click();
     await page.getByRole("button", { name: `demo-${role}` }).waitFor();
     await assertLoaded(page, role);
-    const addresses = await page.getByRole("navigation").getByRole("listitem").getByRole("link").evaluateAll((links) => links.map(({ hash }) => hash.slice(1)));
+    const addresses = await page
+      .getByRole("navigation")
+      .getByRole("listitem")
+      .getByRole("link")
+      .evaluateAll((links) => links.map(({ hash }) => hash.slice(1)));
     assert.ok(addresses.length > 1, role);
     for (const address of addresses) {
       await goTo(page, address);
@@ -110,7 +127,10 @@ test("after logging out of the console, a link leads back to the roles", TIMEOUT
 
 test("the links lead to the widget and the playground", TIMEOUT, async () => {
   const page = await openStart(here.browser, here.node.url);
-  for (const [name, path] of [["For shops", "/widget/"], ["Try to cheat it", "/playground/"]]) {
+  for (const [name, path] of [
+    ["For shops", "/widget/"],
+    ["Try to cheat it", "/playground/"],
+  ]) {
     await page.getByRole("link", { name }).click();
     await page.waitForURL(`${here.node.url}${path}`);
     await page.locator("h1").waitFor();
@@ -141,7 +161,9 @@ test("boxes lose their colour when the node stops answering, and a failed press 
 
 test("under another host name, the page offers the boxes but neither recall nor console", TIMEOUT, async () => {
   // Chromium resolves this name to the loopback address by itself.
-  const page = await openStart(here.browser, here.node.url.replace("127.0.0.1", "phone.localhost"), { viewport: PHONE });
+  const page = await openStart(here.browser, here.node.url.replace("127.0.0.1", "phone.localhost"), {
+    viewport: PHONE,
+  });
   assert.equal(await page.locator("#recall-sample, .role").count(), 0);
   await page.getByText("only on the computer that runs the demonstration").waitFor();
   await assertBox(page, "ok", GOOD);
@@ -157,26 +179,30 @@ test("the ordinary screen works if the demonstration's part does not load", TIME
   await page.context().close();
 });
 
-test("a box saved as a buyer's looks the same at home, in the list and opened, and follows the recall button", TIMEOUT, async () => {
-  const page = await openStart(here.browser, here.node.url, { viewport: PHONE });
-  const top = async (selector) => (await page.locator(selector).boundingBox()).y;
-  await page.locator("#sample-recallable").click();
-  await page.locator("#keep").click();
-  assert.match(await page.locator("#kept-as-holder").innerText(), /a pack that you already have/);
-  await page.reload();
-  await page.locator("#saved-medicines li.warn").waitFor();
-  assert.ok((await top("#saved-medicines")) < (await top("#sample-ok")));
-  await page.locator("#way-cabinet").click();
-  assert.equal(await page.locator(".packs > li.warn .reason").innerText(), says("state.not-dispensed"));
-  await picture(page, "demo-saved-list");
-  await page.locator("button[aria-label^=Open]").click();
-  await assertAnswer(page, ["warn", says("state.not-dispensed")]);
-  await pressRecall(page, "Recall this batch", /Recalled in block \d+/);
-  await page.locator("#saved-medicines li.bad").waitFor();
-  await pressRecall(page, "Put this batch back on sale", /Released in block \d+/);
-  await page.locator("#saved-medicines li.warn").waitFor();
-  await page.context().close();
-});
+test(
+  "a box saved as a buyer's looks the same at home, in the list and opened, and follows the recall button",
+  TIMEOUT,
+  async () => {
+    const page = await openStart(here.browser, here.node.url, { viewport: PHONE });
+    const top = async (selector) => (await page.locator(selector).boundingBox()).y;
+    await page.locator("#sample-recallable").click();
+    await page.locator("#keep").click();
+    assert.match(await page.locator("#kept-as-holder").innerText(), /a pack that you already have/);
+    await page.reload();
+    await page.locator("#saved-medicines li.warn").waitFor();
+    assert.ok((await top("#saved-medicines")) < (await top("#sample-ok")));
+    await page.locator("#way-cabinet").click();
+    assert.equal(await page.locator(".packs > li.warn .reason").innerText(), says("state.not-dispensed"));
+    await picture(page, "demo-saved-list");
+    await page.locator("button[aria-label^=Open]").click();
+    await assertAnswer(page, ["warn", says("state.not-dispensed")]);
+    await pressRecall(page, "Recall this batch", /Recalled in block \d+/);
+    await page.locator("#saved-medicines li.bad").waitFor();
+    await pressRecall(page, "Put this batch back on sale", /Released in block \d+/);
+    await page.locator("#saved-medicines li.warn").waitFor();
+    await page.context().close();
+  },
+);
 
 test("a recall changes the answer, outlasts a restart, and can be lifted and repeated", TIMEOUT, async () => {
   const first = await openStart(here.browser, here.node.url);

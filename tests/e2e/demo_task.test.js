@@ -10,7 +10,12 @@ import { inspect } from "./inspect.js";
 import { choose, codeRead, says } from "./person.js";
 
 let here;
-withDemo((started) => { here = started; }, { begin: startAsTask, timeout: 360_000 });
+withDemo(
+  (started) => {
+    here = started;
+  },
+  { begin: startAsTask, timeout: 360_000 },
+);
 
 /** A page of the console for each topic, and a text that it must show. */
 const TOPICS = {

@@ -16,22 +16,29 @@ withDemo((here) => ({ node, browser } = here));
 
 /** Measures inside the page, from the scanner's Enter key to the frame that shows the answer. */
 function installStopwatch() {
-  addEventListener("keydown", ({ key }) => {
-    if (key !== "Enter") return;
-    const start = performance.now();
-    window.answered = new Promise((resolve) => {
-      const poll = () => {
-        const banner = document.querySelector(".dispense-banner");
-        if (!banner || banner.textContent.startsWith("Checking")) return requestAnimationFrame(poll);
-        return resolve({ ms: performance.now() - start, className: banner.className, shown: banner.textContent });
-      };
-      requestAnimationFrame(poll);
-    });
-  }, { capture: true });
+  addEventListener(
+    "keydown",
+    ({ key }) => {
+      if (key !== "Enter") return;
+      const start = performance.now();
+      window.answered = new Promise((resolve) => {
+        const poll = () => {
+          const banner = document.querySelector(".dispense-banner");
+          if (!banner || banner.textContent.startsWith("Checking")) return requestAnimationFrame(poll);
+          return resolve({ ms: performance.now() - start, className: banner.className, shown: banner.textContent });
+        };
+        requestAnimationFrame(poll);
+      });
+    },
+    { capture: true },
+  );
 }
 
 test(`p95 of ${PACKS} packs is at most ${MAX_P95_MS} ms a pack`, { timeout: 300_000 }, async (t) => {
-  const patients = [{ name: "Curie", number: "20001" }, { name: "Hopper", number: "20002" }];
+  const patients = [
+    { name: "Curie", number: "20001" },
+    { name: "Hopper", number: "20002" },
+  ];
   for (const patient of patients) patient.id = await newWearer(node, patient.name, patient.number);
   const steps = planRound(await newPacks(node, PACKS), patients);
   const page = await openConsole(t, browser, node, "nurse", { path: "/dispense" });
@@ -46,6 +53,8 @@ test(`p95 of ${PACKS} packs is at most ${MAX_P95_MS} ms a pack`, { timeout: 300_
   await checkRound(node, steps);
   times.sort((a, b) => a - b);
   const [median, p95] = [0.5, 0.95].map((share) => times[Math.ceil(times.length * share) - 1].toFixed(0));
-  console.log(`# ${steps.length} scans, ${times.length} packs dispensed: median ${median} ms, p95 ${p95} ms; ${cpus().length} cores, load ${loadavg()[0].toFixed(1)}`);
+  console.log(
+    `# ${steps.length} scans, ${times.length} packs dispensed: median ${median} ms, p95 ${p95} ms; ${cpus().length} cores, load ${loadavg()[0].toFixed(1)}`,
+  );
   assert.ok(Number(p95) <= MAX_P95_MS, `${p95} ms`);
 });

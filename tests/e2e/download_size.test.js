@@ -11,23 +11,29 @@ let browser;
 
 withDemo((here) => ({ node, browser } = here));
 
-test("a first visit with an answer loads at most 300 KiB, and a second visit uses the cache", { timeout: 60_000 }, async (context) => {
-  const line = await narrow(node.url);
-  context.after(line.close);
-  const { ok } = node.demo.outcomes;
-  const page = await visit(browser, linkOf(line.url, ok));
-  assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
-  await page.locator("#medicine").getByText(/\w/).waitFor();
-  const first = { bytes: line.bytes, requests: line.requests };
-  await page.goto(linkOf(line.url, ok));
-  assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
-  await page.locator("#medicine").getByText(/\w/).waitFor();
-  const again = line.bytes - first.bytes;
-  console.log(`# first visit: ${first.bytes} bytes in ${first.requests} requests; the same pack again: ${again} bytes`);
-  assert.ok(first.bytes <= 300 * 1024, `${first.bytes} bytes, ${first.requests} requests`);
-  assert.ok(again <= first.bytes / 2, `${again} bytes`);
-  // As small as that, a bucket still hides the pack among others.
-  const bucket = page.requests.findLast((url) => url.includes("/v1/buckets/"));
-  const { leaves } = await (await fetch(bucket, { headers: { accept: "application/json" } })).json();
-  assert.ok(leaves >= 32, `${leaves} leaves`);
-});
+test(
+  "a first visit with an answer loads at most 300 KiB, and a second visit uses the cache",
+  { timeout: 60_000 },
+  async (context) => {
+    const line = await narrow(node.url);
+    context.after(line.close);
+    const { ok } = node.demo.outcomes;
+    const page = await visit(browser, linkOf(line.url, ok));
+    assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
+    await page.locator("#medicine").getByText(/\w/).waitFor();
+    const first = { bytes: line.bytes, requests: line.requests };
+    await page.goto(linkOf(line.url, ok));
+    assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
+    await page.locator("#medicine").getByText(/\w/).waitFor();
+    const again = line.bytes - first.bytes;
+    console.log(
+      `# first visit: ${first.bytes} bytes in ${first.requests} requests; the same pack again: ${again} bytes`,
+    );
+    assert.ok(first.bytes <= 300 * 1024, `${first.bytes} bytes, ${first.requests} requests`);
+    assert.ok(again <= first.bytes / 2, `${again} bytes`);
+    // As small as that, a bucket still hides the pack among others.
+    const bucket = page.requests.findLast((url) => url.includes("/v1/buckets/"));
+    const { leaves } = await (await fetch(bucket, { headers: { accept: "application/json" } })).json();
+    assert.ok(leaves >= 32, `${leaves} leaves`);
+  },
+);

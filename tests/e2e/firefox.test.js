@@ -6,12 +6,18 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { patientSuite } from "./patient_suite.js";
 
-const firefox = [process.env.MEDPROOF_FIREFOX, "/usr/bin/firefox-esr", "/usr/bin/firefox"].find((path) => path && existsSync(path));
+const firefox = [process.env.MEDPROOF_FIREFOX, "/usr/bin/firefox-esr", "/usr/bin/firefox"].find(
+  (path) => path && existsSync(path),
+);
 
 async function launchFirefox() {
   const { launch } = createRequire(join(process.env.MEDPROOF_TOOLS_NODE, "x.js"))("puppeteer-core");
   // A camera that shows moving colours, and needs no permission.
-  const extraPrefsFirefox = { "media.navigator.streams.fake": true, "media.navigator.permission.disabled": true, "intl.accept_languages": "en-GB" };
+  const extraPrefsFirefox = {
+    "media.navigator.streams.fake": true,
+    "media.navigator.permission.disabled": true,
+    "intl.accept_languages": "en-GB",
+  };
   const browser = await launch({ browser: "firefox", executablePath: firefox, extraPrefsFirefox });
   const page = await browser.newPage();
   let errors = [];
@@ -38,6 +44,10 @@ const patientTest = patientSuite("Firefox", launchFirefox, !firefox && "no Firef
 
 patientTest("the camera starts", async (patient) => {
   await patient.press("#way-camera");
-  await patient.until(() => document.querySelector("video")?.videoWidth > 0 && document.querySelector(".told")?.textContent === "Looking for a code…");
+  await patient.until(
+    () =>
+      document.querySelector("video")?.videoWidth > 0 &&
+      document.querySelector(".told")?.textContent === "Looking for a code…",
+  );
   assert.deepEqual(await patient.browser.errors(), []);
 });

@@ -20,7 +20,8 @@ const OPTIONS = { timeout: 120_000 };
 const DAY_MS = 86_400_000;
 
 const printed = (scan) => `(01)${gtin}(21)${scan.slice(21, 41)}`;
-const dispense = (code, patient, amount) => asked(node, "/v1/dispensings", { code, patient, amount }, node.demo.tokens.nurse);
+const dispense = (code, patient, amount) =>
+  asked(node, "/v1/dispensings", { code, patient, amount }, node.demo.tokens.nurse);
 const tile = (page, tone) => page.locator(`#saved-medicines li.${tone}`);
 
 async function open(context, options) {
@@ -55,57 +56,73 @@ async function addAll(page, patient) {
 }
 
 /** Returns the stored packs, after merging `change` into each. */
-const stored = (page, change = {}) => page.evaluate((fields) => new Promise((resolve) => {
-  indexedDB.open("medproof-page").onsuccess = ({ target: { result: database } }) => {
-    const transaction = database.transaction("packs", "readwrite");
-    const request = transaction.objectStore("packs").getAll();
-    request.onsuccess = () => request.result.forEach((pack) => request.source.put({ ...pack, ...fields }));
-    transaction.oncomplete = () => {
-      database.close();
-      resolve(request.result.map((pack) => ({ ...pack, proof: null })));
-    };
-  };
-}), change);
+const stored = (page, change = {}) =>
+  page.evaluate(
+    (fields) =>
+      new Promise((resolve) => {
+        indexedDB.open("medproof-page").onsuccess = ({ target: { result: database } }) => {
+          const transaction = database.transaction("packs", "readwrite");
+          const request = transaction.objectStore("packs").getAll();
+          request.onsuccess = () => request.result.forEach((pack) => request.source.put({ ...pack, ...fields }));
+          transaction.oncomplete = () => {
+            database.close();
+            resolve(request.result.map((pack) => ({ ...pack, proof: null })));
+          };
+        };
+      }),
+    change,
+  );
 
 const makeDue = (page) => stored(page, { checkedMs: Date.now() - DAY_MS / 2, askedMs: 0 });
 
-test("only the chosen packs are added, a later recall shows at home, and removing leaves nothing", OPTIONS, async (context) => {
-  const { patient, scans } = await patientWith("Lovelace", "ADD-A", "ADD-B");
-  const page = await open(context);
-  await openForm(page, patient);
-  assert.deepEqual(await stored(page), [], "nothing is stored before the patient asks");
-  await page.locator("#pack-1").uncheck();
-  await submit(page);
-  const [pack, ...others] = await stored(page);
-  assert.deepEqual(others, []);
-  assert.doesNotMatch(JSON.stringify(pack), new RegExp(`Lovelace|${patient}`));
-  assert.ok(scans.some((scan) => scan.includes(pack.serial)));
+test(
+  "only the chosen packs are added, a later recall shows at home, and removing leaves nothing",
+  OPTIONS,
+  async (context) => {
+    const { patient, scans } = await patientWith("Lovelace", "ADD-A", "ADD-B");
+    const page = await open(context);
+    await openForm(page, patient);
+    assert.deepEqual(await stored(page), [], "nothing is stored before the patient asks");
+    await page.locator("#pack-1").uncheck();
+    await submit(page);
+    const [pack, ...others] = await stored(page);
+    assert.deepEqual(others, []);
+    assert.doesNotMatch(JSON.stringify(pack), new RegExp(`Lovelace|${patient}`));
+    assert.ok(scans.some((scan) => scan.includes(pack.serial)));
 
-  const [list] = await Promise.all([page.context().waitForEvent("page"), page.locator("#open-list").click()]);
-  assert.match(await list.locator(".packs > li.ok").innerText(), /Ibuprofen[^]+From your hospital’s records/);
-  await home(list);
-  assert.match(await tile(list, "ok").innerText(), /No recall · checked at \d\d:\d\d/);
-  await recall(node, gtin, pack.lot);
-  await makeDue(list);
-  page.requests.length = 0;
-  await reload(list);
-  assert.match(await tile(list, "bad").innerText(), /Recalled\. Do not take this pack\./);
-  await list.locator(".news", { hasText: "Recalled since you last looked" }).waitFor();
-  assert.deepEqual(page.requests.filter((url) => url.includes("/v1/proofs")), [], "a bucket hides the pack");
-  await tile(list, "bad").locator("button").click();
-  assert.equal(await headline(list), "Recalled. Do not take this pack.");
+    const [list] = await Promise.all([page.context().waitForEvent("page"), page.locator("#open-list").click()]);
+    assert.match(await list.locator(".packs > li.ok").innerText(), /Ibuprofen[^]+From your hospital’s records/);
+    await home(list);
+    assert.match(await tile(list, "ok").innerText(), /No recall · checked at \d\d:\d\d/);
+    await recall(node, gtin, pack.lot);
+    await makeDue(list);
+    page.requests.length = 0;
+    await reload(list);
+    assert.match(await tile(list, "bad").innerText(), /Recalled\. Do not take this pack\./);
+    await list.locator(".news", { hasText: "Recalled since you last looked" }).waitFor();
+    assert.deepEqual(
+      page.requests.filter((url) => url.includes("/v1/proofs")),
+      [],
+      "a bucket hides the pack",
+    );
+    await tile(list, "bad").locator("button").click();
+    assert.equal(await headline(list), "Recalled. Do not take this pack.");
 
-  await home(list);
-  await press(list, "#way-cabinet", "cabinet");
-  await list.locator("button[aria-label^=Remove]").click();
-  await list.getByText("Removed from My medicines").waitFor();
-  assert.deepEqual(await stored(list), []);
-  await list.locator("#way-hospital").click();
-  await screen(list, "welcome");
-});
+    await home(list);
+    await press(list, "#way-cabinet", "cabinet");
+    await list.locator("button[aria-label^=Remove]").click();
+    await list.getByText("Removed from My medicines").waitFor();
+    assert.deepEqual(await stored(list), []);
+    await list.locator("#way-hospital").click();
+    await screen(list, "welcome");
+  },
+);
 
 test("a pack that was scanned, denied and added twice is one pack, and no copy", OPTIONS, async (context) => {
-  const { patient, scans: [scan] } = await patientWith("Hopper", "TWICE");
+  const {
+    patient,
+    scans: [scan],
+  } = await patientWith("Hopper", "TWICE");
   const page = await open(context);
   await check(page, scan, "holder");
   await page.locator("#got-it-no").click();
@@ -133,7 +150,10 @@ test("a pack that was scanned, denied and added twice is one pack, and no copy",
 });
 
 test("a typing slip is not mentioned again once the hospital's record names the pack", OPTIONS, async (context) => {
-  const { patient, scans: [scan] } = await patientWith("Franklin", "SLIP");
+  const {
+    patient,
+    scans: [scan],
+  } = await patientWith("Franklin", "SLIP");
   const page = await open(context);
   await check(page, printed(scan).toLowerCase(), "holder");
   assert.match(await page.locator("#read-as").innerText(), /^You entered/);
@@ -145,9 +165,15 @@ test("a typing slip is not mentioned again once the hospital's record names the 
 
 test("a record of another day confirms nothing, unless the pack was dispensed in parts", OPTIONS, async (context) => {
   const lastWeek = new Date(Date.now() - 7 * DAY_MS).toISOString();
-  const [[whole], [split]] = [await newLot(node, gtin, "WHOLE", 1), await newLot(node, gtin, "SPLIT", 1, undefined, 20)];
+  const [[whole], [split]] = [
+    await newLot(node, gtin, "WHOLE", 1),
+    await newLot(node, gtin, "SPLIT", 1, undefined, 20),
+  ];
   const [patient, other] = [await newPatient(node, "Curie"), await newPatient(node, "Other")];
-  for (const [scan, amount] of [[whole, undefined], [split, 5]]) {
+  for (const [scan, amount] of [
+    [whole, undefined],
+    [split, 5],
+  ]) {
     await enterPack(node, patient, printed(scan), lastWeek);
     await dispense(scan, other, amount);
   }
@@ -162,7 +188,14 @@ test("a record of another day confirms nothing, unless the pack was dispensed in
 
 /** Registers and dispenses a pack of a product whose serials can be guessed, so that it has no buckets. */
 async function nationalPack(product, serial, code) {
-  const info = { name_zh: "阿莫西林", name_en: "Amoxicillin", holder: "华北制药", form: "capsule", strength: "250 mg", pack_size: "24" };
+  const info = {
+    name_zh: "阿莫西林",
+    name_en: "Amoxicillin",
+    holder: "华北制药",
+    form: "capsule",
+    strength: "250 mg",
+    pack_size: "24",
+  };
   await asked(node, "/v1/medicines", { product, ...info });
   await asked(node, "/v1/lots", { product, lot: "NATIONAL", expiry: `${new Date().getUTCFullYear() + 2}-06-30` });
   await asked(node, "/v1/packs/register", { product, lot: "NATIONAL", serials: [serial] });
@@ -195,7 +228,10 @@ test("a German pack is the same pack by its PPN and by its GTIN", OPTIONS, async
       await page.locator("#keep").waitFor({ state: "detached" });
       await addAll(page, patient);
     }
-    assert.deepEqual((await stored(page)).map(({ isKept, hospital }) => [isKept, hospital !== undefined]), [[true, true]]);
+    assert.deepEqual(
+      (await stored(page)).map(({ isKept, hospital }) => [isKept, hospital !== undefined]),
+      [[true, true]],
+    );
   }
 });
 
@@ -219,18 +255,25 @@ test("without a recent check nothing is green at home", OPTIONS, async (context)
 });
 
 for (const [language, locale] of LANGUAGES) {
-  test(`adding and the home screen: axe, dark, 320 px with text of twice the size, ${language}`, OPTIONS, async (context) => {
-    const { patient } = await patientWith("Noether", `GOOD-${locale}`, `BAD-${locale}`);
-    await recall(node, gtin, `BAD-${locale}`);
-    const page = await open(context, { locale, more: { bypassCSP: true, viewport: { width: 390, height: 844 } } });
-    await openForm(page, patient);
-    await inspect(page, language, "add", { site: "my" });
-    await submit(page);
-    await inspect(page, language, "added", { site: "my" });
-    await page.goto(node.url);
-    await tile(page, "ok").waitFor();
-    assert.deepEqual(await page.locator("#saved-medicines li").evaluateAll((rows) => rows.map(({ className }) => className)), ["bad", "ok"]);
-    await picture(page, `first-${language}-home-saved`, false);
-    await inspect(page, language, "home", { site: "saved" });
-  });
+  test(
+    `adding and the home screen: axe, dark, 320 px with text of twice the size, ${language}`,
+    OPTIONS,
+    async (context) => {
+      const { patient } = await patientWith("Noether", `GOOD-${locale}`, `BAD-${locale}`);
+      await recall(node, gtin, `BAD-${locale}`);
+      const page = await open(context, { locale, more: { bypassCSP: true, viewport: { width: 390, height: 844 } } });
+      await openForm(page, patient);
+      await inspect(page, language, "add", { site: "my" });
+      await submit(page);
+      await inspect(page, language, "added", { site: "my" });
+      await page.goto(node.url);
+      await tile(page, "ok").waitFor();
+      assert.deepEqual(
+        await page.locator("#saved-medicines li").evaluateAll((rows) => rows.map(({ className }) => className)),
+        ["bad", "ok"],
+      );
+      await picture(page, `first-${language}-home-saved`, false);
+      await inspect(page, language, "home", { site: "saved" });
+    },
+  );
 }

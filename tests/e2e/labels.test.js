@@ -14,7 +14,9 @@ import { choose, codeRead, headline, home, says, visit } from "./person.js";
 const require = createRequire(join(process.env.MEDPROOF_TOOLS_NODE, "x.js"));
 const PDFJS = dirname(require.resolve("pdfjs-dist/package.json"));
 const { getDocument } = await import(join(PDFJS, "legacy/build/pdf.mjs"));
-const { prepareZXingModule, readBarcodes } = await import(require.resolve("zxing-wasm/reader").replace("/cjs/", "/es/"));
+const { prepareZXingModule, readBarcodes } = await import(
+  require.resolve("zxing-wasm/reader").replace("/cjs/", "/es/")
+);
 prepareZXingModule({ overrides: { wasmBinary: readFileSync(require.resolve("zxing-wasm/reader/zxing_reader.wasm")) } });
 
 const GTIN = "09504000059101";
@@ -23,23 +25,48 @@ const NAME = "Amoxicillin) Tj \\ (é";
 /** The longest lot and serial, with characters that PDF and ZPL use for commands. */
 const [ODD_LOT, ODD_SERIAL] = ["W(%)/<>_WWWWWWWWWWWW", "_1)W(WWWWWWWWWWWWWWW"];
 
-const medproof = (data, ...args) => execFileSync(process.env.MEDPROOF_NODE, ["--data", data, ...args], { encoding: "utf8" });
+const medproof = (data, ...args) =>
+  execFileSync(process.env.MEDPROOF_NODE, ["--data", data, ...args], { encoding: "utf8" });
 
 function begin() {
   const place = mkdtempSync(join(tmpdir(), "medproof-labels-"));
   medproof(join(place, "data"), "init", "--name", "Maker");
   const listen = 'listen = "127.0.0.1:0"';
-  writeFileSync(join(place, "data/config.toml"), `[api]\n${listen}\nweb_dir = ${JSON.stringify(process.env.MEDPROOF_SITE)}\n[consensus]\n${listen}\n`);
+  writeFileSync(
+    join(place, "data/config.toml"),
+    `[api]\n${listen}\nweb_dir = ${JSON.stringify(process.env.MEDPROOF_SITE)}\n[consensus]\n${listen}\n`,
+  );
   return start(place, ["run"]);
 }
 
 const here = {};
 
-withDemo((started) => {
-  Object.assign(here, started);
-  run("medicine", "add", "--product", GTIN, "--name-zh", "阿莫西林", "--name-en", NAME, "--holder", "Maker", "--form", "capsule", "--strength", "500 mg", "--pack-size", "20");
-  for (const lot of ["L1", "L2", ODD_LOT]) run("lot", "add", "--product", GTIN, "--lot", lot, "--expiry", `${YEAR}-05-31`);
-}, { begin });
+withDemo(
+  (started) => {
+    Object.assign(here, started);
+    run(
+      "medicine",
+      "add",
+      "--product",
+      GTIN,
+      "--name-zh",
+      "阿莫西林",
+      "--name-en",
+      NAME,
+      "--holder",
+      "Maker",
+      "--form",
+      "capsule",
+      "--strength",
+      "500 mg",
+      "--pack-size",
+      "20",
+    );
+    for (const lot of ["L1", "L2", ODD_LOT])
+      run("lot", "add", "--product", GTIN, "--lot", lot, "--expiry", `${YEAR}-05-31`);
+  },
+  { begin },
+);
 
 const run = (...args) => medproof(here.node.data, ...args);
 
@@ -52,7 +79,11 @@ function label(name, ...args) {
 
 /** Renders each page at 300 dpi, and returns its picture, its text and its size in millimetres. */
 async function render(pdf, name) {
-  const document = await getDocument({ data: new Uint8Array(pdf), standardFontDataUrl: join(PDFJS, "standard_fonts/"), stopAtErrors: true }).promise;
+  const document = await getDocument({
+    data: new Uint8Array(pdf),
+    standardFontDataUrl: join(PDFJS, "standard_fonts/"),
+    stopAtErrors: true,
+  }).promise;
   const pages = [];
   for (let number = 1; number <= document.numPages; number += 1) {
     const page = await document.getPage(number);
@@ -60,8 +91,12 @@ async function render(pdf, name) {
     const { canvas } = document.canvasFactory.create(Math.ceil(viewport.width), Math.ceil(viewport.height));
     await page.render({ canvas, viewport }).promise;
     const png = canvas.toBuffer("image/png");
-    if (process.env.MEDPROOF_PICTURES) writeFileSync(join(process.env.MEDPROOF_PICTURES, `label-${name}-${number}.png`), png);
-    const text = (await page.getTextContent()).items.map((item) => item.str).filter((part) => part.trim()).join(" ");
+    if (process.env.MEDPROOF_PICTURES)
+      writeFileSync(join(process.env.MEDPROOF_PICTURES, `label-${name}-${number}.png`), png);
+    const text = (await page.getTextContent()).items
+      .map((item) => item.str)
+      .filter((part) => part.trim())
+      .join(" ");
     pages.push({ png, text, size: page.view.slice(2).map((points) => Math.round((points / 72) * 25.4)) });
   }
   await document.destroy();
@@ -80,21 +115,26 @@ function drawZpl(zpl) {
   const [width, height] = /\^PW(\d+)\^LL(\d+)/.exec(zpl).slice(1).map(Number);
   const [, left, top, total, rowBytes, field] = /\^FO(\d+),(\d+)\^GFA,(\d+),\d+,(\d+),([^^]*)/.exec(zpl);
   const rows = [];
-  for (const row of field.match(new RegExp(`:|[0-9A-F]{${rowBytes * 2}}`, "g"))) rows.push(row === ":" ? rows.at(-1) : Buffer.from(row, "hex"));
+  for (const row of field.match(new RegExp(`:|[0-9A-F]{${rowBytes * 2}}`, "g")))
+    rows.push(row === ":" ? rows.at(-1) : Buffer.from(row, "hex"));
   assert.equal(rows.length * rowBytes, Number(total));
   const data = new Uint8Array(width * height).fill(255);
   for (const [y, row] of rows.entries()) {
-    for (let x = 0; x < rowBytes * 8; x += 1) if (row[x >> 3] & (128 >> (x & 7))) data[(Number(top) + y) * width + Number(left) + x] = 0;
+    for (let x = 0; x < rowBytes * 8; x += 1)
+      if (row[x >> 3] & (128 >> (x & 7))) data[(Number(top) + y) * width + Number(left) + x] = 0;
   }
   return greyPng({ data, width, height });
 }
 
 test("the patient page reads a printed label, and gives the pack's verdict", { timeout: 120_000 }, async () => {
-  const serials = ["L1", "L2"].map((lot) => JSON.parse(run("--json", "pack", "register", "--product", GTIN, "--lot", lot, "--count", "1")).serials[0]);
+  const serials = ["L1", "L2"].map(
+    (lot) => JSON.parse(run("--json", "pack", "register", "--product", GTIN, "--lot", lot, "--count", "1")).serials[0],
+  );
   const [good, recalled] = await render(label("packs.pdf", "--product", GTIN, ...serials), "pack");
   run("recall", "add", "--product", GTIN, "--lot", "L2");
   const page = await visit(here.browser, here.node.url);
-  const give = ({ png }) => page.locator("#photo").setInputFiles({ name: "label.png", mimeType: "image/png", buffer: png });
+  const give = ({ png }) =>
+    page.locator("#photo").setInputFiles({ name: "label.png", mimeType: "image/png", buffer: png });
   await give(good);
   assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
   assert.match(await codeRead(page), new RegExp(serials[0]));
@@ -106,21 +146,46 @@ test("the patient page reads a printed label, and gives the pack's verdict", { t
   await page.context().close();
 });
 
-test("PDF and ZPL labels of a pack, a case and a pallet have GS1 symbols and matching text", { timeout: 120_000 }, async () => {
-  run("pack", "register", "--product", GTIN, "--lot", ODD_LOT, ODD_SERIAL);
-  const [box, pallet] = run("unit", "sscc", "--prefix", "9504000", "--count", "2").trim().split("\n");
-  run("unit", "pack", "--sscc", box, `]d201${GTIN}21${ODD_SERIAL}`);
-  run("unit", "pack", "--sscc", pallet, box);
-  const items = [`]d201${GTIN}21${ODD_SERIAL}`, box, pallet];
-  const date = `${YEAR % 100}0531`;
-  const expected = [`]d201${GTIN}17${date}10${ODD_LOT}\u001d21${ODD_SERIAL}`, `]d200${box}`, `]d200${pallet}`];
-  const pages = await render(label("mixed.pdf", ...items), "mixed");
-  assert.deepEqual(await Promise.all(pages.map(({ png }) => scan(png))), expected);
-  assert.deepEqual(pages.map(({ size }) => size), [[60, 30], [100, 50], [100, 50]]);
-  assert.equal(pages[0].text, [`${NAME} 500 mg`, `(01) ${GTIN}`, `(17) ${date}`, `(10) ${ODD_LOT}`, `(21) ${ODD_SERIAL}`, `EXP ${YEAR}-05-31`].join(" "));
-  assert.ok(pages[2].text.includes(`(00) ${pallet}`) && pages[2].text.includes("PACKS 1"), pages[2].text);
-  for (const dpi of ["203", "300", "600"]) {
-    const formats = label(`${dpi}.zpl`, "--dpi", dpi, ...items).toString().trim().split("^XZ").slice(0, -1);
-    assert.deepEqual(await Promise.all(formats.map((zpl) => scan(drawZpl(zpl)))), expected);
-  }
-});
+test(
+  "PDF and ZPL labels of a pack, a case and a pallet have GS1 symbols and matching text",
+  { timeout: 120_000 },
+  async () => {
+    run("pack", "register", "--product", GTIN, "--lot", ODD_LOT, ODD_SERIAL);
+    const [box, pallet] = run("unit", "sscc", "--prefix", "9504000", "--count", "2").trim().split("\n");
+    run("unit", "pack", "--sscc", box, `]d201${GTIN}21${ODD_SERIAL}`);
+    run("unit", "pack", "--sscc", pallet, box);
+    const items = [`]d201${GTIN}21${ODD_SERIAL}`, box, pallet];
+    const date = `${YEAR % 100}0531`;
+    const expected = [`]d201${GTIN}17${date}10${ODD_LOT}\u001d21${ODD_SERIAL}`, `]d200${box}`, `]d200${pallet}`];
+    const pages = await render(label("mixed.pdf", ...items), "mixed");
+    assert.deepEqual(await Promise.all(pages.map(({ png }) => scan(png))), expected);
+    assert.deepEqual(
+      pages.map(({ size }) => size),
+      [
+        [60, 30],
+        [100, 50],
+        [100, 50],
+      ],
+    );
+    assert.equal(
+      pages[0].text,
+      [
+        `${NAME} 500 mg`,
+        `(01) ${GTIN}`,
+        `(17) ${date}`,
+        `(10) ${ODD_LOT}`,
+        `(21) ${ODD_SERIAL}`,
+        `EXP ${YEAR}-05-31`,
+      ].join(" "),
+    );
+    assert.ok(pages[2].text.includes(`(00) ${pallet}`) && pages[2].text.includes("PACKS 1"), pages[2].text);
+    for (const dpi of ["203", "300", "600"]) {
+      const formats = label(`${dpi}.zpl`, "--dpi", dpi, ...items)
+        .toString()
+        .trim()
+        .split("^XZ")
+        .slice(0, -1);
+      assert.deepEqual(await Promise.all(formats.map((zpl) => scan(drawZpl(zpl)))), expected);
+    }
+  },
+);

@@ -28,54 +28,71 @@ const CLIENTS = {
 async function lieAbout(page, path, behaviour) {
   await page.context().unrouteAll();
   await page.context().route(`**/${path}*`, async (route) =>
-    route.fulfill({ response: await route.fetch({ url: here.liar.nodes[behaviour] + path + new URL(route.request().url()).search }) }));
+    route.fulfill({
+      response: await route.fetch({ url: here.liar.nodes[behaviour] + path + new URL(route.request().url()).search }),
+    }),
+  );
 }
 
 for (const [name, open] of Object.entries(CLIENTS)) {
-  test(`the ${name} refuses an old version, another product's leaflet, a changed dose or picture, and "no leaflet"`, OPTIONS, async () => {
-    const page = await open();
-    for (const behaviour of ["old", "impostor", "renamed", "tampered", "incomplete"]) {
-      await lieAbout(page, "v1/leaflets/proof", behaviour);
-      assert.equal(await openLeaflet(page, behaviour === "old" ? "#way-leaflet" : "#retry"), "not-proved", behaviour);
-      assert.equal(await page.locator("#absence h2").innerText(), "The leaflet could not be verified", behaviour);
-      assert.doesNotMatch(await page.locator(".reader").innerText(), /a day|No electronic|\{/, behaviour);
-      await picture(page, `leaflet-${name}-${behaviour}`, false);
-    }
-    await lieAbout(page, "v1/leaflets/picture", "tampered");
-    assert.equal(await openLeaflet(page, "#retry"), "published");
-    await showsText(page, "Take 1 tablet a day.");
-    await showsText(page, "Picture: A tablet Could not be loaded.");
-    await page.locator("#edition").selectOption({ label: "français" });
-    await page.getByText("No leaflet is published for this batch").waitFor();
-    await page.context().close();
-  });
+  test(
+    `the ${name} refuses an old version, another product's leaflet, a changed dose or picture, and "no leaflet"`,
+    OPTIONS,
+    async () => {
+      const page = await open();
+      for (const behaviour of ["old", "impostor", "renamed", "tampered", "incomplete"]) {
+        await lieAbout(page, "v1/leaflets/proof", behaviour);
+        assert.equal(await openLeaflet(page, behaviour === "old" ? "#way-leaflet" : "#retry"), "not-proved", behaviour);
+        assert.equal(await page.locator("#absence h2").innerText(), "The leaflet could not be verified", behaviour);
+        assert.doesNotMatch(await page.locator(".reader").innerText(), /a day|No electronic|\{/, behaviour);
+        await picture(page, `leaflet-${name}-${behaviour}`, false);
+      }
+      await lieAbout(page, "v1/leaflets/picture", "tampered");
+      assert.equal(await openLeaflet(page, "#retry"), "published");
+      await showsText(page, "Take 1 tablet a day.");
+      await showsText(page, "Picture: A tablet Could not be loaded.");
+      await page.locator("#edition").selectOption({ label: "français" });
+      await page.getByText("No leaflet is published for this batch").waitFor();
+      await page.context().close();
+    },
+  );
 }
 
-test("the widget loads its reader on demand under the guide's policy, and shows a recall above the leaflet", OPTIONS, async () => {
-  const page = await shop(here, "zh", { outcome: "recalled" });
-  const headline = await title(page);
-  assert.deepEqual(page.requests.filter((url) => url.includes("leaflet")), []);
-  await picture(page, "leaflet-widget-card", false);
-  await openLeaflet(page);
-  await showsText(page, "一日 1 片。");
-  await page.getByRole("img", { name: "A tablet" }).waitFor();
-  assert.equal(await page.locator("#warning.bad h2").innerText(), headline);
-  await picture(page, "leaflet-widget-recalled", false);
-  assert.deepEqual([page.refused, foreign(page, here)], [[], []]);
-  await page.keyboard.press("Escape");
-  await page.locator("#way-leaflet:focus").waitFor();
-  await page.locator(".leaflet").waitFor({ state: "detached" });
+test(
+  "the widget loads its reader on demand under the guide's policy, and shows a recall above the leaflet",
+  OPTIONS,
+  async () => {
+    const page = await shop(here, "zh", { outcome: "recalled" });
+    const headline = await title(page);
+    assert.deepEqual(
+      page.requests.filter((url) => url.includes("leaflet")),
+      [],
+    );
+    await picture(page, "leaflet-widget-card", false);
+    await openLeaflet(page);
+    await showsText(page, "一日 1 片。");
+    await page.getByRole("img", { name: "A tablet" }).waitFor();
+    assert.equal(await page.locator("#warning.bad h2").innerText(), headline);
+    await picture(page, "leaflet-widget-recalled", false);
+    assert.deepEqual([page.refused, foreign(page, here)], [[], []]);
+    await page.keyboard.press("Escape");
+    await page.locator("#way-leaflet:focus").waitFor();
+    await page.locator(".leaflet").waitFor({ state: "detached" });
 
-  await openLeaflet(page);
-  await page.locator("medproof-verify").evaluate((widget, code) => widget.setAttribute("code", code), here.liar.outcomes.ok.scan);
-  await page.locator(".leaflet").waitFor({ state: "detached" });
-  await page.context().close();
-});
+    await openLeaflet(page);
+    await page
+      .locator("medproof-verify")
+      .evaluate((widget, code) => widget.setAttribute("code", code), here.liar.outcomes.ok.scan);
+    await page.locator(".leaflet").waitFor({ state: "detached" });
+    await page.context().close();
+  },
+);
 
 test("the widget runs only the reader that it was built with", OPTIONS, async () => {
   let requests = 0;
   // Only the second response is intact, so importing the checked file must not fetch it again.
-  const spoil = (bytes, path) => (path.endsWith("medproof-leaflet.js") && ++requests !== 2 ? `${bytes};window.isChanged = true;` : bytes);
+  const spoil = (bytes, path) =>
+    path.endsWith("medproof-leaflet.js") && ++requests !== 2 ? `${bytes};window.isChanged = true;` : bytes;
   const page = await shop(here, "en", { spoil });
   await page.locator("#way-leaflet").click();
   await page.getByText("The leaflet could not be opened").waitFor();

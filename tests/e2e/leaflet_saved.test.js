@@ -17,30 +17,33 @@ let node, browser;
 withDemo((here) => ({ node, browser } = here));
 
 /** Returns the rows of a database, without their bytes. */
-const rows = (page, name) => page.evaluate(async (name) => {
-  if (!(await indexedDB.databases()).some((database) => database.name === name)) return [];
-  const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-  const database = await result(indexedDB.open(name));
-  const [store] = database.objectStoreNames;
-  const found = await result(database.transaction(store).objectStore(store).getAll());
-  database.close();
-  return found.map((row) => ({ ...row, bytes: null, proof: null }));
-}, name);
+const rows = (page, name) =>
+  page.evaluate(async (name) => {
+    if (!(await indexedDB.databases()).some((database) => database.name === name)) return [];
+    const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+    const database = await result(indexedDB.open(name));
+    const [store] = database.objectStoreNames;
+    const found = await result(database.transaction(store).objectStore(store).getAll());
+    database.close();
+    return found.map((row) => ({ ...row, bytes: null, proof: null }));
+  }, name);
 
-const cachedReaderFiles = (page) => page.evaluate(async () => {
-  const cache = await caches.open((await caches.keys()).find((name) => name.startsWith("medproof-")));
-  return (await cache.keys()).filter(({ url }) => url.includes("/assets/leaflet")).length;
-});
+const cachedReaderFiles = (page) =>
+  page.evaluate(async () => {
+    const cache = await caches.open((await caches.keys()).find((name) => name.startsWith("medproof-")));
+    return (await cache.keys()).filter(({ url }) => url.includes("/assets/leaflet")).length;
+  });
 
 /** Polls until the condition holds. After the test's timeout its page closes, which ends the loop. */
 async function until(condition) {
   while (!(await condition())) await pause(50);
 }
 
-const hasSeen = (page, version) => until(async () => {
-  const [{ leafletSeen }] = await rows(page, "medproof-page");
-  return (leafletSeen && leafletSeen.version) === version;
-});
+const hasSeen = (page, version) =>
+  until(async () => {
+    const [{ leafletSeen }] = await rows(page, "medproof-page");
+    return (leafletSeen && leafletSeen.version) === version;
+  });
 
 async function holding(context, scan, url = node.url, options = {}) {
   await asked(node, "/v1/packs/dispense", [scan], node.demo.tokens.pharmacist);
@@ -55,91 +58,111 @@ async function openList(page) {
   await press(page, "#way-cabinet", "cabinet");
 }
 
-test("a leaflet that was never opened opens offline with its photo and recall, and is erased with the medicine", OPTIONS, async (context) => {
-  const [{ gtin, scan }, line] = [await newProduct(node), await narrow(node.url)];
-  context.after(line.close);
-  await publish(node, gtin, textSource("One a day."), { photo: upload("pack.png", readFileSync("../../demo-web/public/apple-touch-icon.png")) });
-  const page = await holding(context, scan, line.url, { keepsPage: true });
-  await page.evaluate(() => navigator.serviceWorker.ready);
-  assert.equal(await cachedReaderFiles(page), 0);
-  await page.locator("#keep").click();
-  await until(async () => (await rows(page, "medproof-leaflets")).length === 2 && (await cachedReaderFiles(page)) > 0);
-  await recall(node, gtin, "WARD7");
-  await openList(page);
-  await page.locator(".packs > li.bad").waitFor();
-
-  await line.close();
-  await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
-  await reload(page);
-  await openList(page);
-  assert.equal(await openLeaflet(page, FROM_LIST), "published");
-  await showsText(page, "One a day.");
-  await page.getByRole("img", { name: "Photo of the pack" }).waitFor();
-  assert.match(await page.locator(".reader").innerText(), /^Recalled.*Saved copy from .* It may not be the newest/s);
-  assert.equal(await page.locator("#current").count(), 0);
-  await picture(page, "leaflet-offline", false);
-
-  await openList(page);
-  await page.getByRole("button", { name: /^Remove/ }).click();
-  await page.getByText("Removed from My medicines").waitFor();
-  assert.deepEqual(await rows(page, "medproof-leaflets"), []);
-  assert.equal((await rows(page, "medproof-page"))[0].leafletSeen, undefined);
-});
-
-test("a first leaflet, a new version, a missed safety change and a withdrawal are announced until they are opened", OPTIONS, async (context) => {
-  const { gtin, scan } = await newProduct(node);
-  const page = await holding(context, scan);
-  const announced = async (words) => {
+test(
+  "a leaflet that was never opened opens offline with its photo and recall, and is erased with the medicine",
+  OPTIONS,
+  async (context) => {
+    const [{ gtin, scan }, line] = [await newProduct(node), await narrow(node.url)];
+    context.after(line.close);
+    await publish(node, gtin, textSource("One a day."), {
+      photo: upload("pack.png", readFileSync("../../demo-web/public/apple-touch-icon.png")),
+    });
+    const page = await holding(context, scan, line.url, { keepsPage: true });
+    await page.evaluate(() => navigator.serviceWorker.ready);
+    assert.equal(await cachedReaderFiles(page), 0);
+    await page.locator("#keep").click();
+    await until(
+      async () => (await rows(page, "medproof-leaflets")).length === 2 && (await cachedReaderFiles(page)) > 0,
+    );
+    await recall(node, gtin, "WARD7");
     await openList(page);
-    await page.locator(".leaflet-news", { hasText: words }).waitFor();
-  };
-  const read = async (version, words, opener = ".leaflet-news button") => {
-    await openLeaflet(page, opener);
-    assert.match(await page.locator(".reader").innerText(), words);
-    await hasSeen(page, version);
+    await page.locator(".packs > li.bad").waitFor();
+
+    await line.close();
+    await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
+    await reload(page);
     await openList(page);
-    assert.equal(await page.locator(".leaflet-news").count(), 0);
-  };
-  await page.locator("#keep").click();
-  await hasSeen(page, null);
-  await publish(node, gtin, textSource("One a day."));
-  await announced("A leaflet is now available: Ibuprofen");
-  await read(1, /One a day/);
-  await publish(node, gtin, textSource("Two a day."));
-  await announced("The leaflet has changed");
-  await read(2, /has changed since.*Two a day/s);
+    assert.equal(await openLeaflet(page, FROM_LIST), "published");
+    await showsText(page, "One a day.");
+    await page.getByRole("img", { name: "Photo of the pack" }).waitFor();
+    assert.match(await page.locator(".reader").innerText(), /^Recalled.*Saved copy from .* It may not be the newest/s);
+    assert.equal(await page.locator("#current").count(), 0);
+    await picture(page, "leaflet-offline", false);
 
-  await publish(node, gtin, textSource("Half a day."), { safety_change: true });
-  await publish(node, gtin, textSource("Half a tablet a day."));
-  await publish(node, gtin, upload("zh.txt", "示例说明书\n【用法用量】一日半片。"), { language: "zh-Hans" });
-  await announced("Safety change in the leaflet");
-  await picture(page, "leaflet-announced", false);
-  await reload(page);
-  await page.locator("button.language").click();
-  await page.getByText("说明书安全性信息有修订").waitFor();
-  await picture(page, "leaflet-announced-home", false);
-  // The other language does not hide the change, and is no news afterwards.
-  await read(4, /安全性信息有修订.*Half a tablet/s);
-  await read(5, /^(?!.*(上次|撤回)).*一日半片/s, FROM_LIST);
+    await openList(page);
+    await page.getByRole("button", { name: /^Remove/ }).click();
+    await page.getByText("Removed from My medicines").waitFor();
+    assert.deepEqual(await rows(page, "medproof-leaflets"), []);
+    assert.equal((await rows(page, "medproof-page"))[0].leafletSeen, undefined);
+  },
+);
 
-  for (const version of [4, 5]) await asked(node, "/v1/leaflets/withdraw", { product: gtin, version });
-  await announced("已撤回");
-  await read(null, /已撤回.*暂无电子说明书/s);
-});
+test(
+  "a first leaflet, a new version, a missed safety change and a withdrawal are announced until they are opened",
+  OPTIONS,
+  async (context) => {
+    const { gtin, scan } = await newProduct(node);
+    const page = await holding(context, scan);
+    const announced = async (words) => {
+      await openList(page);
+      await page.locator(".leaflet-news", { hasText: words }).waitFor();
+    };
+    const read = async (version, words, opener = ".leaflet-news button") => {
+      await openLeaflet(page, opener);
+      assert.match(await page.locator(".reader").innerText(), words);
+      await hasSeen(page, version);
+      await openList(page);
+      assert.equal(await page.locator(".leaflet-news").count(), 0);
+    };
+    await page.locator("#keep").click();
+    await hasSeen(page, null);
+    await publish(node, gtin, textSource("One a day."));
+    await announced("A leaflet is now available: Ibuprofen");
+    await read(1, /One a day/);
+    await publish(node, gtin, textSource("Two a day."));
+    await announced("The leaflet has changed");
+    await read(2, /has changed since.*Two a day/s);
 
-test("a batch's own leaflet in another language ends the saved one, and the patient is led to it", OPTIONS, async (context) => {
-  const { gtin, scan } = await newProduct(node);
-  await publish(node, gtin, textSource("One a day."));
-  const page = await holding(context, scan);
-  await page.locator("#keep").click();
-  await hasSeen(page, 1);
-  await publish(node, gtin, upload("zh.txt", "示例说明书\n【用法用量】一日半片。"), { language: "zh-Hans", lots: ["WARD7"], safety_change: true });
-  await openList(page);
-  assert.equal(await openLeaflet(page, ".leaflet-news button"), "other-batches");
-  const shown = await page.locator(".reader").innerText();
-  assert.match(shown, /safety information may have changed.*another language or market/s);
-  assert.doesNotMatch(shown, /One a day|Read the printed leaflet/);
-  const choice = page.locator(".leaflet select");
-  await choice.selectOption({ label: await choice.locator("option", { hasText: /Chinese|中文/ }).textContent() });
-  await showsText(page, "一日半片");
-});
+    await publish(node, gtin, textSource("Half a day."), { safety_change: true });
+    await publish(node, gtin, textSource("Half a tablet a day."));
+    await publish(node, gtin, upload("zh.txt", "示例说明书\n【用法用量】一日半片。"), { language: "zh-Hans" });
+    await announced("Safety change in the leaflet");
+    await picture(page, "leaflet-announced", false);
+    await reload(page);
+    await page.locator("button.language").click();
+    await page.getByText("说明书安全性信息有修订").waitFor();
+    await picture(page, "leaflet-announced-home", false);
+    // The other language does not hide the change, and is no news afterwards.
+    await read(4, /安全性信息有修订.*Half a tablet/s);
+    await read(5, /^(?!.*(上次|撤回)).*一日半片/s, FROM_LIST);
+
+    for (const version of [4, 5]) await asked(node, "/v1/leaflets/withdraw", { product: gtin, version });
+    await announced("已撤回");
+    await read(null, /已撤回.*暂无电子说明书/s);
+  },
+);
+
+test(
+  "a batch's own leaflet in another language ends the saved one, and the patient is led to it",
+  OPTIONS,
+  async (context) => {
+    const { gtin, scan } = await newProduct(node);
+    await publish(node, gtin, textSource("One a day."));
+    const page = await holding(context, scan);
+    await page.locator("#keep").click();
+    await hasSeen(page, 1);
+    await publish(node, gtin, upload("zh.txt", "示例说明书\n【用法用量】一日半片。"), {
+      language: "zh-Hans",
+      lots: ["WARD7"],
+      safety_change: true,
+    });
+    await openList(page);
+    assert.equal(await openLeaflet(page, ".leaflet-news button"), "other-batches");
+    const shown = await page.locator(".reader").innerText();
+    assert.match(shown, /safety information may have changed.*another language or market/s);
+    assert.doesNotMatch(shown, /One a day|Read the printed leaflet/);
+    const choice = page.locator(".leaflet select");
+    await choice.selectOption({ label: await choice.locator("option", { hasText: /Chinese|中文/ }).textContent() });
+    await showsText(page, "一日半片");
+  },
+);

@@ -5,7 +5,8 @@ import { asked, newLot, newMedicine } from "./staff.js";
 export const upload = (name, content) => ({ name, content: Buffer.from(content).toString("base64") });
 
 /** A short leaflet with the given dose. */
-export const textSource = (dose) => upload("leaflet.txt", `Example leaflet\n【How to take it】\n${dose}\n【Storage】\nKeep it dry.`);
+export const textSource = (dose) =>
+  upload("leaflet.txt", `Example leaflet\n【How to take it】\n${dose}\n【Storage】\nKeep it dry.`);
 
 /** Previews and publishes a leaflet. Returns the preview. */
 export async function publish(node, product, source, more = {}) {

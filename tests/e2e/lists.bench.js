@@ -20,13 +20,24 @@ const FAMILIES = ["王", "李", "张", "刘", "陈", "Smith", "Jones", "Taylor"]
 const GIVEN = ["小明", "伟", "芳", "Anna", "Tom", "Maria"];
 let here;
 
-withDemo(async (started) => {
-  here = started;
-  for (let first = 0; first < PATIENTS; first += AT_ONCE) {
-    const entry = Array.from({ length: AT_ONCE }, (_, at) => ({ resource: patient(first + at), request: { method: "POST", url: "Patient" } }));
-    await asked(here.node, "/fhir", { resourceType: "Bundle", type: "transaction", entry }, here.node.demo.tokens.nurse);
-  }
-}, { begin: () => startLarge(PACKS / 1000), timeout: 600_000 });
+withDemo(
+  async (started) => {
+    here = started;
+    for (let first = 0; first < PATIENTS; first += AT_ONCE) {
+      const entry = Array.from({ length: AT_ONCE }, (_, at) => ({
+        resource: patient(first + at),
+        request: { method: "POST", url: "Patient" },
+      }));
+      await asked(
+        here.node,
+        "/fhir",
+        { resourceType: "Bundle", type: "transaction", entry },
+        here.node.demo.tokens.nurse,
+      );
+    }
+  },
+  { begin: () => startLarge(PACKS / 1000), timeout: 600_000 },
+);
 
 function patient(number) {
   const [year, month, day] = [1930 + (number % 90), 1 + (number % 12), 1 + (number % 28)];
@@ -41,8 +52,19 @@ function patient(number) {
 /** The lists of each role, by address. The dashboard's list is its tasks. */
 const LISTS = {
   pharmacist: [
-    "/", "/stock", "/stock?tab=levels", "/stock?tab=balance", "/stock?tab=journal", "/stocktakes", "/receive/history", "/orders", "/medicines",
-    "/recalls", "/alerts", "/quarantine", "/ledger",
+    "/",
+    "/stock",
+    "/stock?tab=levels",
+    "/stock?tab=balance",
+    "/stock?tab=journal",
+    "/stocktakes",
+    "/receive/history",
+    "/orders",
+    "/medicines",
+    "/recalls",
+    "/alerts",
+    "/quarantine",
+    "/ledger",
   ],
   admin: ["/settings", "/members", "/audit"],
 };
@@ -69,7 +91,11 @@ function installTimer(quietMs) {
       [pending, hasChanged] = [pending - 1, true];
     }
   };
-  new MutationObserver(() => (hasChanged = true)).observe(document.body, { childList: true, characterData: true, subtree: true });
+  new MutationObserver(() => (hasChanged = true)).observe(document.body, {
+    childList: true,
+    characterData: true,
+    subtree: true,
+  });
   window.timeUntilSettled = async (act) => {
     const start = performance.now();
     let [end, idleFrames] = [start, 0];
@@ -79,7 +105,8 @@ function installTimer(quietMs) {
     while ((act && end === start) || idleFrames < 5 || performance.now() - end < quietMs) {
       await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
       idleFrames += 1;
-      if (pending > 0 || hasChanged || document.querySelector('[aria-busy="true"]')) [end, idleFrames] = [performance.now(), 0];
+      if (pending > 0 || hasChanged || document.querySelector('[aria-busy="true"]'))
+        [end, idleFrames] = [performance.now(), 0];
       hasChanged = false;
     }
     return end - start;
@@ -105,35 +132,53 @@ async function timeSearch(page, path, selector, query) {
   // The patients' page remembers its search, and repeating that would change nothing.
   await page.locator(selector).first().fill("");
   await pause(DEBOUNCE_MS);
-  const ms = await page.locator(selector).first().evaluate((field, text) => window.timeUntilSettled(() => {
-    Reflect.set(HTMLInputElement.prototype, "value", text, field);
-    field.dispatchEvent(new Event("input", { bubbles: true }));
-    const enter = new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true });
-    setTimeout(() => field.dispatchEvent(enter) && field.form?.requestSubmit());
-  }), query);
+  const ms = await page
+    .locator(selector)
+    .first()
+    .evaluate(
+      (field, text) =>
+        window.timeUntilSettled(() => {
+          Reflect.set(HTMLInputElement.prototype, "value", text, field);
+          field.dispatchEvent(new Event("input", { bubbles: true }));
+          const enter = new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true });
+          setTimeout(() => field.dispatchEvent(enter) && field.form?.requestSubmit());
+        }),
+      query,
+    );
   assert.ok(await page.locator("main tr.ant-table-row").count(), `${path} finds nothing for ${query}`);
   return ms;
 }
 
 for (const role of Object.keys(LISTS)) {
-  test(`p95 of lists and searches is below twice the aim of ${AIM_MS} ms with ${PACKS} packs and ${PATIENTS} patients: ${role}`, { timeout: 1_200_000 }, async (t) => {
-    const page = await openConsole(t, here.browser, here.node, role);
-    await page.evaluate(installTimer, QUIET_MS);
-    const tasks = [
-      ...LISTS[role].map((path) => [path, () => timeList(page, path)]),
-      ...SEARCHES[role].flatMap(([path, field, queries]) => queries.map((query) => [`${path === "/nowhere" ? "search" : path}: ${query}`, () => timeSearch(page, path, field, query)])),
-    ];
-    const slow = [];
-    for (const [name, measure] of tasks) {
-      const times = [];
-      while (times.length < TIMES) times.push(await measure());
-      assert.equal(await page.locator(".error-alert").count(), 0, name);
-      times.sort((left, right) => left - right);
-      const p95 = times[Math.ceil(TIMES * 0.95) - 1];
-      console.log(`# ${name}: median ${times[TIMES / 2].toFixed(0)} ms, p95 ${p95.toFixed(0)} ms${p95 > AIM_MS ? " (above the aim)" : ""}`);
-      if (p95 > 2 * AIM_MS) slow.push(`${name}: ${p95.toFixed(0)} ms`);
-    }
-    console.log(`# ${cpus().length} cores, load ${loadavg()[0].toFixed(1)}`);
-    assert.deepEqual(slow, []);
-  });
+  test(
+    `p95 of lists and searches is below twice the aim of ${AIM_MS} ms with ${PACKS} packs and ${PATIENTS} patients: ${role}`,
+    { timeout: 1_200_000 },
+    async (t) => {
+      const page = await openConsole(t, here.browser, here.node, role);
+      await page.evaluate(installTimer, QUIET_MS);
+      const tasks = [
+        ...LISTS[role].map((path) => [path, () => timeList(page, path)]),
+        ...SEARCHES[role].flatMap(([path, field, queries]) =>
+          queries.map((query) => [
+            `${path === "/nowhere" ? "search" : path}: ${query}`,
+            () => timeSearch(page, path, field, query),
+          ]),
+        ),
+      ];
+      const slow = [];
+      for (const [name, measure] of tasks) {
+        const times = [];
+        while (times.length < TIMES) times.push(await measure());
+        assert.equal(await page.locator(".error-alert").count(), 0, name);
+        times.sort((left, right) => left - right);
+        const p95 = times[Math.ceil(TIMES * 0.95) - 1];
+        console.log(
+          `# ${name}: median ${times[TIMES / 2].toFixed(0)} ms, p95 ${p95.toFixed(0)} ms${p95 > AIM_MS ? " (above the aim)" : ""}`,
+        );
+        if (p95 > 2 * AIM_MS) slow.push(`${name}: ${p95.toFixed(0)} ms`);
+      }
+      console.log(`# ${cpus().length} cores, load ${loadavg()[0].toFixed(1)}`);
+      assert.deepEqual(slow, []);
+    },
+  );
 }

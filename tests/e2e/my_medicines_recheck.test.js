@@ -40,27 +40,42 @@ async function openList(page) {
 }
 
 /** Records the class and status of every card that the page draws from now on. */
-const recordCards = (page) => page.evaluate(() => {
-  window.cards = new Set();
-  new MutationObserver(() => {
-    for (const card of document.querySelectorAll(".packs > li")) window.cards.add(`${card.className}: ${card.querySelector(".status").textContent}`);
-  }).observe(document.body, { childList: true, subtree: true, attributes: true });
-});
+const recordCards = (page) =>
+  page.evaluate(() => {
+    window.cards = new Set();
+    new MutationObserver(() => {
+      for (const card of document.querySelectorAll(".packs > li"))
+        window.cards.add(`${card.className}: ${card.querySelector(".status").textContent}`);
+    }).observe(document.body, { childList: true, subtree: true, attributes: true });
+  });
 
-test("a recall shows when the list is opened next, without a green moment and without naming the pack", { timeout: 120_000 }, async () => {
-  const { page, serial } = await keepGoodPack("OPENED");
-  await home(page);
-  await recall(node, gtin, "OPENED");
-  await recordCards(page);
-  await page.locator("#way-cabinet").click();
-  await page.locator(".packs > li.bad .badge", { hasText: "Recalled" }).waitFor();
-  assert.deepEqual(await page.evaluate(() => [...window.cards]), ["cannot-tell: Checking for recalls…", `bad: ${says("overall.do-not-use.holder")}`]);
-  assert.deepEqual(page.requests.filter((url) => url.includes(serial) || url.includes("/v1/proofs")), []);
-  await page.context().close();
-});
+test(
+  "a recall shows when the list is opened next, without a green moment and without naming the pack",
+  { timeout: 120_000 },
+  async () => {
+    const { page, serial } = await keepGoodPack("OPENED");
+    await home(page);
+    await recall(node, gtin, "OPENED");
+    await recordCards(page);
+    await page.locator("#way-cabinet").click();
+    await page.locator(".packs > li.bad .badge", { hasText: "Recalled" }).waitFor();
+    assert.deepEqual(await page.evaluate(() => [...window.cards]), [
+      "cannot-tell: Checking for recalls…",
+      `bad: ${says("overall.do-not-use.holder")}`,
+    ]);
+    assert.deepEqual(
+      page.requests.filter((url) => url.includes(serial) || url.includes("/v1/proofs")),
+      [],
+    );
+    await page.context().close();
+  },
+);
 
 test("a pack that cannot be checked is not green until the connection is back", { timeout: 120_000 }, async () => {
-  for (const [locale, unchecked] of [["en-GB", "Could not be checked just now"], ["zh-CN", "本次未能核验"]]) {
+  for (const [locale, unchecked] of [
+    ["en-GB", "Could not be checked just now"],
+    ["zh-CN", "本次未能核验"],
+  ]) {
     const { page } = await keepGoodPack(`AWAY-${locale}`, { locale });
     await page.context().route("**/v1/**", (route) => route.abort());
     await openList(page);
@@ -73,39 +88,51 @@ test("a pack that cannot be checked is not green until the connection is back", 
   }
 });
 
-test("a saved pack that cannot be checked is grey at home, in the list and in its answer", { timeout: 120_000 }, async () => {
-  const { page } = await keepGoodPack("OFFLINE");
-  const greyAtHome = () => page.locator("#saved-medicines li.cannot-tell", { hasText: "Could not be checked just now" }).waitFor();
-  await home(page);
-  await page.locator("#saved-medicines li.ok").waitFor();
-  await page.context().setOffline(true);
-  await greyAtHome();
-  await page.context().setOffline(false);
-  await page.locator("#saved-medicines li.ok").waitFor();
-  await page.context().route("**/v1/**", (route) => route.abort());
-  await openList(page);
-  await page.locator(".packs > li.cannot-tell", { hasText: "Could not be checked just now" }).waitFor();
-  await home(page);
-  await greyAtHome();
-  await page.locator("#saved-medicines li button").click();
-  assert.equal(await headline(page), "No recall when last checked");
-  assert.equal(await page.locator(".verdict.cannot-tell #unchecked").count(), 1);
-  await page.context().unroute("**/v1/**");
-  await home(page);
-  await page.locator("#saved-medicines li.ok").waitFor();
-  await page.context().close();
-});
+test(
+  "a saved pack that cannot be checked is grey at home, in the list and in its answer",
+  { timeout: 120_000 },
+  async () => {
+    const { page } = await keepGoodPack("OFFLINE");
+    const greyAtHome = () =>
+      page.locator("#saved-medicines li.cannot-tell", { hasText: "Could not be checked just now" }).waitFor();
+    await home(page);
+    await page.locator("#saved-medicines li.ok").waitFor();
+    await page.context().setOffline(true);
+    await greyAtHome();
+    await page.context().setOffline(false);
+    await page.locator("#saved-medicines li.ok").waitFor();
+    await page.context().route("**/v1/**", (route) => route.abort());
+    await openList(page);
+    await page.locator(".packs > li.cannot-tell", { hasText: "Could not be checked just now" }).waitFor();
+    await home(page);
+    await greyAtHome();
+    await page.locator("#saved-medicines li button").click();
+    assert.equal(await headline(page), "No recall when last checked");
+    assert.equal(await page.locator(".verdict.cannot-tell #unchecked").count(), 1);
+    await page.context().unroute("**/v1/**");
+    await home(page);
+    await page.locator("#saved-medicines li.ok").waitFor();
+    await page.context().close();
+  },
+);
 
-test("a list that comes back into view shows a recall, also while a label is being typed", { timeout: 120_000 }, async () => {
-  const { page } = await keepGoodPack("TYPING");
-  await page.locator("button[aria-label^=Label]").click();
-  await page.locator("#label").fill("Mum");
-  await recall(node, gtin, "TYPING");
-  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
-  await page.locator(".packs > li.bad .badge", { hasText: "Recalled" }).waitFor();
-  assert.deepEqual(await page.evaluate(() => [document.activeElement.id, document.activeElement.value]), ["label", "Mum"]);
-  await page.context().close();
-});
+test(
+  "a list that comes back into view shows a recall, also while a label is being typed",
+  { timeout: 120_000 },
+  async () => {
+    const { page } = await keepGoodPack("TYPING");
+    await page.locator("button[aria-label^=Label]").click();
+    await page.locator("#label").fill("Mum");
+    await recall(node, gtin, "TYPING");
+    await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+    await page.locator(".packs > li.bad .badge", { hasText: "Recalled" }).waitFor();
+    assert.deepEqual(await page.evaluate(() => [document.activeElement.id, document.activeElement.value]), [
+      "label",
+      "Mum",
+    ]);
+    await page.context().close();
+  },
+);
 
 test("a medicine that was kept by its lot alone is checked again too", { timeout: 120_000 }, async () => {
   await newLot(node, gtin, "NOSERIAL", 1);

@@ -24,17 +24,20 @@ export async function narrow(url, bytesPerSecond = Infinity) {
       counted.bytes += piece.length;
       if (bytesPerSecond === Infinity) return browser.write(piece);
       node.pause();
-      free = free.then(() => pause((1_000 * piece.length) / bytesPerSecond)).then(() => {
-        browser.write(piece);
-        node.resume();
-      });
+      free = free
+        .then(() => pause((1_000 * piece.length) / bytesPerSecond))
+        .then(() => {
+          browser.write(piece);
+          node.resume();
+        });
     });
   });
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const close = () => new Promise((resolve) => {
-    sockets.forEach((socket) => socket.destroy());
-    server.close(resolve);
-  });
+  const close = () =>
+    new Promise((resolve) => {
+      sockets.forEach((socket) => socket.destroy());
+      server.close(resolve);
+    });
   return Object.assign(counted, { url: `http://127.0.0.1:${server.address().port}`, close });
 }
 

@@ -28,17 +28,24 @@ async function check(outcome, headline, prepare = async () => {}) {
 }
 
 test("a check loads one wasm file and gets no error response", { timeout: 120_000 }, async () => {
-  for (const [outcome, headline] of [["ok", /No recall/], ["recalled", /Recalled/]]) {
+  for (const [outcome, headline] of [
+    ["ok", /No recall/],
+    ["recalled", /Recalled/],
+  ]) {
     assert.deepEqual(await check(outcome, headline), { wasm: ["medproof_wasm_bg"], failed: [] }, outcome);
   }
 });
 
 test("a browser without vector instructions gets the same answer from the fallback", { timeout: 60_000 }, async () => {
-  const withoutSimd = (context) => context.route(/\.js$/, async (route) => {
-    const response = await route.fetch();
-    await route.fulfill({ response, body: `WebAssembly.validate = () => false;\n${await response.text()}` });
+  const withoutSimd = (context) =>
+    context.route(/\.js$/, async (route) => {
+      const response = await route.fetch();
+      await route.fulfill({ response, body: `WebAssembly.validate = () => false;\n${await response.text()}` });
+    });
+  assert.deepEqual(await check("recalled", /Recalled/, withoutSimd), {
+    wasm: ["medproof_wasm_fallback_bg"],
+    failed: [],
   });
-  assert.deepEqual(await check("recalled", /Recalled/, withoutSimd), { wasm: ["medproof_wasm_fallback_bg"], failed: [] });
 });
 
 test("the widget's former second wasm file is still served", async () => {

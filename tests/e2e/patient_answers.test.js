@@ -52,12 +52,27 @@ test("offline, the saved proof is judged against the code just entered", OPTIONS
   const page = await open(context);
   await check(page, code("GIVEN-OUT"), "holder");
   await page.context().setOffline(true);
-  assert.equal(await confirmTyped(page, `${code("GIVEN-OUT")}(10)X9999(17)250101`), "Batch does not match. Do not take this pack.");
+  assert.equal(
+    await confirmTyped(page, `${code("GIVEN-OUT")}(10)X9999(17)250101`),
+    "Batch does not match. Do not take this pack.",
+  );
   assert.match(await page.locator("#answer .medicine").innerText(), /X9999/);
   assert.match(await confirmTyped(page, `${code("given-out")}(10)X9999`), /^Batch does not match/);
-  assert.equal(await check(page, code("GIVEN-OUT"), "holder"), says("overall.ok.holder"), "the earlier typo does not return");
-  assert.equal(await check(page, `${code("given-out")}(10)lot-7a`, "holder"), says("overall.ok.holder"), "letter case is still forgiven");
-  assert.equal(await check(page, lossy(here.liar.outcomes.ok.scan), "holder"), says("overall.ok.holder"), "so are lost separators");
+  assert.equal(
+    await check(page, code("GIVEN-OUT"), "holder"),
+    says("overall.ok.holder"),
+    "the earlier typo does not return",
+  );
+  assert.equal(
+    await check(page, `${code("given-out")}(10)lot-7a`, "holder"),
+    says("overall.ok.holder"),
+    "letter case is still forgiven",
+  );
+  assert.equal(
+    await check(page, lossy(here.liar.outcomes.ok.scan), "holder"),
+    says("overall.ok.holder"),
+    "so are lost separators",
+  );
 });
 
 test("a saved answer warns that a newer recall would not show", OPTIONS, async (context) => {
@@ -127,14 +142,18 @@ test("several packs need a purpose, and a holder sees each dispensing day", OPTI
   await picture(page, "several-en-days");
 });
 
-test("typing mistakes are named: an unregistered serial, and a letter in the product code", OPTIONS, async (context) => {
-  const page = await open(context);
-  const mistyped = here.gtin().replace("0", "O");
-  await submitSeveral(page, [code("NEVER-MADE"), `(01)${mistyped}(21)GIVEN-OUT`], "holder");
-  assert.match(await page.locator("#results li.warn").innerText(), /Not registered\. Check your typing/);
-  assert.match(await page.locator("#results li.cannot-tell").innerText(), /digits only/);
-  for (const typed of [mistyped, `(01)${mistyped}(21)GIVEN-OUT`, "81OO 0010 0000 0000 0123"]) {
-    await type(page, typed);
-    assert.match(await page.locator("#code-error").innerText(), /digits only/, typed);
-  }
-});
+test(
+  "typing mistakes are named: an unregistered serial, and a letter in the product code",
+  OPTIONS,
+  async (context) => {
+    const page = await open(context);
+    const mistyped = here.gtin().replace("0", "O");
+    await submitSeveral(page, [code("NEVER-MADE"), `(01)${mistyped}(21)GIVEN-OUT`], "holder");
+    assert.match(await page.locator("#results li.warn").innerText(), /Not registered\. Check your typing/);
+    assert.match(await page.locator("#results li.cannot-tell").innerText(), /digits only/);
+    for (const typed of [mistyped, `(01)${mistyped}(21)GIVEN-OUT`, "81OO 0010 0000 0000 0123"]) {
+      await type(page, typed);
+      assert.match(await page.locator("#code-error").innerText(), /digits only/, typed);
+    }
+  },
+);

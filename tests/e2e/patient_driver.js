@@ -91,8 +91,13 @@ export class Patient {
     return this.until(() => {
       const panel = document.querySelector("#answer .verdict:not([aria-busy])");
       if (!panel || document.querySelector("#medicine:empty")) return null;
-      const reasons = document.querySelector("#answer [part=how] .card-host")?.shadowRoot.querySelectorAll(".reasons strong") ?? [];
-      return { title: panel.querySelector("h2").innerText, code: panel.dataset.code ?? null, reasons: [...reasons].map((reason) => reason.textContent) };
+      const reasons =
+        document.querySelector("#answer [part=how] .card-host")?.shadowRoot.querySelectorAll(".reasons strong") ?? [];
+      return {
+        title: panel.querySelector("h2").innerText,
+        code: panel.dataset.code ?? null,
+        reasons: [...reasons].map((reason) => reason.textContent),
+      };
     });
   }
 
@@ -103,8 +108,11 @@ export class Patient {
 
   async axeViolations() {
     // The page's policy would refuse a script element.
-    if (!(await this.browser.evaluate(() => "axe" in window))) await this.browser.evaluate(`function () { ${AXE_SOURCE} }`);
-    return this.browser.evaluate(async () => (await window.axe.run()).violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`));
+    if (!(await this.browser.evaluate(() => "axe" in window)))
+      await this.browser.evaluate(`function () { ${AXE_SOURCE} }`);
+    return this.browser.evaluate(async () =>
+      (await window.axe.run()).violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`),
+    );
   }
 
   picture(name) {

@@ -18,11 +18,14 @@ import { dataMatrixPng } from "./symbols.js";
  */
 export function patientSuite(name, launch, skip) {
   let node, browser;
-  before(async () => {
-    if (skip) return;
-    node = await startDemo();
-    browser = await launch();
-  }, { timeout: 240_000 });
+  before(
+    async () => {
+      if (skip) return;
+      node = await startDemo();
+      browser = await launch();
+    },
+    { timeout: 240_000 },
+  );
   after(() => Promise.all([browser?.close(), node?.stop()]));
 
   const register = (title, run) => {
@@ -51,7 +54,11 @@ async function everyOutcome(patient, node) {
       const chosen = await patient.check(scan, purpose);
       const { title, ...shown } = await patient.answer();
       assert.equal(/[\u4e00-\u9fff]/.test(title), language !== "en", title);
-      assert.deepEqual(shown, { code: `overall.${overall}.${chosen}`, reasons: listed(reasons, overall, purpose, language) }, name);
+      assert.deepEqual(
+        shown,
+        { code: `overall.${overall}.${chosen}`, reasons: listed(reasons, overall, purpose, language) },
+        name,
+      );
       for (const size of ["desktop", "phone"]) {
         await patient.resize(size);
         assert.equal(await patient.overflow(), 0, `${name}, ${size}`);
@@ -68,8 +75,12 @@ async function narrowScreen(patient, node) {
   const showJourney = async () => {
     await patient.press("#answer [part=timeline] summary");
     await patient.waitFor("#answer [part=timeline] .card-host");
-    await patient.browser.evaluate(() => document.querySelector("[part=timeline] .card-host").shadowRoot.querySelector("[part=history]").click());
-    await patient.until(() => document.querySelector("[part=timeline] .card-host").shadowRoot.querySelector(".events li") !== null);
+    await patient.browser.evaluate(() =>
+      document.querySelector("[part=timeline] .card-host").shadowRoot.querySelector("[part=history]").click(),
+    );
+    await patient.until(
+      () => document.querySelector("[part=timeline] .card-host").shadowRoot.querySelector(".events li") !== null,
+    );
   };
   const screens = {
     start: () => patient.press("button.home").then(() => patient.waitFor("#way-type")),
@@ -96,7 +107,10 @@ async function typingMistakes(patient, node) {
   await patient.check(`(01)${gtin}(21)${serial.toLowerCase()}`, "buyer");
   assert.equal((await patient.answer()).code, "overall.ok.buyer");
   const wrongSerial = `${serial.slice(0, -1)}${serial.endsWith("X") ? "Y" : "X"}`;
-  for (const [typed, expected] of [[wrongSerial, /^Not registered\. Do not take/], [`${serial}(10)DO003`, /^Batch does not match/]]) {
+  for (const [typed, expected] of [
+    [wrongSerial, /^Not registered\. Do not take/],
+    [`${serial}(10)DO003`, /^Batch does not match/],
+  ]) {
     await patient.type(`(01)${gtin}(21)${typed}`);
     assert.equal(await patient.textOf("h1"), "Check what you typed");
     await patient.press("#confirm-yes");

@@ -28,7 +28,10 @@ const typedCode = (scan, lot) => `(01)${gtin}(21)${scan.slice(21, 41)}(10)${lot}
 const lotsNotice = (page) => page.locator("#recalled-lots:not([aria-busy])").textContent();
 
 async function open(context, locale = "en-GB") {
-  const page = await visit(browser, node.url, { locale, more: { bypassCSP: true, viewport: { width: 390, height: 844 } } });
+  const page = await visit(browser, node.url, {
+    locale,
+    more: { bypassCSP: true, viewport: { width: 390, height: 844 } },
+  });
   context.after(() => page.context().close());
   return page;
 }
@@ -84,38 +87,49 @@ test("a node cannot invent a recalled batch, and a missing list is mentioned", O
   assert.match(await lotsNotice(page), /could not check whether a batch/);
 });
 
-test("several packs: a typed mismatch is red once confirmed, and a scanned one or a recall at once", OPTIONS, async (context) => {
-  const page = await open(context);
-  const tones = () => page.locator("#results .packs > li").evaluateAll((rows) => rows.map(({ className }) => className));
-  const submit = async (...lines) => {
-    await page.locator("#codes").fill(lines.join("\n"));
-    await page.locator('button[type="submit"]').click();
-    await page.locator("#results .packs").waitFor();
-  };
-  await press(page, "#way-several", "several");
-  await page.locator("#purpose-holder").check();
-  await submit(typedCode(good, "G00D1"), typedCode(recalled, "BADI"), `(01)${gtin}(21)MISTYPED`);
-  assert.deepEqual(await tones(), ["bad", "warn", "warn"]);
-  await inspect(page, "en", "typos", { site: "several" });
-  for (let left = 2; left > 0; left -= 1) await page.locator("#results li.warn button").first().click();
-  assert.deepEqual(await page.locator("#results li.bad .status").allInnerTexts(),
-    ["Batch does not match", "Recalled", "Not registered"].map((cause) => `${cause}. Do not take this pack.`));
-  await submit(good.replace("10GOOD1", "10G00D1"));
-  assert.deepEqual(await tones(), ["bad"]);
-});
+test(
+  "several packs: a typed mismatch is red once confirmed, and a scanned one or a recall at once",
+  OPTIONS,
+  async (context) => {
+    const page = await open(context);
+    const tones = () =>
+      page.locator("#results .packs > li").evaluateAll((rows) => rows.map(({ className }) => className));
+    const submit = async (...lines) => {
+      await page.locator("#codes").fill(lines.join("\n"));
+      await page.locator('button[type="submit"]').click();
+      await page.locator("#results .packs").waitFor();
+    };
+    await press(page, "#way-several", "several");
+    await page.locator("#purpose-holder").check();
+    await submit(typedCode(good, "G00D1"), typedCode(recalled, "BADI"), `(01)${gtin}(21)MISTYPED`);
+    assert.deepEqual(await tones(), ["bad", "warn", "warn"]);
+    await inspect(page, "en", "typos", { site: "several" });
+    for (let left = 2; left > 0; left -= 1) await page.locator("#results li.warn button").first().click();
+    assert.deepEqual(
+      await page.locator("#results li.bad .status").allInnerTexts(),
+      ["Batch does not match", "Recalled", "Not registered"].map((cause) => `${cause}. Do not take this pack.`),
+    );
+    await submit(good.replace("10GOOD1", "10G00D1"));
+    assert.deepEqual(await tones(), ["bad"]);
+  },
+);
 
-test("several packs: a product's code names the recalled batch, and a good pack can be opened", OPTIONS, async (context) => {
-  const page = await open(context);
-  await press(page, "#way-several", "several");
-  await page.locator("#purpose-buyer").check();
-  const [onSale] = await newLot(node, gtin, "SALE1", 1);
-  await page.locator("#codes").fill(`(01)${gtin}\n${onSale}`);
-  await page.locator('button[type="submit"]').click();
-  assert.match(await page.locator("#results li.warn .notice.bad").innerText(), /batch number BAD1/);
-  await inspect(page, "en", "lots", { site: "several" });
-  await page.locator("#results li.ok button.open").click();
-  assert.equal(await headline(page), "Registered. No recall.");
-});
+test(
+  "several packs: a product's code names the recalled batch, and a good pack can be opened",
+  OPTIONS,
+  async (context) => {
+    const page = await open(context);
+    await press(page, "#way-several", "several");
+    await page.locator("#purpose-buyer").check();
+    const [onSale] = await newLot(node, gtin, "SALE1", 1);
+    await page.locator("#codes").fill(`(01)${gtin}\n${onSale}`);
+    await page.locator('button[type="submit"]').click();
+    assert.match(await page.locator("#results li.warn .notice.bad").innerText(), /batch number BAD1/);
+    await inspect(page, "en", "lots", { site: "several" });
+    await page.locator("#results li.ok button.open").click();
+    assert.equal(await headline(page), "Registered. No recall.");
+  },
+);
 
 test("the question about the day allows for time zones", OPTIONS, async (context) => {
   const page = await open(context);
@@ -124,17 +138,21 @@ test("the question about the day allows for time zones", OPTIONS, async (context
   assert.match(await page.locator(".question").innerText(), /a day earlier or later/);
 });
 
-test("a good answer that was left open is not green an hour later without a connection, and a recall stays red", OPTIONS, async (context) => {
-  const page = await open(context);
-  await check(page, recalled, "holder");
-  await check(page, good, "holder");
-  await page.locator(".verdict.ok").waitFor();
-  await page.context().setOffline(true);
-  await page.clock.setFixedTime(Date.now() + HOUR_MS);
-  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
-  await page.locator(".verdict.cannot-tell #saved-age").waitFor();
-  assert.equal(await headline(page), "No recall when last checked");
-  await picture(page, "first-en-old-answer", false);
-  await type(page, recalled);
-  assert.equal(await headline(page), "Recalled. Do not take this pack.");
-});
+test(
+  "a good answer that was left open is not green an hour later without a connection, and a recall stays red",
+  OPTIONS,
+  async (context) => {
+    const page = await open(context);
+    await check(page, recalled, "holder");
+    await check(page, good, "holder");
+    await page.locator(".verdict.ok").waitFor();
+    await page.context().setOffline(true);
+    await page.clock.setFixedTime(Date.now() + HOUR_MS);
+    await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+    await page.locator(".verdict.cannot-tell #saved-age").waitFor();
+    assert.equal(await headline(page), "No recall when last checked");
+    await picture(page, "first-en-old-answer", false);
+    await type(page, recalled);
+    assert.equal(await headline(page), "Recalled. Do not take this pack.");
+  },
+);

@@ -36,7 +36,10 @@ const LETTERS = "ABCDEFGHJKLMNPQRSTUVWXYZ23456789";
 function photograph(symbol, { size: [width, height] = [1_200, 900], blur = 0, quality, noise, ...how }, chance) {
   let light = seen(box(symbol, how.isInverted, chance), width, height, how);
   if (blur) light = blurred(blurred(light, width, height, blur), height, width, blur);
-  const grain = Float32Array.from({ length: 2 ** 16 }, () => noise * Math.sqrt(-2 * Math.log(1 - chance())) * Math.cos(2 * Math.PI * chance()));
+  const grain = Float32Array.from(
+    { length: 2 ** 16 },
+    () => noise * Math.sqrt(-2 * Math.log(1 - chance())) * Math.cos(2 * Math.PI * chance()),
+  );
   const data = new Uint8ClampedArray(width * height);
   for (let row = 0; row < height; row += 1) {
     const begin = Math.floor(chance() * (grain.length - width)) - row * width;
@@ -54,12 +57,16 @@ function box({ data, width, height }, isInverted, chance) {
     for (let row = y; row < y + along; row += 1) dots.fill(ink, row * wide + x, row * wide + x + across);
   };
   for (let y = FINE; y < high - 8 * FINE; y += 11 * FINE) {
-    for (let x = FINE; x < wide - 2 * FINE; x += FINE) if (chance() < 0.4) print(x, y + Math.floor(chance() * 3) * 2 * FINE, FINE - 1, 3 * FINE);
+    for (let x = FINE; x < wide - 2 * FINE; x += FINE)
+      if (chance() < 0.4) print(x, y + Math.floor(chance() * 3) * 2 * FINE, FINE - 1, 3 * FINE);
   }
   // The quiet zone.
   const edge = (MARGIN - 5) * FINE;
   for (let row = edge; row < high - edge; row += 1) dots.fill(paper, row * wide + edge, (row + 1) * wide - edge);
-  data.forEach((value, at) => value < 128 && print(((at % width) + MARGIN) * FINE, (Math.floor(at / width) + MARGIN) * FINE, FINE, FINE));
+  data.forEach(
+    (value, at) =>
+      value < 128 && print(((at % width) + MARGIN) * FINE, (Math.floor(at / width) + MARGIN) * FINE, FINE, FINE),
+  );
   return { dots, wide, high };
 }
 
@@ -68,13 +75,26 @@ const MARGIN = 40;
 const TABLE = 0.45;
 
 /** The light that reaches each pixel, up to 255, from four dots of the box or from the table below it. */
-function seen({ dots, wide, high }, width, height, { module, turn = 0, tilt = [0, 0], at = [0.5, 0.5], light = 0.9, contrast = 1, shade = 1 }) {
+function seen(
+  { dots, wide, high },
+  width,
+  height,
+  { module, turn = 0, tilt = [0, 0], at = [0.5, 0.5], light = 0.9, contrast = 1, shade = 1 },
+) {
   const [cos, sin] = [Math.cos((turn * Math.PI) / 180) / module, Math.sin((turn * Math.PI) / 180) / module];
   const image = new Float32Array(width * height).fill(255 * light * (0.5 + contrast * (TABLE - 0.5)));
   // A large photograph shows mostly the table.
   const reach = width > 2_000 ? (Math.hypot(wide, high) / FINE / 2) * module : width;
-  for (let row = Math.max(0, Math.floor(height * at[1] - reach)); row < Math.min(height, height * at[1] + reach); row += 1) {
-    for (let column = Math.max(0, Math.floor(width * at[0] - reach)); column < Math.min(width, width * at[0] + reach); column += 1) {
+  for (
+    let row = Math.max(0, Math.floor(height * at[1] - reach));
+    row < Math.min(height, height * at[1] + reach);
+    row += 1
+  ) {
+    for (
+      let column = Math.max(0, Math.floor(width * at[0] - reach));
+      column < Math.min(width, width * at[0] + reach);
+      column += 1
+    ) {
       let sum = 0;
       for (let ray = 0; ray < 4; ray += 1) {
         const x = column + 0.25 + (ray % 2) / 2 - width * at[0];
@@ -87,7 +107,10 @@ function seen({ dots, wide, high }, width, height, { module, turn = 0, tilt = [0
         sum += left >= 0 && top >= 0 && left < wide && top < high ? dots[top * wide + left] : TABLE;
       }
       // The edge of the shadow runs through the middle of the code, and is soft.
-      const dim = shade === 1 ? 1 : shade + (1 - shade) / (1 + Math.exp((column - width * at[0] + (row - height * at[1]) / 2) / 12));
+      const dim =
+        shade === 1
+          ? 1
+          : shade + (1 - shade) / (1 + Math.exp((column - width * at[0] + (row - height * at[1]) / 2) / 12));
       image[row * width + column] = 255 * light * dim * (0.5 + contrast * (sum / 4 - 0.5));
     }
   }
@@ -97,7 +120,9 @@ function seen({ dots, wide, high }, width, height, { module, turn = 0, tilt = [0
 /** Blurs along the rows, and turns rows into columns: twice is both ways. */
 function blurred(image, width, height, sigma) {
   const reach = Math.ceil(sigma * 3);
-  const weights = Float64Array.from({ length: 2 * reach + 1 }, (_, at) => Math.exp(-((at - reach) ** 2) / (2 * sigma ** 2)));
+  const weights = Float64Array.from({ length: 2 * reach + 1 }, (_, at) =>
+    Math.exp(-((at - reach) ** 2) / (2 * sigma ** 2)),
+  );
   const whole = weights.reduce((sum, weight) => sum + weight, 0);
   const result = new Float32Array(image.length);
   const line = new Float32Array(width + 2 * reach);
@@ -123,7 +148,8 @@ function compressed(image, width, height, quality) {
       for (let at = 0; at < 64; at += 1) square[at] = image[place(at)] - 128;
       // Each product turns the square, so that the second one is the other way.
       const waves = product(product(square, WAVES), WAVES);
-      for (let at = 0; at < 64; at += 1) waves[at] = Math.round((waves[at] * quality) / (50 * STEPS[at])) * ((50 * STEPS[at]) / quality);
+      for (let at = 0; at < 64; at += 1)
+        waves[at] = Math.round((waves[at] * quality) / (50 * STEPS[at])) * ((50 * STEPS[at]) / quality);
       const kept = product(product(waves, BACK), BACK);
       for (let at = 0; at < 64; at += 1) result[place(at)] = kept[at] + 128;
     }
@@ -142,13 +168,17 @@ function product(square, by) {
   return result;
 }
 
-const WAVES = Float64Array.from({ length: 64 }, (_, at) => Math.cos(((2 * (at & 7) + 1) * (at >> 3) * Math.PI) / 16) * (at >> 3 ? 0.5 : Math.SQRT1_2 / 2));
+const WAVES = Float64Array.from(
+  { length: 64 },
+  (_, at) => Math.cos(((2 * (at & 7) + 1) * (at >> 3) * Math.PI) / 16) * (at >> 3 ? 0.5 : Math.SQRT1_2 / 2),
+);
 const BACK = WAVES.map((_, at) => WAVES[(at & 7) * 8 + (at >> 3)]);
 
 /** The steps for grey that the JPEG standard suggests (ITU-T T.81, table K.1). */
 const STEPS = [
-  16, 11, 10, 16, 24, 40, 51, 61, 12, 12, 14, 19, 26, 58, 60, 55, 14, 13, 16, 24, 40, 57, 69, 56, 14, 17, 22, 29, 51, 87, 80, 62,
-  18, 22, 37, 56, 68, 109, 103, 77, 24, 35, 55, 64, 81, 104, 113, 92, 49, 64, 78, 87, 103, 121, 120, 101, 72, 92, 95, 98, 112, 100, 103, 99,
+  16, 11, 10, 16, 24, 40, 51, 61, 12, 12, 14, 19, 26, 58, 60, 55, 14, 13, 16, 24, 40, 57, 69, 56, 14, 17, 22, 29, 51,
+  87, 80, 62, 18, 22, 37, 56, 68, 109, 103, 77, 24, 35, 55, 64, 81, 104, 113, 92, 49, 64, 78, 87, 103, 121, 120, 101,
+  72, 92, 95, 98, 112, 100, 103, 99,
 ];
 
 /** Numbers from 0 to 1 that a seed settles (mulberry32). */

@@ -9,8 +9,10 @@ const RECORDED = "issuer.recorded-by-hospital";
 const BIG_NUMBERS = new Set(["age_ms", "time_ms", "height"]);
 
 const source = async (path) => (await runnerImport(new URL(`../../${path}`, import.meta.url).pathname)).module;
-const json = (path) => JSON.parse(readFileSync(new URL(`../../${path}`, import.meta.url), "utf8"),
-  (key, value) => (BIG_NUMBERS.has(key) && value !== null ? BigInt(value) : value));
+const json = (path) =>
+  JSON.parse(readFileSync(new URL(`../../${path}`, import.meta.url), "utf8"), (key, value) =>
+    BIG_NUMBERS.has(key) && value !== null ? BigInt(value) : value,
+  );
 
 const { assess } = await source("demo-web/src/shared/answer/assess.ts");
 const { english } = await source("demo-web/src/shared/answer/words/en.ts");
@@ -22,14 +24,23 @@ const cases = json("tests/vectors/verify.json").cases;
 const verdictOf = (name) => cases.find((known) => known.name === name).expect;
 
 function firstScreen(verdict, state) {
-  const { summary, question } = assess({ text: english, language: "en" }, catalogue, verdict, undefined, { answers: null, isDenied: false, confirmedDay: null, ...state });
+  const { summary, question } = assess({ text: english, language: "en" }, catalogue, verdict, undefined, {
+    answers: null,
+    isDenied: false,
+    confirmedDay: null,
+    ...state,
+  });
   return { tone: summary.tone, question: question?.kind, lines: [summary.headline, ...summary.lines] };
 }
 
 test("the first screen names the hospital as the source, whatever the verdict", () => {
   const recorded = cases.filter(({ expect }) => expect.reasons.includes(RECORDED));
   assert.ok(recorded.length > 25, `${recorded.length} cases`);
-  for (const { name, policy: { purpose }, expect } of recorded) {
+  for (const {
+    name,
+    policy: { purpose },
+    expect,
+  } of recorded) {
     for (const confirmedDay of [null, expect.axes.since_day]) {
       assert.ok(firstScreen(expect, { purpose, confirmedDay }).lines.includes(catalogue[RECORDED].title), name);
     }
@@ -39,19 +50,32 @@ test("the first screen names the hospital as the source, whatever the verdict", 
 test("a holder can learn that a recorded pack was never dispensed", () => {
   const [holder, buyer] = ["holder", "buyer"].map((purpose) => ({ verdict: verdictOf(`recorded/active-${purpose}`) }));
   const answers = { holder, buyer };
-  assert.deepEqual(firstScreen(holder.verdict, { purpose: null, answers }), { tone: "note", question: "purpose", lines: [catalogue[RECORDED].title] });
-  assert.equal(firstScreen(holder.verdict, { purpose: "holder", answers }).lines[0], catalogue["state.not-dispensed"].title);
+  assert.deepEqual(firstScreen(holder.verdict, { purpose: null, answers }), {
+    tone: "note",
+    question: "purpose",
+    lines: [catalogue[RECORDED].title],
+  });
+  assert.equal(
+    firstScreen(holder.verdict, { purpose: "holder", answers }).lines[0],
+    catalogue["state.not-dispensed"].title,
+  );
 });
 
 test("a pack that nobody recorded is neither good nor bad", () => {
   for (const name of ["recorded/none-buyer", "recorded/returned", "recorded/taken-back"]) {
-    const { tone, lines: [headline] } = firstScreen(verdictOf(name), { purpose: "buyer" });
+    const {
+      tone,
+      lines: [headline],
+    } = firstScreen(verdictOf(name), { purpose: "buyer" });
     assert.deepEqual([tone, headline], ["unknown", catalogue["identifier.not-recorded"].title], name);
   }
 });
 
 test("the list of checks calls only a manufacturer's pack registered or not registered", () => {
-  const registration = (name) => explain(catalogue, verdictOf(name), { purpose: "dispenser", language: "en" }).checks.find(({ axis }) => axis === "axis.identifier").answer.code;
+  const registration = (name) =>
+    explain(catalogue, verdictOf(name), { purpose: "dispenser", language: "en" }).checks.find(
+      ({ axis }) => axis === "axis.identifier",
+    ).answer.code;
   assert.equal(registration("recorded/active-dispenser"), RECORDED);
   assert.equal(registration("recorded/none-dispenser"), "identifier.not-recorded");
   assert.equal(registration("recorded/takeover/forged-serial"), "axis.identifier.absent");
@@ -60,6 +84,11 @@ test("the list of checks calls only a manufacturer's pack registered or not regi
 
 test("My medicines names the source of a good pack", () => {
   const entry = { contained: [{ identifier: [{ value: "(01)09504000000026(21)DISPENSED" }] }] };
-  const { answer, reasons } = judge(catalogue, "en", entry, new Map([[scanIn(entry), { verdict: verdictOf("recorded/dispensed-holder") }]]));
+  const { answer, reasons } = judge(
+    catalogue,
+    "en",
+    entry,
+    new Map([[scanIn(entry), { verdict: verdictOf("recorded/dispensed-holder") }]]),
+  );
   assert.deepEqual([answer.severity, reasons.map(({ code }) => code)], ["ok", [RECORDED]]);
 });

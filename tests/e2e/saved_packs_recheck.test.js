@@ -15,7 +15,12 @@ async function keepAsGood(page, scan, hours) {
   await page.locator("#keep").click();
   await page.locator("#keep").waitFor({ state: "detached" });
   await watched(page);
-  await remember(page, { overall: "ok", reasons: [], checkedMs: Date.now() - hours * HOUR_MS, timeMs: Date.now() - hours * HOUR_MS });
+  await remember(page, {
+    overall: "ok",
+    reasons: [],
+    checkedMs: Date.now() - hours * HOUR_MS,
+    timeMs: Date.now() - hours * HOUR_MS,
+  });
 }
 
 /**
@@ -23,7 +28,9 @@ async function keepAsGood(page, scan, hours) {
  * test changed it, and ask about it before the test expects that.
  */
 async function watched(page) {
-  const part = await page.waitForFunction(() => performance.getEntriesByType("resource").find(({ name }) => /\/watch-[^/]*\.js$/.test(name))?.name);
+  const part = await page.waitForFunction(
+    () => performance.getEntriesByType("resource").find(({ name }) => /\/watch-[^/]*\.js$/.test(name))?.name,
+  );
   await page.evaluate((name) => import(name), await part.jsonValue());
 }
 
@@ -38,48 +45,61 @@ async function pictures(page, name) {
 }
 
 /** Changes what is stored of all kept packs. */
-const remember = (page, change) => page.evaluate((change) => new Promise((resolve) => {
-  indexedDB.open("medproof-page").onsuccess = ({ target: { result: database } }) => {
-    const transaction = database.transaction("packs", "readwrite");
-    const store = transaction.objectStore("packs");
-    store.getAll().onsuccess = ({ target: { result } }) => result.forEach((pack) => store.put({ ...pack, ...change }));
-    transaction.oncomplete = () => resolve(database.close());
-  };
-}), change);
+const remember = (page, change) =>
+  page.evaluate(
+    (change) =>
+      new Promise((resolve) => {
+        indexedDB.open("medproof-page").onsuccess = ({ target: { result: database } }) => {
+          const transaction = database.transaction("packs", "readwrite");
+          const store = transaction.objectStore("packs");
+          store.getAll().onsuccess = ({ target: { result } }) =>
+            result.forEach((pack) => store.put({ ...pack, ...change }));
+          transaction.oncomplete = () => resolve(database.close());
+        };
+      }),
+    change,
+  );
 
 /** Requests that tell a node which pack is meant. */
 const naming = (page) => page.requests.filter((url) => url.includes("CALLED-BACK") || url.endsWith("/v1/proofs"));
 
-test("a kept pack that was recalled since says so when the page opens, until a person has seen it", { timeout: 120_000 }, async () => {
-  for (const [language, locale, size, words] of [["en", "en-GB", "phone", "Recalled since you last looked: Amoxicillin"], ["zh-Hans", "zh-CN", "desktop", "上次查看后已被召回：阿莫西林"]]) {
-    const page = await here.open(["honest"], { locale, size, more: { bypassCSP: true } });
-    await keepAsGood(page, here.liar.outcomes.recalled.scan, 30);
-    page.requests.length = 0;
-    await reload(page);
-    // Its name was not known yet when it was kept.
-    await page.locator(".news", { hasText: words }).waitFor({ timeout: 20_000 });
-    assert.deepEqual(naming(page), []);
-    await inspect(page, language, "start", { site: "recalled-since" });
-    await pictures(page, `recalled-since-${language}-start`);
-    await page.locator(".notice button").first().click();
-    await page.locator(".packs > li.bad").waitFor();
-    assert.equal(await page.locator(".packs .status").innerText(), says("overall.do-not-use.holder", language));
-    await inspect(page, language, "cabinet", { site: "recalled-since" });
-    await pictures(page, `recalled-since-${language}-cabinet`);
-    await page.locator(".packs .ways button").nth(2).click();
-    await page.locator(".qr").waitFor({ timeout: 20_000 });
-    await inspect(page, language, "share", { site: "recalled-since" });
-    const code = await page.locator(".qr").screenshot();
-    assert.ok(await page.getByText(`${page.server.url}/01/${here.gtin()}/10/LOT-RECALLED/21/CALLED-BACK`).count());
-    await page.locator("#news-seen").click();
-    await page.locator("#news-seen").waitFor({ state: "detached" });
-    await home(page);
-    assert.deepEqual([await page.locator(".news").count(), await page.locator(".notice.bad").count()], [0, 1]);
-    await page.locator("#photo").setInputFiles({ name: "code.png", mimeType: "image/png", buffer: code });
-    assert.match(await codeRead(page), /CALLED-BACK/);
-    await page.context().close();
-  }
-});
+test(
+  "a kept pack that was recalled since says so when the page opens, until a person has seen it",
+  { timeout: 120_000 },
+  async () => {
+    for (const [language, locale, size, words] of [
+      ["en", "en-GB", "phone", "Recalled since you last looked: Amoxicillin"],
+      ["zh-Hans", "zh-CN", "desktop", "上次查看后已被召回：阿莫西林"],
+    ]) {
+      const page = await here.open(["honest"], { locale, size, more: { bypassCSP: true } });
+      await keepAsGood(page, here.liar.outcomes.recalled.scan, 30);
+      page.requests.length = 0;
+      await reload(page);
+      // Its name was not known yet when it was kept.
+      await page.locator(".news", { hasText: words }).waitFor({ timeout: 20_000 });
+      assert.deepEqual(naming(page), []);
+      await inspect(page, language, "start", { site: "recalled-since" });
+      await pictures(page, `recalled-since-${language}-start`);
+      await page.locator(".notice button").first().click();
+      await page.locator(".packs > li.bad").waitFor();
+      assert.equal(await page.locator(".packs .status").innerText(), says("overall.do-not-use.holder", language));
+      await inspect(page, language, "cabinet", { site: "recalled-since" });
+      await pictures(page, `recalled-since-${language}-cabinet`);
+      await page.locator(".packs .ways button").nth(2).click();
+      await page.locator(".qr").waitFor({ timeout: 20_000 });
+      await inspect(page, language, "share", { site: "recalled-since" });
+      const code = await page.locator(".qr").screenshot();
+      assert.ok(await page.getByText(`${page.server.url}/01/${here.gtin()}/10/LOT-RECALLED/21/CALLED-BACK`).count());
+      await page.locator("#news-seen").click();
+      await page.locator("#news-seen").waitFor({ state: "detached" });
+      await home(page);
+      assert.deepEqual([await page.locator(".news").count(), await page.locator(".notice.bad").count()], [0, 1]);
+      await page.locator("#photo").setInputFiles({ name: "code.png", mimeType: "image/png", buffer: code });
+      assert.match(await codeRead(page), /CALLED-BACK/);
+      await page.context().close();
+    }
+  },
+);
 
 test("a node that wants to know the pack is told nothing, and nothing old looks new", { timeout: 60_000 }, async () => {
   const page = await here.open(["nosy"]);
@@ -96,52 +116,68 @@ test("a node that wants to know the pack is told nothing, and nothing old looks 
   await page.context().close();
 });
 
-test("packs are checked when the connection is back, and a person's question goes first", { timeout: 90_000 }, async () => {
-  const page = await here.open(["honest"]);
-  const { ok, recalled } = here.liar.outcomes;
-  await keepAsGood(page, recalled.scan, 5);
-  await page.context().setOffline(true);
-  await home(page);
-  await page.locator("#way-type").click();
-  await page.locator("#code").fill(ok.scan);
-  // No request times out now, so the person gets an answer only if their question goes before the stalled one.
-  const disableTimeouts = () => void (AbortSignal.timeout = () => new AbortController().signal);
-  await Promise.all([page, ...page.workers()].map((context) => context.evaluate(disableTimeouts)));
-  let isStalled = false;
-  await page.route("**/v1/updates**", (route) => {
-    if (isStalled) return route.continue();
-    isStalled = true;
-  });
-  const asked = page.waitForRequest("**/v1/updates**");
-  await page.context().setOffline(false);
-  await asked;
-  await page.locator('button[type="submit"]').click();
-  assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
-  await home(page);
-  await page.locator(".news").waitFor({ timeout: 20_000 });
-  await page.context().close();
-});
+test(
+  "packs are checked when the connection is back, and a person's question goes first",
+  { timeout: 90_000 },
+  async () => {
+    const page = await here.open(["honest"]);
+    const { ok, recalled } = here.liar.outcomes;
+    await keepAsGood(page, recalled.scan, 5);
+    await page.context().setOffline(true);
+    await home(page);
+    await page.locator("#way-type").click();
+    await page.locator("#code").fill(ok.scan);
+    // No request times out now, so the person gets an answer only if their question goes before the stalled one.
+    const disableTimeouts = () => void (AbortSignal.timeout = () => new AbortController().signal);
+    await Promise.all([page, ...page.workers()].map((context) => context.evaluate(disableTimeouts)));
+    let isStalled = false;
+    await page.route("**/v1/updates**", (route) => {
+      if (isStalled) return route.continue();
+      isStalled = true;
+    });
+    const asked = page.waitForRequest("**/v1/updates**");
+    await page.context().setOffline(false);
+    await asked;
+    await page.locator('button[type="submit"]').click();
+    assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
+    await home(page);
+    await page.locator(".news").waitFor({ timeout: 20_000 });
+    await page.context().close();
+  },
+);
 
 /** Lets an origin do what a browser allows to pages that a person installed; the answer is a `day` that passes, and what a person can `allow`. */
 async function install(page) {
   const origin = new URL(page.url()).origin;
   const session = await page.context().newCDPSession(page);
-  const { targetInfo: { browserContextId } } = await session.send("Target.getTargetInfo");
+  const {
+    targetInfo: { browserContextId },
+  } = await session.send("Target.getTargetInfo");
   const whole = await here.browser.newBrowserCDPSession();
-  for (const [name, setting] of [["periodic-background-sync", "granted"], ["notifications", "prompt"]]) {
+  for (const [name, setting] of [
+    ["periodic-background-sync", "granted"],
+    ["notifications", "prompt"],
+  ]) {
     await whole.send("Browser.setPermission", { origin, browserContextId, permission: { name }, setting });
   }
-  const registered = new Promise((resolve) => session.on("ServiceWorker.workerRegistrationUpdated", ({ registrations: [one] }) => one && resolve(one.registrationId)));
+  const registered = new Promise((resolve) =>
+    session.on(
+      "ServiceWorker.workerRegistrationUpdated",
+      ({ registrations: [one] }) => one && resolve(one.registrationId),
+    ),
+  );
   await session.send("ServiceWorker.enable");
   const registrationId = await registered;
   return {
     day: () => session.send("ServiceWorker.dispatchPeriodicSyncEvent", { origin, registrationId, tag: "kept" }),
-    allow: (name) => whole.send("Browser.setPermission", { origin, browserContextId, permission: { name }, setting: "granted" }),
+    allow: (name) =>
+      whole.send("Browser.setPermission", { origin, browserContextId, permission: { name }, setting: "granted" }),
   };
 }
 
 /** What `list` finds at the service worker's registration, as soon as there is anything. */
-const first = (page, list) => page.evaluate(`(async () => {
+const first = (page, list) =>
+  page.evaluate(`(async () => {
   const registration = await navigator.serviceWorker.getRegistration();
   for (;;) {
     const found = await (${list})(registration);
@@ -150,34 +186,45 @@ const first = (page, list) => page.evaluate(`(async () => {
   }
 })()`);
 
-test("an installed page checks kept packs once a day while it is closed, and notifies", { timeout: 90_000 }, async () => {
-  const page = await here.open(["honest"], { keepsPage: true, more: { bypassCSP: true } });
-  await keepAsGood(page, here.liar.outcomes.recalled.scan, 30);
-  await page.evaluate(() => navigator.serviceWorker.ready);
-  const { day, allow } = await install(page);
-  // Not to be checked by the page itself.
-  await remember(page, { checkedMs: Date.now() });
-  await reload(page);
-  assert.deepEqual(await first(page, (registration) => registration.periodicSync.getTags()), ["kept"]);
-  await page.locator("#way-cabinet").click();
-  await page.locator("#notify").waitFor();
-  await page.locator(".packs > li.bad").waitFor();
-  await inspect(page, "en", "cabinet", { site: "installed" });
-  await allow("notifications");
-  await page.locator("#notify").click();
-  await page.getByText("It notifies you if you must no longer use one").waitFor();
-  // Of the same origin, and no page.
-  await page.goto(`${page.server.url}/sw.js`);
-  // Opening the list has checked the pack.
-  await remember(page, { overall: "ok", reasons: [], news: null, askedMs: 0, checkedMs: Date.now() - 30 * HOUR_MS });
-  const yesterday = { edition: { language: "en", market: "" }, version: 1, safetyVersion: 0 };
-  await remember(page, { leafletSeen: yesterday, leafletLatest: yesterday });
-  await day();
-  const notified = await first(page, async (registration) => (await registration.getNotifications({ tag: "kept" })).flatMap(({ title, body }) => [title, body]));
-  assert.deepEqual(notified, ["My medicines", "A medicine that you keep must no longer be used. Open the page to see which."]);
-  const changed = await first(page, async (registration) => (await registration.getNotifications({ tag: "leaflet" })).map(({ body }) => body));
-  assert.deepEqual(changed, ["The leaflet of one of your medicines has a safety change."]);
-  await page.goto(page.server.url);
-  await page.locator(".news", { hasText: "Recalled since you last looked" }).waitFor();
-  await page.context().close();
-});
+test(
+  "an installed page checks kept packs once a day while it is closed, and notifies",
+  { timeout: 90_000 },
+  async () => {
+    const page = await here.open(["honest"], { keepsPage: true, more: { bypassCSP: true } });
+    await keepAsGood(page, here.liar.outcomes.recalled.scan, 30);
+    await page.evaluate(() => navigator.serviceWorker.ready);
+    const { day, allow } = await install(page);
+    // Not to be checked by the page itself.
+    await remember(page, { checkedMs: Date.now() });
+    await reload(page);
+    assert.deepEqual(await first(page, (registration) => registration.periodicSync.getTags()), ["kept"]);
+    await page.locator("#way-cabinet").click();
+    await page.locator("#notify").waitFor();
+    await page.locator(".packs > li.bad").waitFor();
+    await inspect(page, "en", "cabinet", { site: "installed" });
+    await allow("notifications");
+    await page.locator("#notify").click();
+    await page.getByText("It notifies you if you must no longer use one").waitFor();
+    // Of the same origin, and no page.
+    await page.goto(`${page.server.url}/sw.js`);
+    // Opening the list has checked the pack.
+    await remember(page, { overall: "ok", reasons: [], news: null, askedMs: 0, checkedMs: Date.now() - 30 * HOUR_MS });
+    const yesterday = { edition: { language: "en", market: "" }, version: 1, safetyVersion: 0 };
+    await remember(page, { leafletSeen: yesterday, leafletLatest: yesterday });
+    await day();
+    const notified = await first(page, async (registration) =>
+      (await registration.getNotifications({ tag: "kept" })).flatMap(({ title, body }) => [title, body]),
+    );
+    assert.deepEqual(notified, [
+      "My medicines",
+      "A medicine that you keep must no longer be used. Open the page to see which.",
+    ]);
+    const changed = await first(page, async (registration) =>
+      (await registration.getNotifications({ tag: "leaflet" })).map(({ body }) => body),
+    );
+    assert.deepEqual(changed, ["The leaflet of one of your medicines has a safety change."]);
+    await page.goto(page.server.url);
+    await page.locator(".news", { hasText: "Recalled since you last looked" }).waitFor();
+    await page.context().close();
+  },
+);

@@ -18,9 +18,12 @@ let node, browser, server;
 withDemo(async (here) => {
   ({ node, browser } = here);
   const anchor = Buffer.from(await (await fetch(`${node.url}/v1/anchor`)).arrayBuffer()).toString("base64");
-  writeFileSync(join(node.data, "../index.html"), `<!doctype html><html lang="en-GB"><meta charset="utf-8"><title>Shop</title>
+  writeFileSync(
+    join(node.data, "../index.html"),
+    `<!doctype html><html lang="en-GB"><meta charset="utf-8"><title>Shop</title>
     <script type="module" src="${node.url}/widget/v1/medproof-verify.js"></script>
-    <main><h1>Shop</h1><medproof-verify anchor="data:;base64,${anchor}" nodes="${node.url}"></medproof-verify></main>`);
+    <main><h1>Shop</h1><medproof-verify anchor="data:;base64,${anchor}" nodes="${node.url}"></medproof-verify></main>`,
+  );
   server = await serve({ "/": join(node.data, "..") }, undefined, { fallback: "index.html" });
 });
 after(() => server?.close());
@@ -39,11 +42,16 @@ const scanOf = (name) => node.demo.outcomes[name].scan;
 async function press(page, id) {
   await page.locator(id).waitFor();
   await page.evaluate(() => {
-    window.answered = new Promise((resolve) => document.addEventListener("medproof-answer", () => resolve(), { once: true }));
+    window.answered = new Promise((resolve) =>
+      document.addEventListener("medproof-answer", () => resolve(), { once: true }),
+    );
   });
   await page.locator(id).click();
   await page.evaluate(() => window.answered);
-  return [(await page.locator(".card").getAttribute("part")).split(" ")[1], await page.locator("[part=title]").textContent()];
+  return [
+    (await page.locator(".card").getAttribute("part")).split(" ")[1],
+    await page.locator("[part=title]").textContent(),
+  ];
 }
 
 /** The tone and the headlines without a purpose. Only the tone `note` comes with a question. */
@@ -60,41 +68,52 @@ const PANELS = {
   discrepancy: ["bad", "Batch does not match. Do not take this pack.", "批号与登记不符，请勿使用"],
 };
 
-test("each outcome has its cause, next step and medicine on the first screen, in both languages", OPTIONS, async (context) => {
-  assert.deepEqual(Object.keys(PANELS).sort(), Object.keys(node.demo.outcomes).sort());
-  const page = await openShop(context);
-  for (const [column, lang] of ["en-GB", "zh-Hans"].entries()) {
-    for (const [name, [tone, ...headlines]] of Object.entries(PANELS)) {
-      const [shownTone, headline] = await answerTo(page, { code: scanOf(name), lang });
-      assert.deepEqual([shownTone, headline.includes(headlines[column])], [tone, true], `${name}: ${headline}`);
-      await page.locator("#medicine:empty, [aria-busy]").first().waitFor({ state: "detached" });
-      assert.equal(await page.locator("#purpose").count(), Number(tone === "note"), name);
-      assert.equal(await page.locator(".verdict #proof-checked").count(), 1, name);
-      assert.equal(await page.locator(".next").count(), 1, name);
-      assert.match(await page.locator(".medicine").innerText(), /pack of \d+|×\d+|\d{14}/, name);
-      const { y, height } = await page.locator(".medicine").boundingBox();
-      assert.ok(y + height <= 844, `${name}: ${y + height} px`);
-      if (name === "recalled") assert.ok((await page.locator("#recall").innerText()).includes(says("recall.reason.2", column ? lang : "en")));
-      if (column === 0 && tone !== "bad") assert.deepEqual(await faults(page), [], name);
-      await picture(page, `widget-${lang}-${name}`);
+test(
+  "each outcome has its cause, next step and medicine on the first screen, in both languages",
+  OPTIONS,
+  async (context) => {
+    assert.deepEqual(Object.keys(PANELS).sort(), Object.keys(node.demo.outcomes).sort());
+    const page = await openShop(context);
+    for (const [column, lang] of ["en-GB", "zh-Hans"].entries()) {
+      for (const [name, [tone, ...headlines]] of Object.entries(PANELS)) {
+        const [shownTone, headline] = await answerTo(page, { code: scanOf(name), lang });
+        assert.deepEqual([shownTone, headline.includes(headlines[column])], [tone, true], `${name}: ${headline}`);
+        await page.locator("#medicine:empty, [aria-busy]").first().waitFor({ state: "detached" });
+        assert.equal(await page.locator("#purpose").count(), Number(tone === "note"), name);
+        assert.equal(await page.locator(".verdict #proof-checked").count(), 1, name);
+        assert.equal(await page.locator(".next").count(), 1, name);
+        assert.match(await page.locator(".medicine").innerText(), /pack of \d+|×\d+|\d{14}/, name);
+        const { y, height } = await page.locator(".medicine").boundingBox();
+        assert.ok(y + height <= 844, `${name}: ${y + height} px`);
+        if (name === "recalled")
+          assert.ok(
+            (await page.locator("#recall").innerText()).includes(says("recall.reason.2", column ? lang : "en")),
+          );
+        if (column === 0 && tone !== "bad") assert.deepEqual(await faults(page), [], name);
+        await picture(page, `widget-${lang}-${name}`);
+      }
     }
-  }
-});
+  },
+);
 
-test("the purpose is asked only if the shop set none, and is not carried over to the next pack", OPTIONS, async (context) => {
-  const page = await openShop(context);
-  const sold = ["bad", "Already dispensed. Do not buy this pack."];
-  await answerTo(page, { code: scanOf("ok") });
-  assert.deepEqual(await press(page, "#purpose-buyer"), GOOD);
-  assert.equal(await page.locator(".card:focus").count(), 1, "the focus stays in the card");
-  await page.locator("[part=purpose] summary").click();
-  assert.deepEqual(await press(page, "#purpose-holder"), ["warn", says("state.not-dispensed")]);
-  assert.equal((await answerTo(page, { code: scanOf("dispensed") }))[0], "note");
-  assert.deepEqual(await press(page, "#purpose-buyer"), sold);
-  assert.equal((await answerTo(page, { purpose: "holder" }))[0], "note", "the shop's purpose wins");
-  assert.deepEqual(await answerTo(page, { purpose: "buyer" }), sold);
-  assert.equal(await page.locator("#purpose, [part=purpose]").count(), 0);
-});
+test(
+  "the purpose is asked only if the shop set none, and is not carried over to the next pack",
+  OPTIONS,
+  async (context) => {
+    const page = await openShop(context);
+    const sold = ["bad", "Already dispensed. Do not buy this pack."];
+    await answerTo(page, { code: scanOf("ok") });
+    assert.deepEqual(await press(page, "#purpose-buyer"), GOOD);
+    assert.equal(await page.locator(".card:focus").count(), 1, "the focus stays in the card");
+    await page.locator("[part=purpose] summary").click();
+    assert.deepEqual(await press(page, "#purpose-holder"), ["warn", says("state.not-dispensed")]);
+    assert.equal((await answerTo(page, { code: scanOf("dispensed") }))[0], "note");
+    assert.deepEqual(await press(page, "#purpose-buyer"), sold);
+    assert.equal((await answerTo(page, { purpose: "holder" }))[0], "note", "the shop's purpose wins");
+    assert.deepEqual(await answerTo(page, { purpose: "buyer" }), sold);
+    assert.equal(await page.locator("#purpose, [part=purpose]").count(), 0);
+  },
+);
 
 test("a dispensed pack is neutral until Yes, and a No stays until it is taken back", OPTIONS, async (context) => {
   const page = await openShop(context);
@@ -111,7 +130,11 @@ test("a dispensed pack is neutral until Yes, and a No stays until it is taken ba
   await picture(page, "widget-day-no");
 
   await page.reload();
-  assert.deepEqual(await answerTo(page, { code: scanOf("ok"), purpose: "buyer" }), GOOD, "another pack is not affected");
+  assert.deepEqual(
+    await answerTo(page, { code: scanOf("ok"), purpose: "buyer" }),
+    GOOD,
+    "another pack is not affected",
+  );
   assert.deepEqual(await answerTo(page, { ...attributes, look: "" }), COPY);
   await page.route(`${node.url}/v1/**`, (route) => route.abort());
   assert.deepEqual(await answerTo(page, { purpose: "holder" }), COPY, "also when no node answers");
@@ -141,9 +164,18 @@ test("a card that was left open checks again before it turns green", OPTIONS, as
 
 test("a recall's reason ends before the next sentence, on the patient page too", OPTIONS, async (context) => {
   const page = await openShop(context);
-  const ending = () => page.locator("#recall strong").last().evaluate((reason) =>
-    [getComputedStyle(reason, "::after").content, reason.nextElementSibling.getBoundingClientRect().top > reason.getBoundingClientRect().bottom]);
-  for (const [lang, stop] of [["en", '"."'], ["zh-Hans", '"。"']]) {
+  const ending = () =>
+    page
+      .locator("#recall strong")
+      .last()
+      .evaluate((reason) => [
+        getComputedStyle(reason, "::after").content,
+        reason.nextElementSibling.getBoundingClientRect().top > reason.getBoundingClientRect().bottom,
+      ]);
+  for (const [lang, stop] of [
+    ["en", '"."'],
+    ["zh-Hans", '"。"'],
+  ]) {
     await answerTo(page, { code: scanOf("recalled"), lang });
     assert.deepEqual(await ending(), [stop, true]);
   }
@@ -169,49 +201,93 @@ test("the console names an invalid attribute and the cause, and the card does no
   }
 });
 
-test("a product's card gives the severity and reason of its one recalled batch once it is opened", OPTIONS, async (context) => {
-  const page = await openShop(context);
-  assert.equal((await answerTo(page, { product: /01\)?(\d{14})/.exec(scanOf("recalled"))[1], look: "seal" }))[0], "warn");
-  await page.locator("[part=line]").click();
-  assert.equal(await page.locator(".lot-order").innerText(), `Batch D0000: ${says("recall.severity.1")}. ${says("recall.reason.2")}.`);
-  assert.match(await page.locator(".cause").innerText(), /with the batch number D0000\.$/);
-  assert.doesNotMatch(await page.locator(".card").innerText(), /recalls appear here/);
-  await picture(page, "widget-lot-order");
-});
+test(
+  "a product's card gives the severity and reason of its one recalled batch once it is opened",
+  OPTIONS,
+  async (context) => {
+    const page = await openShop(context);
+    assert.equal(
+      (await answerTo(page, { product: /01\)?(\d{14})/.exec(scanOf("recalled"))[1], look: "seal" }))[0],
+      "warn",
+    );
+    await page.locator("[part=line]").click();
+    assert.equal(
+      await page.locator(".lot-order").innerText(),
+      `Batch D0000: ${says("recall.severity.1")}. ${says("recall.reason.2")}.`,
+    );
+    assert.match(await page.locator(".cause").innerText(), /with the batch number D0000\.$/);
+    assert.doesNotMatch(await page.locator(".card").innerText(), /recalls appear here/);
+    await picture(page, "widget-lot-order");
+  },
+);
 
-test("in a narrow column, a dispensed pack's seal warns and has room, and a Chinese headline keeps its words together", OPTIONS, async (context) => {
-  const page = await openShop(context);
-  await page.addStyleTag({ content: "medproof-verify { width: 300px }" });
-  const line = page.locator("[part=line]");
-  const color = () => line.locator(".body").first().evaluate((sign) => getComputedStyle(sign).fill);
-  await answerTo(page, { code: scanOf("ok"), look: "seal" });
-  assert.equal(await color(), "rgb(36, 80, 127)", "an open question is blue, like its card");
-  await answerTo(page, { code: scanOf("dispensed") });
-  assert.deepEqual([await color(), await line.textContent()], ["rgb(122, 74, 0)", "MedProof Demo · Already dispensed. Do not buy this pack."]);
-  const [outer, inner] = [await line.boundingBox(), await line.locator("span").boundingBox()];
-  assert.ok(outer.height - inner.height >= 12);
-  await line.click();
-  await picture(page, "widget-dispensed-seal");
+test(
+  "in a narrow column, a dispensed pack's seal warns and has room, and a Chinese headline keeps its words together",
+  OPTIONS,
+  async (context) => {
+    const page = await openShop(context);
+    await page.addStyleTag({ content: "medproof-verify { width: 300px }" });
+    const line = page.locator("[part=line]");
+    const color = () =>
+      line
+        .locator(".body")
+        .first()
+        .evaluate((sign) => getComputedStyle(sign).fill);
+    await answerTo(page, { code: scanOf("ok"), look: "seal" });
+    assert.equal(await color(), "rgb(36, 80, 127)", "an open question is blue, like its card");
+    await answerTo(page, { code: scanOf("dispensed") });
+    assert.deepEqual(
+      [await color(), await line.textContent()],
+      ["rgb(122, 74, 0)", "MedProof Demo · Already dispensed. Do not buy this pack."],
+    );
+    const [outer, inner] = [await line.boundingBox(), await line.locator("span").boundingBox()];
+    assert.ok(outer.height - inner.height >= 12);
+    await line.click();
+    await picture(page, "widget-dispensed-seal");
 
-  await answerTo(page, { purpose: "buyer", lang: "zh-Hans" });
-  const lineCount = await page.locator("[part=title]").evaluate(({ firstChild: text }) => {
-    const range = new Range();
-    range.setStart(text, text.data.indexOf("请勿购买"));
-    range.setEnd(text, text.length);
-    return range.getClientRects().length;
-  });
-  assert.equal(lineCount, 1);
-  await picture(page, "widget-narrow-zh");
-});
+    await answerTo(page, { purpose: "buyer", lang: "zh-Hans" });
+    const lineCount = await page.locator("[part=title]").evaluate(({ firstChild: text }) => {
+      const range = new Range();
+      range.setStart(text, text.data.indexOf("请勿购买"));
+      range.setEnd(text, text.length);
+      return range.getClientRects().length;
+    });
+    assert.equal(lineCount, 1);
+    await picture(page, "widget-narrow-zh");
+  },
+);
 
 test("every released part can still be styled, and the journey shows a recall", OPTIONS, async (context) => {
   const page = await openShop(context);
   await answerTo(page, { code: scanOf("recalled"), purpose: "buyer", look: "seal", seller: "shop.example" });
   for (const part of ["line", "timeline", "history"]) await page.locator(`[part=${part}]`).click();
   assert.match(await page.locator("[part=picture] li.bad").innerText(), /recall/i);
-  for (const part of ["card", "line", "medicine", "title", "next", "shape", "checked", "outcome", "not-proved", "how", "timeline", "seller", "seal", "save", "picture"]) {
+  for (const part of [
+    "card",
+    "line",
+    "medicine",
+    "title",
+    "next",
+    "shape",
+    "checked",
+    "outcome",
+    "not-proved",
+    "how",
+    "timeline",
+    "seller",
+    "seal",
+    "save",
+    "picture",
+  ]) {
     await page.addStyleTag({ content: `medproof-verify::part(${part}) { order: 7 }` });
-    assert.equal(await page.locator(`[part~=${part}]`).first().evaluate((found) => getComputedStyle(found).order), "7", part);
+    assert.equal(
+      await page
+        .locator(`[part~=${part}]`)
+        .first()
+        .evaluate((found) => getComputedStyle(found).order),
+      "7",
+      part,
+    );
   }
   await picture(page, "widget-journey");
 });

@@ -12,18 +12,23 @@ import { DAY_MS, aged } from "./old_chain.js";
 import { headline, picture, visit } from "./person.js";
 import { asked, newLot, newMedicine, recall } from "./staff.js";
 
-const NO_LIQUID = spawnSync("ruby", ["-e", 'require "liquid"']).status !== 0 && "Shopify's template engine is missing: install ruby-liquid";
+const NO_LIQUID =
+  spawnSync("ruby", ["-e", 'require "liquid"']).status !== 0 &&
+  "Shopify's template engine is missing: install ruby-liquid";
 const servers = [];
 let node, browser, healthy, recalled, widgetPage;
 
-withDemo(async (here) => {
-  ({ node, browser } = here);
-  await until(() => node.json("anchor").newest.height > 0);
-  [healthy, recalled] = [await newMedicine(node), await newMedicine(node, { digits: "0950400005001" })];
-  for (const gtin of [healthy, recalled]) await newLot(node, gtin, "B21/7", 1);
-  await recall(node, recalled, "B21/7");
-  widgetPage = await visit(browser, `${node.url}/widget/`);
-}, { begin: () => aged(350) });
+withDemo(
+  async (here) => {
+    ({ node, browser } = here);
+    await until(() => node.json("anchor").newest.height > 0);
+    [healthy, recalled] = [await newMedicine(node), await newMedicine(node, { digits: "0950400005001" })];
+    for (const gtin of [healthy, recalled]) await newLot(node, gtin, "B21/7", 1);
+    await recall(node, recalled, "B21/7");
+    widgetPage = await visit(browser, `${node.url}/widget/`);
+  },
+  { begin: () => aged(350) },
+);
 after(() => Promise.all(servers.map((server) => server.close())));
 
 /** Opens a shop's page with this body, under the policy that the guide gives for the two lines. */
@@ -49,7 +54,8 @@ async function downloadText(id) {
   return readFileSync(await saved.path(), "utf8");
 }
 
-const sealSays = (page, text) => page.locator("medproof-verify [part=line]").getByText(`MedProof ${text}`).waitFor({ timeout: 20_000 });
+const sealSays = (page, text) =>
+  page.locator("medproof-verify [part=line]").getByText(`MedProof ${text}`).waitFor({ timeout: 20_000 });
 
 test("two lines show the seal, and the node supplies no anchor", { timeout: 60_000 }, async () => {
   const lines = await copyLines(healthy);
@@ -60,7 +66,10 @@ test("two lines show the seal, and the node supplies no anchor", { timeout: 60_0
   await sealSays(page, "Registered product");
   assert.equal(await page.locator("medproof-verify [part=expiry]").count(), 0);
   const requested = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
-  assert.deepEqual(requested.filter((url) => url.includes("anchor")), []);
+  assert.deepEqual(
+    requested.filter((url) => url.includes("anchor")),
+    [],
+  );
   await sealSays(await openShop(await copyLines(recalled)), "Batch B21/7 recalled");
   await picture(widgetPage, "shops-options");
 });
@@ -102,23 +111,28 @@ test("the node lists a product's recalled lots to anyone", async () => {
   assert.deepEqual([await listOf(healthy), await listOf(recalled)], [{ lots: [] }, { lots: ["B21/7"] }]);
 });
 
-test("the seal counts recalled and withdrawn lots, and turns red for the whole product", { timeout: 60_000 }, async () => {
-  const gtin = await newMedicine(node, { digits: "0950400005002" });
-  const restrict = (measure, lot) => asked(node, "/v1/recalls", { measure, product: gtin, lot, severity: 1, depth: 3 });
-  for (const lot of ["A1", "A2", "A3"]) await newLot(node, gtin, lot, 1);
-  await restrict("withdraw", "A1");
-  const page = await openShop(await copyLines(gtin));
-  await sealSays(page, "Batch A1 withdrawn");
-  await restrict("recall", "A2");
-  await page.reload();
-  await sealSays(page, "2 batches recalled or withdrawn");
-  assert.match(await page.locator("medproof-verify .card").textContent(), /numbers: A1 \(withdrawn\), A2\./);
-  await page.locator("[part=line]").click();
-  await page.locator(".lot-order", { hasText: "Batch A2: It may cause death or lasting harm." }).waitFor();
-  await restrict("recall");
-  await page.reload();
-  await page.locator("medproof-verify .card[part~=bad]").waitFor({ state: "attached", timeout: 20_000 });
-});
+test(
+  "the seal counts recalled and withdrawn lots, and turns red for the whole product",
+  { timeout: 60_000 },
+  async () => {
+    const gtin = await newMedicine(node, { digits: "0950400005002" });
+    const restrict = (measure, lot) =>
+      asked(node, "/v1/recalls", { measure, product: gtin, lot, severity: 1, depth: 3 });
+    for (const lot of ["A1", "A2", "A3"]) await newLot(node, gtin, lot, 1);
+    await restrict("withdraw", "A1");
+    const page = await openShop(await copyLines(gtin));
+    await sealSays(page, "Batch A1 withdrawn");
+    await restrict("recall", "A2");
+    await page.reload();
+    await sealSays(page, "2 batches recalled or withdrawn");
+    assert.match(await page.locator("medproof-verify .card").textContent(), /numbers: A1 \(withdrawn\), A2\./);
+    await page.locator("[part=line]").click();
+    await page.locator(".lot-order", { hasText: "Batch A2: It may cause death or lasting harm." }).waitFor();
+    await restrict("recall");
+    await page.reload();
+    await page.locator("medproof-verify .card[part~=bad]").waitFor({ state: "attached", timeout: 20_000 });
+  },
+);
 
 /** Reloads a shop's page with a changed file from the node. */
 async function changeFile(page, file) {
@@ -134,17 +148,23 @@ async function changeFile(page, file) {
 async function fallbackLinks(page) {
   assert.equal(await page.evaluate(() => customElements.get("medproof-verify") === undefined), true);
   assert.match(await page.locator("medproof-verify").innerText(), /check has not started/);
-  return Promise.all([/^Check it on/, /^For the site owner$/].map((name) => page.getByRole("link", { name }).getAttribute("href")));
+  return Promise.all(
+    [/^Check it on/, /^For the site owner$/].map((name) => page.getByRole("link", { name }).getAttribute("href")),
+  );
 }
 
-test("if the script is refused, the lines lead customers to its own check and the owner to new lines", { timeout: 60_000 }, async () => {
-  const page = await openShop(await copyLines(healthy));
-  await changeFile(page, "medproof-verify.js");
-  assert.deepEqual(await fallbackLinks(page), [`${node.url}/01/${healthy}`, `${node.url}/widget/`]);
-  await picture(page, "shop-script-refused");
-  await page.getByRole("link", { name: /^Check it on/ }).click();
-  assert.match(await headline(page), /This product is registered/);
-});
+test(
+  "if the script is refused, the lines lead customers to its own check and the owner to new lines",
+  { timeout: 60_000 },
+  async () => {
+    const page = await openShop(await copyLines(healthy));
+    await changeFile(page, "medproof-verify.js");
+    assert.deepEqual(await fallbackLinks(page), [`${node.url}/01/${healthy}`, `${node.url}/widget/`]);
+    await picture(page, "shop-script-refused");
+    await page.getByRole("link", { name: /^Check it on/ }).click();
+    assert.match(await headline(page), /This product is registered/);
+  },
+);
 
 test("the script with a changed wasm file gives no answer", { timeout: 60_000 }, async () => {
   const page = await openShop(await copyLines(healthy));
@@ -152,17 +172,30 @@ test("the script with a changed wasm file gives no answer", { timeout: 60_000 },
   await sealSays(page, "The check cannot start");
 });
 
-test("the owner gets a calendar reminder, and the card warns in the anchor's last month", { timeout: 60_000 }, async () => {
-  const day = new Date(node.json("anchor").newest.until_ms - 30 * DAY_MS).toISOString().slice(0, 10).replaceAll("-", "");
-  const calendar = await downloadText("#download-reminder");
-  assert.ok(calendar.includes(`\r\nDTSTART;VALUE=DATE:${day}\r\n`), calendar);
-  assert.deepEqual(calendar.split("\r\n").filter((line) => Buffer.byteLength(line) > 75), []);
+test(
+  "the owner gets a calendar reminder, and the card warns in the anchor's last month",
+  { timeout: 60_000 },
+  async () => {
+    const day = new Date(node.json("anchor").newest.until_ms - 30 * DAY_MS)
+      .toISOString()
+      .slice(0, 10)
+      .replaceAll("-", "");
+    const calendar = await downloadText("#download-reminder");
+    assert.ok(calendar.includes(`\r\nDTSTART;VALUE=DATE:${day}\r\n`), calendar);
+    assert.deepEqual(
+      calendar.split("\r\n").filter((line) => Buffer.byteLength(line) > 75),
+      [],
+    );
 
-  const first = readFileSync(join(node.data, "anchor.mpanchor"), "base64");
-  const page = await openShop((await copyLines(healthy)).replace(/base64,[^"]*/, `base64,${first}`));
-  await sealSays(page, "Registered");
-  assert.match(await page.locator("medproof-verify [part=expiry]").textContent(), /^For the owner of this site: .* valid until /);
-});
+    const first = readFileSync(join(node.data, "anchor.mpanchor"), "base64");
+    const page = await openShop((await copyLines(healthy)).replace(/base64,[^"]*/, `base64,${first}`));
+    await sealSays(page, "Registered");
+    assert.match(
+      await page.locator("medproof-verify [part=expiry]").textContent(),
+      /^For the owner of this site: .* valid until /,
+    );
+  },
+);
 
 test("an anchor is renewed across a change of validators", { timeout: 60_000 }, async () => {
   const first = readFileSync(join(node.data, "anchor.mpanchor"));
@@ -177,50 +210,81 @@ test("an anchor is renewed across a change of validators", { timeout: 60_000 }, 
   const run = async ([anchor, url]) => (await import(`${url}/widget/v1/medproof-verify.js`)).renewAnchor(anchor, [url]);
   const { anchor } = await widgetPage.evaluate(run, [first.toString("base64"), node.url]);
   assert.deepEqual(validatorOf(Buffer.from(anchor, "base64")), [key, power + 1]);
-  await sealSays(await openShop((await copyLines(recalled)).replace(/base64,[^"]*/, `base64,${anchor}`)), "Batch B21/7 recalled");
+  await sealSays(
+    await openShop((await copyLines(recalled)).replace(/base64,[^"]*/, `base64,${anchor}`)),
+    "Batch B21/7 recalled",
+  );
 });
 
 /** Renders the snippet with Shopify's own engine. */
 function renderLiquid(snippet, variants, { tags = [], locale = "en", editor = false } = {}) {
-  const script = "snippet, values = JSON.parse(STDIN.read); print Liquid::Template.parse(snippet, error_mode: :strict).render!(values, strict_filters: true)";
-  const input = JSON.stringify([snippet, { product: { variants, tags }, request: { locale: { iso_code: locale }, design_mode: editor } }]);
+  const script =
+    "snippet, values = JSON.parse(STDIN.read); print Liquid::Template.parse(snippet, error_mode: :strict).render!(values, strict_filters: true)";
+  const input = JSON.stringify([
+    snippet,
+    { product: { variants, tags }, request: { locale: { iso_code: locale }, design_mode: editor } },
+  ]);
   return execFileSync("ruby", ["-EUTF-8", "-rjson", "-rliquid", "-e", script], { input, encoding: "utf8" });
 }
 
-test("the Shopify snippet follows the barcode of the chosen variant", { timeout: 60_000, skip: NO_LIQUID }, async () => {
-  const snippet = await downloadText("#download-shopify");
-  await sealSays(await openShop(renderLiquid(snippet, [{ id: 1, barcode: healthy }])), "Registered product");
+test(
+  "the Shopify snippet follows the barcode of the chosen variant",
+  { timeout: 60_000, skip: NO_LIQUID },
+  async () => {
+    const snippet = await downloadText("#download-shopify");
+    await sealSays(await openShop(renderLiquid(snippet, [{ id: 1, barcode: healthy }])), "Registered product");
 
-  const hostile = '"><img src=x>&1=0';
-  const variants = [{ id: 1, barcode: healthy }, { id: 2, barcode: recalled }, { id: 3, barcode: null }, { id: 4, barcode: hostile }];
-  const forms = '<form><input type="hidden" name="id" value="99"></form><form><input id="chosen" type="hidden" name="id" value="1"></form>';
-  const page = await openShop(forms + renderLiquid(snippet, variants));
-  const choose = (id) => page.locator("#chosen").evaluate((field, value) => void (field.value = value), id);
-  await sealSays(page, "Registered product");
-  await choose("2");
-  await sealSays(page, "Batch B21/7 recalled");
-  await choose("3");
-  await page.locator("medproof-verify").waitFor({ state: "hidden" });
-  await choose("4");
-  await sealSays(page, "The check cannot start");
-  assert.equal(await page.locator("img").count(), 0);
-  assert.doesNotMatch(renderLiquid(snippet, [{ id: 1, barcode: hostile }]), /<img/);
-});
+    const hostile = '"><img src=x>&1=0';
+    const variants = [
+      { id: 1, barcode: healthy },
+      { id: 2, barcode: recalled },
+      { id: 3, barcode: null },
+      { id: 4, barcode: hostile },
+    ];
+    const forms =
+      '<form><input type="hidden" name="id" value="99"></form><form><input id="chosen" type="hidden" name="id" value="1"></form>';
+    const page = await openShop(forms + renderLiquid(snippet, variants));
+    const choose = (id) => page.locator("#chosen").evaluate((field, value) => void (field.value = value), id);
+    await sealSays(page, "Registered product");
+    await choose("2");
+    await sealSays(page, "Batch B21/7 recalled");
+    await choose("3");
+    await page.locator("medproof-verify").waitFor({ state: "hidden" });
+    await choose("4");
+    await sealSays(page, "The check cannot start");
+    assert.equal(await page.locator("img").count(), 0);
+    assert.doesNotMatch(renderLiquid(snippet, [{ id: 1, barcode: hostile }]), /<img/);
+  },
+);
 
-test("if the script is refused, the Shopify snippet shows the same two links", { timeout: 60_000, skip: NO_LIQUID }, async () => {
-  const page = await openShop(renderLiquid(await downloadText("#download-shopify"), [{ id: 1, barcode: healthy }]));
-  await changeFile(page, "medproof-verify.js");
-  assert.deepEqual(await fallbackLinks(page), [`${node.url}/`, `${node.url}/widget/`]);
-});
+test(
+  "if the script is refused, the Shopify snippet shows the same two links",
+  { timeout: 60_000, skip: NO_LIQUID },
+  async () => {
+    const page = await openShop(renderLiquid(await downloadText("#download-shopify"), [{ id: 1, barcode: healthy }]));
+    await changeFile(page, "medproof-verify.js");
+    assert.deepEqual(await fallbackLinks(page), [`${node.url}/`, `${node.url}/widget/`]);
+  },
+);
 
-test("the Shopify snippet skips other products, speaks Chinese, and warns only in the theme editor", { timeout: 60_000, skip: NO_LIQUID }, async () => {
-  const snippet = await downloadText("#download-shopify");
-  const variants = [{ id: 1, barcode: healthy }];
-  assert.equal(renderLiquid(snippet, [{ id: 1, barcode: null }]).trim(), "");
-  assert.equal(renderLiquid(snippet, variants, { tags: ["no-medproof"] }).trim(), "");
-  assert.match(renderLiquid(snippet, variants, { locale: "zh-CN" }), /核验尚未开始/);
+test(
+  "the Shopify snippet skips other products, speaks Chinese, and warns only in the theme editor",
+  { timeout: 60_000, skip: NO_LIQUID },
+  async () => {
+    const snippet = await downloadText("#download-shopify");
+    const variants = [{ id: 1, barcode: healthy }];
+    assert.equal(renderLiquid(snippet, [{ id: 1, barcode: null }]).trim(), "");
+    assert.equal(renderLiquid(snippet, variants, { tags: ["no-medproof"] }).trim(), "");
+    assert.match(renderLiquid(snippet, variants, { locale: "zh-CN" }), /核验尚未开始/);
 
-  const lastMonth = snippet.replace("'now'", String(Math.floor((node.json("anchor").newest.until_ms - 29 * DAY_MS) / 1000)));
-  assert.match(renderLiquid(lastMonth, variants, { editor: true }), /Copy this snippet again/);
-  assert.doesNotMatch(renderLiquid(lastMonth, variants) + renderLiquid(snippet, variants, { editor: true }), /Copy this snippet again/);
-});
+    const lastMonth = snippet.replace(
+      "'now'",
+      String(Math.floor((node.json("anchor").newest.until_ms - 29 * DAY_MS) / 1000)),
+    );
+    assert.match(renderLiquid(lastMonth, variants, { editor: true }), /Copy this snippet again/);
+    assert.doesNotMatch(
+      renderLiquid(lastMonth, variants) + renderLiquid(snippet, variants, { editor: true }),
+      /Copy this snippet again/,
+    );
+  },
+);

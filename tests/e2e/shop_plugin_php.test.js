@@ -38,7 +38,9 @@ test("every file passes php -l and has strict types", options, () => {
 test("every text has a Chinese translation with the same placeholders", options, () => {
   const { messages } = evaluate("require 'languages/medproof-zh_CN.l10n.php'");
   const source = FILES.map((file) => readFileSync(join(PLUGIN, file), "utf8")).join("");
-  const texts = [...source.matchAll(/(?:__|_e)\('([^']+)', 'medproof'\)|\* (?:Plugin Name|Description): (.+)/g)].map(([, text, header]) => text ?? header);
+  const texts = [...source.matchAll(/(?:__|_e)\('([^']+)', 'medproof'\)|\* (?:Plugin Name|Description): (.+)/g)].map(
+    ([, text, header]) => text ?? header,
+  );
   assert.deepEqual(Object.keys(messages).sort(), texts.sort());
   for (const text of texts) assert.equal(messages[text].split("%s").length, text.split("%s").length, text);
 });
@@ -52,20 +54,30 @@ test("only a GTIN with a correct check digit gets a seal", options, () => {
 
 test("a truncated or extended anchor is refused", options, () => {
   const bytes = anchor();
-  const texts = [...bytes.keys()].map((length) => bytes.subarray(0, length)).concat(Buffer.concat([bytes, Buffer.of(0)]), bytes);
-  const accepted = evaluate("array_map(fn ($text) => Anchor::fromBase64($text) !== null, $in)", texts.map((text) => text.toString("base64")));
+  const texts = [...bytes.keys()]
+    .map((length) => bytes.subarray(0, length))
+    .concat(Buffer.concat([bytes, Buffer.of(0)]), bytes);
+  const accepted = evaluate(
+    "array_map(fn ($text) => Anchor::fromBase64($text) !== null, $in)",
+    texts.map((text) => text.toString("base64")),
+  );
   assert.equal(accepted.indexOf(true), texts.length - 1);
 });
 
 test("a renewal moves forward on the same chain and terms, before the previous anchor expires", options, () => {
   const ends = evaluate("Anchor::fromBase64($in)->ends()", anchor().toString("base64"));
-  const later = (change = () => {}) => anchor((bytes, header) => {
-    bytes.writeBigUInt64BE(bytes.readBigUInt64BE(header) + 1n, header);
-    bytes.writeBigUInt64BE(BigInt(ends - DAY_SECONDS) * 1000n, header + 8);
-    change(bytes, header);
-  });
+  const later = (change = () => {}) =>
+    anchor((bytes, header) => {
+      bytes.writeBigUInt64BE(bytes.readBigUInt64BE(header) + 1n, header);
+      bytes.writeBigUInt64BE(BigInt(ends - DAY_SECONDS) * 1000n, header + 8);
+      change(bytes, header);
+    });
   const canReplace = (next, now = ends) =>
-    evaluate("Anchor::fromBase64($in[0])->canReplace(Anchor::fromBase64($in[1]), $in[2])", [next.toString("base64"), anchor().toString("base64"), now]);
+    evaluate("Anchor::fromBase64($in[0])->canReplace(Anchor::fromBase64($in[1]), $in[2])", [
+      next.toString("base64"),
+      anchor().toString("base64"),
+      now,
+    ]);
   assert.equal(canReplace(later()), true);
   assert.equal(canReplace(anchor()), false, "no progress");
   assert.equal(canReplace(later(), ends + 1), false, "expired");

@@ -57,7 +57,10 @@ async function createProducts() {
 async function open(path, { chinese = false } = {}) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
   context.setDefaultTimeout(60_000);
-  await context.route((url) => url.hostname !== "127.0.0.1", (route) => route.abort());
+  await context.route(
+    (url) => url.hostname !== "127.0.0.1",
+    (route) => route.abort(),
+  );
   if (chinese) await context.addCookies([{ name: "chinese", value: "1", url: site.url }]);
   const page = await context.newPage();
   await page.goto(site.url + path);
@@ -72,17 +75,25 @@ async function logIn(user, options) {
 
 const productPage = (name, options) => open(`/?post_type=product&p=${products[name]}`, options);
 const sealSays = (page, text) => page.locator("medproof-verify [part=line]").getByText(`MedProof ${text}`).waitFor();
-const currentAnchor = () => site.php("return (new MedProof\\AnchorStore(MedProof\\Config::load(WP_PLUGIN_DIR . '/medproof/config.json')->anchor))->current()->toBase64();");
+const currentAnchor = () =>
+  site.php(
+    "return (new MedProof\\AnchorStore(MedProof\\Config::load(WP_PLUGIN_DIR . '/medproof/config.json')->anchor))->current()->toBase64();",
+  );
 const firstAnchor = () => readFileSync(join(node.data, "anchor.mpanchor"), "base64");
 const dailyMails = () => site.php("$GLOBALS['mails'] = []; do_action('medproof_daily'); return $GLOBALS['mails'];");
-const renewalTask = async (page) => JSON.parse(decodeURIComponent(await page.locator("#medproof-renewal").getAttribute("data-task")));
+const renewalTask = async (page) =>
+  JSON.parse(decodeURIComponent(await page.locator("#medproof-renewal").getAttribute("data-task")));
 
 async function install() {
   await until(() => node.json("anchor").newest.height > 0);
   const page = await visit(browser, `${node.url}/widget/`);
   const [saved] = await Promise.all([page.waitForEvent("download"), page.locator("#download-woocommerce").click()]);
   await admin.goto(`${site.url}/wp-admin/plugin-install.php?tab=upload`);
-  await admin.locator("#pluginzip").setInputFiles({ name: saved.suggestedFilename(), mimeType: "application/zip", buffer: readFileSync(await saved.path()) });
+  await admin.locator("#pluginzip").setInputFiles({
+    name: saved.suggestedFilename(),
+    mimeType: "application/zip",
+    buffer: readFileSync(await saved.path()),
+  });
   await admin.locator("#install-plugin-submit").click();
   await admin.getByRole("link", { name: "Activate Plugin" }).click();
   await admin.getByText("Plugin activated.").waitFor();
@@ -137,7 +148,9 @@ async function guardsSettings() {
 
   const form = { option_page: "medproof", action: "update", medproof_nodes: "https://other.example" };
   const withoutNonce = await manager.request.post(`${site.url}/wp-admin/options.php`, { form });
-  const withoutCapability = await editor.request.post(`${site.url}/wp-admin/options.php`, { form: { ...form, _wpnonce: await nonceOf(editor, "medproof-options") } });
+  const withoutCapability = await editor.request.post(`${site.url}/wp-admin/options.php`, {
+    form: { ...form, _wpnonce: await nonceOf(editor, "medproof-options") },
+  });
   assert.deepEqual([withoutNonce.status(), withoutCapability.status()], [403, 403]);
   assert.deepEqual(nodes(), [node.url, `${node.url}/`]);
 }
@@ -145,7 +158,9 @@ async function guardsSettings() {
 /** Returns a valid nonce for the user of a page, so that only the capability can refuse the request. */
 async function nonceOf(page, action) {
   const { value } = (await page.context().cookies()).find(({ name }) => name.startsWith("wordpress_logged_in"));
-  return site.php(`$_COOKIE[LOGGED_IN_COOKIE] = urldecode('${value}'); wp_set_current_user(wp_validate_auth_cookie('', 'logged_in')); return wp_create_nonce('${action}');`);
+  return site.php(
+    `$_COOKIE[LOGGED_IN_COOKIE] = urldecode('${value}'); wp_set_current_user(wp_validate_auth_cookie('', 'logged_in')); return wp_create_nonce('${action}');`,
+  );
 }
 
 /** Opens the settings as the administrator, whose browser cannot reach the node, and waits for the failed renewal. */
@@ -172,7 +187,11 @@ async function warnsOwner() {
 async function guardsRenewal() {
   const { endpoint } = await renewalTask(admin);
   node.json("anchor", "--out", "newest.mpanchor");
-  const form = { previous: firstAnchor(), result: "renewed", anchor: readFileSync(join(node.place, "newest.mpanchor"), "base64") };
+  const form = {
+    previous: firstAnchor(),
+    result: "renewed",
+    anchor: readFileSync(join(node.place, "newest.mpanchor"), "base64"),
+  };
   const withNonce = (nonce) => endpoint.replace(/_ajax_nonce=\w+/, `_ajax_nonce=${nonce}`);
   const [editor, visitor] = [await logIn("editor"), await open("/")];
   for (const [page, url, change, status] of [
@@ -188,9 +207,14 @@ async function guardsRenewal() {
 }
 
 async function renews() {
-  site.php("update_option('medproof_renewal', ['failed_at' => time() - 3600] + get_option('medproof_renewal')); delete_transient('medproof_mailed');");
+  site.php(
+    "update_option('medproof_renewal', ['failed_at' => time() - 3600] + get_option('medproof_renewal')); delete_transient('medproof_mailed');",
+  );
   const manager = await logIn("shop_manager", { chinese: true });
-  await Promise.all([manager.waitForResponse(/action=medproof_renew/), manager.goto(`${site.url}/wp-admin/profile.php`)]);
+  await Promise.all([
+    manager.waitForResponse(/action=medproof_renew/),
+    manager.goto(`${site.url}/wp-admin/profile.php`),
+  ]);
   const renewed = currentAnchor();
   assert.ok(site.php(`return MedProof\\Anchor::fromBase64('${renewed}')->ends();`) * 1000 > Date.now() + 364 * DAY_MS);
   assert.deepEqual(dailyMails(), []);

@@ -11,7 +11,8 @@ import { setTimeout as pause } from "node:timers/promises";
 const isInstalled = (program) => process.env.PATH.split(delimiter).some((folder) => existsSync(join(folder, program)));
 
 /** The reason why WebKit cannot run here, or false. */
-export const WEBKIT_MISSING = !["WebKitWebDriver", "Xvfb"].every(isInstalled) && "WebKit's driver is missing: install webkit2gtk-driver and xvfb";
+export const WEBKIT_MISSING =
+  !["WebKitWebDriver", "Xvfb"].every(isInstalled) && "WebKit's driver is missing: install webkit2gtk-driver and xvfb";
 
 /** Starts WebKit, and returns the browser that `patient_suite.js` describes. */
 export async function launchWebKit() {
@@ -26,7 +27,8 @@ export async function launchWebKit() {
 }
 
 function browserOf(send, stopDriver) {
-  const evaluate = (script, ...args) => send("POST", "/execute/sync", { script: `return (${script})(...arguments);`, args });
+  const evaluate = (script, ...args) =>
+    send("POST", "/execute/sync", { script: `return (${script})(...arguments);`, args });
   return {
     evaluate,
     async goto(url) {
@@ -35,7 +37,9 @@ function browserOf(send, stopDriver) {
       await evaluate(() => {
         window.pageErrors = [];
         for (const type of ["error", "unhandledrejection", "securitypolicyviolation"]) {
-          addEventListener(type, (event) => window.pageErrors.push(`${type}: ${event.message ?? event.reason ?? event.violatedDirective}`));
+          addEventListener(type, (event) =>
+            window.pageErrors.push(`${type}: ${event.message ?? event.reason ?? event.violatedDirective}`),
+          );
         }
       });
     },
@@ -46,7 +50,9 @@ function browserOf(send, stopDriver) {
       await send("POST", `/element/${id}/value`, { text: path });
     },
     async pressKeys(keys) {
-      const actions = keys.flatMap((key) => ["keyDown", "keyUp"].map((type) => ({ type, value: NAMED_KEYS[key] ?? key })));
+      const actions = keys.flatMap((key) =>
+        ["keyDown", "keyUp"].map((type) => ({ type, value: NAMED_KEYS[key] ?? key })),
+      );
       await send("POST", "/actions", { actions: [{ type: "key", id: "keyboard", actions }] });
     },
     screenshot: async ({ path }) => writeFileSync(path, await send("GET", "/screenshot"), "base64"),
@@ -58,10 +64,20 @@ async function startDriver() {
   const home = mkdtempSync(join(tmpdir(), "medproof-webkit-"));
   mkdirSync(join(home, "gtk-3.0"));
   writeFileSync(join(home, "gtk-3.0/gtk.css"), NARROW_TOOLBAR);
-  const display = spawn("Xvfb", ["-displayfd", "1", "-screen", "0", "1400x1200x24", "-nolisten", "tcp"], { stdio: ["ignore", "pipe", "ignore"] });
+  const display = spawn("Xvfb", ["-displayfd", "1", "-screen", "0", "1400x1200x24", "-nolisten", "tcp"], {
+    stdio: ["ignore", "pipe", "ignore"],
+  });
   const [number] = await once(display.stdout, "data");
   const port = await freePort();
-  const env = { ...process.env, DISPLAY: `:${String(number).trim()}`, GDK_BACKEND: "x11", XDG_CONFIG_HOME: home, XDG_CACHE_HOME: home, XDG_DATA_HOME: home, WEBKIT_DISABLE_COMPOSITING_MODE: "1" };
+  const env = {
+    ...process.env,
+    DISPLAY: `:${String(number).trim()}`,
+    GDK_BACKEND: "x11",
+    XDG_CONFIG_HOME: home,
+    XDG_CACHE_HOME: home,
+    XDG_DATA_HOME: home,
+    WEBKIT_DISABLE_COMPOSITING_MODE: "1",
+  };
   const driver = spawn("WebKitWebDriver", ["--host=127.0.0.1", `--port=${port}`], { env, stdio: "ignore" });
   const exits = [driver, display].map((child) => once(child, "exit"));
   const stop = async () => {
@@ -79,7 +95,11 @@ async function startDriver() {
     if (!response.ok) throw new Error(`WebDriver ${method} ${path}: ${value.error}: ${value.message}`);
     return value;
   };
-  const isListening = () => send("GET", "/status").then(() => true, () => false);
+  const isListening = () =>
+    send("GET", "/status").then(
+      () => true,
+      () => false,
+    );
   for (let tries = 0; tries < 300 && !(await isListening()); tries += 1) await pause(100);
   return { send, stop };
 }

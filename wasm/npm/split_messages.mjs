@@ -9,7 +9,10 @@ import { join } from "node:path";
 const NODE_CODE = /^(access|account|approval|audit|cli|epcis|list|node|proof|record|request|rules|store|token)\./;
 
 const [source = "", output = ""] = process.argv.slice(2);
-for (const [folder, isNode] of /** @type {const} */ ([[output, false], [join(output, "node"), true]])) {
+for (const [folder, isNode] of /** @type {const} */ ([
+  [output, false],
+  [join(output, "node"), true],
+])) {
   mkdirSync(folder, { recursive: true });
   for (const name of readdirSync(source)) {
     /** @type {Record<string, unknown>} */
@@ -19,6 +22,9 @@ for (const [folder, isNode] of /** @type {const} */ ([[output, false], [join(out
     // All languages have the same codes. TypeScript would infer `string` for a severity in a JSON file.
     const codes = messages.map(([code]) => `\n  | ${JSON.stringify(code)}`).join("");
     const declaration = `declare const catalogue: Readonly<Record<${codes},\n  Message\n>>;\nexport default catalogue;\n`;
-    writeFileSync(join(folder, "catalogue.d.ts"), `import type { Message } from "@medproof/verify/explain";\n\n${declaration}`);
+    writeFileSync(
+      join(folder, "catalogue.d.ts"),
+      `import type { Message } from "@medproof/verify/explain";\n\n${declaration}`,
+    );
   }
 }

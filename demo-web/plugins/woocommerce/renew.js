@@ -6,7 +6,10 @@ const task = JSON.parse(decodeURIComponent(document.getElementById("medproof-ren
 /** @type {typeof import("../../src/widget/renewal.js")} */
 const widget = await import(task.widget);
 const renewal = await widget.renewAnchor(task.anchor, task.nodes).catch(() => ({ result: "not-proved" }));
-const response = await fetch(task.endpoint, { method: "POST", body: new URLSearchParams({ previous: task.anchor, ...renewal }) });
+const response = await fetch(task.endpoint, {
+  method: "POST",
+  body: new URLSearchParams({ previous: task.anchor, ...renewal }),
+});
 
 /** @type {{ success?: boolean }} */
 const { success } = await response.json();

@@ -5,7 +5,10 @@ import { session } from "./auth/session.js";
 import { startScanner } from "./scanner/scanner.js";
 
 // Start the session before the router, which must not see a token in the address.
-const loginError = await session.start().then(() => undefined, (error: unknown) => error);
+const loginError = await session.start().then(
+  () => undefined,
+  (error: unknown) => error,
+);
 startScanner();
 
 const container = document.getElementById("root");

@@ -14,8 +14,10 @@ export const paths = {
   newOrder: (product: string): string => `/orders/new?product=${encode(product)}`,
   receive: (orderId: string): string => `/receive?order=${encode(orderId)}`,
   /** The recall of a batch, or without `lot` of the whole medicine. */
-  recall: (product: string, lot?: string | null): string => `/recalls/${encode(product)}${lot ? `/${encode(lot)}` : ""}`,
-  newRecall: (product: string, lot?: string | null): string => `/recalls/new?product=${encode(product)}${lot ? `&lot=${encode(lot)}` : ""}`,
+  recall: (product: string, lot?: string | null): string =>
+    `/recalls/${encode(product)}${lot ? `/${encode(lot)}` : ""}`,
+  newRecall: (product: string, lot?: string | null): string =>
+    `/recalls/new?product=${encode(product)}${lot ? `&lot=${encode(lot)}` : ""}`,
   temperature: (code: string): string => `/temperature?code=${encode(code)}`,
   alert: (id: string | number): string => `/alerts/${encode(id)}`,
   contract: (id: string | number): string => `/contracts/${encode(id)}`,

@@ -11,17 +11,25 @@ export function leafletRow(app: App, { entry, verdict }: Judged, answer: HTMLEle
   const code = scanIn(entry) ?? productIn(entry);
   if (code === null) return null;
   const lot = verdict?.axes.lot_ledger ?? lotIn(entry) ?? null;
-  return element("div", { class: "tile menu" }, leafletButton(app.text, async () => {
-    const [{ openLeafletDialog }, checker, catalogue] = await Promise.all([import("../shared/leaflet/dialog.js"), hospitalChecker(), app.catalogue()]);
-    if (!answer.isConnected) return;
-    openLeafletDialog(answer, {
-      language: app.language,
-      catalogue,
-      medicine: nameIn(app, entry),
-      load: (edition) => checker.leaflet(code, { ...edition, lot }),
-      picture: (hash) => checker.leafletPicture(hash),
-    });
-  }));
+  return element(
+    "div",
+    { class: "tile menu" },
+    leafletButton(app.text, async () => {
+      const [{ openLeafletDialog }, checker, catalogue] = await Promise.all([
+        import("../shared/leaflet/dialog.js"),
+        hospitalChecker(),
+        app.catalogue(),
+      ]);
+      if (!answer.isConnected) return;
+      openLeafletDialog(answer, {
+        language: app.language,
+        catalogue,
+        medicine: nameIn(app, entry),
+        load: (edition) => checker.leaflet(code, { ...edition, lot }),
+        picture: (hash) => checker.leafletPicture(hash),
+      });
+    }),
+  );
 }
 
 /** Returns a record's product as `scheme:code`. */

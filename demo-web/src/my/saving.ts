@@ -45,15 +45,31 @@ export async function save(chosen: Candidate[]): Promise<void> {
 
 /** Finds the same pack among the stored ones, whichever of its product codes was scanned. */
 function findStored(parser: Verifier, stored: Pack[], id: string, reading: Reading): Pack | undefined {
-  const same = stored.filter((pack) => pack.serial === reading.serial)
-    .filter((pack) => namesPack(reading, pack.id) || parser.parseScan(pack.code ?? pack.scan).readings.some((other) => namesPack(other, id)));
+  const same = stored
+    .filter((pack) => pack.serial === reading.serial)
+    .filter(
+      (pack) =>
+        namesPack(reading, pack.id) ||
+        parser.parseScan(pack.code ?? pack.scan).readings.some((other) => namesPack(other, id)),
+    );
   return same.find(({ isKept }) => isKept) ?? same[0];
 }
 
 function uncheckedPack(id: string, scan: string, { products, serial }: Reading): Pack {
   const product = products[0]?.replace(/^\d+:/, "") ?? null;
   const unchecked = { overall: "cannot-tell", expiryDay: null, checkedMs: 0, timeMs: null, proof: null } as const;
-  return { id, scan, code: scan, purpose: "holder", isKept: false, product, serial, lot: null, reasons: [], ...unchecked };
+  return {
+    id,
+    scan,
+    code: scan,
+    purpose: "holder",
+    isKept: false,
+    product,
+    serial,
+    lot: null,
+    reasons: [],
+    ...unchecked,
+  };
 }
 
 function withRecord(pack: Pack, entry: Entry, today: Today | undefined): Pack {

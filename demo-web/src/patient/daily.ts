@@ -17,8 +17,18 @@ export async function checkDaily(app: App): Promise<boolean> {
   const sync = (registration as { periodicSync?: PeriodicSync } | undefined)?.periodicSync;
   if (!sync) return false;
   // Refused where the page is not installed.
-  const isTaken = await sync.register("kept", { minInterval: DAY_MS }).then(() => true, () => false);
-  if (isTaken) await tell({ nodes, language, title: text.cabinetTitle, warning: text.dailyWarning, safetyChange: text.dailySafetyChange });
+  const isTaken = await sync.register("kept", { minInterval: DAY_MS }).then(
+    () => true,
+    () => false,
+  );
+  if (isTaken)
+    await tell({
+      nodes,
+      language,
+      title: text.cabinetTitle,
+      warning: text.dailyWarning,
+      safetyChange: text.dailySafetyChange,
+    });
   return isTaken;
 }
 
@@ -31,7 +41,8 @@ export function dailyView(app: App): HTMLElement {
     const { permission } = Notification;
     view.replaceChildren(
       element("p", { class: "hint" }, text.dailyOn, permission === "granted" && ` ${text.dailyNotified}`),
-      permission === "default" ? ask : "");
+      permission === "default" ? ask : "",
+    );
   };
   void checkDaily(app).then((isTaken) => isTaken && show());
   return view;

@@ -27,6 +27,7 @@ export function finished<T>(request: IDBRequest<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);
     request.onerror = () => reject(request.error);
-    if (request instanceof IDBOpenDBRequest) request.onblocked = () => reject(new Error("another window is in the way"));
+    if (request instanceof IDBOpenDBRequest)
+      request.onblocked = () => reject(new Error("another window is in the way"));
   });
 }

@@ -20,5 +20,7 @@ export function coversDay(record: Omit<HospitalRecord, "name"> | undefined, disp
 export const isPartlyDispensed = (reasons: string[]): boolean => reasons.includes("state.partly-dispensed-pack");
 
 /** Returns the record, updated with what a new verdict's reasons show. */
-export const withReasons = (record: HospitalRecord, reasons: string[]): HospitalRecord =>
-  ({ ...record, isSplit: record.isSplit || isPartlyDispensed(reasons) });
+export const withReasons = (record: HospitalRecord, reasons: string[]): HospitalRecord => ({
+  ...record,
+  isSplit: record.isSplit || isPartlyDispensed(reasons),
+});

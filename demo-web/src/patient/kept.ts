@@ -41,7 +41,9 @@ export function byUrgency(kept: Pack[], nowMs: number): Pack[] {
     const at = URGENT.findIndex((status) => statusOf(pack, nowMs).startsWith(status));
     return isSoonOver(pack, nowMs) ? Math.min(at, URGENT.indexOf("overall.warn")) : at;
   };
-  return [...kept].sort((left, right) => weight(left) - weight(right) || (left.expiryDay ?? NEVER) - (right.expiryDay ?? NEVER));
+  return [...kept].sort(
+    (left, right) => weight(left) - weight(right) || (left.expiryDay ?? NEVER) - (right.expiryDay ?? NEVER),
+  );
 }
 
 /** Stores what an answer says of a kept pack; whether it says anything. What no node answers stays as it was, with its age. */
@@ -78,7 +80,11 @@ export function fieldsFrom(verdict: Verdict, pack: Pack): Partial<Pack> {
 
 /** Asks about every kept pack about which nobody asked lately; whether anything is known better now. `ask` names no pack to a node. */
 export async function renewAll(packs: Packs, ask: Ask): Promise<boolean> {
-  return renewEach(packs, (await packs.kept()).filter((pack) => isDue(pack, Date.now())), ask);
+  return renewEach(
+    packs,
+    (await packs.kept()).filter((pack) => isDue(pack, Date.now())),
+    ask,
+  );
 }
 
 /** Asks about the given packs in order, and calls `onRenewed` for each new answer. Returns true if there was one. */

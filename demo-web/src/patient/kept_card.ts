@@ -19,13 +19,20 @@ import { keptWords } from "./words/kept/index.js";
 type Changed = (what: string, pack: Pack) => void;
 
 /** A kept pack: what it is, what is known about it, and what can be done with it. */
-export function keptCard(app: App, catalogue: Catalogue, pack: Pack, confirmation: Confirmation, changed: Changed): HTMLElement {
+export function keptCard(
+  app: App,
+  catalogue: Catalogue,
+  pack: Pack,
+  confirmation: Confirmation,
+  changed: Changed,
+): HTMLElement {
   const { language, packs } = app;
   const text = keptWords(app);
   const overall = shownStatus(app, catalogue, pack, confirmation);
   const medicine = nameOf(app, pack);
   const ageMs = Date.now() - pack.checkedMs;
-  const checked = ageMs < 60_000 ? text.cabinetJustChecked : filled(text.cabinetChecked, { age: age(catalogue, BigInt(ageMs)) });
+  const checked =
+    ageMs < 60_000 ? text.cabinetJustChecked : filled(text.cabinetChecked, { age: age(catalogue, BigInt(ageMs)) });
   const more = element("div", {});
   const act = (label: string, work: () => void) => {
     const made = button(label, "plain", work);
@@ -33,25 +40,51 @@ export function keptCard(app: App, catalogue: Catalogue, pack: Pack, confirmatio
     return made;
   };
   // Nothing of a hospital's record stays behind: others may use this device.
-  const remove = () => void (pack.hospital ? packs.remove(pack.id) : packs.renew(pack.id, { isKept: false }))
-    .then(() => eraseUnsaved(packs).finally(() => changed(text.cabinetRemoved, pack)));
-  return element("li", { class: overall.severity, "data-id": pack.id },
-    element("div", { class: "head" }, toneShape(overall.severity),
-      element("div", {}, element("h2", { tabindex: "-1" }, medicine), element("p", { class: "status" }, overall.title), ...badges(app, pack),
+  const remove = () =>
+    void (pack.hospital ? packs.remove(pack.id) : packs.renew(pack.id, { isKept: false })).then(() =>
+      eraseUnsaved(packs).finally(() => changed(text.cabinetRemoved, pack)),
+    );
+  return element(
+    "li",
+    { class: overall.severity, "data-id": pack.id },
+    element(
+      "div",
+      { class: "head" },
+      toneShape(overall.severity),
+      element(
+        "div",
+        {},
+        element("h2", { tabindex: "-1" }, medicine),
+        element("p", { class: "status" }, overall.title),
+        ...badges(app, pack),
         ...reasonLines(catalogue, pack, overall.severity),
-        confirmation === "failed" && overall.severity !== "bad" && element("p", { class: "hint" }, text.cabinetUncheckedNext))),
-    pairs([text.codeProduct, pack.product], [text.codeSerial, pack.serial], [text.codeLot, pack.lot],
-      [text.codeExpiry, pack.expiryDay === null ? null : day(language, pack.expiryDay)]),
+        confirmation === "failed" &&
+          overall.severity !== "bad" &&
+          element("p", { class: "hint" }, text.cabinetUncheckedNext),
+      ),
+    ),
+    pairs(
+      [text.codeProduct, pack.product],
+      [text.codeSerial, pack.serial],
+      [text.codeLot, pack.lot],
+      [text.codeExpiry, pack.expiryDay === null ? null : day(language, pack.expiryDay)],
+    ),
     pack.hospital ? element("p", { class: "hint" }, text.cabinetFromHospital) : null,
     element("p", { class: "hint age" }, pack.checkedMs > 0 && checked),
     pack.proof ? null : element("p", { class: "hint" }, text.cabinetBare),
-    element("div", { class: "ways" },
+    element(
+      "div",
+      { class: "ways" },
       act(text.cabinetOpen, () => openPack(app, pack)),
       namesProduct(pack) && act(text.cabinetLeaflet, () => openSavedLeaflet(app, pack)),
       act(text.share, () => more.replaceChildren(...(more.querySelector(".sharing") ? [] : [sharing(app, pack)]))),
-      act(text.label, () => more.replaceChildren(...(more.querySelector("form") ? [] : [labelForm(app, pack, changed)]))),
-      act(text.cabinetRemove, remove)),
-    more);
+      act(text.label, () =>
+        more.replaceChildren(...(more.querySelector("form") ? [] : [labelForm(app, pack, changed)])),
+      ),
+      act(text.cabinetRemove, remove),
+    ),
+    more,
+  );
 }
 
 /** Copies the status of `fresh` into `card`, and leaves its buttons, forms and focus alone. */
@@ -64,11 +97,17 @@ export function updateStatus(card: Element, fresh: Element): void {
 }
 
 /** Returns the stored status, except that a good answer shows only once a node and the pack's holder have confirmed it. */
-function shownStatus(app: App, catalogue: Catalogue, pack: Pack, confirmation: Confirmation): Pick<Sentence, "title" | "severity"> {
+function shownStatus(
+  app: App,
+  catalogue: Catalogue,
+  pack: Pack,
+  confirmation: Confirmation,
+): Pick<Sentence, "title" | "severity"> {
   const stored = sentence(catalogue, statusOf(pack, Date.now()));
   if (stored.severity !== "ok" && pack.checkedMs > 0) return stored;
   const text = keptWords(app);
-  if (confirmation !== "confirmed") return { title: confirmation === "pending" ? text.cabinetPending : text.cabinetUnchecked, severity: "cannot-tell" };
+  if (confirmation !== "confirmed")
+    return { title: confirmation === "pending" ? text.cabinetPending : text.cabinetUnchecked, severity: "cannot-tell" };
   const dispensedDay = openDay(pack);
   if (dispensedDay === null) return stored;
   return { title: filled(text.cabinetAskDay, { day: day(app.language, dispensedDay) }), severity: "note" };
@@ -77,11 +116,14 @@ function shownStatus(app: App, catalogue: Catalogue, pack: Pack, confirmation: C
 /** Builds the reasons for a warning, and names a hospital as the source. A recall needs no reason, because it has a badge. */
 export function reasonLines(catalogue: Catalogue, pack: Pack, severity: Sentence["severity"]): HTMLElement[] {
   const codes = (severity !== "warn" && severity !== "bad") || isRecalled(pack) ? [] : pack.reasons;
-  const titles = codes.map((code) => sentence(catalogue, code))
+  const titles = codes
+    .map((code) => sentence(catalogue, code))
     // Some titles need values that are not stored.
     .filter((reason) => reason.severity === severity && !reason.title.includes("{"))
     .map(({ title }) => title);
-  return [...new Set([...titles, ...sourceLines(catalogue, pack.reasons)])].map((title) => element("p", { class: "reason" }, title));
+  return [...new Set([...titles, ...sourceLines(catalogue, pack.reasons)])].map((title) =>
+    element("p", { class: "reason" }, title),
+  );
 }
 
 /** Returns the headline of a pack that must not be used. */
@@ -89,7 +131,10 @@ export function stopLine(app: App, pack: Pack): string {
   const text = keptWords(app);
   const isExpired = pack.expiryDay !== null && daysLeft(pack.expiryDay, Date.now()) < 0;
   const stop = (cause: string) => filled(text.holderStop, { cause });
-  if (isRecalled(pack)) return stop(pack.reasons.some((code) => code.startsWith("state.recalled")) ? text.causeRecalled : text.causeWithdrawn);
+  if (isRecalled(pack))
+    return stop(
+      pack.reasons.some((code) => code.startsWith("state.recalled")) ? text.causeRecalled : text.causeWithdrawn,
+    );
   if (pack.isDenied === true) return stop(text.causeCopied);
   return isExpired ? stop(text.causeExpired) : text.savedStop;
 }
@@ -100,7 +145,13 @@ export function openPack(app: App, pack: Pack): void {
   // The hospital's record confirms the settled code, so an earlier typing slip no longer matters.
   const scan = (pack.hospital && pack.code) ?? pack.scan;
   Object.assign(session, NO_PACK, { scan, purpose: keptFor(pack) });
-  void check.read(scan).then((read) => (session.read = read), () => undefined).then(() => app.go("answer"));
+  void check
+    .read(scan)
+    .then(
+      (read) => (session.read = read),
+      () => undefined,
+    )
+    .then(() => app.go("answer"));
 }
 
 /** Whose the pack is, or what it is for: in a person's own words. */
@@ -125,7 +176,8 @@ function badges(app: App, pack: Pack): HTMLElement[] {
   if (pack.isDenied) made.push(badge(text.causeCopied, "bad"));
   if (pack.expiryDay === null) return made;
   if (daysLeft(pack.expiryDay, Date.now()) < 0) made.push(badge(text.cabinetExpired, "bad"));
-  else if (isSoonOver(pack, Date.now())) made.push(badge(filled(text.cabinetSoon, { day: day(app.language, pack.expiryDay) }), "soon"));
+  else if (isSoonOver(pack, Date.now()))
+    made.push(badge(filled(text.cabinetSoon, { day: day(app.language, pack.expiryDay) }), "soon"));
   return made;
 }
 

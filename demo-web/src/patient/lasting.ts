@@ -13,16 +13,28 @@ export function lasting(app: App): HTMLElement {
     place.replaceChildren();
     document.querySelector("h1")?.focus();
   };
-  const install = () => void held.offer?.prompt().then(({ outcome }) => {
-    // It can be taken once.
-    held.offer = null;
-    if (outcome === "accepted") void navigator.storage?.persist?.();
-    end();
-  });
-  const show = () => place.replaceChildren(element("div", { class: "notice", id: "lasting" },
-    element("p", {}, text.lasting),
-    "standalone" in navigator && element("p", {}, text.lastingApple),
-    element("div", { class: "ways" }, held.offer && button(text.lastingInstall, "main", install, "install"), button(text.lastingSeen, "plain", end, "lasting-seen"))));
+  const install = () =>
+    void held.offer?.prompt().then(({ outcome }) => {
+      // It can be taken once.
+      held.offer = null;
+      if (outcome === "accepted") void navigator.storage?.persist?.();
+      end();
+    });
+  const show = () =>
+    place.replaceChildren(
+      element(
+        "div",
+        { class: "notice", id: "lasting" },
+        element("p", {}, text.lasting),
+        "standalone" in navigator && element("p", {}, text.lastingApple),
+        element(
+          "div",
+          { class: "ways" },
+          held.offer && button(text.lastingInstall, "main", install, "install"),
+          button(text.lastingSeen, "plain", end, "lasting-seen"),
+        ),
+      ),
+    );
   void mayBeDeleted().then((may) => may && show());
   return place;
 }

@@ -9,11 +9,16 @@ import type { Pack } from "./packs.js";
 /** What a medicine is called, as it was proved. */
 export type Named = Pick<Pack, "names" | "size" | "hospital">;
 
-export const namedBy = (product: ProductInfo): Named =>
-  ({ names: [product.name_en, product.name_zh], size: [product.strength, product.pack_size] });
+export const namedBy = (product: ProductInfo): Named => ({
+  names: [product.name_en, product.name_zh],
+  size: [product.strength, product.pack_size],
+});
 
 /** Name, strength and pack in one line; without a proved name, the one in the hospital's record, or null. */
-export function medicineOf(app: Pick<App, "text" | "language">, { names: [name_en, name_zh] = ["", ""], size: [strength, pack_size] = ["", ""], hospital }: Named): string | null {
+export function medicineOf(
+  app: Pick<App, "text" | "language">,
+  { names: [name_en, name_zh] = ["", ""], size: [strength, pack_size] = ["", ""], hospital }: Named,
+): string | null {
   return medicineName(app, { name_en, name_zh, strength, pack_size }) ?? (printable(hospital?.name ?? "") || null);
 }
 
@@ -32,10 +37,12 @@ export function medicineLine(app: App, reading: Reading | undefined, pack: Pack 
     if (named && show(named) && pack) await app.packs.change(pack, named as Partial<Pack>);
   };
   // Without its name the answer is as right.
-  void ask().catch(() => undefined).then(() => {
-    if (!product) line.remove();
-    else line.textContent ||= `${app.text.codeProduct} ${product}`;
-  });
+  void ask()
+    .catch(() => undefined)
+    .then(() => {
+      if (!product) line.remove();
+      else line.textContent ||= `${app.text.codeProduct} ${product}`;
+    });
   return line;
 }
 

@@ -14,7 +14,11 @@ export function nameOf(app: Pick<App, "text" | "language">, pack: Pack): string 
 
 /** What became of kept packs that a person has not seen yet, a line for each, and what else stands below; nothing without a line. */
 export function newsBox(app: App, kept: Pack[], ...below: HTMLElement[]): HTMLElement[] {
-  const lines = kept.flatMap((pack) => pack.news ? [element("p", { class: "news" }, filled(app.text[LABELS[pack.news]], { medicine: nameOf(app, pack) }))] : []);
+  const lines = kept.flatMap((pack) =>
+    pack.news
+      ? [element("p", { class: "news" }, filled(app.text[LABELS[pack.news]], { medicine: nameOf(app, pack) }))]
+      : [],
+  );
   const isBad = kept.some(({ news }) => news && news !== "ended");
   return lines.length > 0 ? [element("div", { class: isBad ? "notice bad" : "notice" }, ...lines, ...below)] : [];
 }

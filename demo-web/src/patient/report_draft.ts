@@ -35,7 +35,15 @@ export class ReportDraft {
     // A code that is not a medicine's may be a person's, as on a wristband.
     const code = read && read.result !== "unreadable" ? (answer?.code ?? scan ?? "") : "";
     const note = this.note.split("\n").map(cleanLine).join("\n").trim();
-    return { code, signs: this.signs, overall, reasons, proof: answer?.proof ?? null, note, place: cleanLine(this.place).trim() };
+    return {
+      code,
+      signs: this.signs,
+      overall,
+      reasons,
+      proof: answer?.proof ?? null,
+      note,
+      place: cleanLine(this.place).trim(),
+    };
   }
 
   /** Replaces the photo, or removes it if `file` is null. */
@@ -84,4 +92,5 @@ export class ReportDraft {
 const drafts = new WeakMap<object, ReportDraft>();
 
 /** Replaces the characters that a node refuses. They come with pasted text, and the user cannot see them. */
-const cleanLine = (line: string): string => line.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\u206a-\u206f\ufff9-\ufffb]/gu, " ");
+const cleanLine = (line: string): string =>
+  line.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\u206a-\u206f\ufff9-\ufffb]/gu, " ");

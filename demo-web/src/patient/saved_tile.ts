@@ -27,20 +27,35 @@ export interface SavedTile {
 export function savedTile(app: App, saved: Pack[]): SavedTile {
   const text = keptWords(app);
   const list = element("ul", {});
-  const all = button("", "row", () => { app.go("cabinet"); }, "way-cabinet");
+  const all = button(
+    "",
+    "row",
+    () => {
+      app.go("cabinet");
+    },
+    "way-cabinet",
+  );
   const leaflets = element("div", { role: "status" });
   let isChecking = true;
   const draw = (packs: Pack[]) => {
     announceLeaflets(app, packs, leaflets);
     const focused = list.querySelector<HTMLElement>(":focus")?.dataset["id"];
-    const rows = byUrgency(packs, Date.now()).slice(0, MAX_ROWS).map((pack) => row(app, pack, isChecking));
+    const rows = byUrgency(packs, Date.now())
+      .slice(0, MAX_ROWS)
+      .map((pack) => row(app, pack, isChecking));
     all.textContent = filled(text.savedAll, { count: packs.length });
     // Replacing unchanged rows would swallow a press.
-    if (rows.length === list.children.length && rows.every((fresh, index) => fresh.isEqualNode(list.children.item(index)))) return;
+    if (
+      rows.length === list.children.length &&
+      rows.every((fresh, index) => fresh.isEqualNode(list.children.item(index)))
+    )
+      return;
     list.replaceChildren(...rows);
     [...list.querySelectorAll("button")].find(({ dataset }) => dataset["id"] === focused)?.focus();
   };
-  const redraw = async () => { draw(await app.packs.kept()); };
+  const redraw = async () => {
+    draw(await app.packs.kept());
+  };
   const check = async () => {
     if (document.hidden) return;
     isChecking = true;
@@ -54,19 +69,36 @@ export function savedTile(app: App, saved: Pack[]): SavedTile {
     document.addEventListener("visibilitychange", () => void check(), { signal });
     for (const change of ["online", "offline"]) addEventListener(change, () => void check(), { signal });
     const timer = setInterval(() => void check(), CHECK_INTERVAL_MS);
-    signal.addEventListener("abort", () => { clearInterval(timer); });
+    signal.addEventListener("abort", () => {
+      clearInterval(timer);
+    });
     void check();
   };
   draw(saved);
-  return { content: element("section", { class: "tile menu", id: "saved-medicines" }, element("h2", {}, text.cabinetTitle), list, all), leaflets, watch };
+  return {
+    content: element(
+      "section",
+      { class: "tile menu", id: "saved-medicines" },
+      element("h2", {}, text.cabinetTitle),
+      list,
+      all,
+    ),
+    leaflets,
+    watch,
+  };
 }
 
 function row(app: App, pack: Pack, isChecking: boolean): HTMLElement {
   const [tone, status] = statusLine(app, pack, isChecking);
-  const open = button("", "row", () => { openPack(app, pack); });
+  const open = button("", "row", () => {
+    openPack(app, pack);
+  });
   open.dataset["id"] = pack.id;
   const nameWithoutPackSize = nameOf(app, { ...pack, size: [pack.size?.[0] ?? "", ""] });
-  open.append(toneShape(tone), element("span", {}, element("span", {}, nameWithoutPackSize), " ", element("span", { class: "status" }, status)));
+  open.append(
+    toneShape(tone),
+    element("span", {}, element("span", {}, nameWithoutPackSize), " ", element("span", { class: "status" }, status)),
+  );
   return element("li", { class: tone }, open);
 }
 
@@ -81,7 +113,9 @@ function statusLine(app: App, pack: Pack, isChecking: boolean): [Severity, strin
   }
   const unconfirmed = openDay(pack);
   if (unconfirmed !== null) return ["note", filled(text.gotItThen, { day: day(app.language, unconfirmed) })];
-  const time = new Intl.DateTimeFormat(app.language, { timeStyle: "short", numberingSystem: "latn" }).format(pack.checkedMs);
+  const time = new Intl.DateTimeFormat(app.language, { timeStyle: "short", numberingSystem: "latn" }).format(
+    pack.checkedMs,
+  );
   return ["ok", filled(pack.reasons.includes(RECORDED) ? text.savedRecorded : text.savedGood, { time })];
 }
 

@@ -7,7 +7,14 @@ import { filled } from "../shared/language.js";
 import { panel, toneShape } from "../shared/answer/panel.js";
 import { outcomeOf, sourceLines } from "../shared/answer/recorded.js";
 import type { RecalledLots } from "../shared/recalled_lots.js";
-import { type Summary, summarize, summarizeUnconfirmed, summarizeUndecided, withDenial, withPrintedExpiry } from "../shared/answer/summary.js";
+import {
+  type Summary,
+  summarize,
+  summarizeUnconfirmed,
+  summarizeUndecided,
+  withDenial,
+  withPrintedExpiry,
+} from "../shared/answer/summary.js";
 import { mayBeTypo } from "./answer/typo.js";
 import { type App, NO_PACK } from "./app.js";
 import { shortened } from "./code_view.js";
@@ -46,42 +53,98 @@ interface Item {
 }
 
 /** Builds the summary panel, and the list of packs with the most urgent first. */
-export function severalResults(app: App, catalogue: Catalogue, checked: Checked, onConfirm: (scan: string) => void): { summary: HTMLElement; details: HTMLElement } {
+export function severalResults(
+  app: App,
+  catalogue: Catalogue,
+  checked: Checked,
+  onConfirm: (scan: string) => void,
+): { summary: HTMLElement; details: HTMLElement } {
   const text = screenWords(app);
-  const items = itemsOf(app, catalogue, checked).sort((left, right) => URGENCY.indexOf(left.tone) - URGENCY.indexOf(right.tone));
+  const items = itemsOf(app, catalogue, checked).sort(
+    (left, right) => URGENCY.indexOf(left.tone) - URGENCY.indexOf(right.tone),
+  );
   const listed = items.filter(({ tone }) => tone !== "ok");
   const problems = listed.filter(({ tone }) => tone !== "note").length;
   const worst = items[0]?.tone ?? "cannot-tell";
-  const label = problems > 1 ? text.severalAttention : problems === 1 ? text.severalAttentionOne : worst === "ok" ? text.severalAllGood : text.severalChecked;
-  const lines = items.some(({ tone }) => tone === "note") ? (checked.buyer ? [text.severalUndecided] : [text.severalCompareDays, text.gotItThenZone]) : [];
-  const summary = panel({ tone: worst, code: null, headline: filled(label, { problems, count: items.length }), lines, next: null });
+  const label =
+    problems > 1
+      ? text.severalAttention
+      : problems === 1
+        ? text.severalAttentionOne
+        : worst === "ok"
+          ? text.severalAllGood
+          : text.severalChecked;
+  const lines = items.some(({ tone }) => tone === "note")
+    ? checked.buyer
+      ? [text.severalUndecided]
+      : [text.severalCompareDays, text.gotItThenZone]
+    : [];
+  const summary = panel({
+    tone: worst,
+    code: null,
+    headline: filled(label, { problems, count: items.length }),
+    lines,
+    next: null,
+  });
   const name = nameLoader(app);
   const lotsOf = lotsLoader(app);
-  const row = (item: Item) => itemRow(item, name, lotsRow(item, lotsOf), confirmButton(app, item, onConfirm) ?? openButtons(app, item, checked));
-  const details = element("div", {},
+  const row = (item: Item) =>
+    itemRow(item, name, lotsRow(item, lotsOf), confirmButton(app, item, onConfirm) ?? openButtons(app, item, checked));
+  const details = element(
+    "div",
+    {},
     ...checked.answer.contents.map(({ complete, sscc, seen, children }) =>
-      element("p", { class: "notice" }, filled(complete ? text.severalComplete : text.severalIncomplete, { sscc, seen, count: children }))),
+      element(
+        "p",
+        { class: "notice" },
+        filled(complete ? text.severalComplete : text.severalIncomplete, { sscc, seen, count: children }),
+      ),
+    ),
     element("ul", { class: "packs" }, ...[...listed.slice(0, MAX_ROWS), ...groupedByProduct(app, items)].map(row)),
     listed.length > MAX_ROWS && element("p", {}, filled(text.severalMore, { count: listed.length - MAX_ROWS })),
-    element("p", { class: "hint" }, sentence(catalogue, "not-proved.copy").title));
+    element("p", { class: "hint" }, sentence(catalogue, "not-proved.copy").title),
+  );
   return { summary, details };
 }
 
-function itemsOf(app: App, catalogue: Catalogue, { scans, answer, purpose, buyer, denied, typed, confirmed }: Checked): Item[] {
+function itemsOf(
+  app: App,
+  catalogue: Catalogue,
+  { scans, answer, purpose, buyer, denied, typed, confirmed }: Checked,
+): Item[] {
   const repeated = repeatedIds(scans, answer);
   return (answer.verdicts ?? []).map((verdict, index) => {
     const [scan = "", read] = [scans[index], answer.scans[index]];
     const reading = read?.readings[0];
     const number = reading?.serial ?? reading?.sscc ?? null;
     const isRepeated = read !== undefined && number !== null && repeated.has(packId(scan, read));
-    const asksTypo = !confirmed.has(scan) && (verdict.reasons.includes("identifier.typed") || (typed.has(scan) && mayBeTypo(verdict)));
-    const summary = asksTypo ? typoSummary(app, verdict) : withPrintedExpiry(app, summaryOf(app, catalogue, purpose, reading, [verdict, buyer?.[index] ?? verdict]), reading);
-    const { tone, headline, lines: details } = withDenial(app.text, summary, read !== undefined && denied.has(packId(scan, read)));
+    const asksTypo =
+      !confirmed.has(scan) && (verdict.reasons.includes("identifier.typed") || (typed.has(scan) && mayBeTypo(verdict)));
+    const summary = asksTypo
+      ? typoSummary(app, verdict)
+      : withPrintedExpiry(
+          app,
+          summaryOf(app, catalogue, purpose, reading, [verdict, buyer?.[index] ?? verdict]),
+          reading,
+        );
+    const {
+      tone,
+      headline,
+      lines: details,
+    } = withDenial(app.text, summary, read !== undefined && denied.has(packId(scan, read)));
     const lines = !reading && digitsIn(scan)?.result === "letters" ? [app.text.digitsOnly] : [headline, ...details];
     const label = shortened(asksTypo ? scan : (number ?? (reading?.lot ? `${app.text.codeLot} ${reading.lot}` : scan)));
     const lots = (lotsOf: LotsLoader) => lotsNotice(app, reading, verdict, tone, lotsOf);
     const packs = reading ? [{ scan, label }] : [];
-    const item = { tone, lines, product: reading?.products[0]?.replace(/^\d+:/, ""), label, lots, packs, ...(asksTypo && { unconfirmed: scan }) };
+    const item = {
+      tone,
+      lines,
+      product: reading?.products[0]?.replace(/^\d+:/, ""),
+      label,
+      lots,
+      packs,
+      ...(asksTypo && { unconfirmed: scan }),
+    };
     return isRepeated ? asDuplicate(app, item) : item;
   });
 }
@@ -89,7 +152,9 @@ function itemsOf(app: App, catalogue: Catalogue, { scans, answer, purpose, buyer
 /** Returns the ids that occur more than once. */
 function repeatedIds(scans: string[], answer: ManyAnswer): Set<string> {
   const seen = new Set<string>();
-  return new Set(answer.scans.map((read, index) => packId(scans[index] ?? "", read)).filter((id) => seen.size === seen.add(id).size));
+  return new Set(
+    answer.scans.map((read, index) => packId(scans[index] ?? "", read)).filter((id) => seen.size === seen.add(id).size),
+  );
 }
 
 /** Warns of a copy. The pack cannot be opened, because its own answer knows nothing of the twin and could be green. */
@@ -108,7 +173,9 @@ function openButtons(app: App, { tone, packs }: Item, { purpose, buyer }: Checke
   const buttons = packs.map(({ scan, label }) => {
     const name = filled(screenWords(app).severalOpenPack, { code: label });
     // A row of good packs does not list their serials.
-    const made = button(tone === "ok" ? name : screenWords(app).severalOpen, "plain open", () => { void open(scan); });
+    const made = button(tone === "ok" ? name : screenWords(app).severalOpen, "plain open", () => {
+      void open(scan);
+    });
     made.setAttribute("aria-label", name);
     return made;
   });
@@ -134,24 +201,44 @@ function lotsLoader({ check }: App): LotsLoader {
 
 function typoSummary(app: App, { axes }: Verdict): Summary {
   const text = screenWords(app);
-  return { tone: "warn", code: null, headline: axes.identifier === "registered" ? text.severalMismatch : text.severalTyped, lines: [], next: null };
+  return {
+    tone: "warn",
+    code: null,
+    headline: axes.identifier === "registered" ? text.severalMismatch : text.severalTyped,
+    lines: [],
+    next: null,
+  };
 }
 
 function confirmButton(app: App, { unconfirmed }: Item, onConfirm: (scan: string) => void): HTMLElement | null {
   const text = screenWords(app);
   if (unconfirmed === undefined) return null;
-  const confirm = button(text.severalConfirm, "plain", () => { onConfirm(unconfirmed); });
+  const confirm = button(text.severalConfirm, "plain", () => {
+    onConfirm(unconfirmed);
+  });
   confirm.setAttribute("aria-label", `${text.severalConfirm}: ${shortened(unconfirmed)}`);
   return element("div", { class: "options" }, confirm);
 }
 
-function summaryOf(app: App, catalogue: Catalogue, purpose: Purpose, reading: Reading | undefined, [verdict, buyer]: [Verdict, Verdict]): Summary {
+function summaryOf(
+  app: App,
+  catalogue: Catalogue,
+  purpose: Purpose,
+  reading: Reading | undefined,
+  [verdict, buyer]: [Verdict, Verdict],
+): Summary {
   const base = { code: null, lines: [], next: null };
   // The proof shows that no reading of this confirmed line is registered.
-  if (verdict.reasons.includes("identifier.typed")) return { ...base, tone: "bad", headline: filled(app.text[`${purpose}Stop`], { cause: app.text.causeNotRegistered }) };
+  if (verdict.reasons.includes("identifier.typed"))
+    return {
+      ...base,
+      tone: "bad",
+      headline: filled(app.text[`${purpose}Stop`], { cause: app.text.causeNotRegistered }),
+    };
   const isUndecided = outcomeOf(verdict) !== outcomeOf(buyer);
   const dispensedDay = dispensedDayOf(verdict, purpose);
-  if (verdict.overall === "ok" && !isUndecided && dispensedDay === null) return { ...base, tone: "ok", headline: "", lines: sourceLines(catalogue, verdict.reasons) };
+  if (verdict.overall === "ok" && !isUndecided && dispensedDay === null)
+    return { ...base, tone: "ok", headline: "", lines: sourceLines(catalogue, verdict.reasons) };
   const explanation = explain(catalogue, buyer, { purpose, language: app.language, reading });
   if (isUndecided) return summarizeUndecided(app, buyer, explanation);
   if (dispensedDay !== null) return summarizeUnconfirmed(app, dispensedDay, explanation);
@@ -168,22 +255,51 @@ function groupedByProduct(app: App, items: Item[]): Item[] {
     const good = items.filter((item) => item.tone === "ok" && item.product === product);
     const notes = new Set(good.flatMap(({ lines }) => lines.slice(1)));
     const packs = items.length > MAX_OPENABLE ? [] : good.flatMap((item) => item.packs);
-    return { tone: "ok", product, label: product === undefined ? text.codeUnit : "", lines: [filled(text.severalGood, { count }), ...notes], packs };
+    return {
+      tone: "ok",
+      product,
+      label: product === undefined ? text.codeUnit : "",
+      lines: [filled(text.severalGood, { count }), ...notes],
+      packs,
+    };
   });
 }
 
-function itemRow({ tone, product, label, lines: [status = "", ...more] }: Item, name: (product: string) => HTMLElement, ...below: (HTMLElement | null)[]): HTMLElement {
-  return element("li", { class: tone }, element("div", { class: "head" }, toneShape(tone), element("div", {},
-    product === undefined ? element("h3", {}, label) : name(product),
-    element("p", { class: "status" }, status),
-    ...[...more, product === undefined ? "" : label].filter((line) => line !== "").map((line) => element("p", { class: "hint" }, line)))), ...below);
+function itemRow(
+  { tone, product, label, lines: [status = "", ...more] }: Item,
+  name: (product: string) => HTMLElement,
+  ...below: (HTMLElement | null)[]
+): HTMLElement {
+  return element(
+    "li",
+    { class: tone },
+    element(
+      "div",
+      { class: "head" },
+      toneShape(tone),
+      element(
+        "div",
+        {},
+        product === undefined ? element("h3", {}, label) : name(product),
+        element("p", { class: "status" }, status),
+        ...[...more, product === undefined ? "" : label]
+          .filter((line) => line !== "")
+          .map((line) => element("p", { class: "hint" }, line)),
+      ),
+    ),
+    ...below,
+  );
 }
 
 /** Returns a function that builds a heading with a product's code, and replaces the code once the name is proved. */
 function nameLoader(app: App): (product: string) => HTMLElement {
   const names = new Map<string, ReturnType<typeof namesOf>>();
   const load = async (product: string, heading: HTMLElement) => {
-    if (!names.has(product) && names.size < MAX_NAME_REQUESTS) names.set(product, namesOf(app, product).catch(() => null));
+    if (!names.has(product) && names.size < MAX_NAME_REQUESTS)
+      names.set(
+        product,
+        namesOf(app, product).catch(() => null),
+      );
     const named = await names.get(product);
     heading.textContent = (named && medicineOf(app, named)) ?? heading.textContent;
   };

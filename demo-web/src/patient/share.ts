@@ -13,18 +13,37 @@ export function sharing(app: App, pack: Pack): HTMLElement {
   const link = linkOf(pack);
   const shared = link ?? pack.code ?? pack.scan;
   const told = element("p", { class: "told", role: "status" });
-  const copy = () => void navigator.clipboard.writeText(shared).then(() => (told.textContent = text.shareCopied), () => (told.textContent = text.shareByHand));
+  const copy = () =>
+    void navigator.clipboard.writeText(shared).then(
+      () => (told.textContent = text.shareCopied),
+      () => (told.textContent = text.shareByHand),
+    );
   // Who changes their mind has shared nothing, and knows it.
-  const send = () => void navigator.share({ text: medicineOf(app, pack) ?? "", ...(link ? { url: link } : { title: shared }) }).catch(() => undefined);
+  const send = () =>
+    void navigator
+      .share({ text: medicineOf(app, pack) ?? "", ...(link ? { url: link } : { title: shared }) })
+      .catch(() => undefined);
   const picture = element("div", {});
-  void import("../shared/qr.js").then(({ qrCode }) => qrCode(shared, text.shareQr))
-    .then((code) => picture.replaceChildren(code), () => (picture.textContent = text.shareNoQr));
-  return element("div", { class: "sharing" },
+  void import("../shared/qr.js")
+    .then(({ qrCode }) => qrCode(shared, text.shareQr))
+    .then(
+      (code) => picture.replaceChildren(code),
+      () => (picture.textContent = text.shareNoQr),
+    );
+  return element(
+    "div",
+    { class: "sharing" },
     element("p", {}, link ? text.shareLink : text.shareCode),
     picture,
     element("p", { class: "hint" }, shortened(shared)),
-    element("div", { class: "ways" }, "share" in navigator && button(text.shareSend, "plain", send), button(text.shareCopy, "plain", copy, "share-copy")),
-    told);
+    element(
+      "div",
+      { class: "ways" },
+      "share" in navigator && button(text.shareSend, "plain", send),
+      button(text.shareCopy, "plain", copy, "share-copy"),
+    ),
+    told,
+  );
 }
 
 /** A pack's own address on this page, as GS1 Digital Link; null where its code has no such form. */

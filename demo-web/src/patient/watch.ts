@@ -23,7 +23,9 @@ export function watch(app: App): void {
 /** Checks the saved packs that are due, or joins the check that is running. It never rejects. */
 export async function refresh(app: App): Promise<void> {
   if (document.hidden || !navigator.onLine) return;
-  running ??= renewAndTell(app).catch(() => undefined).finally(() => (running = null));
+  running ??= renewAndTell(app)
+    .catch(() => undefined)
+    .finally(() => (running = null));
   await running;
 }
 

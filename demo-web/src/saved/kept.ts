@@ -31,7 +31,10 @@ const checkKept: CheckKept = async (anchor) => {
   if ((await warned(packs)).some((id) => !before.includes(id))) await notify(told, told.warning, "kept");
   if (!(await hasKept())) return;
   const known = await safetyChanges(packs);
-  await refreshCopies({ packs, check: new Checker({ ...(await started()), nodes: told.nodes }) }, preferredEdition(told.language));
+  await refreshCopies(
+    { packs, check: new Checker({ ...(await started()), nodes: told.nodes }) },
+    preferredEdition(told.language),
+  );
   const isChanged = (await safetyChanges(packs)).some((change) => !known.includes(change));
   if (isChanged && told.safetyChange !== undefined) await notify(told, told.safetyChange, "leaflet");
 };
@@ -44,7 +47,9 @@ async function notify({ title, language }: Told, body: string, tag: string): Pro
 
 /** Lists the safety changes that the patient has not opened. */
 async function safetyChanges(packs: Packs): Promise<string[]> {
-  return (await packs.kept()).filter((pack) => leafletNews(pack) === "leafletSafety").map(({ id, leafletLatest }) => `${id} ${leafletLatest?.safetyVersion}`);
+  return (await packs.kept())
+    .filter((pack) => leafletNews(pack) === "leafletSafety")
+    .map(({ id, leafletLatest }) => `${id} ${leafletLatest?.safetyVersion}`);
 }
 
 const hasKept = async (): Promise<boolean> => (await new Packs().kept()).length > 0;

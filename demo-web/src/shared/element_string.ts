@@ -1,6 +1,11 @@
 /** Application identifiers with their values, as the scan of a GS1 code gives them. */
 export function elementString(elements: (readonly [string, string])[]): string {
-  return "]d2" + elements.map(([ai, value], at) => ai + value + (at < elements.length - 1 && !hasFixedLength(ai) ? "\u001d" : "")).join("");
+  return (
+    "]d2" +
+    elements
+      .map(([ai, value], at) => ai + value + (at < elements.length - 1 && !hasFixedLength(ai) ? "\u001d" : ""))
+      .join("")
+  );
 }
 
 /** GS1 General Specifications, figure 7.8.5-2: no separator follows these. */

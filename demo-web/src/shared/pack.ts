@@ -9,7 +9,8 @@ export function packId(scan: string, read: ScanInfo): string {
   return idOf(reading);
 }
 
-export const idOf = ({ sscc, products, serial, lot }: Reading): string => [sscc ?? products[0] ?? "", serial ?? "", serial ? "" : (lot ?? "")].join(" ");
+export const idOf = ({ sscc, products, serial, lot }: Reading): string =>
+  [sscc ?? products[0] ?? "", serial ?? "", serial ? "" : (lot ?? "")].join(" ");
 
 /** Days from today to the last day of use; negative if it is over. */
 export function daysLeft(expiryDay: number, nowMs: number): number {

@@ -53,4 +53,9 @@ const PREFIX = `data:${JPEG};base64,`;
 const MAX_BYTES = 500_000;
 
 /** The longest side in pixels and the JPEG quality, tried in this order. */
-const ATTEMPTS = [[1_600, 0.8], [1_600, 0.6], [1_200, 0.6], [800, 0.5]] as const;
+const ATTEMPTS = [
+  [1_600, 0.8],
+  [1_600, 0.6],
+  [1_200, 0.6],
+  [800, 0.5],
+] as const;

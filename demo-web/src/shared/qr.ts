@@ -23,13 +23,27 @@ export function code128(text: string): Promise<SVGElement> {
 }
 
 /** Draws a symbol, black on white in every theme, with a quiet zone of `margin` modules. */
-async function draw(text: string, options: WriterOptions, margin: number, attributes: Record<string, string>): Promise<SVGElement> {
-  const { symbol: { data, width }, error } = await writeBarcode(text, options);
+async function draw(
+  text: string,
+  options: WriterOptions,
+  margin: number,
+  attributes: Record<string, string>,
+): Promise<SVGElement> {
+  const {
+    symbol: { data, width },
+    error,
+  } = await writeBarcode(text, options);
   if (error) throw new Error(error);
   // One row describes a barcode, which needs its quiet zone only at the sides.
   const [rows, top] = options.format === "Code128" ? [1, 0] : [width, margin];
-  const dark = Array.from(data.subarray(0, rows * width), (shade, at) => (shade === 0 ? `M${at % width} ${Math.floor(at / width)}h1v1h-1z` : "")).join("");
+  const dark = Array.from(data.subarray(0, rows * width), (shade, at) =>
+    shade === 0 ? `M${at % width} ${Math.floor(at / width)}h1v1h-1z` : "",
+  ).join("");
   const box = { x: `${-margin}`, y: `${-top}`, width: `${width + 2 * margin}`, height: `${rows + 2 * top}` };
-  return drawn("svg", { ...attributes, viewBox: Object.values(box).join(" "), "shape-rendering": "crispEdges" },
-    drawn("rect", { ...box, fill: "#fff" }), drawn("path", { d: dark, fill: "#000" }));
+  return drawn(
+    "svg",
+    { ...attributes, viewBox: Object.values(box).join(" "), "shape-rendering": "crispEdges" },
+    drawn("rect", { ...box, fill: "#fff" }),
+    drawn("path", { d: dark, fill: "#000" }),
+  );
 }

@@ -25,7 +25,10 @@ export async function findRecalledLots(checker: Checker, nodes: string[], produc
   const lots = [...new Set(lists.flatMap((list) => list ?? []))];
   if (lots.length === 0) return { proved: [], checked: lists.some((list) => list !== null) };
   // A link has only one reading, whatever the lot number contains. Its host is never contacted.
-  const { verdicts } = await checker.checkMany(lots.map((lot) => `https://id.gs1.org${linkPath(gtin, lot, null)}`), "buyer");
+  const { verdicts } = await checker.checkMany(
+    lots.map((lot) => `https://id.gs1.org${linkPath(gtin, lot, null)}`),
+    "buyer",
+  );
   return {
     proved: lots.flatMap((lot, index) => provedRecall(lot, verdicts?.[index]) ?? []),
     checked: verdicts?.every(({ axes }) => axes.trust === "quorum" && axes.freshness === "fresh") ?? false,
@@ -40,9 +43,18 @@ function provedRecall(lot: string, verdict: Verdict | undefined): RecalledLot | 
 
 /** Returns null if the node has no list, as older nodes do. */
 async function fetchList(node: string, product: string): Promise<string[] | null> {
-  const url = new URL(`v1/recalled-lots?product=${encodeURIComponent(product)}`, node.endsWith("/") ? node : `${node}/`);
+  const url = new URL(
+    `v1/recalled-lots?product=${encodeURIComponent(product)}`,
+    node.endsWith("/") ? node : `${node}/`,
+  );
   const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const response = await fetch(url, { credentials: "omit", referrerPolicy: "no-referrer", cache: "no-store", redirect: "error", signal });
+  const response = await fetch(url, {
+    credentials: "omit",
+    referrerPolicy: "no-referrer",
+    cache: "no-store",
+    redirect: "error",
+    signal,
+  });
   if (!response.ok || !response.body) return null;
   const { lots } = JSON.parse(await readText(response.body)) as { lots?: unknown };
   return Array.isArray(lots) ? lots.filter(isLotNumber).slice(0, MAX_LOTS_PER_NODE) : null;

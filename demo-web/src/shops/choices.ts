@@ -22,10 +22,34 @@ export function form(text: ShopWords, verifier: Verifier, shop: Shop): Form {
   const seller = textField("seller", text.seller, text.sellerHint, shop.seller);
   const nodes = textField("nodes", text.nodes, text.nodesHint, shop.nodes.join("\n"), 2);
   const ask = (name: string, question: string, chosen: string, ...all: Choice[]): Choices =>
-    choices("radio", name, element("legend", {}, question), all.map((choice) => ({ ...choice, isChosen: choice.value === chosen })));
-  const purpose = ask("purpose", text.purpose, shop.purpose, { value: "buyer", label: text.buyer }, { value: "holder", label: text.holder });
-  const look = ask("look", text.look, shop.look, { value: "seal", label: text.lookSeal }, { value: "", label: text.lookCard });
-  const lang = ask("lang", text.speaks, shop.lang, { value: "", label: text.speaksPage }, { value: "en", label: "English" }, { value: "zh-Hans", label: "中文" });
+    choices(
+      "radio",
+      name,
+      element("legend", {}, question),
+      all.map((choice) => ({ ...choice, isChosen: choice.value === chosen })),
+    );
+  const purpose = ask(
+    "purpose",
+    text.purpose,
+    shop.purpose,
+    { value: "buyer", label: text.buyer },
+    { value: "holder", label: text.holder },
+  );
+  const look = ask(
+    "look",
+    text.look,
+    shop.look,
+    { value: "seal", label: text.lookSeal },
+    { value: "", label: text.lookCard },
+  );
+  const lang = ask(
+    "lang",
+    text.speaks,
+    shop.lang,
+    { value: "", label: text.speaksPage },
+    { value: "en", label: "English" },
+    { value: "zh-Hans", label: "中文" },
+  );
   const more = folded(text.more, "more", code.whole, purpose.whole, lang.whole, seller.whole, nodes.whole);
   const first = ({ chosen }: Choices) => chosen()[0] ?? "";
   const raw = (): Shop => ({
@@ -48,7 +72,8 @@ export function form(text: ShopWords, verifier: Verifier, shop: Shop): Form {
     ] as const;
     for (const [field, problem] of wrong) field.fail((!isTyping && problem) || "");
     // What is wrong must be seen.
-    if (!isTyping && wrong.some(([{ whole }, problem]) => problem && more.contains(whole))) more.setAttribute("open", "");
+    if (!isTyping && wrong.some(([{ whole }, problem]) => problem && more.contains(whole)))
+      more.setAttribute("open", "");
     return wrong.some(([, problem]) => problem) ? null : now;
   };
   const whole = element("form", { novalidate: "" }, product.whole, look.whole, more);

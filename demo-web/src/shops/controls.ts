@@ -5,7 +5,12 @@ import { button } from "../shared/fields.js";
 import type { ShopWords } from "./words/index.js";
 
 /** Returns a button that runs `save`, and a place for its error. */
-export function downloadButton(text: ShopWords, id: string, label: string, save: () => Promise<void> | void): HTMLElement {
+export function downloadButton(
+  text: ShopWords,
+  id: string,
+  label: string,
+  save: () => Promise<void> | void,
+): HTMLElement {
   const error = element("p", { class: "error", role: "alert" });
   const handleClick = async () => {
     error.replaceChildren();
@@ -15,7 +20,12 @@ export function downloadButton(text: ShopWords, id: string, label: string, save:
       error.replaceChildren(text.notLoaded);
     }
   };
-  return element("div", {}, button(label, "plain", () => void handleClick(), id), error);
+  return element(
+    "div",
+    {},
+    button(label, "plain", () => void handleClick(), id),
+    error,
+  );
 }
 
 /** Returns a read-only field with `code` and a button that copies it. The element with the id `${id}-title` labels it. */
@@ -33,5 +43,11 @@ export function codeField(text: ShopWords, id: string, code: string, rows: numbe
       status.replaceChildren(text.selected);
     }
   };
-  return element("div", {}, field, button(text.copy, "plain", () => void handleClick(), `copy-${id}`), status);
+  return element(
+    "div",
+    {},
+    field,
+    button(text.copy, "plain", () => void handleClick(), `copy-${id}`),
+    status,
+  );
 }

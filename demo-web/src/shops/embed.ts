@@ -28,7 +28,10 @@ export function shopifySnippet(shop: Shop, source: Source): string {
     WARN_FROM: String(Math.floor(source.trust.warnFrom.getTime() / 1000)),
   };
   // A brace could start a Liquid tag.
-  return SNIPPET.replaceAll(/__([A-Z_]+?)__/g, (whole, name: string) => values[name]?.replaceAll("{", "&#123;") ?? whole);
+  return SNIPPET.replaceAll(
+    /__([A-Z_]+?)__/g,
+    (whole, name: string) => values[name]?.replaceAll("{", "&#123;") ?? whole,
+  );
 }
 
 /**
@@ -44,11 +47,16 @@ function fallback({ product, code }: Shop, { page }: Source, text: ShopWords): s
 
 function remoteScript({ page, integrity }: Source): string {
   // The node keeps each version of the widget under the start of its hash, so the lines survive an upgrade.
-  const version = integrity.replace("sha384-", "").replaceAll(/[^A-Za-z0-9]/g, "").slice(0, 16);
+  const version = integrity
+    .replace("sha384-", "")
+    .replaceAll(/[^A-Za-z0-9]/g, "")
+    .slice(0, 16);
   const address = new URL(`${version}/medproof-verify.js`, page).href;
   return `<script type="module" src="${markup(address)}" integrity="${markup(integrity)}" crossorigin="anonymous"></script>`;
 }
 
 function attributeText(shop: Shop, { trust }: Source): string {
-  return attributes(shop, inlineAnchor(trust.bytes)).map(([name, value]) => `${name}="${markup(value)}"`).join(" ");
+  return attributes(shop, inlineAnchor(trust.bytes))
+    .map(([name, value]) => `${name}="${markup(value)}"`)
+    .join(" ");
 }

@@ -7,11 +7,17 @@ import { type ShopWords, words } from "./words/index.js";
 export const TOP = "/medproof/";
 
 /** The example page for a shop, in its language first. `notice` says in each language what is left to do. */
-export function examplePage(shop: Shop, language: string, integrity: string, notice?: (text: ShopWords, tag: string) => string): string {
+export function examplePage(
+  shop: Shop,
+  language: string,
+  integrity: string,
+  notice?: (text: ShopWords, tag: string) => string,
+): string {
   const [here, top]: Place[] = ["", TOP].map((folder) => ({ folder, integrity })) as [Place, Place];
   const languages = words(language) === words("en") ? ["en", "zh-Hans"] : ["zh-Hans", "en"];
   const texts = languages.map((tag) => ({ tag, text: words(tag) }));
-  const both = (name: keyof ShopWords) => texts.map(({ tag, text }) => `<span lang="${tag}">${markup(text[name])}</span>`).join(" · ");
+  const both = (name: keyof ShopWords) =>
+    texts.map(({ tag, text }) => `<span lang="${tag}">${markup(text[name])}</span>`).join(" · ");
   const inside = words(shop.lang || language);
   const copied = `${scriptTag(top)}\n\n${elementTag(shop, top, inside.notStarted)}`;
   return `<!doctype html>
@@ -42,7 +48,13 @@ ${texts.map(({ tag, text }) => steps(tag, text)).join("\n")}
 /** All that the page may do: nothing but its own files, and the nodes. */
 function policy(nodes: string[]): string {
   const origins = nodes.map((node) => new URL(node).origin);
-  return markup(["default-src 'self'", "script-src 'self' 'wasm-unsafe-eval'", ["connect-src 'self'", ...new Set(origins)].join(" ")].join("; "));
+  return markup(
+    [
+      "default-src 'self'",
+      "script-src 'self' 'wasm-unsafe-eval'",
+      ["connect-src 'self'", ...new Set(origins)].join(" "),
+    ].join("; "),
+  );
 }
 
 /** Tells a shop when to replace its trust file. */
@@ -57,7 +69,9 @@ function steps(tag: string, text: ShopWords): string {
   return `<section lang="${tag}">
 <h2>${markup(text.steps)}</h2>
 <ol>
-${stepsOf(text).map((step) => `<li>${markup(step)}</li>`).join("\n")}
+${stepsOf(text)
+  .map((step) => `<li>${markup(step)}</li>`)
+  .join("\n")}
 </ol>
 </section>`;
 }

@@ -7,7 +7,10 @@ import type { Shop } from "./tag.js";
 export async function example(verifier: Verifier): Promise<Pick<Shop, "product">> {
   const none = { product: "" };
   if (!(await trusted()).demo) return none;
-  const told = (await answered("/demo.json").then((answer) => answer.json(), () => null)) as { outcomes: { ok: { scan: string } } } | null;
+  const told = (await answered("/demo.json").then(
+    (answer) => answer.json(),
+    () => null,
+  )) as { outcomes: { ok: { scan: string } } } | null;
   const [reading] = told ? verifier.parseScan(told.outcomes.ok.scan).readings : [];
   const gtin = reading?.products[0]?.slice(2);
   return gtin ? { product: gtin } : none;

@@ -17,13 +17,24 @@ async function begin(): Promise<void> {
   const integrity = (await answer.text()).trim();
   document.head.append(element("script", { type: "module", src: "v1/medproof-verify.js", integrity }));
   const [trust, sample] = await Promise.all([trustFile(ready), example(ready)]);
-  new Page({ verifier: ready, source: { page: new URL(".", location.href), integrity, trust }, example: sample }, language).draw();
+  new Page(
+    { verifier: ready, source: { page: new URL(".", location.href), integrity, trust }, example: sample },
+    language,
+  ).draw();
 }
 
 /** Something did not arrive. */
 function failed(): void {
   const { failed: title, failedNext, again } = words(language);
-  document.body.replaceChildren(element("main", {}, element("h1", {}, title), element("p", {}, failedNext), button(again, "main", () => location.reload())));
+  document.body.replaceChildren(
+    element(
+      "main",
+      {},
+      element("h1", {}, title),
+      element("p", {}, failedNext),
+      button(again, "main", () => location.reload()),
+    ),
+  );
 }
 
 void begin().catch(failed);

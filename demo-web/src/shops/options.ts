@@ -20,7 +20,13 @@ export function installOptions(shop: Shop, source: Source, language: string): HT
 function anyWebsite(shop: Shop, source: Source, language: string): HTMLElement {
   const text = words(language);
   const lines = twoLines(shop, source, words(shop.lang || language));
-  return section("embed", text.embedTitle, paragraph(text.embedHow), codeField(text, "embed", lines, 6), hint(text.embedUpgrade));
+  return section(
+    "embed",
+    text.embedTitle,
+    paragraph(text.embedHow),
+    codeField(text, "embed", lines, 6),
+    hint(text.embedUpgrade),
+  );
 }
 
 function wooCommerce(shop: Shop, source: Source, language: string): HTMLElement {
@@ -29,15 +35,26 @@ function wooCommerce(shop: Shop, source: Source, language: string): HTMLElement 
     const { pluginZip } = await import("./woocommerce.js");
     download("medproof-woocommerce.zip", "application/zip", await pluginZip(shop, source));
   };
-  return section("woocommerce", "WooCommerce", paragraph(text.wooHow), downloadButton(text, "download-woocommerce", text.wooDownload, save));
+  return section(
+    "woocommerce",
+    "WooCommerce",
+    paragraph(text.wooHow),
+    downloadButton(text, "download-woocommerce", text.wooDownload, save),
+  );
 }
 
 function shopify(shop: Shop, source: Source, language: string): HTMLElement {
   const text = words(language);
   const snippet = shopifySnippet(shop, source);
   const save = () => download("medproof.liquid", "application/octet-stream", snippet);
-  return section("shopify", "Shopify", paragraph(text.shopifyHow), codeField(text, "shopify", snippet, 4),
-    downloadButton(text, "download-shopify", text.shopifyDownload, save), hint(text.shopifyUpgrade));
+  return section(
+    "shopify",
+    "Shopify",
+    paragraph(text.shopifyHow),
+    codeField(text, "shopify", snippet, 4),
+    downloadButton(text, "download-shopify", text.shopifyDownload, save),
+    hint(text.shopifyUpgrade),
+  );
 }
 
 function selfHosted(shop: Shop, { integrity, trust }: Source, language: string): HTMLElement {
@@ -48,17 +65,30 @@ function selfHosted(shop: Shop, { integrity, trust }: Source, language: string):
   };
   const place = { folder: TOP, integrity };
   const lines = `${scriptTag(place)}\n\n${elementTag(shop, place, words(shop.lang || language).notStarted)}`;
-  return section("files", text.filesTitle, downloadButton(text, "download", text.download, save),
-    element("h3", {}, text.steps), element("ol", {}, ...stepsOf(text).map((step) => element("li", {}, step))),
-    element("h3", { id: "lines-title" }, text.tagTitle), codeField(text, "lines", lines, 8));
+  return section(
+    "files",
+    text.filesTitle,
+    downloadButton(text, "download", text.download, save),
+    element("h3", {}, text.steps),
+    element("ol", {}, ...stepsOf(text).map((step) => element("li", {}, step))),
+    element("h3", { id: "lines-title" }, text.tagTitle),
+    codeField(text, "lines", lines, 8),
+  );
 }
 
 function trustFileNotes(_: Shop, { page, trust }: Source, language: string): HTMLElement {
   const text = words(language);
   const ends = renewal(language, trust.ends);
-  const save = () => download("medproof-reminder.ics", "text/calendar", reminder(trust, text.reminderTitle, `${ends}\n${page.href}`));
-  return section("trust", text.trustTitle, paragraph(filled(text.trustCompare, { fingerprint: trust.fingerprint })),
-    element("p", { id: "ends" }, ends), downloadButton(text, "download-reminder", text.reminderDownload, save), hint(text.trustPlugin));
+  const save = () =>
+    download("medproof-reminder.ics", "text/calendar", reminder(trust, text.reminderTitle, `${ends}\n${page.href}`));
+  return section(
+    "trust",
+    text.trustTitle,
+    paragraph(filled(text.trustCompare, { fingerprint: trust.fingerprint })),
+    element("p", { id: "ends" }, ends),
+    downloadButton(text, "download-reminder", text.reminderDownload, save),
+    hint(text.trustPlugin),
+  );
 }
 
 function section(id: string, title: string, ...content: Child[]): HTMLElement {

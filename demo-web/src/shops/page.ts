@@ -29,7 +29,15 @@ export class Page {
 
   constructor(parts: Parts, language: string) {
     [this.#parts, this.#language] = [parts, language];
-    this.#shop = { product: parts.example.product, code: "", purpose: "buyer", look: "seal", seller: "", lang: "", nodes: [location.origin] };
+    this.#shop = {
+      product: parts.example.product,
+      code: "",
+      purpose: "buyer",
+      look: "seal",
+      seller: "",
+      lang: "",
+      nodes: [location.origin],
+    };
   }
 
   get #text(): ShopWords {
@@ -46,13 +54,22 @@ export class Page {
       this.#language = language;
       this.draw();
     });
-    draw({ language: this.#language, text }, "shops", text.title, () => location.assign("/"), [other], [
-      element("h1", { tabindex: "-1" }, text.title),
-      element("p", {}, text.intro),
-      element("h2", {}, text.exampleTitle), this.#shown,
-      element("h2", {}, text.formTitle), made.whole,
-      this.#files,
-    ]);
+    draw(
+      { language: this.#language, text },
+      "shops",
+      text.title,
+      () => location.assign("/"),
+      [other],
+      [
+        element("h1", { tabindex: "-1" }, text.title),
+        element("p", {}, text.intro),
+        element("h2", {}, text.exampleTitle),
+        this.#shown,
+        element("h2", {}, text.formTitle),
+        made.whole,
+        this.#files,
+      ],
+    );
     this.#renew(made, false);
     void tellDemo(catalogue(this.#language), trusted());
   }
@@ -65,9 +82,14 @@ export class Page {
     if (state === this.#rendered) return;
     this.#rendered = state;
     const { source } = this.#parts;
-    const preview = shop && (shop.product || shop.code)
-      ? element("medproof-verify", Object.fromEntries(attributes(shop, inlineAnchor(source.trust.bytes))), words(shop.lang || this.#language).notStarted)
-      : element("p", { class: "hint" }, shop ? text.exampleWait : text.exampleInvalid);
+    const preview =
+      shop && (shop.product || shop.code)
+        ? element(
+            "medproof-verify",
+            Object.fromEntries(attributes(shop, inlineAnchor(source.trust.bytes))),
+            words(shop.lang || this.#language).notStarted,
+          )
+        : element("p", { class: "hint" }, shop ? text.exampleWait : text.exampleInvalid);
     this.#shown.replaceChildren(preview);
     this.#files.replaceChildren(...(shop ? installOptions(shop, source, this.#language) : []));
   }

@@ -3,7 +3,14 @@
 import type { Purpose, Reading, Verdict } from "@medproof/verify";
 import { age, moment, sentence } from "@medproof/verify/explain";
 import type { Answer } from "@medproof/verify/flow";
-import { type AnswerState, assess, type Assessment, differs, PATIENT_PURPOSES, soleReading } from "../shared/answer/assess.js";
+import {
+  type AnswerState,
+  assess,
+  type Assessment,
+  differs,
+  PATIENT_PURPOSES,
+  soleReading,
+} from "../shared/answer/assess.js";
 import { leafletButton, mayHaveLeaflet } from "../shared/answer/leaflet_button.js";
 import { packValues } from "../shared/answer/medicine.js";
 import { nextStepTile, purposeButtons, questionTile, type ReplyHandlers } from "../shared/answer/next_step.js";
@@ -55,7 +62,11 @@ export class Cards {
     const answer = (state.purpose && state.answers?.[state.purpose]) ?? this.#checked.answer;
     if (answer.verdict) return this.#verdictCard(answer, answer.verdict, state);
     const reading = answer.scan.result === "read" ? answer.scan.readings[0] : undefined;
-    const summary = withDenial(setting.text, withPrintedExpiry(setting, summarizeFailure(setting.text, "noAnswer"), reading), state.isDenied);
+    const summary = withDenial(
+      setting.text,
+      withPrintedExpiry(setting, summarizeFailure(setting.text, "noAnswer"), reading),
+      state.isDenied,
+    );
     return card(summary, { color: summary.tone, text: summary.headline }, panel(summary), nextStepTile(summary));
   }
 
@@ -79,54 +90,101 @@ export class Cards {
     }
     this.#medicineLine ??= medicineLine(setting, reading);
     this.#shopNotes ??= shopNotes(setting, answer.node, reading);
-    const seal = listing ? { color: summary.tone, text: listing.short } : this.#packSeal(mismatch ?? assessed, reading, state);
-    const sealParts = new Set([...(isDemo ? [text.shortDemo] : []), seal.text, ...sourceLines(catalogue, verdict.reasons)]);
-    return card(summary, { ...seal, text: [...sealParts].join(" · ") },
+    const seal = listing
+      ? { color: summary.tone, text: listing.short }
+      : this.#packSeal(mismatch ?? assessed, reading, state);
+    const sealParts = new Set([
+      ...(isDemo ? [text.shortDemo] : []),
+      seal.text,
+      ...sourceLines(catalogue, verdict.reasons),
+    ]);
+    return card(
+      summary,
+      { ...seal, text: [...sealParts].join(" · ") },
       verdictPanel,
       isDemo && element("p", { class: "demo" }, sentence(catalogue, "demo").title),
       questionTile(setting, question, state.confirmedDay, this.#handlers) ?? nextStepTile(summary),
       state.isDenied && this.#undoButton(verdict),
-      reading ? element("section", { class: "tile medicine" }, this.#medicineLine, packValues(setting, reading, verdict, summary),
-        ...(lots && listing ? lotNotes(lots, text) : [])) : null,
-      element("div", { class: "tile menu" },
+      reading
+        ? element(
+            "section",
+            { class: "tile medicine" },
+            this.#medicineLine,
+            packValues(setting, reading, verdict, summary),
+            ...(lots && listing ? lotNotes(lots, text) : []),
+          )
+        : null,
+      element(
+        "div",
+        { class: "tile menu" },
         mayHaveLeaflet(answer) && leafletButton(text, () => this.#handlers.onLeaflet(answer)),
         this.#purposeRow(state),
         hasJourney(verdict) && this.#journeyRow(verdict, state.purpose ?? "holder"),
-        row("shield", text.how, "how", howChecked(text, catalogue, answer, explanation, { fingerprint, recordOf: recordAge(setting, verdict) }))),
-      element("div", { class: "tile notes" }, ...this.#shopNotes));
+        row(
+          "shield",
+          text.how,
+          "how",
+          howChecked(text, catalogue, answer, explanation, { fingerprint, recordOf: recordAge(setting, verdict) }),
+        ),
+      ),
+      element("div", { class: "tile notes" }, ...this.#shopNotes),
+    );
   }
 
   /** Returns a pack's seal. While the purpose is open, it warns of a pack that must not be bought, since a buyer may never open the card. */
   #packSeal({ summary, question }: Assessment, reading: Reading | undefined, state: AnswerState): Seal {
     const { setting } = this.#checked;
     const verdict = question?.kind === "purpose" ? state.answers?.buyer.verdict : null;
-    const forBuyer = verdict && assess(setting, setting.catalogue, verdict, reading, { ...state, purpose: "buyer" }).summary;
+    const forBuyer =
+      verdict && assess(setting, setting.catalogue, verdict, reading, { ...state, purpose: "buyer" }).summary;
     if (forBuyer?.tone === "bad" || forBuyer?.tone === "warn") return { color: "warn", text: forBuyer.headline };
-    return { color: summary.tone === "note" ? "question" : summary.tone, text: summary.tone === "ok" ? setting.text.shortOk : summary.headline };
+    return {
+      color: summary.tone === "note" ? "question" : summary.tone,
+      text: summary.tone === "ok" ? setting.text.shortOk : summary.headline,
+    };
   }
 
   #undoButton(verdict: Verdict): HTMLElement {
-    const undo = () => { this.#handlers.onDay({ isDenied: false, confirmedDay: dispensedDayOf(verdict, "holder") }); };
-    return element("div", { class: "tile options" }, button(this.#checked.setting.text.notYoursBack, "plain", undo, "got-it-undo"));
+    const undo = () => {
+      this.#handlers.onDay({ isDenied: false, confirmedDay: dispensedDayOf(verdict, "holder") });
+    };
+    return element(
+      "div",
+      { class: "tile options" },
+      button(this.#checked.setting.text.notYoursBack, "plain", undo, "got-it-undo"),
+    );
   }
 
   /** Builds the row in which the user changes the purpose that they chose. */
   #purposeRow({ purpose, answers }: AnswerState): HTMLElement | null {
     if (purpose === null || !differs(answers, PATIENT_PURPOSES)) return null;
     const { text } = this.#checked.setting;
-    const buttons = purposeButtons(text, PATIENT_PURPOSES.filter((other) => other !== purpose), this.#handlers.onPurpose);
+    const buttons = purposeButtons(
+      text,
+      PATIENT_PURPOSES.filter((other) => other !== purpose),
+      this.#handlers.onPurpose,
+    );
     return row("person", filled(text.purposeChosen, { purpose: text[purpose] }), "purpose", buttons);
   }
 
   #journeyRow(verdict: Verdict, purpose: Purpose): HTMLElement {
     const { setting } = this.#checked;
-    return row("route", setting.text.happened, "timeline", historyContent({
-      ...setting, words: setting.text, purpose, verdict, renew: this.#handlers.onNews,
-      complete: async (opened, reading) => {
-        const order = opened.timeline && (await findRecallOrder(setting, opened.verdict, reading));
-        if (order && opened.timeline) insertRecall(opened.timeline, order);
-      },
-    }));
+    return row(
+      "route",
+      setting.text.happened,
+      "timeline",
+      historyContent({
+        ...setting,
+        words: setting.text,
+        purpose,
+        verdict,
+        renew: this.#handlers.onNews,
+        complete: async (opened, reading) => {
+          const order = opened.timeline && (await findRecallOrder(setting, opened.verdict, reading));
+          if (order && opened.timeline) insertRecall(opened.timeline, order);
+        },
+      }),
+    );
   }
 }
 
@@ -144,7 +202,10 @@ function card({ tone }: Summary, seal: Seal, ...parts: Child[]): HTMLElement {
 }
 
 /** Returns the time of the record and its age, if a quorum vouches for them. */
-function recordAge({ text, catalogue, language }: Setting, { axes: { time_ms: timeMs, age_ms: ageMs, freshness } }: Verdict): string | null {
+function recordAge(
+  { text, catalogue, language }: Setting,
+  { axes: { time_ms: timeMs, age_ms: ageMs, freshness } }: Verdict,
+): string | null {
   if (timeMs === null || ageMs === null || freshness === "future") return null;
   return filled(text.recordOf, { time: moment(language, timeMs), age: age(catalogue, ageMs) });
 }

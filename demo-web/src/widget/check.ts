@@ -65,20 +65,29 @@ export async function check(request: Request): Promise<Checked | SetupFailure> {
   const checkedMs = Date.now();
   const answers = purpose === null ? await judgeEveryPurpose(setting, answer) : null;
   const axes = answer.verdict?.axes;
-  const listed = axes?.level === "product" && axes.identifier === "registered" ? answer.scan.readings[0]?.products[0] : undefined;
+  const listed =
+    axes?.level === "product" && axes.identifier === "registered" ? answer.scan.readings[0]?.products[0] : undefined;
   // The seal waits for the lots, so that it never looks calm first and warns later.
   const lots = listed === undefined ? null : await findRecalledLots(checker, nodes, listed);
   return { setting, answer, answers, lots, checkedMs };
 }
 
 /** Returns the order that recalled a pack's lot or product, or null if there is none or no node proves it. */
-export async function findRecallOrder(setting: Setting, verdict: Verdict, reading: Reading | undefined): Promise<Recalled | null> {
+export async function findRecallOrder(
+  setting: Setting,
+  verdict: Verdict,
+  reading: Reading | undefined,
+): Promise<Recalled | null> {
   const product = reading?.products[0];
   return product === undefined || !isRecalled(verdict) ? null : findOrder(setting, product, recalledLot(verdict));
 }
 
 /** Returns the order that recalled a lot (null: the whole product), or null if no node proves one. */
-export async function findOrder({ anchor, nodes }: Setting, product: string, lot: string | null): Promise<Recalled | null> {
+export async function findOrder(
+  { anchor, nodes }: Setting,
+  product: string,
+  lot: string | null,
+): Promise<Recalled | null> {
   try {
     return await new Checker({ verifier: await loadVerifier(), anchor, nodes }).recalled(product, lot);
   } catch {
@@ -92,24 +101,46 @@ async function prepare(request: Request): Promise<Setting | SetupFailure> {
     console.error('MedProof: the attribute "anchor" is missing. It names the trust file.');
     return "noAnchor";
   }
-  const [verifier, catalogue, anchor] = await Promise.all([loadVerifier(), loadCatalogue(language), loadAnchor(request.anchor)]);
+  const [verifier, catalogue, anchor] = await Promise.all([
+    loadVerifier(),
+    loadCatalogue(language),
+    loadAnchor(request.anchor),
+  ]);
   const nodes = (request.nodes ?? location.origin).split(/\s+/).filter(Boolean);
   // A misspelt purpose is an error: a buyer must not get a holder's answer.
-  const purpose = request.purpose === null ? null : PURPOSES.find((name) => name === request.purpose?.trim().toLowerCase());
+  const purpose =
+    request.purpose === null ? null : PURPOSES.find((name) => name === request.purpose?.trim().toLowerCase());
   const sold = soldAs(verifier, product ?? "");
   const isProductValid = product === null || (sold !== undefined && (code !== product || sold.level === "product"));
   const checker = createChecker(verifier, anchor, nodes);
-  if (!checker) reportInvalid("nodes", request.nodes, "It needs full addresses such as https://node.example, separated by spaces.");
+  if (!checker)
+    reportInvalid("nodes", request.nodes, "It needs full addresses such as https://node.example, separated by spaces.");
   if (purpose === undefined) reportInvalid("purpose", request.purpose, `It must be one of ${PURPOSES.join(", ")}.`);
   if (!isProductValid) {
-    const cause = hasWrongCheckDigit(verifier, product) ? "Its check digit does not match: a digit is wrong or missing." : "It needs the 8, 12, 13 or 14 digits under the barcode.";
+    const cause = hasWrongCheckDigit(verifier, product)
+      ? "Its check digit does not match: a digit is wrong or missing."
+      : "It needs the 8, 12, 13 or 14 digits under the barcode.";
     reportInvalid("product", product, cause);
   }
   if (!checker || purpose === undefined || !isProductValid) return "noAddress";
   const client = verifier.client(anchor);
   const { fingerprint, demo: isDemo } = client.anchor();
   client.free();
-  return { seller, language, text, purpose, verifier, catalogue, anchor, fingerprint, isDemo, nodes, checker, scan: asGiven(verifier, code), sold };
+  return {
+    seller,
+    language,
+    text,
+    purpose,
+    verifier,
+    catalogue,
+    anchor,
+    fingerprint,
+    isDemo,
+    nodes,
+    checker,
+    scan: asGiven(verifier, code),
+    sold,
+  };
 }
 
 /** Tells the page's owner in the browser's console. Customers only see that the check cannot start. */
@@ -127,10 +158,15 @@ function createChecker(verifier: Verifier, anchor: Uint8Array, nodes: string[]):
   }
 }
 
-async function judgeEveryPurpose({ verifier, anchor, fingerprint, checker, scan }: Setting, holder: Answer): Promise<Answers> {
+async function judgeEveryPurpose(
+  { verifier, anchor, fingerprint, checker, scan }: Setting,
+  holder: Answer,
+): Promise<Answers> {
   const memory = holder.stored ? await new IndexedStorage(fingerprint).load().catch(() => null) : null;
   const client = verifier.client(anchor, memory);
-  return forEveryPurpose(client, scan, holder, async (purpose) => checker.check(scan, purpose)).finally(() => { client.free(); });
+  return forEveryPurpose(client, scan, holder, async (purpose) => checker.check(scan, purpose)).finally(() => {
+    client.free();
+  });
 }
 
 const PURPOSES: Purpose[] = ["holder", "buyer", "dispenser", "receiver"];

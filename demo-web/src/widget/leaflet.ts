@@ -13,12 +13,20 @@ export const loadReader = once(async () => {
   // A browser remembers a failed module by its URL.
   const url = `${readerFile.url}#${++attempts}`;
   const nonce = [...document.scripts].find(({ src }) => src === import.meta.url)?.nonce ?? "";
-  const script = Object.assign(document.createElement("script"), { type: "module", integrity: readerFile.integrity, crossOrigin: "anonymous", nonce, src: url });
+  const script = Object.assign(document.createElement("script"), {
+    type: "module",
+    integrity: readerFile.integrity,
+    crossOrigin: "anonymous",
+    nonce,
+    src: url,
+  });
   await new Promise((resolve, reject) => {
     script.addEventListener("load", resolve);
     script.addEventListener("error", reject);
     document.head.append(script);
-  }).finally(() => { script.remove(); });
+  }).finally(() => {
+    script.remove();
+  });
   return (await import(/* @vite-ignore */ url)) as typeof Dialog;
 });
 

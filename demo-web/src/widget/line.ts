@@ -8,7 +8,16 @@ export function behindLine(card: HTMLElement): HTMLElement {
     const now = made.lastElementChild as HTMLElement;
     const sign = now.querySelector("svg")?.cloneNode(true) ?? "";
     made.style.setProperty("--tone", now.style.getPropertyValue("--tone"));
-    line.replaceChildren(sign, element("span", {}, element("b", {}, "MedProof"), " ", now.dataset["short"] ?? (now.querySelector("h2") ?? now).textContent));
+    line.replaceChildren(
+      sign,
+      element(
+        "span",
+        {},
+        element("b", {}, "MedProof"),
+        " ",
+        now.dataset["short"] ?? (now.querySelector("h2") ?? now).textContent,
+      ),
+    );
   };
   draw();
   new MutationObserver(draw).observe(made, { childList: true });

@@ -20,17 +20,37 @@ export function isListing({ summary, explanation }: Assessment, { proved }: Reca
  *
  * No proof shows that a list of lots is complete, so no text here says that no lot is recalled.
  */
-export function summarizeListing(text: Words, { summary, explanation }: Assessment, { proved, checked }: RecalledLots): Assessment & { short: string } {
+export function summarizeListing(
+  text: Words,
+  { summary, explanation }: Assessment,
+  { proved, checked }: RecalledLots,
+): Assessment & { short: string } {
   // Expired lots may not be sold anyway. Otherwise one old recall would mark the product forever.
   const current = proved.filter(({ expired }) => !expired);
-  const base = { explanation: { ...explanation, reasons: explanation.reasons.filter(({ code }) => code !== "identifier.product-only") }, question: null };
+  const base = {
+    explanation: {
+      ...explanation,
+      reasons: explanation.reasons.filter(({ code }) => code !== "identifier.product-only"),
+    },
+    question: null,
+  };
   if (current.length === 0) {
-    return { ...base, summary: { ...summary, tone: "note", lines: [text.listingDetail] }, short: checked ? text.shortProduct : text.shortLotsNotChecked };
+    return {
+      ...base,
+      summary: { ...summary, tone: "note", lines: [text.listingDetail] },
+      short: checked ? text.shortProduct : text.shortLotsNotChecked,
+    };
   }
   const headline = recallTitle(current, text);
-  const lines = [filled(current.length === 1 ? text.lotRecalledDetail : text.lotsRecalledDetail, { lots: lotList(current, text) })];
+  const lines = [
+    filled(current.length === 1 ? text.lotRecalledDetail : text.lotsRecalledDetail, { lots: lotList(current, text) }),
+  ];
   lines.push(...explanation.reasons.filter(({ code }) => code === RECORDED).map(({ title }) => title));
-  return { ...base, summary: { tone: "warn", code: null, headline, lines, next: { title: text.next, text: text.lotsRecalledNext } }, short: headline };
+  return {
+    ...base,
+    summary: { tone: "warn", code: null, headline, lines, next: { title: text.next, text: text.lotsRecalledNext } },
+    short: headline,
+  };
 }
 
 /** Returns the card's small print about lots: those that have expired, and how far the list can be trusted. */
@@ -38,7 +58,9 @@ export function lotNotes({ proved, checked }: RecalledLots, text: Words): HTMLEl
   const expired = proved.filter((lot) => lot.expired);
   const notes = expired.length > 0 ? [filled(text.lotsExpired, { lots: lotList(expired, text) })] : [];
   const incomplete = proved.length > 0 ? text.lotsMaybeMore : text.lotsIncomplete;
-  return [...notes, checked ? incomplete : text.lotsNotChecked].map((note) => element("p", { class: "hint quiet" }, note));
+  return [...notes, checked ? incomplete : text.lotsNotChecked].map((note) =>
+    element("p", { class: "hint quiet" }, note),
+  );
 }
 
 /** Adds the proved severity and reason of the first recalled lots. It asks only once the panel is seen, so a closed seal costs no request. */
@@ -47,7 +69,12 @@ export function showLotOrders(panel: HTMLElement, setting: Setting, product: str
   const fill = async () => {
     for (const { lot } of proved.filter(({ expired }) => !expired).slice(0, MAX_EXPLAINED_LOTS)) {
       const order = await findOrder(setting, product, lot);
-      const titles = order ? explainRecall(catalogue, language, order).slice(1).reverse().map(({ title }) => title) : [];
+      const titles = order
+        ? explainRecall(catalogue, language, order)
+            .slice(1)
+            .reverse()
+            .map(({ title }) => title)
+        : [];
       if (titles.length === 0) continue;
       const line = element("strong", {}, filled(text.lotOrder, { lot, why: titles.join(text.sentenceBreak) }));
       panel.insertBefore(element("p", { class: "lot-order" }, line), panel.querySelector(".proof"));
@@ -64,17 +91,24 @@ export function showLotOrders(panel: HTMLElement, setting: Setting, product: str
 /** Gives the panel of a registered product its own calm sign. The green tick is only for a pack that was checked. */
 export function markAsListed(panel: HTMLElement): void {
   panel.classList.add("listed");
-  panel.querySelector("svg")?.replaceChildren(drawn("path", { class: "body", d: SHIELD }), drawn("path", { class: "mark", d: ENTRIES }));
+  panel
+    .querySelector("svg")
+    ?.replaceChildren(drawn("path", { class: "body", d: SHIELD }), drawn("path", { class: "mark", d: ENTRIES }));
 }
 
 function recallTitle(lots: RecalledLot[], text: Words): string {
   const [first] = lots;
-  if (first && lots.length === 1) return filled(first.state === "recalled" ? text.lotRecalled : text.lotWithdrawn, { lot: first.lot });
-  return filled(lots.every(({ state }) => state === "recalled") ? text.lotsRecalled : text.lotsRecalledOrWithdrawn, { count: lots.length });
+  if (first && lots.length === 1)
+    return filled(first.state === "recalled" ? text.lotRecalled : text.lotWithdrawn, { lot: first.lot });
+  return filled(lots.every(({ state }) => state === "recalled") ? text.lotsRecalled : text.lotsRecalledOrWithdrawn, {
+    count: lots.length,
+  });
 }
 
 function lotList(lots: RecalledLot[], text: Words): string {
-  return lots.map(({ lot, state }) => (state === "recalled" ? lot : filled(text.lotMarkedWithdrawn, { lot }))).join(", ");
+  return lots
+    .map(({ lot, state }) => (state === "recalled" ? lot : filled(text.lotMarkedWithdrawn, { lot })))
+    .join(", ");
 }
 
 /** Each lot's order needs a request of its own. */

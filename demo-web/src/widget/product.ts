@@ -20,7 +20,12 @@ export function hasWrongCheckDigit(verifier: Verifier, code: string): boolean {
 }
 
 /** Returns the assessment of a code that is not, or may not be, the product that the page sells; else null. Nothing in it has a tick. */
-export function compareWithSold(text: Words, sold: Reading, readings: Reading[], { summary, explanation, question }: Assessment): Assessment | null {
+export function compareWithSold(
+  text: Words,
+  sold: Reading,
+  readings: Reading[],
+  { summary, explanation, question }: Assessment,
+): Assessment | null {
   const [own = ""] = sold.products;
   const found = readings.flatMap(({ products }) => products);
   if (readings.length === 0 || found.includes(own)) return null;
@@ -28,8 +33,11 @@ export function compareWithSold(text: Words, sold: Reading, readings: Reading[],
   const other = found.find((product) => product[0] === own[0]);
   const mayTurnGreen = summary.tone === "ok" || question !== null;
   if (other === undefined && !mayTurnGreen) return null;
-  const detail = other === undefined ? [] : [filled(text.otherProductDetail, { sold: own.slice(2), found: other.slice(2) })];
-  const checks = explanation.checks.map((check) => (check.answer.severity === "ok" ? { ...check, answer: { ...check.answer, severity: "note" as const } } : check));
+  const detail =
+    other === undefined ? [] : [filled(text.otherProductDetail, { sold: own.slice(2), found: other.slice(2) })];
+  const checks = explanation.checks.map((check) =>
+    check.answer.severity === "ok" ? { ...check, answer: { ...check.answer, severity: "note" as const } } : check,
+  );
   return {
     summary: {
       tone: other === undefined ? "cannot-tell" : "bad",

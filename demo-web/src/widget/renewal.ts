@@ -17,7 +17,8 @@ export async function renewAnchor(previous: string, nodes: string[]): Promise<Re
   const memory = await storage.load();
   if (fork || verdict?.axes.trust === "fork") return { result: "fork" };
   if (verdict?.axes.trust === "needs-new-anchor") return { result: "expired" };
-  if (verdict?.axes.trust !== "quorum" || verdict.axes.freshness !== "fresh" || !memory) return { result: "not-proved" };
+  if (verdict?.axes.trust !== "quorum" || verdict.axes.freshness !== "fresh" || !memory)
+    return { result: "not-proved" };
 
   const client = verifier.client(anchor, memory);
   const renewed = client.renewedAnchor();

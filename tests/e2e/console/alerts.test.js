@@ -73,7 +73,10 @@ test("each kind of refusal has its own title", async (t) => {
   for (const [action, code] of refusals) await refused(node, action, code);
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/alerts" });
   await row(page, "Undo refused").waitFor();
-  assert.deepEqual(await row(page, "").getByRole("link").allInnerTexts(), refusals.map(([, , title]) => title).reverse());
+  assert.deepEqual(
+    await row(page, "").getByRole("link").allInnerTexts(),
+    refusals.map(([, , title]) => title).reverse(),
+  );
   await checkScreen(page, "alerts");
   for (const [, , title, code] of refusals) {
     await openAlert(page, title);
@@ -86,7 +89,8 @@ test("a confirmed suspicion is quarantined and reaches the regulator under the m
   const page = await openConsole(t, browser, node, "qa", { path: `/alerts/${id}` });
   await row(page, "Not quarantined").getByText("WARD7").waitFor();
   await recordOutcome(page, "Suspicion confirmed");
-  for (const state of ["Reported", "Quarantined"]) await row(page, "Ibuprofen").getByText(state, { exact: true }).waitFor();
+  for (const state of ["Reported", "Quarantined"])
+    await row(page, "Ibuprofen").getByText(state, { exact: true }).waitFor();
   await checkScreen(page, "alert");
   const [pack] = (await asked(node, `/v1/alerts/${id}`)).packs;
   assert.deepEqual([pack.report, pack.quarantine], ["recorded", "recorded"]);
@@ -101,17 +105,42 @@ test("a confirmed suspicion is quarantined and reaches the regulator under the m
 });
 
 test("a patient's report shows the warning signs, and no code that the reporter made up", async (t) => {
-  const report = { code: packs[2], signs: ["seal-broken", "bought-online"], overall: "warn", reasons: ["state.active", "call-0900-123"] };
-  assert.equal((await fetch(`${node.url}/v1/reports`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(report) })).status, 202);
+  const report = {
+    code: packs[2],
+    signs: ["seal-broken", "bought-online"],
+    overall: "warn",
+    reasons: ["state.active", "call-0900-123"],
+  };
+  assert.equal(
+    (
+      await fetch(`${node.url}/v1/reports`, {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify(report),
+      })
+    ).status,
+    202,
+  );
   const page = await openConsole(t, browser, node, "qa");
   await openAlert(page, "Pack reported by a patient");
-  for (const text of ["Ibuprofen 200 mg", "The seal was broken or missing", "It was bought online", says("state.active")]) await shows(page, text);
+  for (const text of [
+    "Ibuprofen 200 mg",
+    "The seal was broken or missing",
+    "It was bought online",
+    says("state.active"),
+  ])
+    await shows(page, text);
   assert.doesNotMatch(await page.locator("main").innerText(), /call-0900/);
 });
 
 test("an emergency access names the user and leads to the patient", async (t) => {
   const patient = await newPatient(node, "Curie");
-  await asked(node, `/fhir/Patient/${patient}`, undefined, tokenOf(node, "--subject", "li.lei", "--purpose", "ETREAT", "--staff", "nurse"));
+  await asked(
+    node,
+    `/fhir/Patient/${patient}`,
+    undefined,
+    tokenOf(node, "--subject", "li.lei", "--purpose", "ETREAT", "--staff", "nurse"),
+  );
   const page = await openConsole(t, browser, node, "pharmacist");
   await openAlert(page, "Patient's records opened in an emergency");
   await shows(page, "li.lei");
@@ -132,7 +161,9 @@ test("a fork is explained, and a dispensing that was refused later leads to its 
     outbox: { code: "rules.state.recalled-lot", details: { kind: 1000, items: [{ product: `1:${gtin}`, serial }] } },
   };
   for (const [cause, alert] of Object.entries(alerts)) {
-    await page.route(`**/v1/alerts/${cause}`, (route) => route.fulfill({ json: { ...alert, id: cause, cause, time_ms: Date.now(), packs: [], waiting_reports: 0 } }));
+    await page.route(`**/v1/alerts/${cause}`, (route) =>
+      route.fulfill({ json: { ...alert, id: cause, cause, time_ms: Date.now(), packs: [], waiting_reports: 0 } }),
+    );
   }
   await goTo(page, "/alerts/fork");
   await shows(page, "Do not rely on any answer");
@@ -145,7 +176,13 @@ test("a fork is explained, and a dispensing that was refused later leads to its 
 test("the list says that older alerts exist, and a failure is not an empty list", async (t) => {
   const { scan } = node.demo.outcomes.absent;
   await refused(node, "dispense", node.demo.outcomes.unknown_product.scan);
-  await refused(node, "dispense", ...Array.from({ length: 500 }, (_, index) => scan.replace(/21\w{16}/, `21NOWHERE${String(index).padStart(9, "0")}`)));
+  await refused(
+    node,
+    "dispense",
+    ...Array.from({ length: 500 }, (_, index) =>
+      scan.replace(/21\w{16}/, `21NOWHERE${String(index).padStart(9, "0")}`),
+    ),
+  );
   const page = await openConsole(t, browser, node, "qa");
   await page.getByRole("link", { name: /^Serial number not registered.*\(100 alerts\)/ }).click();
   await shows(page, "500 rows");

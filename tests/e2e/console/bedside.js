@@ -6,8 +6,12 @@ import { click, scan } from "./driver.js";
 
 /** Waits for the answer to the latest scan, and checks its colour: `success`, `warning`, `error` or `info`. */
 export async function answers(page, tone, text) {
-  await page.locator(`.dispense-banner.ant-alert-${tone}`, { hasText: text }).waitFor()
-    .catch(async () => assert.fail(`expected ${tone} "${text}", but the page shows:\n${await page.locator("main").innerText()}`));
+  await page
+    .locator(`.dispense-banner.ant-alert-${tone}`, { hasText: text })
+    .waitFor()
+    .catch(async () =>
+      assert.fail(`expected ${tone} "${text}", but the page shows:\n${await page.locator("main").innerText()}`),
+    );
 }
 
 /** Scans a wristband and waits for the patient. */
@@ -32,10 +36,12 @@ export async function askForPart(page, quantity) {
 export async function recorded(node, code) {
   const read = (path) => asked(node, path, undefined, node.demo.tokens.nurse);
   const { dispensings } = await read(`/v1/dispensings?code=${encodeURIComponent(code)}`);
-  return Promise.all(dispensings.map(async ({ record, record_type: type, amount, returned }) => {
-    const { subject, patient } = await read(`/fhir/${type}/${record}`);
-    return [(subject ?? patient).reference.split("/")[1], amount - returned];
-  }));
+  return Promise.all(
+    dispensings.map(async ({ record, record_type: type, amount, returned }) => {
+      const { subject, patient } = await read(`/fhir/${type}/${record}`);
+      return [(subject ?? patient).reference.split("/")[1], amount - returned];
+    }),
+  );
 }
 
 /** Records the pitch of every tone that the page plays. The result returns and forgets those played so far. */
@@ -67,9 +73,15 @@ export function planRound(packs, patients) {
     if (index % 7 === 3) steps.push({ code: strayBarcode(code, index), tone: "error", text: "Not dispensed" });
     if (index % 36 === 22) {
       current = null;
-      steps.push({ code: UNKNOWN_WRISTBANDS[Math.floor(index / 36) % UNKNOWN_WRISTBANDS.length], tone: "error", text: "Patient not found" });
+      steps.push({
+        code: UNKNOWN_WRISTBANDS[Math.floor(index / 36) % UNKNOWN_WRISTBANDS.length],
+        tone: "error",
+        text: "Patient not found",
+      });
     }
-    const answer = current ? { tone: "success", text: `Dispensed to ${current.name}` } : { tone: "error", text: "No patient is selected" };
+    const answer = current
+      ? { tone: "success", text: `Dispensed to ${current.name}` }
+      : { tone: "error", text: "No patient is selected" };
     steps.push({ code, patient: current, ...answer });
     if (current && index % 25 === 5) steps.push({ code, tone: "warning", text: "Scanned twice" });
   }

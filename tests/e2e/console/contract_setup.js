@@ -45,15 +45,27 @@ export async function newBatch({ call }, gtin, lot, count, days = 700) {
 
 /** Ships packs with a despatch advice, for `order` if one is named. */
 export async function ship({ call }, { member }, codes, order) {
-  const { trade } = await call("/v1/orders", { step: "despatch-advice", counterparty: member, follows: order, document: { codes } });
+  const { trade } = await call("/v1/orders", {
+    step: "despatch-advice",
+    counterparty: member,
+    follows: order,
+    document: { codes },
+  });
   await call(`/v1/packs/ship?consignee=${member}&trade=${trade}`, codes);
 }
 
 /** Returns the packs' states. */
-export const statesOf = async ({ call }, codes) => (await call("/v1/packs/verify?purpose=receiver&lookup=true", codes)).verdicts.map(({ axes }) => axes.states.effective);
+export const statesOf = async ({ call }, codes) =>
+  (await call("/v1/packs/verify?purpose=receiver&lookup=true", codes)).verdicts.map(
+    ({ axes }) => axes.states.effective,
+  );
 
 /** Returns the reasons for overriding a contract, oldest first. */
-export const overridesOf = async ({ call }, id) => (await call(`/v1/contracts/${id}/activity`)).entries.filter(({ kind }) => kind === "overridden").map(({ reason }) => reason).toReversed();
+export const overridesOf = async ({ call }, id) =>
+  (await call(`/v1/contracts/${id}/activity`)).entries
+    .filter(({ kind }) => kind === "overridden")
+    .map(({ reason }) => reason)
+    .toReversed();
 
 /** Returns a standard contract's module with changes to its manifest, which is the module's last section. */
 export function variantOf(standard, changes) {
@@ -66,12 +78,19 @@ export function variantOf(standard, changes) {
 }
 
 /** Returns a ledger contract that refuses every event of these kinds with the sentence "`name` says no.". */
-export const refuser = (name, triggers) => variantOf("three-way-match", {
-  name, title: { en: name, zh: name }, node: undefined, ledger: { triggers }, parameters: [], messages: { "not-a-party": { en: `${name} says no.`, zh: `${name} 不同意。` } },
-});
+export const refuser = (name, triggers) =>
+  variantOf("three-way-match", {
+    name,
+    title: { en: name, zh: name },
+    node: undefined,
+    ledger: { triggers },
+    parameters: [],
+    messages: { "not-a-party": { en: `${name} says no.`, zh: `${name} 不同意。` } },
+  });
 
 /** Signs the approval request in `file` as the only validator. */
-export const sign = (node, file) => execFileSync(process.env.MEDPROOF_NODE, ["--data", node.data, "approval", "sign", file], { stdio: "pipe" });
+export const sign = (node, file) =>
+  execFileSync(process.env.MEDPROOF_NODE, ["--data", node.data, "approval", "sign", file], { stdio: "pipe" });
 
 /** Publishes a ledger contract's module with the validator's approval, and returns its hash. */
 export async function publish(node, { call }, wasm) {

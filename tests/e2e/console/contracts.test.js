@@ -22,11 +22,20 @@ const MIN_DAYS = "Minimum remaining shelf life, in days";
 const open = (t, { token }, path = "/contracts") => openConsole(t, browser, node, token, { path });
 const card = (page, name) => page.getByRole("group", { name, exact: true });
 const idOf = (page) => new URL(page.url()).hash.split("/").at(-1);
-const inForce = async ({ call }, name) => (await call("/v1/contracts")).contracts.filter(({ code, status }) => code.manifest.name === name && status !== "off");
+const inForce = async ({ call }, name) =>
+  (await call("/v1/contracts")).contracts.filter(({ code, status }) => code.manifest.name === name && status !== "off");
 
 async function shipOverLimit(contract, packs, reason) {
-  const headers = { "content-type": "application/json", authorization: `Bearer ${maker.token}`, "medproof-override": new URLSearchParams({ contract, reason }).toString() };
-  const response = await fetch(`${node.url}/v1/packs/ship?consignee=${hospital.member}`, { method: "POST", headers, body: JSON.stringify(packs) });
+  const headers = {
+    "content-type": "application/json",
+    authorization: `Bearer ${maker.token}`,
+    "medproof-override": new URLSearchParams({ contract, reason }).toString(),
+  };
+  const response = await fetch(`${node.url}/v1/packs/ship?consignee=${hospital.member}`, {
+    method: "POST",
+    headers,
+    body: JSON.stringify(packs),
+  });
   assert.ok(response.ok, await response.text());
 }
 
@@ -52,15 +61,25 @@ test("an administrator tries a contract, switches it on, changes it and switches
   await page.getByText("In force", { exact: true }).waitFor();
   await shows(page, "Ibuprofen 200 mg");
   const first = idOf(page);
-  assert.deepEqual((await inForce(hospital, "shelf-life")).map(({ parameters }) => parameters), [{ min_days: 90, quarantine: false, exempt: [`1:${gtin}`] }]);
+  assert.deepEqual(
+    (await inForce(hospital, "shelf-life")).map(({ parameters }) => parameters),
+    [{ min_days: 90, quarantine: false, exempt: [`1:${gtin}`] }],
+  );
   await click(page, "Ask");
-  await page.getByRole("status").filter({ hasText: /^\d{4}-\d\d-\d\d/ }).getByText("No proof").waitFor();
+  await page
+    .getByRole("status")
+    .filter({ hasText: /^\d{4}-\d\d-\d\d/ })
+    .getByText("No proof")
+    .waitFor();
 
   await click(page, "Change parameters");
   await fill(page, { [MIN_DAYS]: 120 });
   await click(page, "Save changes");
   await page.getByText("Replaces").waitFor();
-  assert.deepEqual((await inForce(hospital, "shelf-life")).map(({ predecessor, parameters }) => [predecessor, parameters]), [[first, { min_days: 120, quarantine: false, exempt: [`1:${gtin}`] }]]);
+  assert.deepEqual(
+    (await inForce(hospital, "shelf-life")).map(({ predecessor, parameters }) => [predecessor, parameters]),
+    [[first, { min_days: 120, quarantine: false, exempt: [`1:${gtin}`] }]],
+  );
   await shows(page, `Earlier activity is with contract ${first}`);
   const second = idOf(page);
   await goTo(page, `/contracts/${first}`);
@@ -98,21 +117,36 @@ test("a member follows a shared contract, and reads its activity, state and answ
   await choose(page, "Consignee", "White Stone Hospital", "White Stone");
   await choose(page, "Medicine", gtin, gtin);
   await click(page, "Ask");
-  await page.getByRole("status").filter({ hasText: /Shipped\s*4/ }).filter({ hasText: /Remaining\s*0/ }).getByText("No proof").waitFor();
+  await page
+    .getByRole("status")
+    .filter({ hasText: /Shipped\s*4/ })
+    .filter({ hasText: /Remaining\s*0/ })
+    .getByText("No proof")
+    .waitFor();
   await checkScreen(page, "contract", { widths: [1440, 1024, 390] });
 });
 
 test("a public value is green only if its proof agrees with the value and the code on the page", async (t) => {
   // The vectors have a chain of their own, so the page gets its anchor, its time and its contract.
-  const vector = JSON.parse(readFileSync("../vectors/contract.json", "utf8")).cases.find(({ expect, have }) => expect.status === "present" && have === null);
-  const { contract, key, expect: { value, code_hash: hash, time_ms: time } } = vector;
+  const vector = JSON.parse(readFileSync("../vectors/contract.json", "utf8")).cases.find(
+    ({ expect, have }) => expect.status === "present" && have === null,
+  );
+  const {
+    contract,
+    key,
+    expect: { value, code_hash: hash, time_ms: time },
+  } = vector;
   const own = await hospital.call(`/v1/contracts/${await switchOn(t, hospital, "shelf-life", { min_days: 5 })}`);
   const [proof, page] = [Buffer.from(vector.proof, "base64"), await open(t, hospital, "/")];
   const served = {};
   await page.clock.setFixedTime(Number(time) + 1_000);
   await page.route("**/anchor.mpanchor", (route) => route.fulfill({ body: Buffer.from(vector.anchor, "base64") }));
-  await page.route(`**/v1/contracts/${contract}`, (route) => route.fulfill({ json: { ...own, id: String(contract), code: { ...own.code, hash: served.hash } } }));
-  await page.route(`**/v1/contracts/${contract}/state?*`, (route) => route.fulfill({ json: { values: [{ key, value: served.value, is_public: true }], has_more: false } }));
+  await page.route(`**/v1/contracts/${contract}`, (route) =>
+    route.fulfill({ json: { ...own, id: String(contract), code: { ...own.code, hash: served.hash } } }),
+  );
+  await page.route(`**/v1/contracts/${contract}/state?*`, (route) =>
+    route.fulfill({ json: { values: [{ key, value: served.value, is_public: true }], has_more: false } }),
+  );
   await page.route(`**/v1/contracts/${contract}/proof?key=${key}*`, (route) => route.fulfill({ body: served.proof }));
   const check = async (changes, outcome) => {
     Object.assign(served, { hash, value, proof }, changes);
@@ -158,7 +192,9 @@ test("an uploaded ledger contract is available once the validators have approved
   const wasm = refuser("house-rule", ["confirmation"]);
   const page = await open(t, hospital);
   const upload = async (buffer) => {
-    await page.getByLabel("WebAssembly module").setInputFiles({ name: "contract.wasm", mimeType: "application/wasm", buffer });
+    await page
+      .getByLabel("WebAssembly module")
+      .setInputFiles({ name: "contract.wasm", mimeType: "application/wasm", buffer });
     await click(page, "Upload");
   };
   await click(page, "Upload a contract");
@@ -171,7 +207,8 @@ test("an uploaded ledger contract is available once the validators have approved
   await shows(page, "Nothing has changed yet");
   assert.equal(await card(page, "house-rule").count(), 0);
   await submitSigned(page, "publish.json");
-  for (const text of ["Publish a contract’s code", "house-rule", createHash("sha256").update(wasm).digest("hex")]) await shows(page, text);
+  for (const text of ["Publish a contract’s code", "house-rule", createHash("sha256").update(wasm).digest("hex")])
+    await shows(page, text);
   await checkScreen(page, "contract-approval");
   await confirm(page, "Submit");
   await goTo(page, "/ledger");

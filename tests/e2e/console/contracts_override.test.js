@@ -4,7 +4,19 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
 import { asked, checked, newMedicine } from "../staff.js";
-import { eventually, inDays, memberOf, newBatch, overridesOf, publish, refuser, ship, statesOf, switchOn, variantOf } from "./contract_setup.js";
+import {
+  eventually,
+  inDays,
+  memberOf,
+  newBatch,
+  overridesOf,
+  publish,
+  refuser,
+  ship,
+  statesOf,
+  switchOn,
+  variantOf,
+} from "./contract_setup.js";
 import { checkScreen, choose, click, fill, goTo, openConsole, row, scan, shows } from "./driver.js";
 import { confirm } from "./people.js";
 import { loseResponse, serialOf } from "./stock_setup.js";
@@ -19,7 +31,12 @@ withDemo(async (here) => {
 const REASON = "Reason for the override";
 const greens = (page) => page.locator("main .ant-alert-success, main .status-success").count();
 const open = (t, { token }, path) => openConsole(t, browser, node, token, { path });
-const alertOf = ({ token }, id) => eventually(async () => (await asked(node, "/v1/alerts?cause=contract", undefined, token)).alerts.find(({ details }) => details.contract === id));
+const alertOf = ({ token }, id) =>
+  eventually(async () =>
+    (await asked(node, "/v1/alerts?cause=contract", undefined, token)).alerts.find(
+      ({ details }) => details.contract === id,
+    ),
+  );
 
 async function scanAll(page, codes) {
   for (const code of codes) await scan(page, code);
@@ -45,7 +62,9 @@ test("goods-in shows the contract's sentence, and an override covers only that d
   await ship(maker, hospital, [next]);
   const page = await open(t, hospital, "/receive");
   await scan(page, first);
-  await row(page, "Refused by a contract").getByText(/Batch SHORT1 of Ibuprofen 200 mg expires on .* At least 180 days/).waitFor();
+  await row(page, "Refused by a contract")
+    .getByText(/Batch SHORT1 of Ibuprofen 200 mg expires on .* At least 180 days/)
+    .waitFor();
   assert.equal(await greens(page), 0);
   await checkScreen(page, "contract-goods-in", { widths: [1440, 390] });
   await click(page, "Receive");
@@ -74,7 +93,10 @@ test("goods-in shows the contract's sentence, and an override covers only that d
 });
 
 test("a second contract's refusal is shown before it is overridden", async (t) => {
-  const ids = [await switchOn(t, hospital, "shelf-life", { min_days: 100 }), await switchOn(t, hospital, "shelf-life", { min_days: 200 })];
+  const ids = [
+    await switchOn(t, hospital, "shelf-life", { min_days: 100 }),
+    await switchOn(t, hospital, "shelf-life", { min_days: 200 }),
+  ];
   const packs = await newBatch(maker, gtin, "SHORT2", 1, 40);
   await ship(maker, hospital, packs);
   const page = await open(t, hospital, "/receive");
@@ -130,7 +152,9 @@ test("a contract's quarantine shows on the line, in the result, on the pack page
   for (const pack of packs) await ship(maker, hospital, [pack]);
   const page = await open(t, hospital, "/receive");
   await scan(page, packs[0]);
-  await row(page, "Goes into quarantine").getByText(/Batch SHORT4/).waitFor();
+  await row(page, "Goes into quarantine")
+    .getByText(/Batch SHORT4/)
+    .waitFor();
   assert.equal(await greens(page), 0);
   await click(page, "Receive");
   await shows(page, "1 item goes into quarantine");
@@ -196,7 +220,13 @@ test("an override at shipping leaves out later scans, and the regulator reads it
   const regulator = { token: node.demo.tokens.regulator };
   const alert = await alertOf(regulator, id);
   const review = await open(t, regulator, `/alerts/${alert.id}`);
-  for (const text of ["A contract was overridden", "2 more exceed the limit of 1", "Central Pharmaceuticals", "Palliative ward"]) await shows(review, text);
+  for (const text of [
+    "A contract was overridden",
+    "2 more exceed the limit of 1",
+    "Central Pharmaceuticals",
+    "Palliative ward",
+  ])
+    await shows(review, text);
   await checkScreen(review, "contract-alert");
 });
 
@@ -241,7 +271,11 @@ test("an order's override lapses when the order changes, and so does a dialog's"
 });
 
 test("a refused batch is released or imported with a reason", async (t) => {
-  const code = await publish(node, maker, variantOf("shelf-life", { name: "fresh-batches", ledger: { triggers: ["lot-release"] } }));
+  const code = await publish(
+    node,
+    maker,
+    variantOf("shelf-life", { name: "fresh-batches", ledger: { triggers: ["lot-release"] } }),
+  );
   const id = await switchOn(t, maker, code);
   const page = await open(t, maker, "/production");
   await click(page, "Release a batch");
@@ -253,7 +287,9 @@ test("a refused batch is released or imported with a reason", async (t) => {
 
   await goTo(page, "/import");
   const list = `GTIN,Lot,Expiry,Serial\n${gtin},OLD2,${inDays(40)},K7Q2M9X4T1B8W5R3\n`;
-  await page.locator('input[type="file"]').setInputFiles({ name: "packs.csv", mimeType: "text/csv", buffer: Buffer.from(list) });
+  await page
+    .locator('input[type="file"]')
+    .setInputFiles({ name: "packs.csv", mimeType: "text/csv", buffer: Buffer.from(list) });
   await click(page, "Import");
   await shows(page, "Batch OLD2 of Ibuprofen");
   assert.equal(await greens(page), 0);

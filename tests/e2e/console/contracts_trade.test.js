@@ -15,11 +15,18 @@ withDemo((here) => {
 });
 
 const open = (t, { token }, path) => openConsole(t, browser, node, token, { path });
-const proposalsOf = async ({ call }, id) => (await call("/v1/contract-proposals")).proposals.filter(({ contract }) => contract === id);
+const proposalsOf = async ({ call }, id) =>
+  (await call("/v1/contract-proposals")).proposals.filter(({ contract }) => contract === id);
 
 test("automatic reorder asks first, and a pharmacist accepts one proposal and declines another", async (t) => {
-  for (const [digits, level] of [["0950400007300", 11], ["0950400007301", 17]]) {
-    await hospital.call("/v1/stock/levels", { product: await newMedicine(node, { token: maker.token, digits }), level });
+  for (const [digits, level] of [
+    ["0950400007300", 11],
+    ["0950400007301", 17],
+  ]) {
+    await hospital.call("/v1/stock/levels", {
+      product: await newMedicine(node, { token: maker.token, digits }),
+      level,
+    });
   }
   const admin = await open(t, hospital, "/contracts");
   await admin.getByRole("group", { name: "Automatic reorder" }).getByRole("link", { name: "Set up" }).click();
@@ -31,7 +38,11 @@ test("automatic reorder asks first, and a pharmacist accepts one proposal and de
   const id = new URL(admin.url()).hash.split("/").at(-1);
   await eventually(async () => (await proposalsOf(hospital, id)).length >= 2);
 
-  const auditor = await open(t, { token: staffToken(node, { member: hospital.member, roles: ["auditor"] }) }, "/contracts");
+  const auditor = await open(
+    t,
+    { token: staffToken(node, { member: hospital.member, roles: ["auditor"] }) },
+    "/contracts",
+  );
   await row(auditor, "Order 22 packs").getByText("Waits for a pharmacist or goods-in staff").waitFor();
   const page = await open(t, { token: staffToken(node, { member: hospital.member, roles: ["pharmacist"] }) }, "/");
   await page.getByRole("link", { name: /^Decide \d+ proposals of “Automatic reorder”/ }).click();
@@ -47,7 +58,9 @@ test("automatic reorder asks first, and a pharmacist accepts one proposal and de
   await confirm(page, "Decline");
   await goTo(page, `/contracts/${id}`);
   await row(page, "Declined").getByText("Reason: No longer stocked").waitFor();
-  await row(page, "Sent").getByRole("link", { name: /^Order / }).click();
+  await row(page, "Sent")
+    .getByRole("link", { name: /^Order / })
+    .click();
   await row(page, "Ibuprofen").getByText("22", { exact: true }).first().waitFor();
 
   await click(admin, "Change parameters");
@@ -63,7 +76,12 @@ test("automatic reorder asks first, and a pharmacist accepts one proposal and de
 test("the seller enters an invoice, both see it, and both sign its due date", async (t) => {
   const gtin = await newMedicine(node, { token: maker.token, digits: "0950400007310" });
   const packs = await newBatch(maker, gtin, "BILLED", 2);
-  const order = await hospital.call("/v1/purchase-orders", { number: "PO-BILL", supplier: { member: maker.member }, currency: "CNY", lines: [{ product: gtin, quantity: 5, price: "12.50" }] });
+  const order = await hospital.call("/v1/purchase-orders", {
+    number: "PO-BILL",
+    supplier: { member: maker.member },
+    currency: "CNY",
+    lines: [{ product: gtin, quantity: 5, price: "12.50" }],
+  });
   await ship(maker, hospital, packs, order.id);
   await hospital.call("/v1/packs/receive", packs);
   const seller = await open(t, maker, `/orders/${order.id}`);
@@ -77,12 +95,17 @@ test("the seller enters an invoice, both see it, and both sign its due date", as
   await click(seller, "Send invoice");
   await shows(seller, "Bill at least one pack");
 
-  for (const [number, quantity, price] of [["INV-MANY", 4, "12.5"], ["INV-DEAR", 1, "13"]]) {
+  for (const [number, quantity, price] of [
+    ["INV-MANY", 4, "12.5"],
+    ["INV-DEAR", 1, "13"],
+  ]) {
     await maker.call(`/v1/orders/${order.id}/invoices`, { number, lines: [{ product: gtin, quantity, price }] });
   }
   const page = await open(t, hospital, `/orders/${order.id}`);
   const tagsOf = async (number) => {
-    await row(page, number).getByText(/^(Not matched|Matched, due on)/).waitFor();
+    await row(page, number)
+      .getByText(/^(Not matched|Matched, due on)/)
+      .waitFor();
     return (await row(page, number).locator("td").last().innerText()).split(/\n+/);
   };
   assert.deepEqual(await tagsOf("INV-1"), ["Not matched"]);
@@ -98,9 +121,15 @@ test("the seller enters an invoice, both see it, and both sign its due date", as
   await goTo(page, "/contracts");
   await row(page, "Invoice INV-1 matches").getByRole("button", { name: "Accept" }).click();
   await confirm(page, "Sign on the ledger");
-  await eventually(async () => (await hospital.call(`/v1/contracts/${id}/activity`)).entries.some(({ text }) => /INV-1.*Both parties have signed/.test(text.en)));
+  await eventually(async () =>
+    (await hospital.call(`/v1/contracts/${id}/activity`)).entries.some(({ text }) =>
+      /INV-1.*Both parties have signed/.test(text.en),
+    ),
+  );
   await goTo(page, `/contracts/${id}`);
-  await row(page, `${hospital.member}/${maker.member}/`).getByText(/^matched, due on/).waitFor();
+  await row(page, `${hospital.member}/${maker.member}/`)
+    .getByText(/^matched, due on/)
+    .waitFor();
   await checkScreen(page, "contract-match");
   await goTo(page, `/orders/${order.id}`);
   await eventually(async () => {

@@ -19,7 +19,13 @@ withDemo(async (here) => {
   curie = await newWearer(node, "Curie", "20001");
   hopper = await newWearer(node, "Hopper", "20002");
   const identifier = [{ system: "urn:medproof:patient-number", value: "20003" }];
-  zhang = await entered(node, { resourceType: "Patient", name: [{ family: "郗", given: ["晓岚"] }], gender: "female", birthDate: "1956-04-12", identifier });
+  zhang = await entered(node, {
+    resourceType: "Patient",
+    name: [{ family: "郗", given: ["晓岚"] }],
+    gender: "female",
+    birthDate: "1956-04-12",
+    identifier,
+  });
 });
 
 const read = (path) => asked(node, path, undefined, node.demo.tokens.pharmacist);
@@ -27,7 +33,14 @@ const alertCount = async () => (await read("/v1/alerts")).alerts.length;
 
 async function newProduct(digits, info) {
   const gtin = checked(digits);
-  await asked(node, "/v1/medicines", { product: `1:${gtin}`, holder: "North Shore", form: "injection", pack_size: "1", random_serials: true, ...info });
+  await asked(node, "/v1/medicines", {
+    product: `1:${gtin}`,
+    holder: "North Shore",
+    form: "injection",
+    pack_size: "1",
+    random_serials: true,
+    ...info,
+  });
   return gtin;
 }
 
@@ -51,14 +64,20 @@ test("a round takes scans alone, and success, double scans and refusals look and
   await wristband(page, "20002", "Hopper");
   await scanFor(page, first, "error", "Do not dispense");
   await scanFor(page, third, "success", "Dispensed to Hopper");
-  assert.deepEqual(await Promise.all([first, second, third].map((code) => recorded(node, code))), [[[zhang, 1]], [[zhang, 1]], [[hopper, 1]]]);
+  assert.deepEqual(await Promise.all([first, second, third].map((code) => recorded(node, code))), [
+    [[zhang, 1]],
+    [[zhang, 1]],
+    [[hopper, 1]],
+  ]);
   await goTo(page, "/");
   await shows(page, "Dispensing to Hopper is paused");
   await click(page, "Back to dispensing");
   await click(page, "Finish");
   await page.getByRole("heading", { name: "Scan the patient's wristband" }).waitFor();
   await checkScreen(page, "dispense-start", WIDTHS);
-  const traces = await page.evaluate(() => JSON.stringify([document.title, location.href, { ...localStorage }, { ...sessionStorage }, history.state]));
+  const traces = await page.evaluate(() =>
+    JSON.stringify([document.title, location.href, { ...localStorage }, { ...sessionStorage }, history.state]),
+  );
   assert.doesNotMatch(traces, /Hopper|晓岚|2000[23]/);
 });
 
@@ -67,7 +86,9 @@ test("a patient is chosen by pinyin or by a link, on a phone, and a code is type
   const pack = packs.pop();
   await fill(page, { "Find a patient": "xiaolan" });
   await page.getByRole("button", { name: "郗晓岚" }).press("Enter");
-  await fill(page, { "Scan a pack, or the next patient's wristband": pack.replace(/^\]d201(\d{14})21(\w+).*/s, "(01)$1(21)$2") });
+  await fill(page, {
+    "Scan a pack, or the next patient's wristband": pack.replace(/^\]d201(\d{14})21(\w+).*/s, "(01)$1(21)$2"),
+  });
   await page.keyboard.press("Enter");
   await answers(page, "success", "Dispensed to 郗晓岚");
   assert.deepEqual(await recorded(node, pack), [[zhang, 1]]);
@@ -77,7 +98,11 @@ test("a patient is chosen by pinyin or by a link, on a phone, and a code is type
   assert.doesNotMatch(page.url(), /patient=/);
   await page.mouse.wheel(0, 2_000);
   await scanFor(page, node.demo.outcomes.expired.scan, "error", "expired");
-  await page.waitForFunction(() => [...document.querySelectorAll("h1, .dispense-banner")].map((part) => part.getBoundingClientRect()).every(({ top, bottom }) => top >= 0 && bottom <= innerHeight));
+  await page.waitForFunction(() =>
+    [...document.querySelectorAll("h1, .dispense-banner")]
+      .map((part) => part.getBoundingClientRect())
+      .every(({ top, bottom }) => top >= 0 && bottom <= innerHeight),
+  );
 });
 
 test("a box is shared between patients, and a part of the earlier dispensing comes back", async (t) => {
@@ -113,7 +138,10 @@ test("a box is shared between patients, and a part of the earlier dispensing com
   await fill(page, { "Quantity returned": "2" });
   await click(page, "Undo dispensing");
   await row(page, "2 returned").waitFor();
-  assert.deepEqual(await recorded(node, box), [[hopper, 5], [curie, 6]]);
+  assert.deepEqual(await recorded(node, box), [
+    [hopper, 5],
+    [curie, 6],
+  ]);
 });
 
 test("a mistake is undone, and the pack can be dispensed again", async (t) => {
@@ -132,11 +160,20 @@ test("a mistake is undone, and the pack can be dispensed again", async (t) => {
   // A colleague undoes it elsewhere, so the next scan is no double scan.
   await asked(node, "/v1/packs/undo", [pack], node.demo.tokens.pharmacist);
   await scanFor(page, pack, "success", "Dispensed to Curie");
-  assert.deepEqual(await recorded(node, pack), [[curie, 1], [curie, 0], [curie, 0]]);
+  assert.deepEqual(await recorded(node, pack), [
+    [curie, 1],
+    [curie, 0],
+    [curie, 0],
+  ]);
 });
 
 test("a vaccine of several doses asks for the number, and is recorded as a vaccination", async (t) => {
-  const gtin = await newProduct("0950400005100", { name_en: "Influenza vaccine", name_zh: "流感疫苗", strength: "0.5 ml", atc: "J07BB02" });
+  const gtin = await newProduct("0950400005100", {
+    name_en: "Influenza vaccine",
+    name_zh: "流感疫苗",
+    strength: "0.5 ml",
+    atc: "J07BB02",
+  });
   const [vial] = await newLot(node, gtin, "FLU1", 1, undefined, 10);
   const page = await openConsole(t, browser, node, "nurse", { path: "/dispense" });
   await wristband(page, "20002", "Hopper");
@@ -149,13 +186,22 @@ test("a vaccine of several doses asks for the number, and is recorded as a vacci
 });
 
 test("stock without serials is dispensed by batch and location, and comes back", async (t) => {
-  const gtin = await newProduct("0950400005200", { name_en: "Sodium chloride 0.9 %", name_zh: "0.9% 氯化钠注射液", strength: "250 ml" });
+  const gtin = await newProduct("0950400005200", {
+    name_en: "Sodium chloride 0.9 %",
+    name_zh: "0.9% 氯化钠注射液",
+    strength: "250 ml",
+  });
   const [lines, token] = [[{ product: gtin, lot: "BAG1", quantity: 10 }], node.demo.tokens.pharmacist];
-  await asked(node, "/v1/lots", { product: `1:${gtin}`, lot: "BAG1", expiry: `${new Date().getUTCFullYear() + 2}-06-30` });
+  await asked(node, "/v1/lots", {
+    product: `1:${gtin}`,
+    lot: "BAG1",
+    expiry: `${new Date().getUTCFullYear() + 2}-06-30`,
+  });
   await asked(node, "/v1/wards", { name: "Ward 3" }, token);
   await asked(node, "/v1/stock/receive", { lines, supplier: "Red Maple" }, token);
   await asked(node, "/v1/stock/move", { lines: [{ ...lines[0], quantity: 6 }], to: "Ward 3" }, token);
-  const balances = async () => (await read(`/v1/stock/counted?product=${gtin}`)).balances.map(({ quantity }) => quantity).toSorted();
+  const balances = async () =>
+    (await read(`/v1/stock/counted?product=${gtin}`)).balances.map(({ quantity }) => quantity).toSorted();
   const page = await openConsole(t, browser, node, "nurse", { path: "/dispense" });
   await wristband(page, "20001", "Curie");
   await scan(page, gtin.slice(1));
@@ -189,10 +235,26 @@ test("stock without serials is dispensed by batch and location, and comes back",
 
 test("unfit packs are refused with their reason, and a suspect one is reported", async (t) => {
   const page = await openConsole(t, browser, node, "nurse", { path: "/dispense" });
-  const { absent, discrepancy, quarantined, in_transit: inTransit, unknown_product: unknown, pallet_1000: pallet, dispensed } = node.demo.outcomes;
+  const {
+    absent,
+    discrepancy,
+    quarantined,
+    in_transit: inTransit,
+    unknown_product: unknown,
+    pallet_1000: pallet,
+    dispensed,
+  } = node.demo.outcomes;
   await wristband(page, "20001", "Curie");
   const before = (await read(`/fhir/MedicationDispense?patient=${curie}`)).total;
-  const cases = [[absent, "not registered"], [discrepancy, "differs"], [quarantined, "quarantine"], [inTransit, "on its way"], [unknown, "not in this register"], [pallet, "code of a case"], [dispensed, "given to a patient"]];
+  const cases = [
+    [absent, "not registered"],
+    [discrepancy, "differs"],
+    [quarantined, "quarantine"],
+    [inTransit, "on its way"],
+    [unknown, "not in this register"],
+    [pallet, "code of a case"],
+    [dispensed, "given to a patient"],
+  ];
   for (const [{ scan: code }, reason] of cases) await scanFor(page, code, "error", reason);
   assert.equal((await read(`/fhir/MedicationDispense?patient=${curie}`)).total, before);
   await click(page, "Report suspect pack");

@@ -11,14 +11,17 @@ import { checkScreen, click, goTo, openConsole, row, shows } from "./driver.js";
 
 let node, browser, branch, packs, curie;
 
-before(async () => {
-  [node, browser] = await Promise.all([startDemo(), launch()]);
-  packs = await newPacks(node, 3);
-  curie = await newWearer(node, "Curie", "20001");
-  await newWearer(node, "Hopper", "20002");
-  branch = await openBranch(node);
-  await branch.cut();
-}, { timeout: 240_000 });
+before(
+  async () => {
+    [node, browser] = await Promise.all([startDemo(), launch()]);
+    packs = await newPacks(node, 3);
+    curie = await newWearer(node, "Curie", "20001");
+    await newWearer(node, "Hopper", "20002");
+    branch = await openBranch(node);
+    await branch.cut();
+  },
+  { timeout: 240_000 },
+);
 
 after(async () => {
   await browser?.close();
@@ -56,5 +59,8 @@ test("a queued dispensing is amber until the ledger takes it, and a later refusa
 
   const pharmacist = await openConsole(t, browser, node, "pharmacist", { path: "/outbox" });
   const [alert] = (await asked(node, "/v1/alerts?cause=outbox")).alerts;
-  assert.match(await pharmacist.getByRole("link", { name: /in quarantine/ }).getAttribute("href"), new RegExp(`/alerts/${alert.id}$`));
+  assert.match(
+    await pharmacist.getByRole("link", { name: /in quarantine/ }).getAttribute("href"),
+    new RegExp(`/alerts/${alert.id}$`),
+  );
 });

@@ -7,7 +7,11 @@ import { asked, newLot, newMedicine, newWearer } from "../staff.js";
 import { answers, askForPart, checkRound, planRound, recorded, scanFor, wristband } from "./bedside.js";
 import { checkScreen, click, goTo, openConsole, scan, shows } from "./driver.js";
 
-const patients = [{ name: "Curie", number: "20001" }, { name: "Hopper", number: "ZY20002" }, { name: "Noether", number: "73513537" }];
+const patients = [
+  { name: "Curie", number: "20001" },
+  { name: "Hopper", number: "ZY20002" },
+  { name: "Noether", number: "73513537" },
+];
 const [curie, hopper] = patients;
 let node, browser, packs, boxes;
 

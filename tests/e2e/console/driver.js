@@ -9,22 +9,46 @@ import { tokenOf } from "../staff.js";
 export { scan } from "../staff.js";
 
 const PICTURES = process.env.MEDPROOF_PICTURES;
-const AXE = readFileSync(createRequire(join(process.env.MEDPROOF_TOOLS_NODE, "x.js")).resolve("axe-core/axe.min.js"), "utf8");
+const AXE = readFileSync(
+  createRequire(join(process.env.MEDPROOF_TOOLS_NODE, "x.js")).resolve("axe-core/axe.min.js"),
+  "utf8",
+);
 
 /** Creates a token for staff of any member. */
 export const staffToken = (node, { member, roles, subject = `staff-${member}` }) =>
-  tokenOf(node, "--member", String(member), "--subject", subject, "--purpose", "TREAT", ...roles.flatMap((role) => ["--staff", role]));
+  tokenOf(
+    node,
+    "--member",
+    String(member),
+    "--subject",
+    subject,
+    "--purpose",
+    "TREAT",
+    ...roles.flatMap((role) => ["--staff", role]),
+  );
 
 /**
  * Opens the console at `path`. `user` is a role of the demonstration, a token, or null for no login. The page closes when
  * the test `t` ends, and fails the test if a script threw or the Content-Security-Policy was violated.
  */
-export async function openConsole(t, browser, node, user, { path = "/", width = 1440, height = 900, locale = "en-GB" } = {}) {
+export async function openConsole(
+  t,
+  browser,
+  node,
+  user,
+  { path = "/", width = 1440, height = 900, locale = "en-GB" } = {},
+) {
   const context = await browser.newContext({ viewport: { width, height }, locale, serviceWorkers: "block" });
   const page = await context.newPage();
   const errors = [];
   page.on("pageerror", (error) => errors.push(String(error)));
-  page.on("console", (message) => message.type() === "error" && !message.text().startsWith("Failed to load resource") && errors.push(message.text()));
+  page.on(
+    "console",
+    (message) =>
+      message.type() === "error" &&
+      !message.text().startsWith("Failed to load resource") &&
+      errors.push(message.text()),
+  );
   t.after(async () => {
     await context.close();
     assert.deepEqual(errors, []);
@@ -54,12 +78,17 @@ export const openMenu = (page, name) => page.getByRole("navigation").getByRole("
 export async function click(page, name) {
   // One locator, so that a dialog that is still opening is found on the next attempt.
   const scope = page.locator("main").or(page.getByRole("dialog")).last();
-  await scope.getByRole("button", { name, exact: true }).or(scope.getByRole("link", { name, exact: true })).first().click();
+  await scope
+    .getByRole("button", { name, exact: true })
+    .or(scope.getByRole("link", { name, exact: true }))
+    .first()
+    .click();
 }
 
 /** Fills text fields by their labels. */
 export async function fill(page, values) {
-  for (const [label, value] of Object.entries(values)) await page.getByLabel(label, { exact: true }).last().fill(String(value));
+  for (const [label, value] of Object.entries(values))
+    await page.getByLabel(label, { exact: true }).last().fill(String(value));
 }
 
 /** Chooses an option of the select with this label. `search` is typed first, for long lists. */
@@ -85,8 +114,16 @@ export async function checkScreen(page, name, { widths = [1440, 1024] } = {}) {
   // `evaluate` is exempt from the Content-Security-Policy, so the page keeps its own.
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(AXE);
   const { violations } = await page.evaluate(() => window.axe.run({ resultTypes: ["violations"], preload: false }));
-  assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`), [], name);
-  assert.doesNotMatch(await page.locator("body").innerText(), /\{\w+\}|\bundefined\b|\bNaN\b|\[object|Invalid Date/, name);
+  assert.deepEqual(
+    violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`),
+    [],
+    name,
+  );
+  assert.doesNotMatch(
+    await page.locator("body").innerText(),
+    /\{\w+\}|\bundefined\b|\bNaN\b|\[object|Invalid Date/,
+    name,
+  );
   await checkWidths(page, name, widths);
   if (!PICTURES) return;
   await switchLanguage(page);
@@ -105,10 +142,16 @@ async function checkWidths(page, name, widths) {
   const language = await page.locator("html").getAttribute("lang");
   for (const width of widths) {
     await page.setViewportSize({ width, height: size.height });
-    await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth, undefined, { timeout: 5_000 })
+    await page
+      .waitForFunction(() => document.documentElement.scrollWidth <= innerWidth, undefined, { timeout: 5_000 })
       .catch(() => assert.fail(`${name} is wider than ${width} px`));
     // Hiding the caret would add a style, which the Content-Security-Policy forbids.
-    if (PICTURES) await page.screenshot({ path: join(PICTURES, `console-${name}-${language}-${width}.png`), fullPage: true, caret: "initial" });
+    if (PICTURES)
+      await page.screenshot({
+        path: join(PICTURES, `console-${name}-${language}-${width}.png`),
+        fullPage: true,
+        caret: "initial",
+      });
   }
   await page.setViewportSize(size);
 }

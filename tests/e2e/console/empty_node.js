@@ -9,6 +9,9 @@ export function startEmpty() {
   const place = mkdtempSync(join(tmpdir(), "medproof-empty-"));
   execFileSync(process.env.MEDPROOF_NODE, ["--data", join(place, "data"), "init", "--name", "Example Hospital"]);
   const listen = 'listen = "127.0.0.1:0"';
-  writeFileSync(join(place, "data/config.toml"), `[api]\n${listen}\nweb_dir = ${JSON.stringify(process.env.MEDPROOF_SITE)}\n[consensus]\n${listen}\n`);
+  writeFileSync(
+    join(place, "data/config.toml"),
+    `[api]\n${listen}\nweb_dir = ${JSON.stringify(process.env.MEDPROOF_SITE)}\n[consensus]\n${listen}\n`,
+  );
   return start(place, ["run"]);
 }

@@ -34,7 +34,11 @@ test("the language is remembered, and logging out shows the login", async (t) =>
 
 test("the API's types are generated from this node's description", () => {
   const generator = "../../demo-web/node_modules/openapi-typescript/bin/cli.js";
-  const generated = execFileSync(process.execPath, [generator, `${node.url}/openapi.json`, "--default-non-nullable=false"], { encoding: "utf8", maxBuffer: 1 << 24 });
+  const generated = execFileSync(
+    process.execPath,
+    [generator, `${node.url}/openapi.json`, "--default-non-nullable=false"],
+    { encoding: "utf8", maxBuffer: 1 << 24 },
+  );
   const committed = readFileSync("../../demo-web/src/console/api/schema.d.ts", "utf8");
   assert.ok(generated === committed, "run `npm run api-types` in demo-web, with `medproof demo` running");
 });

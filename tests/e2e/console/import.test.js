@@ -16,18 +16,31 @@ const HEADINGS = ["GTIN", "Name", "Lot", "Expiry", "Serial"];
 
 /** Chooses a file with these rows, encoded as Windows saves Unicode text. */
 const upload = (page, name, rows) =>
-  page.locator('input[type="file"]').setInputFiles({ name, mimeType: "text/csv", buffer: Buffer.from(`\ufeff${rows.map((cells) => cells.join(";")).join("\r\n")}`, "utf16le") });
+  page.locator('input[type="file"]').setInputFiles({
+    name,
+    mimeType: "text/csv",
+    buffer: Buffer.from(`\ufeff${rows.map((cells) => cells.join(";")).join("\r\n")}`, "utf16le"),
+  });
 
 test("a list is previewed with each row's problem, and registered once", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock" });
   await click(page, "Import a list");
   // Excel drops the leading zero, and the date can be read in two ways.
   const gtin = checked("0950400006100").slice(1);
-  const rows = [["2030"], HEADINGS, ...["A1", "A2", "Ä3"].map((serial) => [gtin, "Ibuprofen", "IMP1", `05/06/${YEAR}`, serial])];
+  const rows = [
+    ["2030"],
+    HEADINGS,
+    ...["A1", "A2", "Ä3"].map((serial) => [gtin, "Ibuprofen", "IMP1", `05/06/${YEAR}`, serial]),
+  ];
   await upload(page, "packs.csv", rows);
   await click(page, "Day, month, year");
   await shows(page, "1 row has a problem");
-  assert.match(await row(page, /not a valid serial/).first().innerText(), /^5\s/);
+  assert.match(
+    await row(page, /not a valid serial/)
+      .first()
+      .innerText(),
+    /^5\s/,
+  );
   assert.deepEqual(await onHand(node, "IMP1"), {});
   await checkScreen(page, "import-preview");
   await click(page, "Import the rest");
@@ -35,7 +48,10 @@ test("a list is previewed with each row's problem, and registered once", async (
   await shows(page, "Medicines: 1 · Batches: 1 · Packs with a serial number: 2");
   await checkScreen(page, "import-done");
   const { medicines } = await asked(node, `/v1/medicines?q=${gtin}`);
-  assert.deepEqual(medicines[0].lots.map(({ lot, expiry }) => [lot, expiry]), [["IMP1", `${YEAR}-06-05`]]);
+  assert.deepEqual(
+    medicines[0].lots.map(({ lot, expiry }) => [lot, expiry]),
+    [["IMP1", `${YEAR}-06-05`]],
+  );
 
   await upload(page, "packs.csv", rows.slice(0, -1));
   await click(page, "Day, month, year");
@@ -48,7 +64,11 @@ test("a list is previewed with each row's problem, and registered once", async (
 test("an unclear column is a question, and the answer is saved for the supplier", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/import" });
   const [gtin, expiry] = [checked("0950400006120"), `${YEAR}-05-31`];
-  await upload(page, "north.csv", [["S/N", "Name", "GTIN", "Ref", "Expiry", "Qty"], [1, "Saline", gtin, "MAP1", expiry, 20], [2, "Saline", gtin, "MAP2", expiry, 30]]);
+  await upload(page, "north.csv", [
+    ["S/N", "Name", "GTIN", "Ref", "Expiry", "Qty"],
+    [1, "Saline", gtin, "MAP1", expiry, 20],
+    [2, "Saline", gtin, "MAP2", expiry, 30],
+  ]);
   await shows(page, "S/N has values such as 1, 2");
   assert.equal(await page.getByRole("button", { name: /^Import/ }).count(), 0);
   await checkScreen(page, "import-question");
@@ -63,7 +83,10 @@ test("an unclear column is a question, and the answer is saved for the supplier"
   await shows(page, "Saved for North Trading");
   await page.getByRole("dialog").waitFor({ state: "detached" });
 
-  await upload(page, "north2.csv", [["Ref", "S/N", "GTIN", "Name", "Expiry", "Qty"], ["MAP3", 1, gtin, "Saline", expiry, 7]]);
+  await upload(page, "north2.csv", [
+    ["Ref", "S/N", "GTIN", "Name", "Expiry", "Qty"],
+    ["MAP3", 1, gtin, "Saline", expiry, 7],
+  ]);
   await shows(page, "S/N has values such as 1.");
   await choose(page, "Use a supplier's columns", "North Trading");
   await shows(page, "7 packs without serials will be received");
@@ -72,15 +95,24 @@ test("an unclear column is a question, and the answer is saved for the supplier"
   assert.deepEqual([await onHand(node, "MAP1"), await onHand(node, "MAP3")], [{}, { store: 7 }]);
 });
 
-for (const [index, [locale, template, submit, done]] of [["en-GB", "Download the template", "Import", "Import finished"], ["zh-CN", "下载模板", "确认导入", "导入完成"]].entries()) {
+for (const [index, [locale, template, submit, done]] of [
+  ["en-GB", "Download the template", "Import", "Import finished"],
+  ["zh-CN", "下载模板", "确认导入", "导入完成"],
+].entries()) {
   test(`the node reads every column of the template: ${locale}`, async (t) => {
     const page = await openConsole(t, browser, node, "qa", { path: "/import", locale });
     const [download] = await Promise.all([page.waitForEvent("download"), click(page, template)]);
     // The workbook is not compressed.
-    const headings = [...readFileSync(await download.path(), "utf8").matchAll(/<t>(.*?)<\/t>/g)].map(([, heading]) => heading);
+    const headings = [...readFileSync(await download.path(), "utf8").matchAll(/<t>(.*?)<\/t>/g)].map(
+      ([, heading]) => heading,
+    );
     const [gtin, lot] = [checked(`095040000611${index}`), `OPEN${index}`];
     const medicine = [gtin, "Saline", "0.9%", "infusion", "1", "Example Pharma", "H20260001"];
-    await upload(page, "stock.csv", [headings, [...medicine, lot, `${YEAR}-05-31`, "", "600"], [...medicine, `${lot}S`, `${YEAR}-05-31`, "S1", ""]]);
+    await upload(page, "stock.csv", [
+      headings,
+      [...medicine, lot, `${YEAR}-05-31`, "", "600"],
+      [...medicine, `${lot}S`, `${YEAR}-05-31`, "S1", ""],
+    ]);
     await click(page, submit);
     await page.getByText(done, { exact: true }).waitFor();
     assert.deepEqual([await onHand(node, lot), await onHand(node, `${lot}S`)], [{ store: 600 }, { store: 1 }]);
@@ -91,11 +123,19 @@ for (const [index, [locale, template, submit, done]] of [["en-GB", "Download the
 
 test("a packing line's file registers its packs and cases", async (t) => {
   const page = await openConsole(t, browser, node, "qa", { path: "/import" });
-  await upload(page, "medicine.csv", [["GTIN", "Name"], ["3:8999001", "Examplol"]]);
+  await upload(page, "medicine.csv", [
+    ["GTIN", "Name"],
+    ["3:8999001", "Examplol"],
+  ]);
   await click(page, "Import");
   await shows(page, "Import finished");
-  const codes = '<Code curCode="89990020000000011234" packLayer="2"/><Code curCode="89990010000000011234" packLayer="1" parentCode="89990020000000011234"/>';
-  await upload(page, "line.xml", [[`<Document><Events><Event name="RelationCreate"><Relation><Batch batchNo="LINE1" validateDate="${YEAR}-02-28">${codes}</Batch></Relation></Event></Events></Document>`]]);
+  const codes =
+    '<Code curCode="89990020000000011234" packLayer="2"/><Code curCode="89990010000000011234" packLayer="1" parentCode="89990020000000011234"/>';
+  await upload(page, "line.xml", [
+    [
+      `<Document><Events><Event name="RelationCreate"><Relation><Batch batchNo="LINE1" validateDate="${YEAR}-02-28">${codes}</Batch></Relation></Event></Events></Document>`,
+    ],
+  ]);
   await row(page, "Cases").waitFor();
   await click(page, "Import");
   await shows(page, "Cases: 1");
@@ -110,7 +150,10 @@ test("a long list is imported in parts, and continues after a lost response", { 
   const gtin = await newMedicine(node, { digits: "0950400006200" });
   const page = await openConsole(t, browser, node, "qa", { path: "/import" });
   page.setDefaultTimeout(90_000);
-  await upload(page, "long.csv", [HEADINGS, ...Array.from({ length: 10_500 }, (_, index) => [gtin, "", "LONG1", `${YEAR}-06-30`, `L${100_000 + index}`])]);
+  await upload(page, "long.csv", [
+    HEADINGS,
+    ...Array.from({ length: 10_500 }, (_, index) => [gtin, "", "LONG1", `${YEAR}-06-30`, `L${100_000 + index}`]),
+  ]);
   await shows(page, "The first 1,000 rows");
   await loseResponse(page, "**/v1/import?proceed=true");
   await click(page, "Import");

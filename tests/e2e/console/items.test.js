@@ -20,7 +20,10 @@ withDemo(async (here) => {
   gtin = await newMedicine(node, { token: maker });
   packs = await newLot(node, gtin, "HB26/11x", 16, maker, 20);
   await asked(node, "/v1/units/pack", { sscc: CASE, items: packs }, maker);
-  for (const [from, to, member] of [[maker, wholesaler, WHOLESALER], [wholesaler, staff, HOSPITAL]]) {
+  for (const [from, to, member] of [
+    [maker, wholesaler, WHOLESALER],
+    [wholesaler, staff, HOSPITAL],
+  ]) {
     await asked(node, `/v1/packs/ship?consignee=${member}`, [`]C100${CASE}`], from);
     await asked(node, "/v1/packs/receive", [`]C100${CASE}`], to);
   }
@@ -56,8 +59,21 @@ test("a nurse scans a pack, sees its verified journey, dispenses a part, undoes 
   const pack = packs.pop();
   await scan(page, pack);
   await verdict(page, "success", "OK to dispense");
-  assert.deepEqual(await page.locator(".journey strong").allInnerTexts(), ["Registered", "Packed", "Shipped", "Received", "Shipped", "Received"]);
-  assert.deepEqual(await page.locator("main").getByRole("button", { name: /Destroy|Release|More/ }).count(), 0);
+  assert.deepEqual(await page.locator(".journey strong").allInnerTexts(), [
+    "Registered",
+    "Packed",
+    "Shipped",
+    "Received",
+    "Shipped",
+    "Received",
+  ]);
+  assert.deepEqual(
+    await page
+      .locator("main")
+      .getByRole("button", { name: /Destroy|Release|More/ })
+      .count(),
+    0,
+  );
   const [download] = await Promise.all([page.waitForEvent("download"), click(page, "Save proof")]);
   assert.ok(readFileSync(await download.path()).length > 200);
   await act(page, "Dispense", async () => {
@@ -86,7 +102,10 @@ test("a nurse scans a pack, sees its verified journey, dispenses a part, undoes 
   await page.getByRole("dialog").waitFor({ state: "hidden" });
   assert.equal(await alerts(), before + 1);
   assert.equal((await item(pack)).state, "quarantined");
-  await shows(await openConsole(t, browser, node, "qa", { path: pathOf(pack) }), "There is an open alert about this pack");
+  await shows(
+    await openConsole(t, browser, node, "qa", { path: pathOf(pack) }),
+    "There is an open alert about this pack",
+  );
 });
 
 test("each action changes the pack at the node, and a destruction needs a reason", async (t) => {
@@ -140,10 +159,24 @@ test("a case lists its contents, and the manufacturer can lock a pack that a hos
 test("a pack that got too warm shows its curve, and a release whose response is lost is done once", async (t) => {
   const product = checked("0950400005002");
   const limits = { min_decicelsius: 20, max_decicelsius: 80, cumulative_minutes: 10 };
-  await asked(node, "/v1/medicines", { product, name_zh: "乙肝疫苗", name_en: "Hepatitis B vaccine", holder: "North Shore", form: "injection", strength: "10 µg", pack_size: "1", limits });
+  await asked(node, "/v1/medicines", {
+    product,
+    name_zh: "乙肝疫苗",
+    name_en: "Hepatitis B vaccine",
+    holder: "North Shore",
+    form: "injection",
+    strength: "10 µg",
+    pack_size: "1",
+    limits,
+  });
   const [pack] = await newLot(node, product, "COLD1", 1);
-  const lines = [5, 6, 11, 12, 9, 6, 5].map((celsius, index) => `${new Date(Date.now() - (8 - index) * 600_000).toISOString()},${celsius}`);
-  await asked(node, "/v1/readings/import", { items: [pack], file: btoa(["Time,Temperature (C)", ...lines].join("\n")) });
+  const lines = [5, 6, 11, 12, 9, 6, 5].map(
+    (celsius, index) => `${new Date(Date.now() - (8 - index) * 600_000).toISOString()},${celsius}`,
+  );
+  await asked(node, "/v1/readings/import", {
+    items: [pack],
+    file: btoa(["Time,Temperature (C)", ...lines].join("\n")),
+  });
   const page = await openConsole(t, browser, node, "qa", { path: pathOf(pack) });
   await shows(page, "outside the range (10 allowed)");
   await shows(page, "Verified in this browser");
@@ -162,7 +195,9 @@ test("a step that waits for the ledger is amber", async (t) => {
   const page = await openConsole(t, browser, node, "nurse", { path: pathOf(packs[1]) });
   await verdict(page, "success", "OK to dispense");
   const queued = { ...(await item(packs[1])), waiting: "quarantine", actions: [] };
-  await page.route("**/v1/packs/quarantine?*", (route) => route.fulfill({ status: 202, json: { ledger: "pending", items: [{ status: 202 }] } }));
+  await page.route("**/v1/packs/quarantine?*", (route) =>
+    route.fulfill({ status: 202, json: { ledger: "pending", items: [{ status: 202 }] } }),
+  );
   await page.route("**/v1/items?*", (route) => route.fulfill({ json: queued }));
   await act(page, "Quarantine", () => choose(page, "Reason", "Damaged"));
   await verdict(page, "warning", "Waiting for the ledger: Quarantined");
@@ -195,7 +230,11 @@ test("suspect packs are red and cannot be dispensed; a scan raises an alert and 
   await verdict(page, "error", "not registered");
   assert.equal(await alerts(), before);
   await checkScreen(page, "pack-unknown");
-  for (const [code, text] of [[node.demo.outcomes.recalled.scan, "recalled"], [packs[1].replace("HB26/11x", "OTHER"), "differs from the ledger"], [unknown, "not registered"]]) {
+  for (const [code, text] of [
+    [node.demo.outcomes.recalled.scan, "recalled"],
+    [packs[1].replace("HB26/11x", "OTHER"), "differs from the ledger"],
+    [unknown, "not registered"],
+  ]) {
     await scan(page, code);
     await verdict(page, "error", text);
     assert.equal(await page.locator("main").getByRole("button", { name: "Dispense", exact: true }).count(), 0, text);
@@ -229,8 +268,23 @@ test("the manufacturer corrects an expiry date and the details, and takes over a
   await page.waitForFunction(() => document.querySelectorAll('a[href*="/scan/"]').length === 2);
 
   const product = checked("0950400005001");
-  const details = { name_zh: "对乙酰氨基酚", name_en: "Paracetamol", holder: "Outside Pharma", form: "tablet", strength: "500 mg", pack_size: "20" };
-  await asked(node, "/v1/goods-in", { supplier: "Outside Supply", lines: [{ code: `]E0${product.slice(1)}`, lot: "P1", expiry: `${year}-06-30`, quantity: 2, medicine: details }] }, staff);
+  const details = {
+    name_zh: "对乙酰氨基酚",
+    name_en: "Paracetamol",
+    holder: "Outside Pharma",
+    form: "tablet",
+    strength: "500 mg",
+    pack_size: "20",
+  };
+  await asked(
+    node,
+    "/v1/goods-in",
+    {
+      supplier: "Outside Supply",
+      lines: [{ code: `]E0${product.slice(1)}`, lot: "P1", expiry: `${year}-06-30`, quantity: 2, medicine: details }],
+    },
+    staff,
+  );
   await goTo(page, `/medicines/${product}`);
   await shows(page, "Recorded by a hospital");
   await act(page, "Take over");
@@ -239,8 +293,17 @@ test("the manufacturer corrects an expiry date and the details, and takes over a
 });
 
 test("the search finds a mass in another unit, part of a batch, a serial, an order, a member and a telephone number", async (t) => {
-  await entered(node, { resourceType: "Patient", name: [{ family: "Hopper" }], telecom: [{ system: "phone", value: "+86 138 0013 8000" }] });
-  await asked(node, "/v1/purchase-orders", { number: "PO-77-0409", supplier: { member: WHOLESALER }, lines: [{ product: gtin, quantity: 2 }] }, staff);
+  await entered(node, {
+    resourceType: "Patient",
+    name: [{ family: "Hopper" }],
+    telecom: [{ system: "phone", value: "+86 138 0013 8000" }],
+  });
+  await asked(
+    node,
+    "/v1/purchase-orders",
+    { number: "PO-77-0409", supplier: { member: WHOLESALER }, lines: [{ product: gtin, quantity: 2 }] },
+    staff,
+  );
   const { members } = await asked(node, "/v1/members", undefined, staff);
   const wholesaler = members.find(({ member }) => member === WHOLESALER);
   const page = await openConsole(t, browser, node, staff);
@@ -250,7 +313,13 @@ test("the search finds a mass in another unit, part of a batch, a serial, an ord
   const serial = "1871E6BB6381B83C9206";
   await asked(node, "/v1/packs/register", { product: gtin, lot: "HB26/11x", serials: [serial] }, maker);
   await asked(node, `/v1/packs/ship?consignee=${HOSPITAL}`, [`]d201${gtin}21${serial}`], maker);
-  const cases = [["13800138000", "Hopper"], ["77-04", "PO-77-0409"], [wholesaler.name_zh, wholesaler.name_en], ["b26/11X", "HB26/11x"], ["布洛芬 0.2g", "Ibuprofen 200 mg"]];
+  const cases = [
+    ["13800138000", "Hopper"],
+    ["77-04", "PO-77-0409"],
+    [wholesaler.name_zh, wholesaler.name_en],
+    ["b26/11X", "HB26/11x"],
+    ["布洛芬 0.2g", "Ibuprofen 200 mg"],
+  ];
   for (const [text, found] of cases) {
     await search(page, text);
     await row(page, found).first().waitFor();

@@ -14,12 +14,22 @@ const visited = new Set();
 /** Runs in the page. Lists everything that looks clickable or takes text, and that the focus has not reached. */
 function unreached() {
   const isPointer = (element) => element !== null && getComputedStyle(element).cursor === "pointer";
-  const isControl = (element) => element.matches("a[href], button, input, textarea") || (isPointer(element) && !isPointer(element.parentElement));
+  const isControl = (element) =>
+    element.matches("a[href], button, input, textarea") || (isPointer(element) && !isPointer(element.parentElement));
   // Arrow keys move within a group, and a label or a select belongs to its input.
-  const unit = (element) => element.closest('[role="tablist"], [role="radiogroup"]') ?? element.closest(".ant-select, .ant-picker, .ant-input-number, .ant-pagination li, th, label") ?? element;
-  const controls = [...document.body.querySelectorAll("*")].filter((element) => isControl(element) && element.checkVisibility({ visibilityProperty: true }));
-  const enabled = controls.filter((element) => !element.closest(':disabled, [aria-disabled="true"], [aria-hidden="true"]'));
-  return enabled.filter((element) => ![...window.focused].some((stop) => unit(element).contains(stop))).map(({ outerHTML }) => outerHTML.slice(0, 200));
+  const unit = (element) =>
+    element.closest('[role="tablist"], [role="radiogroup"]') ??
+    element.closest(".ant-select, .ant-picker, .ant-input-number, .ant-pagination li, th, label") ??
+    element;
+  const controls = [...document.body.querySelectorAll("*")].filter(
+    (element) => isControl(element) && element.checkVisibility({ visibilityProperty: true }),
+  );
+  const enabled = controls.filter(
+    (element) => !element.closest(':disabled, [aria-disabled="true"], [aria-hidden="true"]'),
+  );
+  return enabled
+    .filter((element) => ![...window.focused].some((stop) => unit(element).contains(stop)))
+    .map(({ outerHTML }) => outerHTML.slice(0, 200));
 }
 
 async function tabThrough(page) {
@@ -41,7 +51,10 @@ async function tabThrough(page) {
 for (const role of ["pharmacist", "qa", "admin", "auditor", "regulator"]) {
   test(`Tab reaches every control in the pages of the role ${role}`, async (t) => {
     const page = await openConsole(t, browser, node, role);
-    const paths = await page.getByRole("navigation").getByRole("link").evaluateAll((links) => links.map(({ hash }) => hash.slice(1)));
+    const paths = await page
+      .getByRole("navigation")
+      .getByRole("link")
+      .evaluateAll((links) => links.map(({ hash }) => hash.slice(1)));
     for (const path of paths.filter((one) => one === "/" || !visited.has(one)).slice(1)) {
       visited.add(path);
       await goTo(page, path);
@@ -52,7 +65,11 @@ for (const role of ["pharmacist", "qa", "admin", "auditor", "regulator"]) {
       const before = await page.evaluate(unreached);
       assert.ok(before.length > 0, path);
       await tabThrough(page);
-      assert.deepEqual((await page.evaluate(unreached)).filter((control) => before.includes(control)), [], path);
+      assert.deepEqual(
+        (await page.evaluate(unreached)).filter((control) => before.includes(control)),
+        [],
+        path,
+      );
     }
   });
 }

@@ -21,16 +21,23 @@ const history = async (gtin) => (await asked(node, `/v1/leaflets?product=${gtin}
 const statuses = async (gtin) => (await history(gtin)).map(({ status }) => status);
 
 async function attach(page, label, name, content) {
-  await page.getByLabel(label, { exact: true }).setInputFiles({ name, mimeType: name.endsWith(".jpg") ? "image/jpeg" : "application/octet-stream", buffer: Buffer.from(content) });
+  await page.getByLabel(label, { exact: true }).setInputFiles({
+    name,
+    mimeType: name.endsWith(".jpg") ? "image/jpeg" : "application/octet-stream",
+    buffer: Buffer.from(content),
+  });
   await page.getByTitle(name).waitFor();
 }
 
 async function drawJpeg(page, width, height) {
-  const url = await page.evaluate((size) => {
-    const canvas = Object.assign(document.createElement("canvas"), size);
-    Object.assign(canvas.getContext("2d"), { fillStyle: "#9cc" }).fillRect(0, 0, size.width, size.height);
-    return canvas.toDataURL("image/jpeg");
-  }, { width, height });
+  const url = await page.evaluate(
+    (size) => {
+      const canvas = Object.assign(document.createElement("canvas"), size);
+      Object.assign(canvas.getContext("2d"), { fillStyle: "#9cc" }).fillRect(0, 0, size.width, size.height);
+      return canvas.toDataURL("image/jpeg");
+    },
+    { width, height },
+  );
   return Buffer.from(url.split(",")[1], "base64");
 }
 
@@ -50,7 +57,12 @@ test("an issuer publishes a file with a picture, a photo and the original", asyn
   await click(page, "Preview");
   await shows(page, "broken.jpg could not be read as a photo");
   const photo = await drawJpeg(page, 4_000, 2_000);
-  await attach(page, "Photo of the pack", "camera.jpg", Buffer.concat([photo.subarray(0, 2), Buffer.from("\xff\xfe\x00\x0aLOCATION", "latin1"), photo.subarray(2)]));
+  await attach(
+    page,
+    "Photo of the pack",
+    "camera.jpg",
+    Buffer.concat([photo.subarray(0, 2), Buffer.from("\xff\xfe\x00\x0aLOCATION", "latin1"), photo.subarray(2)]),
+  );
   await attach(page, "Approved original", "huge.pdf", Buffer.alloc(8_000_001));
   await click(page, "Preview");
   await shows(page, "huge.pdf is larger than 8 MB");
@@ -76,7 +88,10 @@ test("an issuer publishes a file with a picture, a photo and the original", asyn
   const [{ photo: hash }] = await history(gtin);
   const stored = await fetch(`${node.url}/v1/leaflets/picture?hash=${hash}`);
   assert.ok(stored.ok && !(await stored.text()).includes("LOCATION"));
-  for (const [name, content] of [["label.xml", Buffer.from(SPL)], ["说明书.pdf", original]]) {
+  for (const [name, content] of [
+    ["label.xml", Buffer.from(SPL)],
+    ["说明书.pdf", original],
+  ]) {
     const [file] = await Promise.all([page.waitForEvent("download"), click(page, name)]);
     assert.ok(readFileSync(await file.path()).equals(content), name);
   }
@@ -111,7 +126,10 @@ test("a replacement survives a refusal, an outdated preview and a lost response"
     await route.fetch();
     await route.abort();
   });
-  await Promise.all([page.waitForEvent("requestfailed", (request) => request.url().includes("/v1/leaflets?")), confirm(page)]);
+  await Promise.all([
+    page.waitForEvent("requestfailed", (request) => request.url().includes("/v1/leaflets?")),
+    confirm(page),
+  ]);
   await page.locator(".error-alert").waitFor();
   await page.unrouteAll({ behavior: "wait" });
   await click(page, "Publish");
@@ -153,7 +171,8 @@ test("a regulator publishes Chinese text for some batches, and withdraws it", as
   await click(page, "Read the leaflet");
   assert.match(await readerText(page), /一次 2 片/);
   await goTo(page, "/ledger?tab=events&own=1");
-  for (const label of ["Stored a leaflet’s file", "Published a leaflet", "Withdrew a leaflet"]) await row(page, `${label}: Ibuprofen`).waitFor();
+  for (const label of ["Stored a leaflet’s file", "Published a leaflet", "Withdrew a leaflet"])
+    await row(page, `${label}: Ibuprofen`).waitFor();
 });
 
 test("other roles and members cannot publish, and the audit log names the attempt", async (t) => {

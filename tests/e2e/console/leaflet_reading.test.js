@@ -69,7 +69,10 @@ test("a nurse reads the leaflet of a medicine, batch, pack and dispensing, below
 
 test("a changed dose, an old version, another product's leaflet and a false absence are refused", async (t) => {
   const [{ gtin, path }, other] = [await nextMedicine(node), await nextMedicine(node)];
-  const proofOf = async (product) => Buffer.from(await (await fetch(`${node.url}/v1/leaflets/proof?product=1:${product}&language=en&have=0`)).arrayBuffer());
+  const proofOf = async (product) =>
+    Buffer.from(
+      await (await fetch(`${node.url}/v1/leaflets/proof?product=1:${product}&language=en&have=0`)).arrayBuffer(),
+    );
   const page = await openConsole(t, browser, node, "nurse", { path });
   assert.match(await read(page, "none"), /No electronic leaflet/);
   const none = await proofOf(gtin);
@@ -77,10 +80,18 @@ test("a changed dose, an old version, another product's leaflet and a false abse
   const old = await proofOf(gtin);
   await publish(node, gtin, "Take 1 tablet.");
   await publish(node, other.gtin, "Take 4 tablets.");
-  const changed = async () => Buffer.from((await proofOf(gtin)).toString("latin1").replace("Take 1", "Take 9"), "latin1");
+  const changed = async () =>
+    Buffer.from((await proofOf(gtin)).toString("latin1").replace("Take 1", "Take 9"), "latin1");
   let respond;
-  await page.route("**/v1/leaflets/proof?*", async (route) => route.fulfill({ contentType: (await route.fetch()).headers()["content-type"], body: await respond() }));
-  for (const [name, lie] of Object.entries({ changed, old: () => old, other: () => proofOf(other.gtin), none: () => none })) {
+  await page.route("**/v1/leaflets/proof?*", async (route) =>
+    route.fulfill({ contentType: (await route.fetch()).headers()["content-type"], body: await respond() }),
+  );
+  for (const [name, lie] of Object.entries({
+    changed,
+    old: () => old,
+    other: () => proofOf(other.gtin),
+    none: () => none,
+  })) {
     respond = lie;
     await click(page, READ);
     assert.doesNotMatch(await readerText(page, "not-proved"), /Take \d|No electronic leaflet/, name);
@@ -107,9 +118,17 @@ test("the lying node's cases with one node get their expected answers", async (t
   for (const locale of new Set(cases.map(({ language }) => language))) {
     const page = await openConsole(t, browser, own, token, { locale });
     await page.route("**/anchor.mpanchor", (route) => route.fulfill({ body: Buffer.from(liar.anchor, "base64") }));
-    for (const { nodes: [behaviour], product, lot, status, text } of cases.filter(({ language }) => language === locale)) {
+    for (const {
+      nodes: [behaviour],
+      product,
+      lot,
+      status,
+      text,
+    } of cases.filter(({ language }) => language === locale)) {
       await page.route(/\/v1\/(updates|leaflets\/)/, async (route) => {
-        await route.fulfill({ response: await route.fetch({ url: route.request().url().replace(`${own.url}/`, liar.nodes[behaviour]) }) });
+        await route.fulfill({
+          response: await route.fetch({ url: route.request().url().replace(`${own.url}/`, liar.nodes[behaviour]) }),
+        });
       });
       await goTo(page, `/medicines/${encodeURIComponent(product)}${lot ? `/batches/${lot}` : ""}`);
       await click(page, /Read the leaflet|查看说明书/);

@@ -12,20 +12,30 @@ export async function nextMedicine(node) {
 }
 
 /** Returns a short English source with this dose. */
-export const sourceText = (dose) => `Ibuprofen 200 mg (example)\n【What it is for】Pain and fever.\n【How to take it】${dose}\n`;
+export const sourceText = (dose) =>
+  `Ibuprofen 200 mg (example)\n【What it is for】Pain and fever.\n【How to take it】${dose}\n`;
 
 /** Publishes a leaflet over the API. `fields` are added to the request. */
 export async function publish(node, product, dose, fields = {}) {
-  const request = { product, language: "en", source: { name: "example.txt", content: Buffer.from(sourceText(dose)).toString("base64") }, ...fields };
+  const request = {
+    product,
+    language: "en",
+    source: { name: "example.txt", content: Buffer.from(sourceText(dose)).toString("base64") },
+    ...fields,
+  };
   const { confirmation } = await asked(node, "/v1/leaflets/preview", request);
   return asked(node, "/v1/leaflets", { ...request, confirmation });
 }
 
 /** Waits for the reader to reach `status`, and returns its text. */
-export const readerText = (page, status = "published") => page.locator(`.leaflet[data-status="${status}"] .reader`).innerText();
+export const readerText = (page, status = "published") =>
+  page.locator(`.leaflet[data-status="${status}"] .reader`).innerText();
 
 /** Closes the reader's dialog. */
 export async function closeReader(page) {
-  await page.getByRole("dialog").getByRole("button", { name: /Close|关闭/ }).click();
+  await page
+    .getByRole("dialog")
+    .getByRole("button", { name: /Close|关闭/ })
+    .click();
   await page.getByRole("dialog").waitFor({ state: "hidden" });
 }

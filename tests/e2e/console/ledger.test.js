@@ -127,7 +127,10 @@ test("a changed block or event is never verified", async (t) => {
 test("blocks on both sides of a change of validators are verified", async (t) => {
   const own = await startEmpty();
   t.after(() => own.stop());
-  const run = (...command) => JSON.parse(execFileSync(process.env.MEDPROOF_NODE, ["--data", own.data, "--json", ...command], { encoding: "utf8" }));
+  const run = (...command) =>
+    JSON.parse(
+      execFileSync(process.env.MEDPROOF_NODE, ["--data", own.data, "--json", ...command], { encoding: "utf8" }),
+    );
   const [{ key }] = run("validator", "list").validators;
   for (const power of [2, 3]) {
     const file = join(own.place, `${power}.json`);

@@ -16,12 +16,21 @@ withDemo(async (here) => {
 });
 
 const tokenIn = (page) => page.evaluate(() => sessionStorage.getItem("medproof-token"));
-const addAccount = async (name) => (await asked(node, "/v1/accounts", { name, staff: ["nurse"] }, node.demo.tokens.admin)).password;
+const addAccount = async (name) =>
+  (await asked(node, "/v1/accounts", { name, staff: ["nurse"] }, node.demo.tokens.admin)).password;
 
 /** Adds a nurse who has already chosen `PASSWORD`. */
 async function addNurse(name) {
   const body = JSON.stringify({ name, password: await addAccount(name), new: PASSWORD });
-  assert.ok((await fetch(`${node.url}/v1/login/password`, { method: "POST", body, headers: { "content-type": "application/json" } })).ok);
+  assert.ok(
+    (
+      await fetch(`${node.url}/v1/login/password`, {
+        method: "POST",
+        body,
+        headers: { "content-type": "application/json" },
+      })
+    ).ok,
+  );
 }
 
 /** Adds a nurse and logs her in. With `hasClock`, the test controls the page's time. */
@@ -82,7 +91,10 @@ test("a nurse chooses her password, works in two tabs, and logs out of both", as
   await Promise.all([page.waitForResponse(/\/v1\/login\/renew$/), chooseFromMenu(page, "Ward 7 nurse", "Log out")]);
   for (const tab of [page, second]) {
     await heading(tab, "Log in");
-    assert.deepEqual(await tab.evaluate(() => Object.keys(sessionStorage).filter((key) => key.startsWith("medproof"))), []);
+    assert.deepEqual(
+      await tab.evaluate(() => Object.keys(sessionStorage).filter((key) => key.startsWith("medproof"))),
+      [],
+    );
   }
   assert.equal(await statusFor(node, current), 401);
   await logIn(page, "Ward 7 nurse", PASSWORD);
@@ -156,7 +168,10 @@ test("another user sees nothing of the previous one", async (t) => {
   await heading(page, "Patients");
   assert.equal(await page.getByLabel("Find a patient").inputValue(), "");
   assert.doesNotMatch(await page.locator("body").innerText(), /Curie|Early nurse/);
-  assert.deepEqual(requests.filter((url) => url.includes(patient)), []);
+  assert.deepEqual(
+    requests.filter((url) => url.includes(patient)),
+    [],
+  );
 });
 
 test("a link logs in, survives a reload, and does not survive a restored tab", async (t) => {

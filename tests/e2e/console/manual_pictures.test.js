@@ -8,27 +8,37 @@ import { newLot, newMedicine, newWearer } from "../staff.js";
 import { openConsole, scan, shows } from "./driver.js";
 
 const IS_WRITING = Boolean(process.env.MEDPROOF_WRITE_PAGES);
-const LANGUAGES = [["en", "en-GB", "Example Patient", "30001"], ["zh", "zh-CN", "示例患者", "30002"]];
+const LANGUAGES = [
+  ["en", "en-GB", "Example Patient", "30001"],
+  ["zh", "zh-CN", "示例患者", "30002"],
+];
 
 let node, browser, packs;
-withDemo(async (here) => {
-  ({ node, browser } = here);
-  packs = await newLot(node, await newMedicine(node), "WARD7", 4, undefined, 20);
-  for (const [, , name, number] of LANGUAGES) await newWearer(node, name, number);
-}, { begin: IS_WRITING ? () => startLarge(10) : startDemo });
+withDemo(
+  async (here) => {
+    ({ node, browser } = here);
+    packs = await newLot(node, await newMedicine(node), "WARD7", 4, undefined, 20);
+    for (const [, , name, number] of LANGUAGES) await newWearer(node, name, number);
+  },
+  { begin: IS_WRITING ? () => startLarge(10) : startDemo },
+);
 
 /** The role, address and preparation of each picture. */
 const PICTURES = {
   dashboard: ["pharmacist", "/", (page) => page.locator("canvas").waitFor()],
   stock: ["pharmacist", "/stock", (page) => shows(page, "D0000")],
-  dispense: ["nurse", "/dispense", async (page, name, number) => {
-    await scan(page, number);
-    await shows(page, name);
-    for (const pack of packs.splice(0, 2)) {
-      await scan(page, pack);
-      await page.locator(".dispense-banner.ant-alert-success").waitFor();
-    }
-  }],
+  dispense: [
+    "nurse",
+    "/dispense",
+    async (page, name, number) => {
+      await scan(page, number);
+      await shows(page, name);
+      for (const pack of packs.splice(0, 2)) {
+        await scan(page, pack);
+        await page.locator(".dispense-banner.ant-alert-success").waitFor();
+      }
+    },
+  ],
 };
 
 for (const [language, locale, name, number] of LANGUAGES) {

@@ -12,8 +12,10 @@ import { checkScreen, choose, click, fill, openConsole, openMenu, row, shows } f
 let node, browser;
 withDemo((here) => ({ node, browser } = here));
 
-const medproof = (data, ...words) => execFileSync(process.env.MEDPROOF_NODE, ["--data", data, ...words], { encoding: "utf8", stdio: "pipe" });
-const stateOf = async (number) => (await asked(node, "/v1/members")).members.find(({ member }) => member === number).state;
+const medproof = (data, ...words) =>
+  execFileSync(process.env.MEDPROOF_NODE, ["--data", data, ...words], { encoding: "utf8", stdio: "pipe" });
+const stateOf = async (number) =>
+  (await asked(node, "/v1/members")).members.find(({ member }) => member === number).state;
 
 test("a regulator admits a member, suspends it, and excludes it with the validators' approval", async (t) => {
   const applicant = join(node.place, "applicant");
@@ -21,7 +23,12 @@ test("a regulator admits a member, suspends it, and excludes it with the validat
   const page = await openConsole(t, browser, node, "regulator");
   await openMenu(page, "Members");
   await click(page, "Admit a member");
-  await fill(page, { "Member number": 31, "Chinese name": "枫桥医院", "English name": "Maple Bridge Hospital", "Key and signature": medproof(applicant, "keys", "new", "--member", "31") });
+  await fill(page, {
+    "Member number": 31,
+    "Chinese name": "枫桥医院",
+    "English name": "Maple Bridge Hospital",
+    "Key and signature": medproof(applicant, "keys", "new", "--member", "31"),
+  });
   await page.getByRole("checkbox", { name: "Hospital" }).check();
   await click(page, "Admit a member");
   await shows(page, "Recorded on the ledger");

@@ -21,7 +21,9 @@ async function startNetwork() {
   const data = join(place, "node-1");
   mkdirSync(data);
   writeFileSync(join(data, "config.toml"), `api.web_dir = ${JSON.stringify(process.env.MEDPROOF_SITE)}`);
-  const child = spawn(process.env.MEDPROOF_NODE, ["testnet", "4", "--dir", place], { stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn(process.env.MEDPROOF_NODE, ["testnet", "4", "--dir", place], {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
   await once(child.stdout, "data");
   const stop = async () => {
     child.stdin.end();
@@ -42,18 +44,24 @@ async function until(conditions) {
   }
 }
 
-withDemo(async (here) => {
-  ({ node, browser } = here);
-  await until("votes votes votes votes");
-  node.type("kill 2\nclock 3 600\n");
-  await until("votes unreachable clock-fast votes");
-}, { begin: startNetwork });
+withDemo(
+  async (here) => {
+    ({ node, browser } = here);
+    await until("votes votes votes votes");
+    node.type("kill 2\nclock 3 600\n");
+    await until("votes unreachable clock-fast votes");
+  },
+  { begin: startNetwork },
+);
 
 test("an administrator sees which validators are missing and why, in both languages", async (t) => {
   const page = await openConsole(t, browser, node, "admin");
   await page.getByRole("link", { name: /Quorum lost/ }).click();
   await row(page, "Member 1 (this node)").waitFor();
-  assert.match(await page.locator("main").innerText(), /No new blocks are arriving[^]+These validators are missing: Member 2, Member 3[^]+600 seconds fast/u);
+  assert.match(
+    await page.locator("main").innerText(),
+    /No new blocks are arriving[^]+These validators are missing: Member 2, Member 3[^]+600 seconds fast/u,
+  );
   await checkScreen(page, "network", { widths: [1440, 1024, 390] });
   await page.getByRole("button", { name: "中文" }).click();
   await shows(page, "表决节点不足，缺少：成员2、成员3");

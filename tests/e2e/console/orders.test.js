@@ -5,7 +5,19 @@ import { test } from "node:test";
 import { withDemo } from "../demo.js";
 import { asked, newMedicine, newPacks } from "../staff.js";
 import { HOSPITAL, supplierOf, supplies } from "../supplier.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, openMenu, row, scan, shows, staffToken } from "./driver.js";
+import {
+  checkScreen,
+  choose,
+  click,
+  fill,
+  goTo,
+  openConsole,
+  openMenu,
+  row,
+  scan,
+  shows,
+  staffToken,
+} from "./driver.js";
 
 let node, browser, supplier, packs, product, members;
 withDemo(async (here) => {
@@ -18,7 +30,13 @@ withDemo(async (here) => {
 
 const nameOf = (number) => members.find(({ member }) => member === number).name_en;
 const get = (path) => asked(node, path, undefined, node.demo.tokens.pharmacist);
-const place = (number, quantity) => asked(node, "/v1/purchase-orders", { number, supplier: { member: 7 }, lines: [{ product, quantity }] }, node.demo.tokens.pharmacist);
+const place = (number, quantity) =>
+  asked(
+    node,
+    "/v1/purchase-orders",
+    { number, supplier: { member: 7 }, lines: [{ product, quantity }] },
+    node.demo.tokens.pharmacist,
+  );
 
 /** Lets the node handle the first POST to each matching address, and drops its response. */
 async function loseFirstResponse(page, pattern) {
@@ -54,7 +72,10 @@ test("a pharmacist places an order with two lines once, despite a lost response,
   await click(page, "Place order");
   await shows(page, "15030.00 CNY");
   const { orders } = await get(`/v1/purchase-orders?product=${product}`);
-  assert.deepEqual(orders.map(({ number, lines }) => [number, lines.map(({ ordered }) => ordered)]), [["PO-TWO", [1200, 10]]]);
+  assert.deepEqual(
+    orders.map(({ number, lines }) => [number, lines.map(({ ordered }) => ordered)]),
+    [["PO-TWO", [1200, 10]]],
+  );
   await click(page, "Cancel order");
   await fill(page, { Reason: "Ordered twice" });
   await click(page, "Cancel order");
@@ -95,7 +116,12 @@ test("a wholesaler confirms an order, picks against it, ships once despite lost 
   await shows(page, "More than was ordered");
   await checkScreen(page, "shipped");
   const advices = (await get("/v1/orders?awaited=true")).steps.filter(({ follows }) => follows === id);
-  const report = await asked(node, `/v1/deliveries/check?advice=${advices[0].trade}`, [first, second], node.demo.tokens["goods-in"]);
+  const report = await asked(
+    node,
+    `/v1/deliveries/check?advice=${advices[0].trade}`,
+    [first, second],
+    node.demo.tokens["goods-in"],
+  );
   assert.deepEqual([advices.length, report.advised, report.arrived, report.order.comparison], [1, 2, 2, "matches"]);
 
   await click(page, "View the shipment");
@@ -139,7 +165,9 @@ test("a manufacturer ships without an order, and the wholesaler receives", async
   await click(wholesaler, "Receive");
   await click(wholesaler, "Confirm receipt");
   await shows(wholesaler, "Set aside: 1");
-  const { verdicts: [{ axes }] } = await asked(node, "/v1/packs/verify?purpose=holder", [made], supplier);
+  const {
+    verdicts: [{ axes }],
+  } = await asked(node, "/v1/packs/verify?purpose=holder", [made], supplier);
   assert.equal(axes.states.effective, "active");
 });
 

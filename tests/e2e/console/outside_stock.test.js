@@ -8,10 +8,13 @@ import { checkScreen, choose, click, fill, openConsole, openMenu, row, scan, sho
 import { startEmpty } from "./empty_node.js";
 
 let node, browser, token;
-withDemo((here) => {
-  ({ node, browser } = here);
-  token = staffToken(node, { member: 1, roles: ["pharmacist"] });
-}, { begin: startEmpty });
+withDemo(
+  (here) => {
+    ({ node, browser } = here);
+    token = staffToken(node, { member: 1, roles: ["pharmacist"] });
+  },
+  { begin: startEmpty },
+);
 
 const [AMOXICILLIN, SALINE] = ["09504000059101", "09504000059118"];
 const YEAR = new Date().getUTCFullYear() + 3;
@@ -21,7 +24,11 @@ const enterDetails = (page, text) => row(page, text).first().getByRole("button",
 
 test("a pharmacist orders from an outside supplier, and records a case of packs and stock without serials", async (t) => {
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/octet-stream" };
-  const imported = await fetch(`${node.url}/v1/catalogues?name=list`, { method: "POST", headers, body: `GTIN,Name,规格\n${AMOXICILLIN},Amoxicillin,250 mg\n` });
+  const imported = await fetch(`${node.url}/v1/catalogues?name=list`, {
+    method: "POST",
+    headers,
+    body: `GTIN,Name,规格\n${AMOXICILLIN},Amoxicillin,250 mg\n`,
+  });
   assert.ok(imported.ok, await imported.text());
   const page = await openConsole(t, browser, node, token, { path: "/orders/new" });
   await shows(page, "The order is saved only here");
@@ -53,7 +60,13 @@ test("a pharmacist orders from an outside supplier, and records a case of packs 
 
   await scan(page, `]E0${SALINE.slice(1)}`);
   await enterDetails(page, "No serial number");
-  await fill(page, { "English name": "Saline", "Pack size": "500 ml", Batch: "B7", "Expiry date": `${YEAR}-02-31`, Packs: 500 });
+  await fill(page, {
+    "English name": "Saline",
+    "Pack size": "500 ml",
+    Batch: "B7",
+    "Expiry date": `${YEAR}-02-31`,
+    Packs: 500,
+  });
   await click(page, "Save");
   await shows(page, "Enter a date such as");
   await fill(page, { "Expiry date": `${YEAR}.06` });
@@ -64,12 +77,24 @@ test("a pharmacist orders from an outside supplier, and records a case of packs 
   await click(page, "Confirm receipt");
   await shows(page, "Delivery received with differences");
 
-  const { receipts: [{ supplier, order, lines }] } = await get("/v1/goods-in");
-  assert.deepEqual([supplier, order, lines.map(({ action, packs }) => `${action} ${packs}`)], ["Example Infusions", "PO-1", ["record 2", "count 500"]]);
-  assert.deepEqual((await get("/v1/purchase-orders/PO-1")).lines.map(({ outstanding }) => outstanding), [0, 100]);
-  const { medicines: [saline] } = await get("/v1/medicines?q=Saline");
+  const {
+    receipts: [{ supplier, order, lines }],
+  } = await get("/v1/goods-in");
+  assert.deepEqual(
+    [supplier, order, lines.map(({ action, packs }) => `${action} ${packs}`)],
+    ["Example Infusions", "PO-1", ["record 2", "count 500"]],
+  );
+  assert.deepEqual(
+    (await get("/v1/purchase-orders/PO-1")).lines.map(({ outstanding }) => outstanding),
+    [0, 100],
+  );
+  const {
+    medicines: [saline],
+  } = await get("/v1/medicines?q=Saline");
   assert.deepEqual([saline.info.pack_size, saline.lots[0].expiry], ["500 ml", `${YEAR}-06-30`]);
-  const { verdicts: [unit] } = await asked(node, "/v1/packs/verify?purpose=holder", [`]C100${sscc}`], token);
+  const {
+    verdicts: [unit],
+  } = await asked(node, "/v1/packs/verify?purpose=holder", [`]C100${sscc}`], token);
   assert.equal(unit.axes.states.effective, "active");
 });
 
@@ -78,7 +103,12 @@ test("on a phone, trace codes get their batch from a form, and later scans do no
   for (const code of ["81234560000000000017", "81234560000000000025"]) await scan(page, code);
   await row(page, "Details needed").nth(1).waitFor();
   await enterDetails(page, "Details needed");
-  await fill(page, { "Chinese name": "布洛芬缓释胶囊", "Pack size": "20粒/盒", Batch: "2501", "Expiry date": `${YEAR}0630` });
+  await fill(page, {
+    "Chinese name": "布洛芬缓释胶囊",
+    "Pack size": "20粒/盒",
+    Batch: "2501",
+    "Expiry date": `${YEAR}0630`,
+  });
   await click(page, "Save");
   await row(page, "Outside stock, ready").nth(1).waitFor();
   await scan(page, "81234560000000000033");
@@ -88,8 +118,13 @@ test("on a phone, trace codes get their batch from a form, and later scans do no
   await fill(page, { Supplier: "示例医药", "Delivery note": "DN-2" });
   await click(page, "Confirm receipt");
   await click(page, "Next delivery");
-  const { receipts: [{ lines }] } = await get("/v1/goods-in");
-  assert.deepEqual(lines.map(({ lot, packs }) => [lot, packs]), [["2501", 2]]);
+  const {
+    receipts: [{ lines }],
+  } = await get("/v1/goods-in");
+  assert.deepEqual(
+    lines.map(({ lot, packs }) => [lot, packs]),
+    [["2501", 2]],
+  );
   await scan(page, "81234560000000000017");
   await shows(page, "Already in stock");
 });
@@ -97,7 +132,12 @@ test("on a phone, trace codes get their batch from a form, and later scans do no
 test("a delivery note is not received twice, and the refused delivery can still be changed", async (t) => {
   const code = `]d201${checked("0950400007000")}17${YEAR % 100}123110G1`;
   const medicine = { name_en: "Glucose", pack_size: "250 ml" };
-  await asked(node, "/v1/goods-in", { supplier: "Example Infusions", delivery_note: "DN-3", lines: [{ code, quantity: 40, medicine }] }, token);
+  await asked(
+    node,
+    "/v1/goods-in",
+    { supplier: "Example Infusions", delivery_note: "DN-3", lines: [{ code, quantity: 40, medicine }] },
+    token,
+  );
   const page = await openConsole(t, browser, node, token);
   await openMenu(page, "Receiving");
   await shows(page, "Deliveries on their way");
@@ -117,7 +157,15 @@ test("a delivery note is not received twice, and the refused delivery can still 
 test("a batch that looks mistyped is received only after a comparison, and a pack needs its number of units", async (t) => {
   const gtin = checked("0950400007100");
   const code = (lot, serial) => `]d201${gtin}17${YEAR % 100}123110${lot}\u001d21${serial}`;
-  await asked(node, "/v1/goods-in", { supplier: "Example Infusions", lines: [{ code: code("X1", "A1"), units_per_pack: 10, medicine: { name_en: "Cetirizine" } }] }, token);
+  await asked(
+    node,
+    "/v1/goods-in",
+    {
+      supplier: "Example Infusions",
+      lines: [{ code: code("X1", "A1"), units_per_pack: 10, medicine: { name_en: "Cetirizine" } }],
+    },
+    token,
+  );
   const page = await openConsole(t, browser, node, token, { path: "/receive" });
   await shows(page, "Scan each pack");
   await scan(page, code("x1", "A2"));
@@ -131,6 +179,11 @@ test("a batch that looks mistyped is received only after a comparison, and a pac
   await fill(page, { Supplier: "Example Infusions" });
   await click(page, "Confirm receipt");
   await shows(page, "Delivery received");
-  const { receipts: [{ lines }] } = await get("/v1/goods-in");
-  assert.deepEqual(lines.map(({ lot, units_per_pack: units }) => [lot, units]), [["x1", 10]]);
+  const {
+    receipts: [{ lines }],
+  } = await get("/v1/goods-in");
+  assert.deepEqual(
+    lines.map(({ lot, units_per_pack: units }) => [lot, units]),
+    [["x1", 10]],
+  );
 });

@@ -34,7 +34,12 @@ test("a patient is registered once, and leaves no trace in the browser", async (
   await scan(page, "W-1882");
   await shows(page, "Patient not found: wristband W-1882");
   await click(page, "Register a patient with this number");
-  await fill(page, { "Family name": "Noether", "Given name": "Emmy", "Date of birth": `${new Date().getFullYear() + 2}0323`, Telephone: "0100 200300" });
+  await fill(page, {
+    "Family name": "Noether",
+    "Given name": "Emmy",
+    "Date of birth": `${new Date().getFullYear() + 2}0323`,
+    Telephone: "0100 200300",
+  });
   await page.getByText("Female").click();
   await click(page, "Register patient");
   await shows(page, "This date is in the future");
@@ -45,7 +50,10 @@ test("a patient is registered once, and leaves no trace in the browser", async (
   await page.getByRole("button", { name: "Register patient", exact: true }).dblclick();
   await heading(page, "Emmy Noether");
   const [emmy, ...others] = await find("name=noether");
-  assert.deepEqual([emmy.birthDate, emmy.gender, emmy.identifier[0].value, emmy.telecom[0].value, others], ["1882-03-23", "female", "W-1882", "0100 200300", []]);
+  assert.deepEqual(
+    [emmy.birthDate, emmy.gender, emmy.identifier[0].value, emmy.telecom[0].value, others],
+    ["1882-03-23", "female", "W-1882", "0100 200300", []],
+  );
 
   await openMenu(page, "Patients");
   await row(page, "Emmy Noether").waitFor();
@@ -63,9 +71,14 @@ test("a patient is registered once, and leaves no trace in the browser", async (
   await page.getByLabel("This is a different person").check();
   await confirm(page, "Register patient");
   assert.equal((await find("name=noether")).length, 2);
-  const kept = await page.evaluate(() => JSON.stringify([document.title, location.href, { ...localStorage }, { ...sessionStorage }, history.state]));
+  const kept = await page.evaluate(() =>
+    JSON.stringify([document.title, location.href, { ...localStorage }, { ...sessionStorage }, history.state]),
+  );
   assert.doesNotMatch(`${kept} ${requests.join(" ")}`, /noether|W-1882|1882-03/i);
-  assert.deepEqual(requests.filter((url) => !url.startsWith(`${node.url}/`)), []);
+  assert.deepEqual(
+    requests.filter((url) => !url.startsWith(`${node.url}/`)),
+    [],
+  );
 });
 
 test("a typed number is found in any case, but a wristband only in its own", async (t) => {
@@ -85,7 +98,8 @@ test("a typed number is found in any case, but a wristband only in its own", asy
   await heading(page, "Patients");
   // With Caps Lock on, a scanner types the wristband AB12 as ab12.
   await page.evaluate(() => {
-    for (const key of ["a", "b", "1", "2", "Enter"]) document.body.dispatchEvent(new KeyboardEvent("keydown", { key, modifierCapsLock: true, bubbles: true }));
+    for (const key of ["a", "b", "1", "2", "Enter"])
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { key, modifierCapsLock: true, bubbles: true }));
   });
   await shows(page, "Caps Lock is on");
   await scan(page, "AB12");
@@ -94,7 +108,12 @@ test("a typed number is found in any case, but a wristband only in its own", asy
 
 test("search finds by pinyin, number and date of birth, and a failure is not an empty list", async (t) => {
   const identifier = [{ system: "urn:medproof:patient-number", value: "Z-77" }];
-  await entered(node, { resourceType: "Patient", name: [{ family: "欧阳", given: ["小明"] }], birthDate: "1901-02-03", identifier });
+  await entered(node, {
+    resourceType: "Patient",
+    name: [{ family: "欧阳", given: ["小明"] }],
+    birthDate: "1901-02-03",
+    identifier,
+  });
   const page = await openConsole(t, browser, node, "nurse", { path: "/patients" });
   for (const text of ["ouyang", "欧阳小明", "ｚ-77", "1901年2月3日"]) {
     await search(page, "nobody at all");
@@ -118,7 +137,11 @@ test("search finds by pinyin, number and date of birth, and a failure is not an 
 });
 
 test("search finds a telephone number in any notation", async (t) => {
-  await entered(node, { resourceType: "Patient", name: [{ family: "Bell" }], telecom: [{ system: "phone", value: "138 0000 4711" }] });
+  await entered(node, {
+    resourceType: "Patient",
+    name: [{ family: "Bell" }],
+    telecom: [{ system: "phone", value: "138 0000 4711" }],
+  });
   const page = await openConsole(t, browser, node, "records");
   await search(page, "+86 138-0000-4711");
   await row(page, "Bell").waitFor();
@@ -141,7 +164,10 @@ test("the patient's page marks recalled medicines, corrects a record, and invite
   await fill(page, { Reason: "Wrong patient" });
   await confirm(page, "Mark as error");
   await row(page, "GOOD-1").getByText("Entered in error").waitFor();
-  assert.deepEqual((await read(`MedicationDispense?patient=${id}`)).entry.map(({ resource }) => resource.status).toSorted(), ["completed", "entered-in-error"]);
+  assert.deepEqual(
+    (await read(`MedicationDispense?patient=${id}`)).entry.map(({ resource }) => resource.status).toSorted(),
+    ["completed", "entered-in-error"],
+  );
 
   await page.clock.install();
   await click(page, "Invite to My medicines");
@@ -161,7 +187,13 @@ test("many records load in parts, the newest first", async (t) => {
   const id = await newPatient(node, "Franklin");
   for (let count = 1; count <= 51; count += 1) {
     const status = count === 1 ? "entered-in-error" : "completed";
-    await entered(node, { resourceType: "Immunization", status, vaccineCode: { text: `Vaccine ${count}.` }, occurrenceDateTime: "2026-12-01", patient: { reference: `Patient/${id}` } });
+    await entered(node, {
+      resourceType: "Immunization",
+      status,
+      vaccineCode: { text: `Vaccine ${count}.` },
+      occurrenceDateTime: "2026-12-01",
+      patient: { reference: `Patient/${id}` },
+    });
   }
   const page = await openPatient(t, "records", `${id}?tab=vaccinations`);
   assert.match(await row(page, "Vaccine").first().innerText(), /Vaccine 51\./);
@@ -172,7 +204,14 @@ test("many records load in parts, the newest first", async (t) => {
 });
 
 test("a correction keeps other details, and never overwrites a colleague's", async (t) => {
-  const details = { name: [{ text: "Sofia Kovalevska" }], address: [{ city: "Stockholm" }], identifier: [{ system: "urn:his", value: "K-1" }, { system: "urn:card", value: "K-2" }] };
+  const details = {
+    name: [{ text: "Sofia Kovalevska" }],
+    address: [{ city: "Stockholm" }],
+    identifier: [
+      { system: "urn:his", value: "K-1" },
+      { system: "urn:card", value: "K-2" },
+    ],
+  };
   const id = await entered(node, { resourceType: "Patient", ...details });
   const [page, colleague] = await Promise.all([openPatient(t, "records", id), openPatient(t, "nurse", id)]);
   for (const each of [page, colleague]) await click(each, "Correct details");
@@ -182,12 +221,18 @@ test("a correction keeps other details, and never overwrites a colleague's", asy
   await heading(page, "Sofia Kovalevskaya");
   await fill(colleague, { Telephone: "12345" });
   for (let attempt = 0; attempt < 2; attempt += 1) {
-    const [response] = await Promise.all([colleague.waitForResponse((each) => each.request().method() === "PUT"), click(colleague, "Save")]);
+    const [response] = await Promise.all([
+      colleague.waitForResponse((each) => each.request().method() === "PUT"),
+      click(colleague, "Save"),
+    ]);
     assert.equal(response.status(), 412);
     await heading(colleague, "Sofia Kovalevskaya");
   }
   const { name, address, identifier, birthDate, telecom } = await read(`Patient/${id}`);
-  assert.deepEqual([name, address, identifier, birthDate, telecom], [[{ family: "Kovalevskaya", given: ["Sofia"] }], details.address, details.identifier, "1850-01-15", undefined]);
+  assert.deepEqual(
+    [name, address, identifier, birthDate, telecom],
+    [[{ family: "Kovalevskaya", given: ["Sofia"] }], details.address, details.identifier, "1850-01-15", undefined],
+  );
 });
 
 test("a duplicate is merged, and the merge is logged and undone", async (t) => {
@@ -205,9 +250,14 @@ test("a duplicate is merged, and the merge is logged and undone", async (t) => {
   await checkScreen(page, "patient-merge");
   await confirm(page, "Merge");
   await row(page, "MERGED-1").waitFor();
-  assert.deepEqual((await find("identifier=M-2")).map(({ id }) => id), [kept]);
+  assert.deepEqual(
+    (await find("identifier=M-2")).map(({ id }) => id),
+    [kept],
+  );
   await openTab(page, "Access log");
-  await row(page, /demo-records\s*Merged/).first().waitFor();
+  await row(page, /demo-records\s*Merged/)
+    .first()
+    .waitFor();
   assert.match(await row(page, "Created").first().innerText(), /demo-nurse[^]+Treatment/);
   await checkScreen(page, "patient-access-log");
   await openTab(page, "Merged duplicates");
@@ -216,7 +266,10 @@ test("a duplicate is merged, and the merge is logged and undone", async (t) => {
   await click(page, "Undo merge");
   await confirm(page, "Undo merge");
   await row(page, "MERGED-1").waitFor();
-  assert.deepEqual((await find("identifier=M-2")).map(({ id }) => id), [duplicate]);
+  assert.deepEqual(
+    (await find("identifier=M-2")).map(({ id }) => id),
+    [duplicate],
+  );
 
   const auditor = await openPatient(t, "auditor", kept);
   await row(auditor, "Undid a merge").waitFor();

@@ -44,7 +44,9 @@ export async function logIn(page, name, password) {
 }
 
 /** Returns the status with which the node answers a token or API key. */
-export const statusFor = async (node, token) => (await fetch(`${node.url}/v1/me`, { headers: { authorization: `Bearer ${token}` } })).status;
+export const statusFor = async (node, token) =>
+  (await fetch(`${node.url}/v1/me`, { headers: { authorization: `Bearer ${token}` } })).status;
 
 /** Changes an account as the demonstration's administrator. */
-export const changeAccount = (node, name, update) => asked(node, `/v1/accounts/${encodeURIComponent(name)}`, update, node.demo.tokens.admin);
+export const changeAccount = (node, name, update) =>
+  asked(node, `/v1/accounts/${encodeURIComponent(name)}`, update, node.demo.tokens.admin);

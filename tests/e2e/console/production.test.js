@@ -9,10 +9,13 @@ import { checkScreen, click, fill, openConsole, openMenu, row, scan, shows, staf
 import { startEmpty } from "./empty_node.js";
 
 let node, browser, token;
-withDemo((here) => {
-  ({ node, browser } = here);
-  token = staffToken(node, { member: 1, roles: ["qa", "goods-in"] });
-}, { begin: startEmpty });
+withDemo(
+  (here) => {
+    ({ node, browser } = here);
+    token = staffToken(node, { member: 1, roles: ["qa", "goods-in"] });
+  },
+  { begin: startEmpty },
+);
 
 const GTIN = checked("0950400007700");
 
@@ -27,7 +30,13 @@ test("a manufacturer registers a medicine, prints its labels and packs a case", 
   await click(page, "Register a medicine");
   await page.getByRole("dialog").waitFor();
   await scan(page, GTIN.slice(1));
-  await fill(page, { "Chinese name": "布洛芬片", "English name": "Ibuprofen", "Dosage form": "tablet", Strength: "200 mg", "Units per pack": 20 });
+  await fill(page, {
+    "Chinese name": "布洛芬片",
+    "English name": "Ibuprofen",
+    "Dosage form": "tablet",
+    Strength: "200 mg",
+    "Units per pack": 20,
+  });
   await checkScreen(page, "medicine-new");
   await click(page, "Save");
 
@@ -44,7 +53,10 @@ test("a manufacturer registers a medicine, prints its labels and packs a case", 
   await shows(page, "3 packs of batch B7 registered");
   await checkScreen(page, "production");
   const serials = (await downloaded(page, "Download the serials")).trim().split("\n");
-  assert.deepEqual((await asked(node, "/v1/stock", undefined, token)).stock.map(({ packs }) => packs), [3]);
+  assert.deepEqual(
+    (await asked(node, "/v1/stock", undefined, token)).stock.map(({ packs }) => packs),
+    [3],
+  );
   await click(page, "Print labels");
   assert.match(await downloaded(page, "Download"), /^%PDF/);
   await page.getByRole("dialog").waitFor({ state: "hidden" });

@@ -14,7 +14,16 @@ withDemo(async (here) => {
   packs = await newPacks(node, 7);
   const gtin = checked("0950400005200");
   const limits = { min_decicelsius: 20, max_decicelsius: 80, cumulative_minutes: 30 };
-  await asked(node, "/v1/medicines", { product: gtin, name_zh: "乙型肝炎疫苗", name_en: "Hepatitis B vaccine", holder: "North Shore", form: "injection", strength: "10 µg", pack_size: "1", limits });
+  await asked(node, "/v1/medicines", {
+    product: gtin,
+    name_zh: "乙型肝炎疫苗",
+    name_en: "Hepatitis B vaccine",
+    holder: "North Shore",
+    form: "injection",
+    strength: "10 µg",
+    pack_size: "1",
+    limits,
+  });
   vaccines = await newLot(node, gtin, "COLD1", 2);
 });
 
@@ -51,7 +60,10 @@ test("a pharmacist quarantines packs with a reason, and cannot release them", as
   await goTo(page, "/quarantine?reason=damaged");
   await row(page, "Case of 3 packs").getByText("Release, return or destroy").waitFor();
   assert.equal(await page.getByRole("button", { name: "Release" }).count(), 0);
-  assert.deepEqual((await held("WARD7")).map(({ holds }) => holds[0].reason), Array(5).fill("damaged"));
+  assert.deepEqual(
+    (await held("WARD7")).map(({ holds }) => holds[0].reason),
+    Array(5).fill("damaged"),
+  );
 });
 
 test("quality assurance releases packs, cases and locks, and sees each refusal", async (t) => {
@@ -63,7 +75,8 @@ test("quality assurance releases packs, cases and locks, and sees each refusal",
   await page.getByRole("link", { name: /Release, return or destroy \d+ packs/ }).click();
   await row(page, "Case of 3 packs").waitFor();
   await checkScreen(page, "quarantine");
-  for (const text of [serialOf(packs[0]), serialOf(packs[1]), serialOf(packs[5]), "Case of 3 packs"]) await row(page, text).getByRole("checkbox").check();
+  for (const text of [serialOf(packs[0]), serialOf(packs[1]), serialOf(packs[5]), "Case of 3 packs"])
+    await row(page, text).getByRole("checkbox").check();
   await click(page, "Release selected (4)");
   await shows(page, /Held for: .*Damaged/);
   await click(page, "Release");
@@ -75,8 +88,14 @@ test("quality assurance releases packs, cases and locks, and sees each refusal",
   await shows(page, "1 item was not released");
   await page.getByRole("alert").getByText(serialOf(packs[1])).waitFor();
   assert.deepEqual(await held("WARD7"), []);
-  const noteFor = async (token) => (await asked(node, `/v1/items?code=${encodeURIComponent(packs[0])}`, undefined, token)).history.findLast(({ kind }) => kind === "release").note;
-  assert.deepEqual([await noteFor(node.demo.tokens.qa), await noteFor(node.demo.tokens.regulator)], ["Only the outer box was dented", undefined]);
+  const noteFor = async (token) =>
+    (await asked(node, `/v1/items?code=${encodeURIComponent(packs[0])}`, undefined, token)).history.findLast(
+      ({ kind }) => kind === "release",
+    ).note;
+  assert.deepEqual(
+    [await noteFor(node.demo.tokens.qa), await noteFor(node.demo.tokens.regulator)],
+    ["Only the outer box was dented", undefined],
+  );
 });
 
 test("a logger's file draws the curve and quarantines the packs, and quality assurance accepts the excursion", async (t) => {
@@ -88,7 +107,8 @@ test("a logger's file draws the curve and quarantines the packs, and quality ass
   await page.getByRole("dialog").waitFor();
   await scan(page, vaccines[1]);
   await shows(page, serialOf(vaccines[1]));
-  const upload = (buffer) => page.getByLabel("File (CSV or text)").setInputFiles({ name: "fridge.csv", mimeType: "text/csv", buffer });
+  const upload = (buffer) =>
+    page.getByLabel("File (CSV or text)").setInputFiles({ name: "fridge.csv", mimeType: "text/csv", buffer });
   await upload(Buffer.from("not a logger's file"));
   await fill(page, { "Time zone of the logger": "+00:00" });
   await click(page, "Import");
@@ -96,7 +116,13 @@ test("a logger's file draws the curve and quarantines the packs, and quality ass
   await checkScreen(page, "temperature-import");
   await upload(loggerFile());
   await click(page, "Import");
-  for (const text of ["2 items are now in quarantine", "unknown for 100 minutes in 1 gap", "Row 22 has no valid temperature", "The record has 1 gap"]) await shows(page, text);
+  for (const text of [
+    "2 items are now in quarantine",
+    "unknown for 100 minutes in 1 gap",
+    "Row 22 has no valid temperature",
+    "The record has 1 gap",
+  ])
+    await shows(page, text);
   await page.getByRole("img", { name: /Temperature from .* to 11\.4 °C/ }).waitFor();
   await row(page, "11.4 °C").getByText("70", { exact: true }).waitFor();
   await checkScreen(page, "temperature");
@@ -104,7 +130,10 @@ test("a logger's file draws the curve and quarantines the packs, and quality ass
   await fill(page, { "Further minutes allowed outside the limits": 15 });
   await confirmRelease(page);
   await shows(page, "1 item released");
-  assert.deepEqual((await held("COLD1")).map(({ serial }) => serial), [serialOf(vaccines[1])]);
+  assert.deepEqual(
+    (await held("COLD1")).map(({ serial }) => serial),
+    [serialOf(vaccines[1])],
+  );
   await openMenu(page, "Dashboard");
   await shows(page, "D0000: quarantine");
   await page.getByRole("link", { name: "Hepatitis B vaccine 10 µg: assess the temperature of 1 pack" }).click();

@@ -5,7 +5,19 @@ import { test } from "node:test";
 import { withDemo } from "../demo.js";
 import { asked, newLot, newMedicine, newPatient } from "../staff.js";
 import { HOSPITAL, packed } from "../supplier.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, openMenu, row, scan, shows, staffToken } from "./driver.js";
+import {
+  checkScreen,
+  choose,
+  click,
+  fill,
+  goTo,
+  openConsole,
+  openMenu,
+  row,
+  scan,
+  shows,
+  staffToken,
+} from "./driver.js";
 
 const WHOLESALER = 7;
 const LOT = "R7/A";
@@ -21,7 +33,12 @@ withDemo(async (here) => {
   box = await packed(node, issuer, packs.slice(6, 8));
   mixedBox = await packed(node, issuer, [packs[3], ...(await newLot(node, gtin, "R6", 1, issuer))]);
   await deliver([...packs.slice(0, 6).toSpliced(3, 1), box, mixedBox, otherBatch]);
-  await asked(node, "/v1/dispensings", { patient: await newPatient(node, "Curie"), code: packs[4] }, node.demo.tokens.nurse);
+  await asked(
+    node,
+    "/v1/dispensings",
+    { patient: await newPatient(node, "Curie"), code: packs[4] },
+    node.demo.tokens.nurse,
+  );
   await asked(node, "/v1/packs/dispense", [packs[5]], node.demo.tokens.pharmacist);
   path = `/recalls/1%3A${gtin}/${encodeURIComponent(LOT)}`;
 });
@@ -31,10 +48,12 @@ async function deliver(items) {
   await asked(node, "/v1/packs/receive", items, node.demo.tokens["goods-in"]);
 }
 
-const ownProgress = async (lot = LOT) => (await asked(node, `/v1/recalls/progress?${new URLSearchParams({ product: gtin, lot })}`)).holders[0];
+const ownProgress = async (lot = LOT) =>
+  (await asked(node, `/v1/recalls/progress?${new URLSearchParams({ product: gtin, lot })}`)).holders[0];
 const stateOf = async (lot) => (await asked(node, "/v1/recalls")).lots.find((entry) => entry.lot === lot)?.state;
 const heading = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
-const buttons = (page, name) => page.locator("main").getByRole("button", { name }).or(page.locator("main").getByRole("link", { name })).count();
+const buttons = (page, name) =>
+  page.locator("main").getByRole("button", { name }).or(page.locator("main").getByRole("link", { name })).count();
 
 test("the issuer recalls its batch with a class and a cause, after seeing the effect", async (t) => {
   const page = await openConsole(t, browser, node, issuer, { path: "/recalls" });
@@ -81,7 +100,17 @@ test("a pharmacist quarantines and returns the recalled packs, and no others", a
   await click(page, "Quarantine packs");
   await heading(page, "Quarantine packs");
   // The second code has no batch number, and the wholesaler still holds the last pack.
-  for (const code of [otherBatch, node.demo.outcomes.ok.scan, packs[0], packs[0], packs[1].split("\u001d")[0], box, mixedBox, packs[9]]) await scan(page, code);
+  for (const code of [
+    otherBatch,
+    node.demo.outcomes.ok.scan,
+    packs[0],
+    packs[0],
+    packs[1].split("\u001d")[0],
+    box,
+    mixedBox,
+    packs[9],
+  ])
+    await scan(page, code);
   await shows(page, "2 scanned items are not part of this recall");
   await shows(page, "A case also holds other goods");
   await checkScreen(page, "recall-quarantine");
@@ -128,11 +157,17 @@ test("the regulator follows the recall across holders, and lifts it in two steps
   await shows(page, "Recall progress");
   await checkScreen(page, "regulator-dashboard");
   await click(page, `Ibuprofen 200 mg, batch ${LOT}`);
-  await page.getByRole("img", { name: /Flow diagram/ }).getByText("Returned 2").waitFor();
+  await page
+    .getByRole("img", { name: /Flow diagram/ })
+    .getByText("Returned 2")
+    .waitFor();
   await row(page, "1 / 1").waitFor();
   assert.equal(await buttons(page, /Quarantine packs|Return packs/), 0);
   await checkScreen(page, "recall-regulator");
-  for (const [action, title, state] of [["Lift the recall", /^Hold:/, "quarantined"], ["Release the batch", /^No recall or hold:/, undefined]]) {
+  for (const [action, title, state] of [
+    ["Lift the recall", /^Hold:/, "quarantined"],
+    ["Release the batch", /^No recall or hold:/, undefined],
+  ]) {
     await click(page, action);
     await choose(page, "Reason", "Entered by mistake");
     await click(page, action);

@@ -19,7 +19,10 @@ const WIDTHS = { widths: [1440, 1024, 390] };
 const serialOf = (code) => /21(\w{20})\u001d/.exec(code)[1];
 const get = (path) => asked(node, path, undefined, node.demo.tokens["goods-in"]);
 const stepsAfter = async (advice) => (await get("/v1/orders")).steps.filter(({ follows }) => follows === advice);
-const statesOf = async (codes) => (await asked(node, "/v1/packs/verify?purpose=receiver&lookup=true", codes)).verdicts.map(({ axes }) => axes.states.effective);
+const statesOf = async (codes) =>
+  (await asked(node, "/v1/packs/verify?purpose=receiver&lookup=true", codes)).verdicts.map(
+    ({ axes }) => axes.states.effective,
+  );
 
 async function scanAll(page, codes) {
   for (const code of codes) await scan(page, code);
@@ -27,8 +30,18 @@ async function scanAll(page, codes) {
 
 /** Orders a product from the wholesaler, who ships `items` for it whether or not they fit. Returns the advice's ID. */
 async function orderAndShip(number, product, quantity, items) {
-  const order = await asked(node, "/v1/purchase-orders", { number, supplier: { member: 7 }, lines: [{ product, quantity }] }, node.demo.tokens.pharmacist);
-  const { trade } = await asked(node, "/v1/orders", { step: "despatch-advice", counterparty: HOSPITAL, follows: order.id, document: {} }, supplier);
+  const order = await asked(
+    node,
+    "/v1/purchase-orders",
+    { number, supplier: { member: 7 }, lines: [{ product, quantity }] },
+    node.demo.tokens.pharmacist,
+  );
+  const { trade } = await asked(
+    node,
+    "/v1/orders",
+    { step: "despatch-advice", counterparty: HOSPITAL, follows: order.id, document: {} },
+    supplier,
+  );
   await asked(node, `/v1/packs/ship?consignee=${HOSPITAL}&trade=${trade}&override=substitute`, items, supplier);
   return trade;
 }
@@ -58,7 +71,10 @@ test("goods-in receives a case and a loose pack against their order, starting fr
   await click(page, "Next delivery");
   assert.deepEqual(await statesOf([label, loose]), ["active", "active"]);
   assert.equal((await get("/v1/purchase-orders/PO-CASE")).status, "delivered");
-  assert.deepEqual((await stepsAfter(advice)).map(({ step }) => step), ["delivery"]);
+  assert.deepEqual(
+    (await stepsAfter(advice)).map(({ step }) => step),
+    ["delivery"],
+  );
   await click(page, "Goods receipts");
   await row(page, "DN-1").getByRole("button").click();
   await row(page, "SEA8").waitFor();
@@ -90,12 +106,18 @@ test("missing, mismatched and suspect packs are set aside, and the sender is tol
   await shows(page, "The discrepancy was reported to the supplier");
   const [report, delivery] = await stepsAfter(advice);
   const { missing, over, misaligned } = report.documents[0].document;
-  assert.deepEqual([delivery.step, report.step, missing.length, over[0].serial, misaligned[0].serial], ["delivery", "discrepancy", 3, serialOf(foreign), serialOf(wrong)]);
+  assert.deepEqual(
+    [delivery.step, report.step, missing.length, over[0].serial, misaligned[0].serial],
+    ["delivery", "discrepancy", 3, serialOf(foreign), serialOf(wrong)],
+  );
   assert.deepEqual(await statesOf([good, wrong]), ["active", "quarantined"]);
   assert.match(JSON.stringify(await asked(node, "/v1/alerts")), new RegExp(serialOf(foreign)));
 
   const seller = await openConsole(t, browser, node, supplier);
-  await seller.getByRole("link", { name: /reported a discrepancy/ }).first().click();
+  await seller
+    .getByRole("link", { name: /reported a discrepancy/ })
+    .first()
+    .click();
   await shows(seller, "Missing: 3");
   await checkScreen(seller, "shipment");
 });
@@ -147,5 +169,9 @@ test("lost responses, another page and a reload lose no scan and repeat nothing"
   await click(page, "Next delivery");
   await shows(page, "Deliveries on their way");
   assert.equal((await get("/v1/goods-in")).receipts.length, before + 1);
-  for (const advice of advices) assert.deepEqual((await stepsAfter(advice)).map(({ step }) => step), ["delivery"]);
+  for (const advice of advices)
+    assert.deepEqual(
+      (await stepsAfter(advice)).map(({ step }) => step),
+      ["delivery"],
+    );
 });

@@ -125,7 +125,10 @@ test("a pharmacist adds, renames and removes wards, but not one with stock", asy
   await click(page, "Cancel");
   await row(page, "Ward 70").getByRole("button", { name: "Remove" }).click();
   await confirm(page, "Remove");
-  assert.deepEqual((await wards()).map(({ name }) => name).filter((name) => /^Ward \d0$/.test(name)), ["Ward 90"]);
+  assert.deepEqual(
+    (await wards()).map(({ name }) => name).filter((name) => /^Ward \d0$/.test(name)),
+    ["Ward 90"],
+  );
   await checkScreen(page, "wards");
 });
 

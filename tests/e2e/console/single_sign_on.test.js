@@ -23,28 +23,42 @@ after(() => server.close());
 let node;
 let browser;
 
-withDemo(async (here) => {
-  ({ node, browser } = here);
-  const { Provider } = await import(pathToFileURL(createRequire(join(process.env.MEDPROOF_TOOLS_NODE, "x.js")).resolve("oidc-provider")));
-  // Whatever name is typed there, the provider knows. `anna/2` is another person who is also called anna.
-  const known = (_, id) => ({ accountId: id, claims: () => ({ sub: id, preferred_username: id.split("/")[0] }) });
-  const client = { client_id: "medproof", client_secret: SECRET, redirect_uris: [`${node.url}/console/`] };
-  answer = new Provider(issuer(), { clients: [client], claims: { openid: ["sub"], staff: ["preferred_username"] }, findAccount: known }).callback();
-  await asked(node, "/v1/accounts", { name: "Anna", staff: ["nurse"] }, node.demo.tokens.admin);
-}, { begin });
+withDemo(
+  async (here) => {
+    ({ node, browser } = here);
+    const { Provider } = await import(
+      pathToFileURL(createRequire(join(process.env.MEDPROOF_TOOLS_NODE, "x.js")).resolve("oidc-provider"))
+    );
+    // Whatever name is typed there, the provider knows. `anna/2` is another person who is also called anna.
+    const known = (_, id) => ({ accountId: id, claims: () => ({ sub: id, preferred_username: id.split("/")[0] }) });
+    const client = { client_id: "medproof", client_secret: SECRET, redirect_uris: [`${node.url}/console/`] };
+    answer = new Provider(issuer(), {
+      clients: [client],
+      claims: { openid: ["sub"], staff: ["preferred_username"] },
+      findAccount: known,
+    }).callback();
+    await asked(node, "/v1/accounts", { name: "Anna", staff: ["nurse"] }, node.demo.tokens.admin);
+  },
+  { begin },
+);
 
 const issuer = () => `http://127.0.0.1:${server.address().port}`;
 
 async function begin() {
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
   writeFileSync(secret, `${SECRET}\n`);
-  return startDemoWith(`\n[login]\nopenid_issuer = "${issuer()}"\nopenid_secret = "${secret}"\nopenid_scopes = ["staff"]\n`);
+  return startDemoWith(
+    `\n[login]\nopenid_issuer = "${issuer()}"\nopenid_secret = "${secret}"\nopenid_scopes = ["staff"]\n`,
+  );
 }
 
 async function openProvider(t) {
   const page = await openConsole(t, browser, node, null);
   // The provider's sample pages would load a font from the internet.
-  await page.route((url) => url.hostname !== "127.0.0.1", (route) => route.abort());
+  await page.route(
+    (url) => url.hostname !== "127.0.0.1",
+    (route) => route.abort(),
+  );
   await click(page, "Log in with your organisation’s account");
   return page;
 }
@@ -74,7 +88,8 @@ test("an account belongs to the first person of its name, until an administrator
 });
 
 test("after a logout, the next person in the same browser must log in as themselves", async (t) => {
-  for (const name of ["Early", "Late"]) await asked(node, "/v1/accounts", { name, staff: ["nurse"] }, node.demo.tokens.admin);
+  for (const name of ["Early", "Late"])
+    await asked(node, "/v1/accounts", { name, staff: ["nurse"] }, node.demo.tokens.admin);
   const page = await enter(t, "early");
   await chooseFromMenu(page, "Early", "Log out");
   await click(page, "Log in with your organisation’s account");

@@ -19,7 +19,8 @@ withDemo(async (here) => {
   await asPharmacist(node, "/v1/stock/move", { to: "Ward 3", lines: [{ product: gtin, lot: "LIST2", quantity: 5 }] });
 });
 
-const cells = async (page, text) => (await row(page, text).allInnerTexts()).map((line) => line.replace(/\s+/g, " ").replace(/^.*\d{4}-\d\d-\d\d /, ""));
+const cells = async (page, text) =>
+  (await row(page, text).allInnerTexts()).map((line) => line.replace(/\s+/g, " ").replace(/^.*\d{4}-\d\d-\d\d /, ""));
 const filter = (page, text) => fill(page, { "Filter the list": text });
 
 async function saved(page, press) {
@@ -30,16 +31,29 @@ async function saved(page, press) {
 test("the stock list separates locations, quarantined packs and counted stock", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock" });
   const { stock } = await asked(node, "/v1/stock");
-  await shows(page, `On hand ${stock.filter(({ standing }) => standing === "held").reduce((sum, { packs }) => sum + packs, 0).toLocaleString("en")}`);
+  await shows(
+    page,
+    `On hand ${stock
+      .filter(({ standing }) => standing === "held")
+      .reduce((sum, { packs }) => sum + packs, 0)
+      .toLocaleString("en")}`,
+  );
   await checkScreen(page, "stock");
   await filter(page, "list1");
   await shows(page, "Ward 3");
-  assert.deepEqual((await cells(page, "LIST1")).toSorted(), ["Store 1 Quarantined Serial number", "Store 3 Available Serial number", "Ward 3 2 Available Serial number"]);
+  assert.deepEqual((await cells(page, "LIST1")).toSorted(), [
+    "Store 1 Quarantined Serial number",
+    "Store 3 Available Serial number",
+    "Ward 3 2 Available Serial number",
+  ]);
   await filter(page, "list");
   await page.getByText(/^Near expiry \d/).click();
   await row(page, "LIST1").first().waitFor({ state: "detached" });
   assert.match(page.url(), /view=nearExpiry/);
-  assert.match((await cells(page, "LIST2")).toSorted().join("\n"), /^Store 35 Expires in \d+ days Quantity\nWard 3 5 Expires in \d+ days Quantity$/);
+  assert.match(
+    (await cells(page, "LIST2")).toSorted().join("\n"),
+    /^Store 35 Expires in \d+ days Quantity\nWard 3 5 Expires in \d+ days Quantity$/,
+  );
 });
 
 test("a recall of a whole medicine, or a recall notice, never shows as available", async (t) => {
@@ -89,16 +103,22 @@ test("a medicine below its reorder level becomes a task, and can be ordered", as
   await fill(page, { "Reorder level": 50 });
   await click(page, "Save");
   await row(page, "Ibuprofen").getByText("Below reorder level").waitFor();
-  const level = async () => (await asked(node, "/v1/stock/levels")).levels.find(({ product }) => product === `1:${gtin}`);
+  const level = async () =>
+    (await asked(node, "/v1/stock/levels")).levels.find(({ product }) => product === `1:${gtin}`);
   assert.deepEqual(await level(), { product: `1:${gtin}`, level: 50, packs: 45 });
-  assert.match(await row(page, "Ibuprofen").getByRole("link", { name: "Order" }).getAttribute("href"), /orders\/new\?product=/);
+  assert.match(
+    await row(page, "Ibuprofen").getByRole("link", { name: "Order" }).getAttribute("href"),
+    /orders\/new\?product=/,
+  );
   await checkScreen(page, "stock-levels");
 
   await goTo(page, "/");
   await shows(page, "Packs on hand");
   await shows(page, /packs expire within 90 days/);
   const month = (await asked(node, "/v1/stock/given")).months.at(-1);
-  await page.getByRole("img", { name: `${month.month}: Received ${month.received}, Dispensed ${month.packs}` }).waitFor();
+  await page
+    .getByRole("img", { name: `${month.month}: Received ${month.received}, Dispensed ${month.packs}` })
+    .waitFor();
   await checkScreen(page, "stock-dashboard");
   await page.getByRole("link", { name: /below (its|their) reorder level/ }).click();
   await row(page, "Ibuprofen").getByRole("button", { name: "Change" }).click();
@@ -130,7 +150,9 @@ test("the exported stock is a list that an import knows again", async (t) => {
     await click(page, "Export");
     const body = await saved(page, () => page.getByRole("menuitem", { name }).click());
     const headers = { "content-type": "application/octet-stream", authorization: `Bearer ${node.demo.tokens.qa}` };
-    const { products, refused_rows: refused } = await (await fetch(`${node.url}/v1/import/preview`, { method: "POST", headers, body })).json();
+    const { products, refused_rows: refused } = await (
+      await fetch(`${node.url}/v1/import/preview`, { method: "POST", headers, body })
+    ).json();
     assert.deepEqual([products.known > 0, products.new, refused], [true, 0, 0], name);
   }
 });

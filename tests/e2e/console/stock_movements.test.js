@@ -5,7 +5,16 @@ import { test } from "node:test";
 import { withDemo } from "../demo.js";
 import { asked, checked } from "../staff.js";
 import { checkScreen, choose, click, fill, openConsole, openMenu, row, scan, shows } from "./driver.js";
-import { addCounted, addPacks, addWard, asPharmacist, leaveAndStay, loseResponse, onHand, serialOf } from "./stock_setup.js";
+import {
+  addCounted,
+  addPacks,
+  addWard,
+  asPharmacist,
+  leaveAndStay,
+  loseResponse,
+  onHand,
+  serialOf,
+} from "./stock_setup.js";
 
 let node, browser, ward;
 withDemo(async (here) => {
@@ -44,7 +53,13 @@ test("a nurse moves stock to a ward, and goods-in moves it back", async (t) => {
   await click(page, "Move");
   await shows(page, "2 done · 1 refused");
   await shows(page, "1 scanned");
-  assert.deepEqual([await onHand(node, "MOVE1"), await onHand(node, "MOVE2")], [{ store: 1, [ward]: 2 }, { store: 18, [ward]: 2 }]);
+  assert.deepEqual(
+    [await onHand(node, "MOVE1"), await onHand(node, "MOVE2")],
+    [
+      { store: 1, [ward]: 2 },
+      { store: 18, [ward]: 2 },
+    ],
+  );
   await checkScreen(page, "stock-move-result");
 
   const back = await openConsole(t, browser, node, "goods-in", { path: "/stock/move" });
@@ -56,7 +71,13 @@ test("a nurse moves stock to a ward, and goods-in moves it back", async (t) => {
   await choose(back, "Move to", "Store");
   await click(back, "Move");
   await shows(back, "1 done");
-  assert.deepEqual([await onHand(node, "MOVE1"), await onHand(node, "MOVE2")], [{ store: 2, [ward]: 1 }, { store: 19, [ward]: 1 }]);
+  assert.deepEqual(
+    [await onHand(node, "MOVE1"), await onHand(node, "MOVE2")],
+    [
+      { store: 2, [ward]: 1 },
+      { store: 19, [ward]: 1 },
+    ],
+  );
 });
 
 test("a write-off needs a reason, and is booked once although its responses are lost", async (t) => {
@@ -87,7 +108,10 @@ test("a write-off needs a reason, and is booked once although its responses are 
   await loseResponse(page, "**/v1/stock/write-off");
   await loseResponse(page, "**/v1/packs/destroy*");
   for (const path of ["/v1/stock/write-off", "/v1/packs/destroy"]) {
-    await Promise.all([page.waitForEvent("requestfailed", (request) => request.url().includes(path)), click(page, "Write off")]);
+    await Promise.all([
+      page.waitForEvent("requestfailed", (request) => request.url().includes(path)),
+      click(page, "Write off"),
+    ]);
     await shows(page, "may still have gone through");
   }
   await click(page, "Write off");
@@ -99,7 +123,9 @@ test("a write-off needs a reason, and is booked once although its responses are 
 
 test("goods-in returns packs to a member", async (t) => {
   const { packs } = await addPacks(node, "0950400005012", "BACK1", 2);
-  const supplier = (await asked(node, "/v1/members")).members.find(({ roles, state }) => roles.includes("wholesaler") && state === "admitted");
+  const supplier = (await asked(node, "/v1/members")).members.find(
+    ({ roles, state }) => roles.includes("wholesaler") && state === "admitted",
+  );
   const page = await openConsole(t, browser, node, "goods-in", { path: "/stock/return" });
   await scanAll(page, packs);
   await click(page, `Remove ${serialOf(packs[1])}`);
@@ -115,10 +141,16 @@ test("goods-in returns packs to a member", async (t) => {
 });
 
 test("only recorded packs and counted stock go back to an outside supplier", async (t) => {
-  const { gtin, packs: [registered] } = await addPacks(node, "0950400005013", "OWN1", 1);
+  const {
+    gtin,
+    packs: [registered],
+  } = await addPacks(node, "0950400005013", "OWN1", 1);
   await addCounted(node, gtin, "OUT2", 5);
   const recorded = `]d201${checked("0950400005014")}21OUTSIDE1\u001d10OUT1\u001d17${(new Date().getUTCFullYear() + 2) % 100}0630`;
-  await asPharmacist(node, "/v1/goods-in", { supplier: "County Supplies", lines: [{ code: recorded, medicine: { name_en: "Metformin", name_zh: "二甲双胍", pack_size: "30" } }] });
+  await asPharmacist(node, "/v1/goods-in", {
+    supplier: "County Supplies",
+    lines: [{ code: recorded, medicine: { name_en: "Metformin", name_zh: "二甲双胍", pack_size: "30" } }],
+  });
   const page = await openConsole(t, browser, node, "goods-in", { path: "/stock/return" });
   await scanAll(page, [recorded, registered]);
   await choose(page, "Add a batch", "OUT2", "OUT2");

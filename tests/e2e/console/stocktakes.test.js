@@ -12,7 +12,10 @@ withDemo((here) => ({ node, browser } = here));
 
 test("a nurse counts a ward, and a pharmacist approves the differences", async (t) => {
   const ward = await addWard(node, "Ward 3");
-  const { gtin, packs: [present, offline, missing, misplaced] } = await addPacks(node, "0950400005020", "TAKE1", 4);
+  const {
+    gtin,
+    packs: [present, offline, missing, misplaced],
+  } = await addPacks(node, "0950400005020", "TAKE1", 4);
   await asPharmacist(node, `/v1/packs/ward-issue?site=${ward}`, [present, offline, missing]);
   await addCounted(node, gtin, "TAKE2", 10, { location: "Ward 3" });
 

@@ -11,9 +11,12 @@ import { startEmpty } from "./empty_node.js";
 let node;
 let browser;
 
-withDemo((here) => {
-  ({ node, browser } = here);
-}, { begin: startEmpty });
+withDemo(
+  (here) => {
+    ({ node, browser } = here);
+  },
+  { begin: startEmpty },
+);
 
 test("an administrator sees each warning with its next step, in both languages, until it ends", async (t) => {
   const [ledger, anchor] = ["ledger.redb", "anchor.mpanchor"].map((name) => join(node.data, name));
@@ -27,7 +30,10 @@ test("an administrator sees each warning with its next step, in both languages, 
   await page.getByRole("link", { name: "Disk space is low" }).click();
   await shows(page, /MiB free.+Make room/);
   const { warnings } = await (await fetch(`${node.url}/health/warnings`)).json();
-  assert.deepEqual(warnings.map(({ check }) => check), ["disk", "anchor"]);
+  assert.deepEqual(
+    warnings.map(({ check }) => check),
+    ["disk", "anchor"],
+  );
   assert.equal(await page.locator(".ant-alert-error").count(), 2);
   assert.equal(await page.locator(".ant-alert-success").count(), 0);
   await checkScreen(page, "node-warnings", { widths: [1440, 390] });

@@ -58,9 +58,12 @@ test("the Vue example shows the answer about each code", { timeout: 120_000 }, a
   symlinkSync(join(installed, "vue"), join(project, "node_modules/vue"));
   const codes = ["ok", "dispensed"].map((outcome) => here.node.demo.outcomes[outcome].scan);
   put("Pack.vue", example("vue"));
-  put("vue.js", `import { createApp, h } from "vue";
+  put(
+    "vue.js",
+    `import { createApp, h } from "vue";
     import Pack from "./Pack.vue";
-    createApp(() => ${JSON.stringify(codes)}.map((code) => h(Pack, { key: code, code }))).mount("#vue");`);
+    createApp(() => ${JSON.stringify(codes)}.map((code) => h(Pack, { key: code, code }))).mount("#vue");`,
+  );
   put("index.html", '<!doctype html><div id="vue"></div><script type="module" src="./vue.js"></script>');
   await byVite("vue", join(project, "built"), project);
   const { page, printed } = await opened(context, join(project, "built/vue"));
@@ -71,32 +74,41 @@ test("the Vue example shows the answer about each code", { timeout: 120_000 }, a
   assert.equal(await shown.count(), 2);
 });
 
-test("the React example runs in a new project from Vite's TypeScript template, built and in development", { timeout: 180_000 }, async (context) => {
-  const app = join(project, "react");
-  cpSync(join(installed, "create-vite/template-react-ts"), app, { recursive: true });
-  // The template's dependencies are installed beside this test. Its caches must not go there.
-  mkdirSync(join(app, "node_modules"));
-  for (const name of readdirSync(installed).filter((name) => !/^(\.|@medproof)/.test(name))) symlinkSync(join(installed, name), join(app, "node_modules", name));
-  cpSync(join(installed, "@medproof"), join(app, "node_modules/@medproof"), { recursive: true });
-  cpSync(join(project, "demo.json"), join(app, "src/demo.json"));
-  writeFileSync(join(app, "src/App.tsx"), example("tsx"));
-  execFileSync(process.execPath, [join(installed, "typescript/bin/tsc"), "-b"], { cwd: app, stdio: "inherit" });
+test(
+  "the React example runs in a new project from Vite's TypeScript template, built and in development",
+  { timeout: 180_000 },
+  async (context) => {
+    const app = join(project, "react");
+    cpSync(join(installed, "create-vite/template-react-ts"), app, { recursive: true });
+    // The template's dependencies are installed beside this test. Its caches must not go there.
+    mkdirSync(join(app, "node_modules"));
+    for (const name of readdirSync(installed).filter((name) => !/^(\.|@medproof)/.test(name)))
+      symlinkSync(join(installed, name), join(app, "node_modules", name));
+    cpSync(join(installed, "@medproof"), join(app, "node_modules/@medproof"), { recursive: true });
+    cpSync(join(project, "demo.json"), join(app, "src/demo.json"));
+    writeFileSync(join(app, "src/App.tsx"), example("tsx"));
+    execFileSync(process.execPath, [join(installed, "typescript/bin/tsc"), "-b"], { cwd: app, stdio: "inherit" });
 
-  const options = { root: app, logLevel: "warn", server: { host: "127.0.0.1", port: 0 } };
-  await build(options);
-  const [built, development] = [await serve({ "/": join(app, "dist") }, undefined, { policy: "", fallback: "index.html" }), await createServer(options)];
-  context.after(() => Promise.all([built.close(), development.close()]));
-  await development.listen();
-  for (const url of [built.url, development.resolvedUrls.local[0]]) {
-    const page = await here.browser.newPage();
-    const errors = [];
-    page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
-    await page.goto(url);
-    for (const title of [promised, "Do not buy this pack"]) await page.getByRole("heading", { name: title }).waitFor({ timeout: 60_000 });
-    await page.close();
-    assert.deepEqual(errors, [], url);
-  }
-});
+    const options = { root: app, logLevel: "warn", server: { host: "127.0.0.1", port: 0 } };
+    await build(options);
+    const [built, development] = [
+      await serve({ "/": join(app, "dist") }, undefined, { policy: "", fallback: "index.html" }),
+      await createServer(options),
+    ];
+    context.after(() => Promise.all([built.close(), development.close()]));
+    await development.listen();
+    for (const url of [built.url, development.resolvedUrls.local[0]]) {
+      const page = await here.browser.newPage();
+      const errors = [];
+      page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
+      await page.goto(url);
+      for (const title of [promised, "Do not buy this pack"])
+        await page.getByRole("heading", { name: title }).waitFor({ timeout: 60_000 });
+      await page.close();
+      assert.deepEqual(errors, [], url);
+    }
+  },
+);
 
 for (const name of ["README.md", "README.zh.md"]) {
   const markdown = readFileSync(join(import.meta.dirname, "../../..", name), "utf8");

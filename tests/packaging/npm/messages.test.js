@@ -14,15 +14,23 @@ for (const language of ["en", "zh-Hans"]) {
 
   test(`${language}: every message is in exactly one catalogue, with a severity that its type allows`, () => {
     assert.deepEqual({ ...verifier, ...node }, json(join(folder, `../../core/messages/${language}.json`)));
-    assert.deepEqual(Object.keys(verifier).filter((code) => code in node || /^(cli|node|rules)\./.test(code)), []);
+    assert.deepEqual(
+      Object.keys(verifier).filter((code) => code in node || /^(cli|node|rules)\./.test(code)),
+      [],
+    );
     const severities = new Set(Object.values({ ...verifier, ...node }).map(({ severity }) => severity));
     assert.deepEqual([...severities].sort(), ["bad", "cannot-tell", "note", "ok", "unknown", "warn"]);
   });
 
   test(`${language}: the verifier's catalogue has every code that the vectors expect`, () => {
-    const cases = readdirSync(folder).filter((name) => name.endsWith(".json")).flatMap((name) => json(join(folder, name)).cases);
+    const cases = readdirSync(folder)
+      .filter((name) => name.endsWith(".json"))
+      .flatMap((name) => json(join(folder, name)).cases);
     const codes = new Set(JSON.stringify(cases.map(({ expect }) => expect)).match(/(?<=")[a-z]+(\.[a-z0-9-]+)+(?=")/g));
     assert.ok(codes.has("state.recalled-lot"));
-    assert.deepEqual([...codes].filter((code) => code in node), []);
+    assert.deepEqual(
+      [...codes].filter((code) => code in node),
+      [],
+    );
   });
 }

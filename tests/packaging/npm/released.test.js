@@ -33,7 +33,12 @@ const CHANGES = [
   ["verifier.d.ts", "    historySize(): bigint;\n", "", /Property 'historySize' is missing/],
   ["verifier.d.ts", "strict?: boolean", "strict: boolean", /parseScan/],
   ["verifier.d.ts", "strict?: boolean", "strict?: boolean, added?: string", null],
-  ["flow/checker.d.ts", "    anchor: Uint8Array;\n", "    anchor: Uint8Array;\n    asked: string;\n", /Property 'asked' is missing/],
+  [
+    "flow/checker.d.ts",
+    "    anchor: Uint8Array;\n",
+    "    anchor: Uint8Array;\n    asked: string;\n",
+    /Property 'asked' is missing/,
+  ],
 ];
 
 // Types of which callers make values. All others are answers, which may gain fields.
@@ -86,7 +91,10 @@ for (const release of releases) {
 /** Keeps today's types as those of a release. */
 function record(folder) {
   cpSync(join(today, "dist"), folder, { recursive: true, filter: (path) => !/\.(js|wasm)$/.test(path) });
-  cpSync(join(today, "messages"), join(folder, "messages"), { recursive: true, filter: (path) => !path.endsWith(".json") });
+  cpSync(join(today, "messages"), join(folder, "messages"), {
+    recursive: true,
+    filter: (path) => !path.endsWith(".json"),
+  });
   cpSync(join(today, "package.json"), join(folder, "package.json"));
   for (const name of readdirSync(folder, { recursive: true }).filter((name) => name.endsWith(".d.ts"))) {
     writeFileSync(join(folder, name), readFileSync(join(folder, name), "utf8").replace(PRIVATE, ""));
@@ -121,17 +129,28 @@ function compared(name, number) {
     `export const takes${number}${name}: Takes<${today}, keyof ${old}> = null! as Takes<${old}, unknown>;`,
     `export const words${number}${name}: Words<Tells${number}.${name}, keyof ${old}> = null! as KnownWords<Told${number}.${name}>;`,
   ];
-  if (MADE_BY_CALLERS.includes(name)) lines.push(`export const fields${number}${name}: Fields<${today}> = null! as Fields<${old}>;`);
+  if (MADE_BY_CALLERS.includes(name))
+    lines.push(`export const fields${number}${name}: Fields<${today}> = null! as Fields<${old}>;`);
   return lines;
 }
 
 /** Compiles every program in a folder at once; answers what the compiler says about one of them. */
 function compiled(folder) {
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
-  const compilerOptions = { strict: true, noEmit: true, target: "es2022", module: "nodenext", types: [], lib: ["es2023", "esnext.disposable", "dom", "dom.iterable"] };
+  const compilerOptions = {
+    strict: true,
+    noEmit: true,
+    target: "es2022",
+    module: "nodenext",
+    types: [],
+    lib: ["es2023", "esnext.disposable", "dom", "dom.iterable"],
+  };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions, include: ["*/compared.ts"] }));
   const compiler = join(process.env.MEDPROOF_TOOLS_NODE, "typescript/bin/tsc");
-  const { stdout, stderr, status } = spawnSync(process.execPath, [compiler, "--pretty", "false", "-p", folder], { cwd: folder, encoding: "utf8" });
+  const { stdout, stderr, status } = spawnSync(process.execPath, [compiler, "--pretty", "false", "-p", folder], {
+    cwd: folder,
+    encoding: "utf8",
+  });
   const errors = stdout.split(/\n(?=\S)/);
   assert.ok(status === 0 || errors.some((error) => /^(change-\d+|today)\//.test(error)), `${stdout}${stderr}`);
   return (name) => errors.filter((error) => error.startsWith(`${name}/`)).join("\n");
@@ -148,7 +167,10 @@ function plain(from, to) {
       .replace(PRIVATE, "")
       .replace("@medproof/verify/explain", `./${relative(dirname(name), "explain.js")}`)
       .replace(/^export declare function (\w+)(.*);$/gm, 'export declare const $1: { call$2 }["call"];');
-    for (const [kind, text] of [["words", seen], ["shape", seen.replace(/"[^"\n]+"(?: \| "[^"\n]+")+/g, "string")]]) {
+    for (const [kind, text] of [
+      ["words", seen],
+      ["shape", seen.replace(/"[^"\n]+"(?: \| "[^"\n]+")+/g, "string")],
+    ]) {
       mkdirSync(dirname(join(to, kind, name)), { recursive: true });
       writeFileSync(join(to, kind, name), text);
     }

@@ -9,7 +9,12 @@ async function fetchCatalogue(language: Language): Promise<Catalogue> {
   return { ...verifier, ...((await node.json()) as Catalogue) };
 }
 
-const options = (language: Language) => ({ queryKey: ["catalogue", language], queryFn: () => fetchCatalogue(language), staleTime: "static" as const, gcTime: Infinity });
+const options = (language: Language) => ({
+  queryKey: ["catalogue", language],
+  queryFn: () => fetchCatalogue(language),
+  staleTime: "static" as const,
+  gcTime: Infinity,
+});
 
 /** Queries the verifier's and the node's messages in the user's language. */
 export const useCatalogueQuery = (): UseQueryResult<Catalogue> => useQuery(options(useLanguage()));

@@ -28,7 +28,8 @@ export function request(path: string, init: RequestInit = {}): Promise<Response>
 }
 
 /** Returns true if the node warns that a contract quarantined some of the request's packs. */
-export const hasQuarantined = ({ headers }: Response): boolean => (headers.get("medproof-warning") ?? "").split(/,\s*/).includes("quarantined-by-contract");
+export const hasQuarantined = ({ headers }: Response): boolean =>
+  (headers.get("medproof-warning") ?? "").split(/,\s*/).includes("quarantined-by-contract");
 
 /** Dispatches `unauthorized` when the node no longer accepts the token, and `quarantined` when a contract quarantines packs. */
 export const apiEvents = new EventTarget();
@@ -52,14 +53,16 @@ async function send(request: Request): Promise<Response> {
   } catch (error) {
     if (change && error instanceof Refusal && error.isFinal) pendingKeys.delete(change);
     const isCurrentToken = !isLogin && token !== null && token === tokenStore.get();
-    if (isCurrentToken && error instanceof Refusal && error.status === 401) apiEvents.dispatchEvent(new Event("unauthorized"));
+    if (isCurrentToken && error instanceof Refusal && error.status === 401)
+      apiEvents.dispatchEvent(new Event("unauthorized"));
     throw error;
   }
 }
 
 /** Adds a key to a change that has none, and returns the change's entry in `pendingKeys`. */
 async function addIdempotencyKey(request: Request, pathname: string): Promise<string | undefined> {
-  if (request.method !== "POST" || request.headers.has(KEY_HEADER) || !(await takesIdempotencyKey(pathname))) return undefined;
+  if (request.method !== "POST" || request.headers.has(KEY_HEADER) || !(await takesIdempotencyKey(pathname)))
+    return undefined;
   const change = `${request.url}\n${await request.clone().text()}`;
   const key = pendingKeys.get(change) ?? randomKey();
   pendingKeys.set(change, key);
@@ -69,7 +72,9 @@ async function addIdempotencyKey(request: Request, pathname: string): Promise<st
 
 async function fetchWhole(request: Request): Promise<Response> {
   const isChange = request.headers.has(KEY_HEADER) || ["PUT", "DELETE"].includes(request.method);
-  const hasFiles = request.headers.get("content-type") === "application/octet-stream" || FILE_OPERATIONS.includes(`${request.method} ${new URL(request.url).pathname}`);
+  const hasFiles =
+    request.headers.get("content-type") === "application/octet-stream" ||
+    FILE_OPERATIONS.includes(`${request.method} ${new URL(request.url).pathname}`);
   const timeout = hasFiles ? FILE_TIMEOUT_MS : TIMEOUT_MS;
   let response: Response;
   try {

@@ -3,7 +3,11 @@ import { request } from "./client.js";
 
 /** Uploads a file and returns the JSON response. The node detects the file's format. */
 export async function uploadFile<T>(path: string, file: Blob): Promise<T> {
-  const response = await request(path, { method: "POST", body: file, headers: { "content-type": "application/octet-stream" } });
+  const response = await request(path, {
+    method: "POST",
+    body: file,
+    headers: { "content-type": "application/octet-stream" },
+  });
   return (await response.json()) as T;
 }
 

@@ -6,7 +6,9 @@ import type { paths } from "./schema.js";
 type Method = "get" | "post" | "put" | "delete";
 
 /** An operation of the API, such as `post /v1/dispensings`. */
-export type Operation = { [P in keyof paths]: { [M in Method]: paths[P] extends Record<M, object> ? `${M} ${P}` : never }[Method] }[keyof paths];
+export type Operation = {
+  [P in keyof paths]: { [M in Method]: paths[P] extends Record<M, object> ? `${M} ${P}` : never }[Method];
+}[keyof paths];
 
 /** The parts of an OpenAPI operation that the console reads. */
 export interface OperationInfo {
@@ -32,8 +34,12 @@ export async function takesIdempotencyKey(pathname: string): Promise<boolean> {
   const segments = decodeURI(pathname).split("/");
   const matches = (template: string): boolean => {
     const parts = template.split("/");
-    return parts.length === segments.length && parts.every((part, index) => part.startsWith("{") || part === segments[index]);
+    return (
+      parts.length === segments.length && parts.every((part, index) => part.startsWith("{") || part === segments[index])
+    );
   };
-  const operation = operations[pathname]?.["post"] ?? Object.entries(operations).find(([path, methods]) => methods["post"] && matches(path))?.[1]["post"];
+  const operation =
+    operations[pathname]?.["post"] ??
+    Object.entries(operations).find(([path, methods]) => methods["post"] && matches(path))?.[1]["post"];
   return operation?.parameters?.some(({ name }) => name === "Idempotency-Key") ?? false;
 }

@@ -8,7 +8,10 @@ import { api, body, type Schema } from "./client.js";
 /** The cache. Every mutation reloads the queries on screen, unless it sets `meta: { skipReload: true }`. */
 export const queryClient: QueryClient = new QueryClient({
   // The node is on the local network, so the browser's opinion of being offline does not matter.
-  defaultOptions: { queries: { retry: false, networkMode: "always", refetchOnWindowFocus: false }, mutations: { networkMode: "always" } },
+  defaultOptions: {
+    queries: { retry: false, networkMode: "always", refetchOnWindowFocus: false },
+    mutations: { networkMode: "always" },
+  },
   mutationCache: new MutationCache({
     onSettled: (_data, _error, _variables, _result, mutation) => {
       if (!mutation.meta?.["skipReload"]) void queryClient.invalidateQueries();
@@ -20,15 +23,22 @@ export const queryClient: QueryClient = new QueryClient({
 export const productCode = (product: string): string => product.replace(/^\d+:/, "");
 
 /** Returns the name of a member or medicine in `language`, or in the other language if that is missing. */
-export function localName({ name_en: english, name_zh: chinese }: { name_en?: string | null; name_zh?: string | null }, language: Language): string {
+export function localName(
+  { name_en: english, name_zh: chinese }: { name_en?: string | null; name_zh?: string | null },
+  language: Language,
+): string {
   return printable((language === "en" ? english || chinese : chinese || english) ?? "");
 }
 
 /** Returns a contract's text in `language`. */
-export const localText = ({ en, zh }: Schema<"BilingualText">, language: Language): string => localName({ name_en: en, name_zh: zh }, language);
+export const localText = ({ en, zh }: Schema<"BilingualText">, language: Language): string =>
+  localName({ name_en: en, name_zh: zh }, language);
 
 /** Returns a medicine's name and strength, or its code if it has no name. */
-export function medicineName({ info, product }: Pick<Schema<"Medicine">, "info" | "product">, language: Language): string {
+export function medicineName(
+  { info, product }: Pick<Schema<"Medicine">, "info" | "product">,
+  language: Language,
+): string {
   return info ? printable(`${localName(info, language)} ${info.strength}`.trim()) : productCode(product);
 }
 
@@ -38,16 +48,25 @@ export async function loadMedicines(products: Iterable<string>): Promise<Map<str
   const codes = [...new Set(products)].filter((product) => /^\d+:[\w.-]{1,40}$/.test(product));
   const requests = [];
   for (let start = 0; start < codes.length; start += MAX_CODES) {
-    requests.push(body(api.GET("/v1/medicines", { params: { query: { codes: codes.slice(start, start + MAX_CODES).join(",") } } })));
+    requests.push(
+      body(api.GET("/v1/medicines", { params: { query: { codes: codes.slice(start, start + MAX_CODES).join(",") } } })),
+    );
   }
-  return new Map((await Promise.all(requests)).flatMap(({ medicines }) => medicines).map((medicine) => [medicine.product, medicine]));
+  return new Map(
+    (await Promise.all(requests)).flatMap(({ medicines }) => medicines).map((medicine) => [medicine.product, medicine]),
+  );
 }
 
 /** Returns a function that names the given products. It returns the code until the names have loaded. */
 export function useMedicineNames(products: Iterable<string>): (product: string) => string {
   const language = useLanguage();
   const codes = [...new Set(products)].toSorted();
-  const { data } = useQuery({ queryKey: ["medicine-names", codes], queryFn: () => loadMedicines(codes), placeholderData: (previous) => previous, staleTime: STALE_MS });
+  const { data } = useQuery({
+    queryKey: ["medicine-names", codes],
+    queryFn: () => loadMedicines(codes),
+    placeholderData: (previous) => previous,
+    staleTime: STALE_MS,
+  });
   return (product) => {
     const medicine = data?.get(product);
     return medicine ? medicineName(medicine, language) : productCode(product);
@@ -56,7 +75,11 @@ export function useMedicineNames(products: Iterable<string>): (product: string) 
 
 /** Queries all members. */
 export function useMembers(): UseQueryResult<Schema<"Member">[]> {
-  return useQuery({ queryKey: ["members"], queryFn: async () => (await body(api.GET("/v1/members"))).members, staleTime: STALE_MS });
+  return useQuery({
+    queryKey: ["members"],
+    queryFn: async () => (await body(api.GET("/v1/members"))).members,
+    staleTime: STALE_MS,
+  });
 }
 
 /** Returns a function that names members by their number. */
@@ -71,7 +94,11 @@ export function useMemberNames(): (member: number) => string {
 
 /** Queries the wards of the user's organisation. */
 export function useWards(): UseQueryResult<Schema<"Ward">[]> {
-  return useQuery({ queryKey: ["wards"], queryFn: async () => (await body(api.GET("/v1/wards"))).wards, staleTime: STALE_MS });
+  return useQuery({
+    queryKey: ["wards"],
+    queryFn: async () => (await body(api.GET("/v1/wards"))).wards,
+    staleTime: STALE_MS,
+  });
 }
 
 const MAX_CODES = 100;

@@ -20,7 +20,11 @@ export function Login({ isExpired, error }: { isExpired: boolean; error: unknown
   const t = useMessages(MESSAGES);
   const [form] = Form.useForm<{ name: string; password: string }>();
   const meta = { skipReload: true };
-  const login = useMutation({ mutationFn: (credentials: Schema<"Login">) => session.login(credentials), gcTime: 0, meta });
+  const login = useMutation({
+    mutationFn: (credentials: Schema<"Login">) => session.login(credentials),
+    gcTime: 0,
+    meta,
+  });
   const provider = useMutation({ mutationFn: redirectToProvider, meta });
   const ways = useQuery({ queryKey: ["login-ways"], queryFn: () => body(api.GET("/v1/login/openid")) });
   const demo = useQuery({ queryKey: ["role-picker"], queryFn: hasRolePicker });
@@ -34,7 +38,13 @@ export function Login({ isExpired, error }: { isExpired: boolean; error: unknown
         {isExpired && <Alert type="info" showIcon title={t("expired")} />}
         <ErrorAlert error={login.error ?? provider.error ?? (login.isIdle ? error : undefined)} />
         <Card>
-          <Form form={form} name="login" layout="vertical" requiredMark={false} onFinish={({ name, password }) => login.mutate({ name: name.trim(), password })}>
+          <Form
+            form={form}
+            name="login"
+            layout="vertical"
+            requiredMark={false}
+            onFinish={({ name, password }) => login.mutate({ name: name.trim(), password })}
+          >
             <Form.Item name="name" label={t("name")} rules={[{ required: true, whitespace: true }]}>
               <Input autoFocus autoComplete="username" autoCapitalize="off" />
             </Form.Item>
@@ -42,7 +52,9 @@ export function Login({ isExpired, error }: { isExpired: boolean; error: unknown
               <Input type="password" autoComplete="current-password" />
             </Form.Item>
             <Flex vertical gap="middle">
-              <Button type="primary" htmlType="submit" loading={login.isPending}>{t("login")}</Button>
+              <Button type="primary" htmlType="submit" loading={login.isPending}>
+                {t("login")}
+              </Button>
               {ways.data?.openid && <Button onClick={() => provider.mutate()}>{t("provider")}</Button>}
               <span className="secondary">{t("badge")}</span>
               {demo.data && <a href="/">{t("demo")}</a>}
@@ -58,9 +70,14 @@ export function Login({ isExpired, error }: { isExpired: boolean; error: unknown
 
 function LinkForm(): ReactNode {
   const t = useMessages(MESSAGES);
-  const validator = (_: unknown, link = ""): Promise<void> => (parseToken(link) ? Promise.resolve() : Promise.reject(new Error(t("linkInvalid"))));
+  const validator = (_: unknown, link = ""): Promise<void> =>
+    parseToken(link) ? Promise.resolve() : Promise.reject(new Error(t("linkInvalid")));
   return (
-    <Form name="link" layout="vertical" onFinish={({ link }: { link: string }) => session.loginWithToken(parseToken(link) ?? "")}>
+    <Form
+      name="link"
+      layout="vertical"
+      onFinish={({ link }: { link: string }) => session.loginWithToken(parseToken(link) ?? "")}
+    >
       <p>{t("firstAccount")}</p>
       <Form.Item name="link" label={t("link")} extra={t("linkHint")} rules={[{ validator }]}>
         <Input autoComplete="off" />

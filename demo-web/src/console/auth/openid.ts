@@ -10,7 +10,9 @@ const expectedState = new TabMemory("medproof-login-service");
 
 /** Redirects to the provider. */
 export async function redirectToProvider(): Promise<void> {
-  const { address, state } = await body(api.POST("/v1/login/openid", { body: { back: location.origin + location.pathname } }));
+  const { address, state } = await body(
+    api.POST("/v1/login/openid", { body: { back: location.origin + location.pathname } }),
+  );
   expectedState.set(state);
   location.assign(address);
 }
@@ -29,7 +31,12 @@ export function takeProviderResponse(): { code: string; state: string } | undefi
   const error = [query.get("error"), query.get("error_description")].filter(Boolean).join(": ");
   if (code !== null && !error) return { code, state };
   const detail = error.replace(/\p{C}/gu, " ").slice(0, MAX_ERROR_LENGTH);
-  throw new Refusal(403, { code: "access.login-service", title: translate(MESSAGES.providerRefused, currentLanguage()), detail, next: "" });
+  throw new Refusal(403, {
+    code: "access.login-service",
+    title: translate(MESSAGES.providerRefused, currentLanguage()),
+    detail,
+    next: "",
+  });
 }
 
 const MAX_ERROR_LENGTH = 300;

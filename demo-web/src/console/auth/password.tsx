@@ -28,11 +28,19 @@ export function NewPasswordFields(): ReactNode {
 export function PasswordDialog({ onClose }: { onClose: () => void }): ReactNode {
   const t = useMessages(MESSAGES);
   const { subject } = useUser();
-  const change = ({ password, chosen }: { password: string; chosen: string }): Promise<void> => session.changePassword(subject, password, chosen);
+  const change = ({ password, chosen }: { password: string; chosen: string }): Promise<void> =>
+    session.changePassword(subject, password, chosen);
   const close = (): void => (session.state().hasInitialPassword ? session.logout() : onClose());
   const isRequired = session.state().hasInitialPassword;
   return (
-    <FormDialog title={t("changePassword")} submitLabel={t("changePassword")} {...(isRequired && { cancelLabel: t("logout") })} success={t("passwordChanged")} onSubmit={change} onClose={close}>
+    <FormDialog
+      title={t("changePassword")}
+      submitLabel={t("changePassword")}
+      {...(isRequired && { cancelLabel: t("logout") })}
+      success={t("passwordChanged")}
+      onSubmit={change}
+      onClose={close}
+    >
       {isRequired && <Alert className="spaced" type="warning" showIcon title={t("initialPassword")} />}
       <Form.Item name="password" label={t("oldPassword")} rules={[{ required: true }]}>
         <Input type="password" autoComplete="current-password" />

@@ -89,7 +89,8 @@ class Session {
   }
 
   #listen(): void {
-    for (const type of ["keydown", "pointerdown"]) addEventListener(type, () => this.#noteActivity(), { capture: true, passive: true });
+    for (const type of ["keydown", "pointerdown"])
+      addEventListener(type, () => this.#noteActivity(), { capture: true, passive: true });
     addEventListener("popstate", (event) => {
       if (!this.#takeLink()) return;
       event.stopImmediatePropagation();
@@ -124,7 +125,8 @@ class Session {
 
   #receive(message: TabMessage): void {
     const [token, renewal] = [tokenStore.get(), this.#renewal.get()];
-    if (message.type === "request" && token !== null && renewal !== null && !this.#isIdle) this.#post({ type: "session", token, renewal });
+    if (message.type === "request" && token !== null && renewal !== null && !this.#isIdle)
+      this.#post({ type: "session", token, renewal });
     if (message.type === "logout" && renewal !== null) this.#end("none");
     if (message.type === "session" && (token === null || message.replaces === renewal)) {
       this.#save(message);
@@ -145,9 +147,11 @@ class Session {
   }
 
   async #renew(renewal: string): Promise<void> {
-    const renewed = await body(api.POST("/v1/login/renew", { body: { renewal, end: false } })).catch((error: unknown) => {
-      if (!(error instanceof Refusal && error.status === 401)) throw error;
-    });
+    const renewed = await body(api.POST("/v1/login/renew", { body: { renewal, end: false } })).catch(
+      (error: unknown) => {
+        if (!(error instanceof Refusal && error.status === 401)) throw error;
+      },
+    );
     // The user may have logged out or in meanwhile.
     if (this.#renewal.get() !== renewal) return;
     if (renewed) this.#store(renewed);

@@ -12,11 +12,17 @@ export interface User extends Schema<"Me"> {
 /** Loads the user of the current token. */
 export async function loadUser(): Promise<User> {
   const [me, operations] = await Promise.all([body(api.GET("/v1/me")), loadOperations()]);
-  const allows = (listed: string[] | undefined, own: (string | null)[]): boolean => !listed?.length || listed.some((name) => own.includes(name));
+  const allows = (listed: string[] | undefined, own: (string | null)[]): boolean =>
+    !listed?.length || listed.some((name) => own.includes(name));
   const may = (operation: Operation): boolean => {
     const [method = "", path = ""] = operation.split(" ");
     const info = operations[path]?.[method];
-    return info !== undefined && allows(info["x-staff-roles"], me.roles) && allows(info["x-member-roles"], me.member_roles) && allows(info["x-purposes"], [me.purpose]);
+    return (
+      info !== undefined &&
+      allows(info["x-staff-roles"], me.roles) &&
+      allows(info["x-member-roles"], me.member_roles) &&
+      allows(info["x-purposes"], [me.purpose])
+    );
   };
   return { ...me, may };
 }

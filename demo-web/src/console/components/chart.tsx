@@ -1,7 +1,31 @@
-import { BarController, BarElement, CategoryScale, Chart as ChartJs, type ChartConfiguration, Filler, Legend, LinearScale, LineController, LineElement, PointElement, Tooltip } from "chart.js";
+import {
+  BarController,
+  BarElement,
+  CategoryScale,
+  Chart as ChartJs,
+  type ChartConfiguration,
+  Filler,
+  Legend,
+  LinearScale,
+  LineController,
+  LineElement,
+  PointElement,
+  Tooltip,
+} from "chart.js";
 import { type ReactNode, useEffect, useRef } from "react";
 
-ChartJs.register(BarController, BarElement, CategoryScale, Filler, Legend, LinearScale, LineController, LineElement, PointElement, Tooltip);
+ChartJs.register(
+  BarController,
+  BarElement,
+  CategoryScale,
+  Filler,
+  Legend,
+  LinearScale,
+  LineController,
+  LineElement,
+  PointElement,
+  Tooltip,
+);
 Object.assign(ChartJs.defaults, { animation: false, maintainAspectRatio: false });
 
 /** A bar or line chart. `label` states its content for screen readers. Memoise `config`, or each render redraws it. */
@@ -11,5 +35,9 @@ export function Chart({ label, config }: { label: string; config: ChartConfigura
     const chart = canvas.current && new ChartJs(canvas.current, config);
     return () => chart?.destroy();
   }, [config]);
-  return <div className="chart"><canvas ref={canvas} role="img" aria-label={label} /></div>;
+  return (
+    <div className="chart">
+      <canvas ref={canvas} role="img" aria-label={label} />
+    </div>
+  );
 }

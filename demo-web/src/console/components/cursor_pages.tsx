@@ -26,9 +26,17 @@ export function useFilters(): [URLSearchParams, (changes: Record<string, string 
 }
 
 /** Queries the page that the address names. With `refreshMs`, the first page stays up to date. */
-export function useCursorPage<Row>(key: unknown[], load: Load<Row>, refreshMs?: number): UseQueryResult<CursorPage<Row>> {
+export function useCursorPage<Row>(
+  key: unknown[],
+  load: Load<Row>,
+  refreshMs?: number,
+): UseQueryResult<CursorPage<Row>> {
   const before = useCursors().at(-1);
-  return useQuery({ queryKey: [...key, before], queryFn: ({ signal }) => fill(load, before, signal), refetchInterval: before === undefined && (refreshMs ?? false) });
+  return useQuery({
+    queryKey: [...key, before],
+    queryFn: ({ signal }) => fill(load, before, signal),
+    refetchInterval: before === undefined && (refreshMs ?? false),
+  });
 }
 
 /** The buttons for the newer and the older page. */
@@ -40,8 +48,12 @@ export function CursorPager({ next }: { next: number | null }): ReactNode {
   if (cursors.length === 0 && next === null) return null;
   return (
     <Flex justify="end" gap="small">
-      <Button disabled={cursors.length === 0} onClick={() => open(cursors.slice(0, -1))}>{t("newer")}</Button>
-      <Button disabled={next === null} onClick={() => open([...cursors, next])}>{t("older")}</Button>
+      <Button disabled={cursors.length === 0} onClick={() => open(cursors.slice(0, -1))}>
+        {t("newer")}
+      </Button>
+      <Button disabled={next === null} onClick={() => open([...cursors, next])}>
+        {t("older")}
+      </Button>
     </Flex>
   );
 }

@@ -49,8 +49,19 @@ export function DataTable<Row extends object>(props: DataTableProps<Row>): React
     <Flex vertical gap="small">
       {(toolbar || hasFilter) && (
         <Flex justify="space-between" align="center" gap="small" wrap>
-          <Flex gap="small" align="center" wrap className="toolbar">{toolbar}</Flex>
-          {hasFilter && <Input className="table-filter" prefix={<SearchOutlined aria-hidden />} aria-label={t("filter")} placeholder={t("filter")} value={filter} onChange={({ target }) => setFilter(target.value)} />}
+          <Flex gap="small" align="center" wrap className="toolbar">
+            {toolbar}
+          </Flex>
+          {hasFilter && (
+            <Input
+              className="table-filter"
+              prefix={<SearchOutlined aria-hidden />}
+              aria-label={t("filter")}
+              placeholder={t("filter")}
+              value={filter}
+              onChange={({ target }) => setFilter(target.value)}
+            />
+          )}
         </Flex>
       )}
       <div className="table-scroll" tabIndex={0}>
@@ -61,7 +72,12 @@ export function DataTable<Row extends object>(props: DataTableProps<Row>): React
           columns={columns.map((column, index) => toAntColumn(column, index, collator))}
           locale={{ emptyText: rows.length > 0 ? t("noMatch") : empty }}
           showSorterTooltip={false}
-          pagination={{ pageSize, hideOnSinglePage: true, showSizeChanger: false, showTotal: (count) => t("total", { count }) }}
+          pagination={{
+            pageSize,
+            hideOnSinglePage: true,
+            showSizeChanger: false,
+            showTotal: (count) => t("total", { count }),
+          }}
           {...tableProps}
         />
       </div>
@@ -73,7 +89,11 @@ export function DataTable<Row extends object>(props: DataTableProps<Row>): React
 /** Ignores case and the full-width characters of Chinese input methods. */
 const fold = (text: string): string => text.normalize("NFKC").toLowerCase();
 
-function toAntColumn<Row>({ title, value, render, align, width }: Column<Row>, key: number, collator: Intl.Collator): TableColumnType<Row> {
+function toAntColumn<Row>(
+  { title, value, render, align, width }: Column<Row>,
+  key: number,
+  collator: Intl.Collator,
+): TableColumnType<Row> {
   const show = (row: Row): ReactNode => {
     const cell = value?.(row) ?? "";
     return typeof cell === "number" ? formatNumber(cell) : printable(cell);
@@ -82,5 +102,12 @@ function toAntColumn<Row>({ title, value, render, align, width }: Column<Row>, k
     const [a, b] = [value?.(first) ?? "", value?.(second) ?? ""];
     return typeof a === "number" && typeof b === "number" ? a - b : collator.compare(String(a), String(b));
   };
-  return { key, title, render: (_: unknown, row: Row) => (render ?? show)(row), ...(value && { sorter }), ...(align && { align }), ...(width && { width }) };
+  return {
+    key,
+    title,
+    render: (_: unknown, row: Row) => (render ?? show)(row),
+    ...(value && { sorter }),
+    ...(align && { align }),
+    ...(width && { width }),
+  };
 }

@@ -22,7 +22,11 @@ export function Code({ children }: { children: string }): ReactNode {
 
 /** A link to a batch's page. */
 export function BatchLink({ product, lot }: { product: string; lot: string }): ReactNode {
-  return <Link to={paths.batch(product, lot)}><Code>{lot}</Code></Link>;
+  return (
+    <Link to={paths.batch(product, lot)}>
+      <Code>{lot}</Code>
+    </Link>
+  );
 }
 
 /** A link that looks like a button. */
@@ -31,7 +35,17 @@ export function LinkButton({ to, ...props }: { to: string } & ButtonProps): Reac
 }
 
 /** A figure on the dashboard, which links to its list. */
-export function Figure({ label, value, detail, to }: { label: string; value: number | string; detail?: string; to: string }): ReactNode {
+export function Figure({
+  label,
+  value,
+  detail,
+  to,
+}: {
+  label: string;
+  value: number | string;
+  detail?: string;
+  to: string;
+}): ReactNode {
   return (
     <Card size="small">
       <Link to={to} className="figure">

@@ -20,7 +20,8 @@ export function describeError(error: unknown, language: Language): { title: stri
     return { title: printable(title), detail: printable([detail, next].filter(Boolean).join(" ")) };
   }
   if (error instanceof Silence && error.isChange) return { title: t("noResponse"), detail: t("maybeDone") };
-  if (error instanceof Refusal || error instanceof Silence) return { title: t("noResponse"), detail: t("checkConnection") };
+  if (error instanceof Refusal || error instanceof Silence)
+    return { title: t("noResponse"), detail: t("checkConnection") };
   return { title: t("pageError"), detail: t("reload") };
 }
 
@@ -30,13 +31,33 @@ export function ErrorAlert({ error, onRetry }: { error: unknown; onRetry?: () =>
   const t = useMessages(COMMON);
   if (!error) return null;
   const { title, detail } = describeError(error, language);
-  return <Alert className="error-alert" type="error" showIcon title={title} description={detail || undefined} action={onRetry && <Button onClick={onRetry}>{t("retry")}</Button>} />;
+  return (
+    <Alert
+      className="error-alert"
+      type="error"
+      showIcon
+      title={title}
+      description={detail || undefined}
+      action={onRetry && <Button onClick={onRetry}>{t("retry")}</Button>}
+    />
+  );
 }
 
 /** Renders a query's data. Shows the error instead if the last request failed, so that old data is not taken as current. */
-export function Loaded<T>({ query, children }: { query: UseQueryResult<T> | UseInfiniteQueryResult<T>; children: (data: T) => ReactNode }): ReactNode {
+export function Loaded<T>({
+  query,
+  children,
+}: {
+  query: UseQueryResult<T> | UseInfiniteQueryResult<T>;
+  children: (data: T) => ReactNode;
+}): ReactNode {
   const t = useMessages(COMMON);
   if (query.isError) return <ErrorAlert error={query.error} onRetry={() => void query.refetch()} />;
-  if (query.isPending) return <div role="status" aria-busy aria-label={t("loading")}><Skeleton title={false} /></div>;
+  if (query.isPending)
+    return (
+      <div role="status" aria-busy aria-label={t("loading")}>
+        <Skeleton title={false} />
+      </div>
+    );
   return children(query.data);
 }

@@ -20,7 +20,15 @@ interface ControlProps<Value> {
 }
 
 /** A field for typing a code that does not scan. Pass the same handler to `useScanner`. */
-export function CodeInput({ label, submitLabel, onCode }: { label?: string; submitLabel?: string; onCode: (code: string) => void }): ReactNode {
+export function CodeInput({
+  label,
+  submitLabel,
+  onCode,
+}: {
+  label?: string;
+  submitLabel?: string;
+  onCode: (code: string) => void;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const [text, setText] = useState("");
   const submit = (): void => {
@@ -29,8 +37,15 @@ export function CodeInput({ label, submitLabel, onCode }: { label?: string; subm
   };
   return (
     <Space.Compact block size="large">
-      <Input prefix={<ScanOutlined aria-hidden />} aria-label={label ?? t("scanOrType")} placeholder={label ?? t("scanOrType")} autoComplete="off"
-        value={text} onChange={({ target }) => setText(target.value)} onPressEnter={(event) => (event.preventDefault(), submit())} />
+      <Input
+        prefix={<ScanOutlined aria-hidden />}
+        aria-label={label ?? t("scanOrType")}
+        placeholder={label ?? t("scanOrType")}
+        autoComplete="off"
+        value={text}
+        onChange={({ target }) => setText(target.value)}
+        onPressEnter={(event) => (event.preventDefault(), submit())}
+      />
       <Button onClick={submit}>{submitLabel ?? t("add")}</Button>
     </Space.Compact>
   );
@@ -46,24 +61,51 @@ export function MedicinesSelect(props: ControlProps<string[]>): ReactNode {
   return <Select<string[]> {...props} mode="multiple" {...useMedicineSearch(props.value ?? [])} />;
 }
 
-function useMedicineSearch(chosen: string[]): Pick<SelectProps, "showSearch" | "placeholder" | "options" | "loading" | "labelRender" | "notFoundContent"> {
+function useMedicineSearch(
+  chosen: string[],
+): Pick<SelectProps, "showSearch" | "placeholder" | "options" | "loading" | "labelRender" | "notFoundContent"> {
   const t = useMessages(MESSAGES);
   const language = useLanguage();
   const [text, setText] = useState("");
   const nameOf = useMedicineNames(chosen);
-  const found = useQuery({ queryKey: ["medicine-options", text], queryFn: () => body(api.GET("/v1/medicines", { params: { query: { q: text } } })) });
-  const options = found.data?.medicines.map((medicine) => ({ value: medicine.product, label: `${medicineName(medicine, language)} · ${productCode(medicine.product)}` }));
+  const found = useQuery({
+    queryKey: ["medicine-options", text],
+    queryFn: () => body(api.GET("/v1/medicines", { params: { query: { q: text } } })),
+  });
+  const options = found.data?.medicines.map((medicine) => ({
+    value: medicine.product,
+    label: `${medicineName(medicine, language)} · ${productCode(medicine.product)}`,
+  }));
   return {
-    showSearch: { filterOption: false, onSearch: setText }, placeholder: t("searchMedicine"), options: options ?? [], loading: found.isFetching,
-    labelRender: ({ value }) => nameOf(String(value)), notFoundContent: found.error ? describeError(found.error, language).title : undefined,
+    showSearch: { filterOption: false, onSearch: setText },
+    placeholder: t("searchMedicine"),
+    options: options ?? [],
+    loading: found.isFetching,
+    labelRender: ({ value }) => nameOf(String(value)),
+    notFoundContent: found.error ? describeError(found.error, language).title : undefined,
   };
 }
 
 /** Chooses an admitted member for which `filter` is true, by its name in either language. */
-export function MemberSelect({ filter, ...props }: ControlProps<number> & { filter?: (member: Schema<"Member">) => boolean }): ReactNode {
+export function MemberSelect({
+  filter,
+  ...props
+}: ControlProps<number> & { filter?: (member: Schema<"Member">) => boolean }): ReactNode {
   const language = useLanguage();
   const members = useMembers();
-  const options = (members.data ?? []).filter((member) => member.state === "admitted" && (filter?.(member) ?? true))
-    .map((member) => ({ value: member.member, label: localName(member, language), names: `${member.name_en} ${member.name_zh}` }));
-  return <Select<number> {...props} showSearch={{ optionFilterProp: "names" }} options={options} loading={members.isPending} />;
+  const options = (members.data ?? [])
+    .filter((member) => member.state === "admitted" && (filter?.(member) ?? true))
+    .map((member) => ({
+      value: member.member,
+      label: localName(member, language),
+      names: `${member.name_en} ${member.name_zh}`,
+    }));
+  return (
+    <Select<number>
+      {...props}
+      showSearch={{ optionFilterProp: "names" }}
+      options={options}
+      loading={members.isPending}
+    />
+  );
 }

@@ -31,7 +31,19 @@ interface FormDialogProps<Values> {
 
 /** A form or confirmation in a dialog. Render it only while it is open. */
 export function FormDialog<Values extends object>(props: FormDialogProps<Values>): ReactNode {
-  const { title, submitLabel, cancelLabel, isDangerous = false, initialValues = {}, width = 520, onSubmit, success, onScan, onClose, children } = props;
+  const {
+    title,
+    submitLabel,
+    cancelLabel,
+    isDangerous = false,
+    initialValues = {},
+    width = 520,
+    onSubmit,
+    success,
+    onScan,
+    onClose,
+    children,
+  } = props;
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const { message } = App.useApp();
   const [form] = Form.useForm<Values>(props.form);
@@ -68,15 +80,34 @@ export function FormDialog<Values extends object>(props: FormDialogProps<Values>
   };
   useScanner(onScan ?? refuseScan, "dialog");
   return (
-    <Modal open title={title} width={width} footer={null} mask={{ closable: false }} onCancel={() => !submit.isPending && onClose()}>
-      <Form form={form} name={useId()} layout="vertical" initialValues={initialValues} onValuesChange={change} onFinish={finish} clearOnDestroy>
+    <Modal
+      open
+      title={title}
+      width={width}
+      footer={null}
+      mask={{ closable: false }}
+      onCancel={() => !submit.isPending && onClose()}
+    >
+      <Form
+        form={form}
+        name={useId()}
+        layout="vertical"
+        initialValues={initialValues}
+        onValuesChange={change}
+        onFinish={finish}
+        clearOnDestroy
+      >
         {children}
         {objections.length > 0 && <OverrideFields objections={objections} />}
         <Flex vertical gap="middle">
           <ErrorAlert error={objectionsOf(submit.error).length === 0 && submit.error} />
           <Flex justify="end" gap="small" wrap>
-            <Button onClick={onClose} disabled={submit.isPending}>{cancelLabel ?? common("cancel")}</Button>
-            <Button type="primary" htmlType="submit" danger={isDangerous} loading={submit.isPending}>{submitLabel ?? common("save")}</Button>
+            <Button onClick={onClose} disabled={submit.isPending}>
+              {cancelLabel ?? common("cancel")}
+            </Button>
+            <Button type="primary" htmlType="submit" danger={isDangerous} loading={submit.isPending}>
+              {submitLabel ?? common("save")}
+            </Button>
           </Flex>
         </Flex>
       </Form>

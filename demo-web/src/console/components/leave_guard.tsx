@@ -19,9 +19,20 @@ export function LeaveGuard({ onDiscard }: { onDiscard?: () => void }): ReactNode
     onDiscard?.();
   };
   return (
-    <Modal open title={t("leaveTitle")} onCancel={() => blocker.reset()} footer={[
-      <Button key="leave" danger onClick={leave}>{t("leave")}</Button>,
-      <Button key="stay" type="primary" onClick={() => blocker.reset()}>{t("stay")}</Button>,
-    ]}>{t("leaveDetail")}</Modal>
+    <Modal
+      open
+      title={t("leaveTitle")}
+      onCancel={() => blocker.reset()}
+      footer={[
+        <Button key="leave" danger onClick={leave}>
+          {t("leave")}
+        </Button>,
+        <Button key="stay" type="primary" onClick={() => blocker.reset()}>
+          {t("stay")}
+        </Button>,
+      ]}
+    >
+      {t("leaveDetail")}
+    </Modal>
   );
 }

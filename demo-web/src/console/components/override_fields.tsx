@@ -14,15 +14,28 @@ export interface OverrideValues {
 }
 
 /** Returns the override that the user chose, if any. */
-export function toOverride({ isOverriding, overrideReason = "" }: OverrideValues, objections: Objection[]): Override | undefined {
+export function toOverride(
+  { isOverriding, overrideReason = "" }: OverrideValues,
+  objections: Objection[],
+): Override | undefined {
   return isOverriding && objections.length > 0 ? { objections, reason: overrideReason.trim() } : undefined;
 }
 
 /** The contracts' sentences, grouped by contract. */
-export function ObjectionAlert({ objections, action }: { objections: readonly Objection[]; action?: ReactNode }): ReactNode {
+export function ObjectionAlert({
+  objections,
+  action,
+}: {
+  objections: readonly Objection[];
+  action?: ReactNode;
+}): ReactNode {
   const groups = [...new Set(objections.map(({ detail }) => detail))].map((detail) => (
     <div key={detail}>
-      {objections.filter((objection) => objection.detail === detail).map(({ title }) => <div key={title}>{printable(title)}</div>)}
+      {objections
+        .filter((objection) => objection.detail === detail)
+        .map(({ title }) => (
+          <div key={title}>{printable(title)}</div>
+        ))}
       <div className="secondary">{printable(detail)}</div>
     </div>
   ));
@@ -30,13 +43,25 @@ export function ObjectionAlert({ objections, action }: { objections: readonly Ob
 }
 
 /** The objections, and the choice to override them with a reason. */
-export function OverrideFields({ objections, label, hint }: { objections: readonly Objection[]; label?: string; hint?: string }): ReactNode {
+export function OverrideFields({
+  objections,
+  label,
+  hint,
+}: {
+  objections: readonly Objection[];
+  label?: string;
+  hint?: string;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const isOverriding = Form.useWatch("isOverriding", Form.useFormInstance<OverrideValues>());
   return (
     <div>
-      <div className="spaced"><ObjectionAlert objections={objections} /></div>
-      <Form.Item name="isOverriding" valuePropName="checked" preserve={false}><Checkbox>{label ?? t("overrideChoice")}</Checkbox></Form.Item>
+      <div className="spaced">
+        <ObjectionAlert objections={objections} />
+      </div>
+      <Form.Item name="isOverriding" valuePropName="checked" preserve={false}>
+        <Checkbox>{label ?? t("overrideChoice")}</Checkbox>
+      </Form.Item>
       {isOverriding && <OverrideReasonField hint={hint} />}
     </div>
   );
@@ -46,7 +71,13 @@ export function OverrideFields({ objections, label, hint }: { objections: readon
 export function OverrideReasonField({ hint }: { hint: string | undefined }): ReactNode {
   const t = useMessages(MESSAGES);
   return (
-    <Form.Item name="overrideReason" label={t("overrideReason")} extra={hint ?? t("overrideWarning")} preserve={false} rules={[{ required: true, whitespace: true, message: t("overrideReasonRequired") }]}>
+    <Form.Item
+      name="overrideReason"
+      label={t("overrideReason")}
+      extra={hint ?? t("overrideWarning")}
+      preserve={false}
+      rules={[{ required: true, whitespace: true, message: t("overrideReasonRequired") }]}
+    >
       <Input maxLength={MAX_REASON_LENGTH} autoComplete="off" />
     </Form.Item>
   );

@@ -21,14 +21,31 @@ interface OverrideOfferProps {
 export function OverrideOffer({ objections, scope, reason = "", hint, onOverride }: OverrideOfferProps): ReactNode {
   const t = useMessages(MESSAGES);
   const [isAsking, setAsking] = useState(false);
-  const submit = ({ overrideReason = "" }: OverrideValues): Promise<void> => Promise.resolve(onOverride({ objections, reason: overrideReason.trim() }));
+  const submit = ({ overrideReason = "" }: OverrideValues): Promise<void> =>
+    Promise.resolve(onOverride({ objections, reason: overrideReason.trim() }));
   return (
     <>
-      <ObjectionAlert objections={objections} action={<Button danger onClick={() => setAsking(true)}>{t("override")}</Button>} />
+      <ObjectionAlert
+        objections={objections}
+        action={
+          <Button danger onClick={() => setAsking(true)}>
+            {t("override")}
+          </Button>
+        }
+      />
       {isAsking && (
-        <FormDialog<OverrideValues> title={t("overrideTitle")} submitLabel={t("override")} isDangerous initialValues={{ overrideReason: reason }} onSubmit={submit} onClose={() => setAsking(false)}>
+        <FormDialog<OverrideValues>
+          title={t("overrideTitle")}
+          submitLabel={t("override")}
+          isDangerous
+          initialValues={{ overrideReason: reason }}
+          onSubmit={submit}
+          onClose={() => setAsking(false)}
+        >
           <ObjectionAlert objections={objections} />
-          <p><strong>{scope}</strong></p>
+          <p>
+            <strong>{scope}</strong>
+          </p>
           <OverrideReasonField hint={hint} />
         </FormDialog>
       )}

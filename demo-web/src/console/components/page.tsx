@@ -28,9 +28,13 @@ export function Page({ title, heading, parent, actions, children }: PageProps): 
       <Flex justify="space-between" align="end" gap="small" wrap>
         <div>
           {parent && <Link to={parent.path}>‹ {parent.label}</Link>}
-          <h1 ref={h1} tabIndex={-1}>{heading ?? title}</h1>
+          <h1 ref={h1} tabIndex={-1}>
+            {heading ?? title}
+          </h1>
         </div>
-        <Flex gap="small" wrap>{actions}</Flex>
+        <Flex gap="small" wrap>
+          {actions}
+        </Flex>
       </Flex>
       {children}
     </Flex>

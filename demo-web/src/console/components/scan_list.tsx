@@ -17,7 +17,13 @@ import { useUser } from "../auth/user.js";
 import { COMMON } from "../i18n/common.js";
 import { useLanguage } from "../i18n/language.js";
 import { useMessages } from "../i18n/messages.js";
-import { type ScannedItem, type ScanNotice, type ScanOptions, type ScanState, ScanStore } from "../scanner/scan_store.js";
+import {
+  type ScannedItem,
+  type ScanNotice,
+  type ScanOptions,
+  type ScanState,
+  ScanStore,
+} from "../scanner/scan_store.js";
 import { useScanner } from "../scanner/scanner.js";
 import { type Column, DataTable } from "./data_table.js";
 import { Code, StatusTag, type Tone } from "./display.js";
@@ -44,7 +50,10 @@ export interface ScanListHandle extends ScanState {
 const stores = new Map<string, ScanStore>();
 
 /** Returns the user's list called `name`, and adds the page's scans to it. The list survives an expired session. */
-export function useScanList(name: string, { isPaused = false, ...options }: ScanOptions & { isPaused?: boolean } = {}): ScanListHandle {
+export function useScanList(
+  name: string,
+  { isPaused = false, ...options }: ScanOptions & { isPaused?: boolean } = {},
+): ScanListHandle {
   const { member, subject } = useUser();
   const key = JSON.stringify([member, subject, name]);
   const store = stores.get(key) ?? new ScanStore();
@@ -52,7 +61,9 @@ export function useScanList(name: string, { isPaused = false, ...options }: Scan
   const state = useSyncExternalStore(store.subscribe, store.state);
   const add = (code: string): void => void store.add(code, options);
   useScanner(isPaused ? undefined : add);
-  const ordered = state.items.toReversed().toSorted((a, b) => Number(a.reading.sscc === null) - Number(b.reading.sscc === null));
+  const ordered = state.items
+    .toReversed()
+    .toSorted((a, b) => Number(a.reading.sscc === null) - Number(b.reading.sscc === null));
   return {
     ...state,
     ordered,
@@ -81,26 +92,51 @@ export function ScanList({ list, columns = [], isGuarded = true }: ScanListProps
     <Flex vertical gap="small" className="scan-list">
       <CodeInput onCode={list.add} />
       <Notice notice={list.notice} />
-      <DataTable rows={list.items} rowKey={({ key }) => key} empty={t("empty")} hasCard={false} hasFilter={list.items.length > PAGE_SIZE} pageSize={PAGE_SIZE}
+      <DataTable
+        rows={list.items}
+        rowKey={({ key }) => key}
+        empty={t("empty")}
+        hasCard={false}
+        hasFilter={list.items.length > PAGE_SIZE}
+        pageSize={PAGE_SIZE}
         toolbar={list.items.length > 0 && <strong>{t("scanned", { count: list.items.length })}</strong>}
         columns={[
           ...itemColumns,
           { title: t("check"), render: (item) => <ItemVerdict item={item} list={list} /> },
           ...columns,
-          { title: common("actions"), render: (item) => <Button type="link" size="small" aria-label={t("removeItem", { name: serialOf(item) })} onClick={() => list.remove([item.code])}>{common("remove")}</Button> },
-        ]} />
+          {
+            title: common("actions"),
+            render: (item) => (
+              <Button
+                type="link"
+                size="small"
+                aria-label={t("removeItem", { name: serialOf(item) })}
+                onClick={() => list.remove([item.code])}
+              >
+                {common("remove")}
+              </Button>
+            ),
+          },
+        ]}
+      />
       {isGuarded && list.items.length > 0 && <LeaveGuard onDiscard={list.clear} />}
     </Flex>
   );
 }
 
 /** Returns the columns that identify an item: medicine, batch and serial number. */
-export function useItemColumns(items: readonly Pick<ScannedItem, "reading">[]): Column<Pick<ScannedItem, "reading" | "verdict">>[] {
+export function useItemColumns(
+  items: readonly Pick<ScannedItem, "reading">[],
+): Column<Pick<ScannedItem, "reading" | "verdict">>[] {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const nameOf = useMedicineNames(items.flatMap(({ reading }) => reading.products.slice(0, 1)));
-  const lotOf = ({ reading, verdict }: Pick<ScannedItem, "reading" | "verdict">): string => reading.lot ?? verdict?.axes.lot_ledger ?? "";
+  const lotOf = ({ reading, verdict }: Pick<ScannedItem, "reading" | "verdict">): string =>
+    reading.lot ?? verdict?.axes.lot_ledger ?? "";
   return [
-    { title: common("medicine"), value: ({ reading }) => (reading.sscc === null ? nameOf(reading.products[0] ?? "") : t("case")) },
+    {
+      title: common("medicine"),
+      value: ({ reading }) => (reading.sscc === null ? nameOf(reading.products[0] ?? "") : t("case")),
+    },
     { title: common("batch"), value: lotOf, render: (item) => <Code>{lotOf(item)}</Code> },
     { title: common("serial"), value: serialOf, render: (item) => <Code>{serialOf(item)}</Code> },
   ];
@@ -113,7 +149,13 @@ function Notice({ notice }: { notice: ScanNotice | undefined }): ReactNode {
   if (!notice) return null;
   if (notice.kind === "failed") return <ErrorAlert error={notice.error} />;
   if (!("item" in notice)) return <Alert type="error" showIcon title={t(notice.kind)} />;
-  return <Alert type={notice.kind === "added" ? "info" : "warning"} showIcon title={t(notice.kind, { name: serialOf(notice.item) })} />;
+  return (
+    <Alert
+      type={notice.kind === "added" ? "info" : "warning"}
+      showIcon
+      title={t(notice.kind, { name: serialOf(notice.item) })}
+    />
+  );
 }
 
 function ItemVerdict({ item, list }: { item: ScannedItem; list: ScanListHandle }): ReactNode {
@@ -124,16 +166,27 @@ function ItemVerdict({ item, list }: { item: ScannedItem; list: ScanListHandle }
     return (
       <>
         <StatusTag tone="warning">{t("notChecked")}</StatusTag> {describeError(error, language).title}
-        <Button type="link" size="small" onClick={() => list.check(item)}>{common("retry")}</Button>
+        <Button type="link" size="small" onClick={() => list.check(item)}>
+          {common("retry")}
+        </Button>
       </>
     );
   }
-  if (!verdict || !catalogue) return <span aria-busy className="secondary">{t("checking")}</span>;
+  if (!verdict || !catalogue)
+    return (
+      <span aria-busy className="secondary">
+        {t("checking")}
+      </span>
+    );
   const { overall, reasons } = explain(catalogue, verdict, { purpose: list.purpose, language, reading });
   if (overall.severity === "ok") {
     if (verdict.waiting !== null) return <StatusTag tone="warning">{t("waiting")}</StatusTag>;
     // The verdict on a case says nothing about the packs in it, which may be recalled.
-    return reading.sscc === null ? <StatusTag tone="success">{t("noProblem")}</StatusTag> : <StatusTag tone="neutral">{t("caseOnly")}</StatusTag>;
+    return reading.sscc === null ? (
+      <StatusTag tone="success">{t("noProblem")}</StatusTag>
+    ) : (
+      <StatusTag tone="neutral">{t("caseOnly")}</StatusTag>
+    );
   }
   const tone: Tone = overall.severity === "bad" || overall.severity === "unknown" ? "error" : "warning";
   return <StatusTag tone={tone}>{(reasons[0] ?? overall).title}</StatusTag>;

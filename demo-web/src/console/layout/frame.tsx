@@ -25,14 +25,31 @@ export function Frame(): ReactNode {
   const [isMenuOpen, setMenuOpen] = useState(false);
   return (
     <div className="frame">
-      <Button className="skip" onClick={() => document.querySelector("main")?.focus()}>{t("skip")}</Button>
-      <div className="sidebar"><Sidebar /></div>
-      <Drawer rootClassName="menu-drawer" title={t("menu")} placement="left" size={240} open={isMenuOpen} onClose={() => setMenuOpen(false)} destroyOnHidden>
+      <Button className="skip" onClick={() => document.querySelector("main")?.focus()}>
+        {t("skip")}
+      </Button>
+      <div className="sidebar">
+        <Sidebar />
+      </div>
+      <Drawer
+        rootClassName="menu-drawer"
+        title={t("menu")}
+        placement="left"
+        size={240}
+        open={isMenuOpen}
+        onClose={() => setMenuOpen(false)}
+        destroyOnHidden
+      >
         <Sidebar onNavigate={() => setMenuOpen(false)} />
       </Drawer>
       <div className="column">
         <header className="top">
-          <Button className="menu-button" icon={<MenuOutlined />} aria-label={t("menu")} onClick={() => setMenuOpen(true)} />
+          <Button
+            className="menu-button"
+            icon={<MenuOutlined />}
+            aria-label={t("menu")}
+            onClick={() => setMenuOpen(true)}
+          />
           <SearchField />
           <LedgerStatus />
           <LanguageButton />
@@ -75,12 +92,20 @@ function LanguageButton(): ReactNode {
     // Some responses contain the node's own sentences.
     void queryClient.invalidateQueries();
   };
-  return <Button type="text" lang={other} onClick={change}>{other === "en" ? "English" : "中文"}</Button>;
+  return (
+    <Button type="text" lang={other} onClick={change}>
+      {other === "en" ? "English" : "中文"}
+    </Button>
+  );
 }
 
 function LedgerStatus(): ReactNode {
   const t = useMessages(MESSAGES);
-  const { data, error } = useQuery({ queryKey: ["ready"], queryFn: () => body(api.GET("/health/ready")), refetchInterval: STATUS_INTERVAL_MS });
+  const { data, error } = useQuery({
+    queryKey: ["ready"],
+    queryFn: () => body(api.GET("/health/ready")),
+    refetchInterval: STATUS_INTERVAL_MS,
+  });
   if (error instanceof Silence) return <Badge status="error" text={t("unreachable")} />;
   if (error || data?.network.quorum === false) return <Badge status="warning" text={t("noQuorum")} />;
   return data && <Badge status="success" text={t("inSync")} />;
@@ -93,13 +118,19 @@ function UserMenu(): ReactNode {
   const roles = user.roles.map((role) => translate(STAFF_ROLES[role] ?? [role, role], language)).join(" · ");
   const items: MenuProps["items"] = [
     { type: "group", label: roles },
-    session.hasAccount ? { key: "password", label: t("changePassword"), onClick: () => setChangingPassword(true) } : null,
+    session.hasAccount
+      ? { key: "password", label: t("changePassword"), onClick: () => setChangingPassword(true) }
+      : null,
     { key: "logout", label: t("logout"), onClick: () => session.logout() },
   ];
   return (
     <>
       <Dropdown menu={{ items }} trigger={["click"]} autoFocus>
-        <Button type="text" className="user" icon={<UserOutlined aria-hidden />}>{`${printable(user.subject)}, ${memberName(user.member)}`}</Button>
+        <Button
+          type="text"
+          className="user"
+          icon={<UserOutlined aria-hidden />}
+        >{`${printable(user.subject)}, ${memberName(user.member)}`}</Button>
       </Dropdown>
       {isChangingPassword && <PasswordDialog onClose={() => setChangingPassword(false)} />}
     </>

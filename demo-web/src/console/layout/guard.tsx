@@ -33,7 +33,9 @@ function DeadEnd({ title, detail }: { title: string; detail: string }): ReactNod
   return (
     <Page title={title}>
       {detail && <p>{detail}</p>}
-      <div><LinkButton to="/">{t("toDashboard")}</LinkButton></div>
+      <div>
+        <LinkButton to="/">{t("toDashboard")}</LinkButton>
+      </div>
     </Page>
   );
 }

@@ -10,7 +10,10 @@ export const MESSAGES = defineMessages({
   changePassword: ["Change password", "修改密码"],
   login: ["Log in", "登录"],
   logout: ["Log out", "退出登录"],
-  demo: ["Demonstration: all organisations, patients and codes are made up.", "演示环境：所有机构、患者和追溯码均为虚构。"],
+  demo: [
+    "Demonstration: all organisations, patients and codes are made up.",
+    "演示环境：所有机构、患者和追溯码均为虚构。",
+  ],
   notFound: ["Page not found", "页面不存在"],
   forbidden: ["Your role cannot open this page", "您的岗位无权查看此页面"],
   askAdmin: ["Ask your administrator if you need it.", "如有需要，请联系系统管理员。"],

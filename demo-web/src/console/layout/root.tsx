@@ -18,15 +18,30 @@ export function Root({ loginError }: { loginError: unknown }): ReactNode {
   let content: ReactNode;
   if (status !== "active") {
     const login = <Login isExpired={status === "expired"} error={generation === 0 ? loginError : undefined} />;
-    content = <UserContext value={undefined}><PublicFrame>{isPublic ? <Outlet /> : login}</PublicFrame></UserContext>;
+    content = (
+      <UserContext value={undefined}>
+        <PublicFrame>{isPublic ? <Outlet /> : login}</PublicFrame>
+      </UserContext>
+    );
   } else if (isCurrent) {
     content = !isForeign && <Frame />;
   } else if (error) {
-    content = <PublicFrame><ErrorAlert error={error} onRetry={retry} /></PublicFrame>;
+    content = (
+      <PublicFrame>
+        <ErrorAlert error={error} onRetry={retry} />
+      </PublicFrame>
+    );
   }
   if (!user) return content;
-  const provided = FEATURES.reduce((children, { Provider }) => (Provider ? <Provider>{children}</Provider> : children), content);
-  return <UserContext key={identity(user)} value={user}>{provided}</UserContext>;
+  const provided = FEATURES.reduce(
+    (children, { Provider }) => (Provider ? <Provider>{children}</Provider> : children),
+    content,
+  );
+  return (
+    <UserContext key={identity(user)} value={user}>
+      {provided}
+    </UserContext>
+  );
 }
 
 const identity = ({ member, subject }: User): string => `${member}/${subject}`;
@@ -46,7 +61,10 @@ function useForeignEntry(user: User | undefined): boolean {
 }
 
 /** Loads the user after each login. Forgets all data when the user logs out or another one logs in. */
-function useSessionUser(status: string, generation: number): { user: User | undefined; isCurrent: boolean; error: unknown; retry: () => void } {
+function useSessionUser(
+  status: string,
+  generation: number,
+): { user: User | undefined; isCurrent: boolean; error: unknown; retry: () => void } {
   const navigate = useNavigate();
   const [loaded, setLoaded] = useState<{ user: User; generation: number }>();
   const [error, setError] = useState<unknown>();
@@ -74,5 +92,10 @@ function useSessionUser(status: string, generation: number): { user: User | unde
     if (status === "none" && previous.current !== undefined) switchTo(undefined);
     return () => void (isCancelled = true);
   }, [status, generation, attempt, navigate]);
-  return { user: loaded?.user, isCurrent: loaded?.generation === generation && !isLeaving, error, retry: () => setAttempt(attempt + 1) };
+  return {
+    user: loaded?.user,
+    isCurrent: loaded?.generation === generation && !isLeaving,
+    error,
+    retry: () => setAttempt(attempt + 1),
+  };
 }

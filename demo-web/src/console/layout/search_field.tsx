@@ -27,7 +27,9 @@ export function SearchField(): ReactNode {
     // A long number that is no valid code may be a serial number or a patient's number.
     const isItem = /^\d+$/.test(query) ? (await parseCode(query)).readings.length > 0 : await isCode(query);
     // The query may name a patient, so it goes into the history entry's state and not into the address.
-    return isItem ? navigate(paths.item(query), { state: { isScanned: true } }) : navigate("/search", { state: { query } });
+    return isItem
+      ? navigate(paths.item(query), { state: { isScanned: true } })
+      : navigate("/search", { state: { query } });
   };
   const open = async (scan: string): Promise<void> => {
     for (const { onScan } of FEATURES) if (await onScan?.(scan, user, navigate)) return;
@@ -45,7 +47,15 @@ export function SearchField(): ReactNode {
   };
   return (
     <form role="search" onSubmit={submit}>
-      <Input type="search" prefix={<ScanOutlined aria-hidden />} aria-label={t("search")} placeholder={t("search")} autoComplete="off" value={text} onChange={({ target }) => setText(target.value)} />
+      <Input
+        type="search"
+        prefix={<ScanOutlined aria-hidden />}
+        aria-label={t("search")}
+        placeholder={t("search")}
+        autoComplete="off"
+        value={text}
+        onChange={({ target }) => setText(target.value)}
+      />
     </form>
   );
 }

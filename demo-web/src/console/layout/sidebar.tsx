@@ -10,7 +10,12 @@ import { useTodos } from "./todos.js";
 
 /** The product's name, which links to the dashboard. */
 export function Brand(): ReactNode {
-  return <Link to="/" className="brand"><SafetyCertificateFilled aria-hidden />MedProof</Link>;
+  return (
+    <Link to="/" className="brand">
+      <SafetyCertificateFilled aria-hidden />
+      MedProof
+    </Link>
+  );
 }
 
 /** The pages that the user may open, each with its number of urgent tasks. */
@@ -18,24 +23,36 @@ export function Sidebar({ onNavigate }: { onNavigate?: () => void }): ReactNode 
   const t = useMessages(MESSAGES);
   const [user, language] = [useUser(), useLanguage()];
   const { todos } = useTodos();
-  const allowed = FEATURES.flatMap(({ pages }) => pages).filter(({ requires }) => meets(user, requires)).map(({ path }) => path);
-  const entries = FEATURES.flatMap(({ menu = [] }) => menu).filter(({ path, requires }) => allowed.includes(path) && meets(user, requires));
+  const allowed = FEATURES.flatMap(({ pages }) => pages)
+    .filter(({ requires }) => meets(user, requires))
+    .map(({ path }) => path);
+  const entries = FEATURES.flatMap(({ menu = [] }) => menu).filter(
+    ({ path, requires }) => allowed.includes(path) && meets(user, requires),
+  );
   return (
     <nav aria-label={t("menu")}>
       <Brand />
       <ul className="menu">
-        {entries.toSorted((a, b) => a.order - b.order).map(({ path, label, icon }) => {
-          const count = todos.filter(({ menuPath, severity }) => menuPath === path && severity === "error").reduce((total, todo) => total + (todo.count ?? 1), 0);
-          return (
-            <li key={path}>
-              <NavLink to={path} end={path === "/"} onClick={() => onNavigate?.()}>
-                <span aria-hidden>{icon}</span>
-                {translate(label, language)}
-                {count > 0 && <span className="count" title={t("urgent", { count })}>{count}</span>}
-              </NavLink>
-            </li>
-          );
-        })}
+        {entries
+          .toSorted((a, b) => a.order - b.order)
+          .map(({ path, label, icon }) => {
+            const count = todos
+              .filter(({ menuPath, severity }) => menuPath === path && severity === "error")
+              .reduce((total, todo) => total + (todo.count ?? 1), 0);
+            return (
+              <li key={path}>
+                <NavLink to={path} end={path === "/"} onClick={() => onNavigate?.()}>
+                  <span aria-hidden>{icon}</span>
+                  {translate(label, language)}
+                  {count > 0 && (
+                    <span className="count" title={t("urgent", { count })}>
+                      {count}
+                    </span>
+                  )}
+                </NavLink>
+              </li>
+            );
+          })}
       </ul>
     </nav>
   );

@@ -9,7 +9,9 @@ interface Options {
 const sheets = new Map<string, { sheet: CSSStyleSheet; priority: number }>();
 
 function publish(): void {
-  document.adoptedStyleSheets = [...sheets.values()].toSorted((a, b) => a.priority - b.priority).map(({ sheet }) => sheet);
+  document.adoptedStyleSheets = [...sheets.values()]
+    .toSorted((a, b) => a.priority - b.priority)
+    .map(({ sheet }) => sheet);
 }
 
 /** Adds or replaces the styles under `key`. Returns a detached element, because callers set attributes on the result. */

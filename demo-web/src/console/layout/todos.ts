@@ -22,8 +22,14 @@ export function useTodos(): Todos {
       refetchInterval: REFRESH_MS,
     })),
   });
-  const todos = results.flatMap(({ data = [] }) => data).toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
-  return { todos, isLoading: results.some(({ isPending }) => isPending), isIncomplete: results.some(({ isError }) => isError) };
+  const todos = results
+    .flatMap(({ data = [] }) => data)
+    .toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+  return {
+    todos,
+    isLoading: results.some(({ isPending }) => isPending),
+    isIncomplete: results.some(({ isError }) => isError),
+  };
 }
 
 const SEVERITIES = ["error", "warning", "info"];

@@ -31,18 +31,31 @@ export async function normaliseCode(code: string): Promise<string> {
 
 /** Looks up the readings of an ambiguous scan. Returns one if no other is registered with its batch and expiry date. */
 async function onlyRegistered(codes: string[]): Promise<string | undefined> {
-  const { verdicts } = await body(api.POST("/v1/packs/verify", { params: { query: { purpose: "receiver", lookup: "true" } }, body: codes }));
-  const fits = (verdicts as unknown as Verdict[]).map(({ axes }) => axes.identifier === "registered" && axes.lot !== "mismatch" && axes.expiry !== "mismatch");
+  const { verdicts } = await body(
+    api.POST("/v1/packs/verify", { params: { query: { purpose: "receiver", lookup: "true" } }, body: codes }),
+  );
+  const fits = (verdicts as unknown as Verdict[]).map(
+    ({ axes }) => axes.identifier === "registered" && axes.lot !== "mismatch" && axes.expiry !== "mismatch",
+  );
   const [code, another] = codes.filter((_, index) => fits[index]);
   return another === undefined ? code : undefined;
 }
 
 /** Builds the code that is printed on a pack or case, if its scheme defines one. */
-export function itemCode({ product, serial, sscc }: Partial<Record<"product" | "serial" | "sscc", string | null | undefined>>): string | undefined {
+export function itemCode({
+  product,
+  serial,
+  sscc,
+}: Partial<Record<"product" | "serial" | "sscc", string | null | undefined>>): string | undefined {
   if (sscc) return elementString([["00", sscc]]);
   const [scheme, code] = product?.split(":") ?? [];
   if (!code || !serial) return undefined;
   // A Chinese trace code is one number.
   if (scheme === "3") return code + serial;
-  return scheme === "1" || scheme === "2" ? elementString([["01", scheme === "1" ? code : gtinOfPzn(code)], ["21", serial]]) : undefined;
+  return scheme === "1" || scheme === "2"
+    ? elementString([
+        ["01", scheme === "1" ? code : gtinOfPzn(code)],
+        ["21", serial],
+      ])
+    : undefined;
 }

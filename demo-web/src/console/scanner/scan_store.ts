@@ -20,7 +20,10 @@ export interface ScannedItem {
 }
 
 /** The result of the latest scan. */
-export type ScanNotice = { kind: "added" | "duplicate"; item: ScannedItem } | { kind: "unreadable" | "ambiguous" | "noSerial" } | { kind: "failed"; error: unknown };
+export type ScanNotice =
+  | { kind: "added" | "duplicate"; item: ScannedItem }
+  | { kind: "unreadable" | "ambiguous" | "noSerial" }
+  | { kind: "failed"; error: unknown };
 
 export interface ScanOptions {
   /** The purpose of the check; `receiver` by default. */
@@ -73,7 +76,10 @@ export class ScanStore {
 
   /** Asks the node for an item's verdict. */
   async check({ key, code, reading }: ScannedItem, options: ScanOptions): Promise<void> {
-    const result = await fetchVerdict(code, options).then((verdict) => ({ verdict }), (error: unknown) => ({ error }));
+    const result = await fetchVerdict(code, options).then(
+      (verdict) => ({ verdict }),
+      (error: unknown) => ({ error }),
+    );
     const item: ScannedItem = { key, code, reading, ...result };
     this.#set({ ...this.#state, items: this.#state.items.map((known) => (known.key === key ? item : known)) });
     const overall = item.verdict?.waiting === null ? item.verdict.overall : "warn";
@@ -100,12 +106,20 @@ export class ScanStore {
   }
 }
 
-async function fetchVerdict(code: string, { purpose = "receiver", isLookup = false }: ScanOptions): Promise<CheckedVerdict> {
-  const { verdicts } = await body(api.POST("/v1/packs/verify", { params: { query: { purpose, ...(isLookup && { lookup: "true" }) } }, body: [code] }));
+async function fetchVerdict(
+  code: string,
+  { purpose = "receiver", isLookup = false }: ScanOptions,
+): Promise<CheckedVerdict> {
+  const { verdicts } = await body(
+    api.POST("/v1/packs/verify", { params: { query: { purpose, ...(isLookup && { lookup: "true" }) } }, body: [code] }),
+  );
   const verdict = verdicts[0] as unknown as CheckedVerdict | undefined;
   if (!verdict) throw new Silence("the response has no verdict", false);
   // JSON has plain numbers where the verifier's records have 64-bit integers.
   const big = (value: bigint | null): bigint | null => (value === null ? null : BigInt(value));
   const { axes } = verdict;
-  return { ...verdict, axes: { ...axes, age_ms: big(axes.age_ms), height: big(axes.height), time_ms: big(axes.time_ms) } };
+  return {
+    ...verdict,
+    axes: { ...axes, age_ms: big(axes.age_ms), height: big(axes.height), time_ms: big(axes.time_ms) },
+  };
 }

@@ -20,7 +20,11 @@ export const isCapsLockOn = (): boolean => hasCapsLock;
 /** Starts listening for scans. */
 export function startScanner(): void {
   // A browser's autofill sends key events that are not keyboard events.
-  document.addEventListener("keydown", (event) => (hasCapsLock = event instanceof KeyboardEvent && event.getModifierState("CapsLock")), { capture: true });
+  document.addEventListener(
+    "keydown",
+    (event) => (hasCapsLock = event instanceof KeyboardEvent && event.getModifierState("CapsLock")),
+    { capture: true },
+  );
   new Wedge((scan) => {
     removeFromFocusedField(scan);
     dispatchScan(scan);
@@ -29,7 +33,9 @@ export function startScanner(): void {
 
 /** Handles `scan` as if a scanner had read it. */
 export function dispatchScan(scan: string): void {
-  LEVELS.map((level) => handlers.findLast((handler) => handler.level === level)).find(Boolean)?.handle(scan);
+  LEVELS.map((level) => handlers.findLast((handler) => handler.level === level))
+    .find(Boolean)
+    ?.handle(scan);
 }
 
 /** Sends scans to `handle` while the component is mounted. Pass `undefined` to leave them to the next handler. */
@@ -55,6 +61,11 @@ function removeFromFocusedField(scan: string): void {
   const start = field.value.lastIndexOf(typed);
   if (start < 0) return;
   // React notices only values that are set through the prototype.
-  Reflect.set(HTMLInputElement.prototype, "value", field.value.slice(0, start) + field.value.slice(start + typed.length), field);
+  Reflect.set(
+    HTMLInputElement.prototype,
+    "value",
+    field.value.slice(0, start) + field.value.slice(start + typed.length),
+    field,
+  );
   field.dispatchEvent(new Event("input", { bubbles: true }));
 }

@@ -28,26 +28,57 @@ export async function add(app: App): Promise<Shown> {
 function chooser(app: App, fresh: Candidate[], onSaved: (count: number) => void): HTMLElement[] {
   const { text } = app;
   const problems = element("div", {});
-  const boxes = choices("checkbox", "pack", element("legend", {}, text.addWhich), fresh.map(({ entry, pack: { expiryDay } }, index) => {
-    const isExpired = expiryDay !== null && daysLeft(expiryDay, Date.now()) < 0;
-    return { value: String(index), label: nameIn(app, entry), hint: given(app, entry) + (isExpired ? ` · ${text.addExpired}` : ""), isChosen: !isExpired };
-  }));
+  const boxes = choices(
+    "checkbox",
+    "pack",
+    element("legend", {}, text.addWhich),
+    fresh.map(({ entry, pack: { expiryDay } }, index) => {
+      const isExpired = expiryDay !== null && daysLeft(expiryDay, Date.now()) < 0;
+      return {
+        value: String(index),
+        label: nameIn(app, entry),
+        hint: given(app, entry) + (isExpired ? ` · ${text.addExpired}` : ""),
+        isChosen: !isExpired,
+      };
+    }),
+  );
   const submit = () => {
     const chosen = fresh.filter((_, index) => boxes.chosen().includes(String(index)));
     if (!isRight(text, problems, [boxes, chosen.length > 0 ? "" : text.showMissing])) return;
     app.work(async () => {
       // The register and the list may have changed while the form was open.
-      const current = await candidates(chosen.map(({ entry }) => entry), await app.mine.packs());
+      const current = await candidates(
+        chosen.map(({ entry }) => entry),
+        await app.mine.packs(),
+      );
       // A patient who has left meanwhile leaves nothing behind.
       if (!problems.isConnected) return;
-      if (await save(current).then(() => true, () => false)) onSaved(current.length);
+      if (
+        await save(current).then(
+          () => true,
+          () => false,
+        )
+      )
+        onSaved(current.length);
       else isRight(text, problems, [boxes, text.addFailed]);
     });
   };
-  return [problems, element("p", { class: "notice" }, text.addShared), form(text.addTitle, submit, boxes.whole, element("p", { class: "hint" }, text.addPrivacy))];
+  return [
+    problems,
+    element("p", { class: "notice" }, text.addShared),
+    form(text.addTitle, submit, boxes.whole, element("p", { class: "hint" }, text.addPrivacy)),
+  ];
 }
 
 /** Opens in a new tab, because leaving this page ends the visit. */
 function listLink({ text }: App): HTMLElement {
-  return element("div", { class: "ways" }, element("a", { href: "/#my-medicines", target: "_blank", rel: "noopener", class: "plain", id: "open-list" }, text.addOpen));
+  return element(
+    "div",
+    { class: "ways" },
+    element(
+      "a",
+      { href: "/#my-medicines", target: "_blank", rel: "noopener", class: "plain", id: "open-list" },
+      text.addOpen,
+    ),
+  );
 }

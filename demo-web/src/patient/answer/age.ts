@@ -13,5 +13,11 @@ export function withAge(text: PageWords, summary: Summary, { lookup, verdict }: 
   const timeMs = verdict?.axes.time_ms ?? null;
   const isRecent = timeMs !== null && Date.now() - Number(timeMs) <= MAX_GREEN_AGE_MS;
   if (summary.tone !== "ok" || lookup !== "carried" || (isRecent && !isKept)) return summary;
-  return { ...summary, tone: "cannot-tell", code: null, headline: text.noRecallThen, next: { title: text.next, text: text.noRecallThenNext } };
+  return {
+    ...summary,
+    tone: "cannot-tell",
+    code: null,
+    headline: text.noRecallThen,
+    next: { title: text.next, text: text.noRecallThenNext },
+  };
 }

@@ -12,7 +12,13 @@ import type { Pack } from "../packs.js";
 import { addRecall } from "../recall.js";
 
 /** Builds the row with every reason, every check, the limits of the proof and its source. */
-export function howRow({ text }: App, catalogue: Catalogue, answer: Answer, explanation: Explanation, fingerprint: string): HTMLElement {
+export function howRow(
+  { text }: App,
+  catalogue: Catalogue,
+  answer: Answer,
+  explanation: Explanation,
+  fingerprint: string,
+): HTMLElement {
   return row("shield", text.how, "how", under(howChecked(text, catalogue, answer, explanation, { fingerprint })));
 }
 
@@ -20,11 +26,20 @@ export function howRow({ text }: App, catalogue: Catalogue, answer: Answer, expl
 export function journeyRow(app: App, catalogue: Catalogue, pack: Pack | null, verdict: Verdict): HTMLElement {
   const placeholder = element("p", {}, app.text.checking);
   const details = row("route", app.text.happened, "timeline", placeholder);
-  details.addEventListener("toggle", () => {
-    journey(app, catalogue, pack, verdict).then(
-      (content) => { placeholder.replaceWith(under(content)); },
-      () => { placeholder.textContent = app.text.noStart; });
-  }, { once: true });
+  details.addEventListener(
+    "toggle",
+    () => {
+      journey(app, catalogue, pack, verdict).then(
+        (content) => {
+          placeholder.replaceWith(under(content));
+        },
+        () => {
+          placeholder.textContent = app.text.noStart;
+        },
+      );
+    },
+    { once: true },
+  );
   return details;
 }
 
@@ -42,7 +57,17 @@ async function journey(app: App, catalogue: Catalogue, pack: Pack | null, verdic
   };
   const [{ historyContent }, anchor] = await Promise.all([import("../../shared/card/history.js"), app.anchor()]);
   return historyContent({
-    words: text, catalogue, language, anchor, nodes: [...app.nodes], scan, purpose, verdict, renew, kept, keep,
+    words: text,
+    catalogue,
+    language,
+    anchor,
+    nodes: [...app.nodes],
+    scan,
+    purpose,
+    verdict,
+    renew,
+    kept,
+    keep,
     complete: async (opened, reading) => addRecall(app, opened, reading, pack),
   });
 }

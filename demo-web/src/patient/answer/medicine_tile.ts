@@ -20,20 +20,39 @@ export function medicineTile(app: App, answer: Answer | null, pack: Pack | null,
   }
   const notes = [
     readAs(app, answer),
-    isOtherHost(reading.host) && element("p", { class: "hint" }, filled(text.codeHost, { host: shortened(reading.host) })),
+    isOtherHost(reading.host) &&
+      element("p", { class: "hint" }, filled(text.codeHost, { host: shortened(reading.host) })),
     isShopCode(session.scan ?? "") && element("p", { class: "hint" }, text.shopCode),
   ];
-  tile.append(medicineLine(app, reading, pack), packValues(app, reading, answer.verdict, summary), element("div", {}, ...notes));
+  tile.append(
+    medicineLine(app, reading, pack),
+    packValues(app, reading, answer.verdict, summary),
+    element("div", {}, ...notes),
+  );
   return tile;
 }
 
 /** Says how the register settled a code that was ambiguous or typed in the wrong case. */
-function readAs({ session: { read }, text, language }: App, { scan: { result, readings: [settled] } }: Answer): HTMLElement | null {
+function readAs(
+  { session: { read }, text, language }: App,
+  {
+    scan: {
+      result,
+      readings: [settled],
+    },
+  }: Answer,
+): HTMLElement | null {
   const [first, ...others] = read?.readings ?? [];
   if (result !== "read" || !settled || !first) return null;
-  const slip = [[first.serial, settled.serial], [first.lot, settled.lot]].find(([typed, known]) => typed !== known && typed?.toLowerCase() === known?.toLowerCase());
+  const slip = [
+    [first.serial, settled.serial],
+    [first.lot, settled.lot],
+  ].find(([typed, known]) => typed !== known && typed?.toLowerCase() === known?.toLowerCase());
   if (slip) return notice(filled(text.readAsCase, { typed: slip[0] ?? "", known: slip[1] ?? "" }));
-  const values = [[text.codeSerial, settled.serial], [text.codeLot, settled.lot]].filter(([, value]) => value !== null);
+  const values = [
+    [text.codeSerial, settled.serial],
+    [text.codeLot, settled.lot],
+  ].filter(([, value]) => value !== null);
   const said = values.map((pair) => pair.join(" ")).join(catalogueOf(language) === "en" ? ", " : "，");
   return others.length > 0 && said !== "" ? notice(filled(text.readAs, { said })) : null;
 }

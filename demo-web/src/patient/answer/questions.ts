@@ -9,14 +9,24 @@ import type { App } from "../app.js";
 import type { Pack } from "../packs.js";
 
 export function replyHandlers(app: App, pack: Pack | null): ReplyHandlers {
-  return { onPurpose: (purpose) => { choose(app, purpose); }, onDay: (given) => { void reply(app, pack, given); } };
+  return {
+    onPurpose: (purpose) => {
+      choose(app, purpose);
+    },
+    onDay: (given) => {
+      void reply(app, pack, given);
+    },
+  };
 }
 
 /** Builds the row in which the user changes the purpose, or returns null if no purpose changes the verdict. */
 export function purposeRow(app: App): HTMLElement | null {
   const { session, text } = app;
   const all = [...PATIENT_PURPOSES, ...STAFF_PURPOSES];
-  const buttons = (purposes: Purpose[]) => purposeButtons(text, purposes, (purpose) => { choose(app, purpose); });
+  const buttons = (purposes: Purpose[]) =>
+    purposeButtons(text, purposes, (purpose) => {
+      choose(app, purpose);
+    });
   if (!differs(session.answers, all)) return null;
   if (session.purpose === null) return row("person", text.atWork, "purpose", buttons(STAFF_PURPOSES));
   const label = filled(text.purposeChosen, { purpose: text[session.purpose] });

@@ -6,4 +6,5 @@ export function mayBeTypo({ reasons, axes }: Verdict): boolean {
   return reasons.some((code) => code.startsWith("agreement.")) && !reasons.some((code) => BAD_IN_ANY_CASE.test(code));
 }
 
-const BAD_IN_ANY_CASE = /^(expiry\.expired|issuer\.key-compromised|state\.(?!active|not-dispensed|in-transit|dispensed|partly-dispensed|dissolved))/;
+const BAD_IN_ANY_CASE =
+  /^(expiry\.expired|issuer\.key-compromised|state\.(?!active|not-dispensed|in-transit|dispensed|partly-dispensed|dissolved))/;

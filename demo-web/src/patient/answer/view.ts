@@ -58,7 +58,11 @@ export async function answerView(app: App, answer: Answer, pack: Pack | null): P
 /** Builds an answer without a verdict. */
 export function failureView(app: App, answer: Answer | null, failure: Failure): View {
   const reading = answer?.scan.result === "read" ? answer.scan.readings[0] : undefined;
-  const summary = withDenial(app.text, withPrintedExpiry(app, summarizeFailure(app.text, failure), reading), app.session.isDenied);
+  const summary = withDenial(
+    app.text,
+    withPrintedExpiry(app, summarizeFailure(app.text, failure), reading),
+    app.session.isDenied,
+  );
   return layout(app, answer, null, { summary, panel: panel(summary) });
 }
 
@@ -68,10 +72,21 @@ function openQuestion(app: App, question: Assessment["question"], pack: Pack | n
   if (question?.kind !== "day" || !coversDay(pack?.hospital, question.dispensedDay)) {
     return questionTile(app, question, session.confirmedDay, replyHandlers(app, pack));
   }
-  return element("section", { class: "tile next", id: "from-hospital" }, element("h2", {}, text.hospitalGave), element("p", {}, text.hospitalGaveNext));
+  return element(
+    "section",
+    { class: "tile next", id: "from-hospital" },
+    element("h2", {}, text.hospitalGave),
+    element("p", {}, text.hospitalGaveNext),
+  );
 }
 
-function panelWithRecall(app: App, catalogue: Catalogue, answer: Answer, pack: Pack | null, summary: Summary): HTMLElement {
+function panelWithRecall(
+  app: App,
+  catalogue: Catalogue,
+  answer: Answer,
+  pack: Pack | null,
+  summary: Summary,
+): HTMLElement {
   const section = panel(summary, ...proofLines(app, catalogue, answer, summary, app.session.checkedMs));
   const order = answer.verdict && recallOrder(app, answer.verdict, answer.scan.readings[0], pack);
   // The red verdict does not wait for the order, which needs another request.
@@ -79,22 +94,43 @@ function panelWithRecall(app: App, catalogue: Catalogue, answer: Answer, pack: P
   return section;
 }
 
-function layout(app: App, answer: Answer | null, pack: Pack | null, { summary, question, rows = [], how, ...parts }: Parts): View {
+function layout(
+  app: App,
+  answer: Answer | null,
+  pack: Pack | null,
+  { summary, question, rows = [], how, ...parts }: Parts,
+): View {
   const { primary, report, secondary } = actions(app, summary, pack);
   const step = question ?? nextStepTile(summary);
-  const spoken = () => [...content.querySelectorAll(SPOKEN)].map((line) => line.textContent).filter((line) => line !== "");
+  const spoken = () =>
+    [...content.querySelectorAll(SPOKEN)].map((line) => line.textContent).filter((line) => line !== "");
   const lots = answer && lotsNotice(app, soleReading(answer), answer.verdict, summary.tone);
-  const leaflet = answer && mayHaveLeaflet(answer) && leafletButton(app.text, () => { app.go("leaflet"); });
-  const content: HTMLElement = element("div", {}, parts.panel, lots, step, medicineTile(app, answer, pack, summary), primary,
+  const leaflet =
+    answer &&
+    mayHaveLeaflet(answer) &&
+    leafletButton(app.text, () => {
+      app.go("leaflet");
+    });
+  const content: HTMLElement = element(
+    "div",
+    {},
+    parts.panel,
+    lots,
+    step,
+    medicineTile(app, answer, pack, summary),
+    primary,
     element("div", { class: "tile menu" }, leaflet, ...rows, report, how ?? null),
-    element("div", { class: "options" }, ...secondary, aloud(app, spoken)));
+    element("div", { class: "options" }, ...secondary, aloud(app, spoken)),
+  );
   return { headline: summary.headline, tone: summary.tone, panel: parts.panel, content };
 }
 
 /** Names the most telling outcome of the requests. */
 function failureOf({ attempts }: Answer): Failure {
   // A refused bucket is normal, and says nothing about why the check failed.
-  const telling = attempts.filter(({ asked, outcome }) => asked === "proof" || (asked === "bucket" && !outcome.startsWith("status")));
+  const telling = attempts.filter(
+    ({ asked, outcome }) => asked === "proof" || (asked === "bucket" && !outcome.startsWith("status")),
+  );
   const has = (outcome: string) => telling.some((attempt) => attempt.outcome.startsWith(outcome));
   if (!navigator.onLine) return "noNetwork";
   if (has("status")) return "refusedAnswer";
@@ -102,4 +138,5 @@ function failureOf({ attempts }: Answer): Failure {
   return has("timeout") ? "slowAnswer" : "noAnswer";
 }
 
-const SPOKEN = "#headline, .cause, #recall > *, #unchecked, #saved-age, #recalled-lots > p, .next > :is(h2, p), #medicine";
+const SPOKEN =
+  "#headline, .cause, #recall > *, #unchecked, #saved-age, #recalled-lots > p, .next > :is(h2, p), #medicine";

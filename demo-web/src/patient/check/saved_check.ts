@@ -7,7 +7,12 @@ import { type Answer, Checker, type LookupPolicy, type Options } from "@medproof
  * Products with guessable serials have no buckets. A pack from a hospital's records is then checked by its code, but only at that
  * hospital's node, which dispensed it and serves this page.
  */
-export async function checkSaved(options: Options, scan: string, purpose: Purpose, isFromHospital: boolean): Promise<Answer> {
+export async function checkSaved(
+  options: Options,
+  scan: string,
+  purpose: Purpose,
+  isFromHospital: boolean,
+): Promise<Answer> {
   const answer = await new Checker({ ...options, lookup: privateLookup(options.verifier, scan) }).check(scan, purpose);
   if (answer.verdict || !isFromHospital) return answer;
   const exact = await new Checker({ ...options, nodes: [location.origin], lookup: "exact" }).check(scan, purpose);

@@ -25,4 +25,5 @@ export async function judgeBySavedProof({ check, packs }: App, scan: string): Pr
 }
 
 const isRegistered = (verdict: Verdict | null) => verdict?.axes.identifier === "registered";
-const agrees = (verdict: Verdict | null) => isRegistered(verdict) && verdict?.axes.lot !== "mismatch" && verdict?.axes.expiry !== "mismatch";
+const agrees = (verdict: Verdict | null) =>
+  isRegistered(verdict) && verdict?.axes.lot !== "mismatch" && verdict?.axes.expiry !== "mismatch";

@@ -28,16 +28,26 @@ export async function logIn(language: string, role: string): Promise<string> {
 }
 
 /** Records `measures` on the pack's lot, in order and as the regulator. Returns the height of the last block. */
-export async function restrict(language: string, { product, lot }: RecallablePack, measures: object[]): Promise<number> {
+export async function restrict(
+  language: string,
+  { product, lot }: RecallablePack,
+  measures: object[],
+): Promise<number> {
   const headers = { "accept-language": language, authorization: `Bearer ${await logIn(language, "regulator")}` };
   let height = 0;
-  for (const measure of measures) ({ height } = await post<{ height: number }>("/v1/recalls", { product, lot, ...measure }, headers));
+  for (const measure of measures)
+    ({ height } = await post<{ height: number }>("/v1/recalls", { product, lot, ...measure }, headers));
   return height;
 }
 
 async function post<Result>(path: string, body: object, headers: Record<string, string>): Promise<Result> {
   // Under the page's own policy, `no-referrer`, some browsers send `Origin: null`, which the node refuses.
-  const response = await fetch(path, { method: "POST", referrerPolicy: "same-origin", headers: { "content-type": "application/json", ...headers }, body: JSON.stringify(body) });
+  const response = await fetch(path, {
+    method: "POST",
+    referrerPolicy: "same-origin",
+    headers: { "content-type": "application/json", ...headers },
+    body: JSON.stringify(body),
+  });
   if (!response.ok) throw new RefusedError(((await response.json()) as { title: string }).title);
   return (await response.json()) as Result;
 }

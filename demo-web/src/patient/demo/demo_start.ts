@@ -46,13 +46,21 @@ export async function withDemo(app: App, start: Shown): Promise<Shown> {
 
 function links(words: DemoWords): HTMLElement {
   const link = (href: string, label: string) => element("a", { href }, label);
-  return element("nav", { "aria-label": words.links }, link("/widget/", words.shops), link("/playground/", words.playground));
+  return element(
+    "nav",
+    { "aria-label": words.links },
+    link("/widget/", words.shops),
+    link("/playground/", words.playground),
+  );
 }
 
 /** Loads the styles by hand, because the page's build does not load styles together with a script. */
-const loadStyles = once(() => new Promise((resolve, reject) => {
-  const link = element("link", { rel: "stylesheet", href: stylesUrl });
-  link.addEventListener("load", resolve);
-  link.addEventListener("error", reject);
-  document.head.append(link);
-}));
+const loadStyles = once(
+  () =>
+    new Promise((resolve, reject) => {
+      const link = element("link", { rel: "stylesheet", href: stylesUrl });
+      link.addEventListener("load", resolve);
+      link.addEventListener("error", reject);
+      document.head.append(link);
+    }),
+);

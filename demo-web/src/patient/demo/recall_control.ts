@@ -14,8 +14,20 @@ export class RecallControl {
   #isBusy = false;
 
   /** `refresh` verifies the samples and the saved medicines again. */
-  constructor(private readonly language: string, private readonly words: DemoWords, private readonly pack: RecallablePack, private readonly refresh: () => Promise<void>) {
-    this.#button = button(words.recall, "plain", () => { void this.#submit(); }, "recall-sample");
+  constructor(
+    private readonly language: string,
+    private readonly words: DemoWords,
+    private readonly pack: RecallablePack,
+    private readonly refresh: () => Promise<void>,
+  ) {
+    this.#button = button(
+      words.recall,
+      "plain",
+      () => {
+        void this.#submit();
+      },
+      "recall-sample",
+    );
     this.element = element("div", {}, element("p", { class: "hint" }, words.recallHint), this.#button, this.#status);
     this.#render();
   }
@@ -31,7 +43,8 @@ export class RecallControl {
   #render(): void {
     // `disabled` would take the keyboard focus away.
     this.#button.setAttribute("aria-disabled", String(this.#isBusy || this.#lotState === null));
-    this.#button.textContent = this.#lotState !== null && this.#lotState in RELEASE_STEPS ? this.words.release : this.words.recall;
+    this.#button.textContent =
+      this.#lotState !== null && this.#lotState in RELEASE_STEPS ? this.words.release : this.words.recall;
   }
 
   async #submit(): Promise<void> {
@@ -43,7 +56,8 @@ export class RecallControl {
     this.#render();
     const message = await restrict(this.language, this.pack, release ?? [RECALL]).then(
       (height) => filled(release ? words.released : words.recalled, { height }),
-      (error: unknown) => describeFailure(words, error));
+      (error: unknown) => describeFailure(words, error),
+    );
     await this.refresh();
     this.#isBusy = false;
     this.#status.textContent = message;

@@ -15,10 +15,22 @@ export class SampleBox {
   readonly #caption: HTMLElement;
   readonly #code = element("span", { class: "code" });
 
-  constructor(private readonly app: App, private readonly words: DemoWords, id: string, readonly scan: string) {
+  constructor(
+    private readonly app: App,
+    private readonly words: DemoWords,
+    id: string,
+    readonly scan: string,
+  ) {
     this.#name = element("strong", {}, words.sample);
     this.#caption = element("span", { class: "caption" }, words.checking);
-    this.element = button("", "sample", () => { void this.#open(); }, `sample-${id}`);
+    this.element = button(
+      "",
+      "sample",
+      () => {
+        void this.#open();
+      },
+      `sample-${id}`,
+    );
     this.element.append(this.#name, this.#caption, this.#code);
     // The box can be pressed without its name and its picture.
     void this.#drawCode().catch(() => undefined);
@@ -28,7 +40,10 @@ export class SampleBox {
   /** Shows a status, or that there is none. */
   show(status: SampleStatus | undefined): void {
     this.element.className = `sample ${status?.tone ?? "cannot-tell"}`;
-    this.#caption.replaceChildren(toneShape(status?.tone ?? "cannot-tell"), element("span", {}, status?.caption ?? this.words.unchecked));
+    this.#caption.replaceChildren(
+      toneShape(status?.tone ?? "cannot-tell"),
+      element("span", {}, status?.caption ?? this.words.unchecked),
+    );
   }
 
   async #open(): Promise<void> {
@@ -52,14 +67,19 @@ export class SampleBox {
     const reading: Reading | undefined = (await this.app.check.read(this.scan)).readings[0];
     const product = reading?.products[0]?.replace(/^\d+:/, "");
     const names = product === undefined ? undefined : (await namesOf(this.app, product))?.names;
-    if (names) this.#name.replaceChildren(element("span", {}, nameIn(this.app.language, { name_en: names[0], name_zh: names[1] })));
+    if (names)
+      this.#name.replaceChildren(
+        element("span", {}, nameIn(this.app.language, { name_en: names[0], name_zh: names[1] })),
+      );
   }
 }
 
 /** Puts a sample's application identifiers into brackets. A sample starts with its GTIN, and a separator ends each later field. */
 function bracketed(scan: string): string {
   const fields = scan.slice("]d2".length);
-  return [fields.slice(0, GTIN_FIELD_LENGTH), ...fields.slice(GTIN_FIELD_LENGTH).split("\u001d")].map((field) => `(${field.slice(0, 2)})${field.slice(2)}`).join("");
+  return [fields.slice(0, GTIN_FIELD_LENGTH), ...fields.slice(GTIN_FIELD_LENGTH).split("\u001d")]
+    .map((field) => `(${field.slice(0, 2)})${field.slice(2)}`)
+    .join("");
 }
 
 const GTIN_FIELD_LENGTH = 16;

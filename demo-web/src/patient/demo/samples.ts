@@ -15,17 +15,41 @@ export class Samples {
   readonly #recall: RecallControl | undefined;
   #latestRequest = 0;
 
-  constructor(private readonly app: App, words: DemoWords, { outcomes, recallable, trace_code: traceCode }: DemoFile) {
-    this.#boxes = OUTCOMES.flatMap((name) => (outcomes[name] ? [new SampleBox(app, words, name, outcomes[name].scan)] : []));
+  constructor(
+    private readonly app: App,
+    words: DemoWords,
+    { outcomes, recallable, trace_code: traceCode }: DemoFile,
+  ) {
+    this.#boxes = OUTCOMES.flatMap((name) =>
+      outcomes[name] ? [new SampleBox(app, words, name, outcomes[name].scan)] : [],
+    );
     if (traceCode) this.#boxes.push(new SampleBox(app, words, "trace", traceCode));
-    this.sections = [element("section", {}, element("h2", {}, words.samplesTitle), element("p", { class: "hint" }, words.samplesHint),
-      element("div", { class: "samples" }, ...this.#boxes.map((box) => box.element)))];
+    this.sections = [
+      element(
+        "section",
+        {},
+        element("h2", {}, words.samplesTitle),
+        element("p", { class: "hint" }, words.samplesHint),
+        element("div", { class: "samples" }, ...this.#boxes.map((box) => box.element)),
+      ),
+    ];
     if (!recallable) return;
     const box = new SampleBox(app, words, "recallable", recallable.scan);
     this.#boxes.push(box);
     this.#recall = isLocal() ? new RecallControl(app.language, words, recallable, () => this.#refreshAll()) : undefined;
-    this.sections.push(element("section", {}, element("h2", {}, words.recallTitle),
-      element("div", { class: "samples recall" }, box.element, this.#recall?.element ?? element("p", { class: "hint" }, words.localOnly))));
+    this.sections.push(
+      element(
+        "section",
+        {},
+        element("h2", {}, words.recallTitle),
+        element(
+          "div",
+          { class: "samples recall" },
+          box.element,
+          this.#recall?.element ?? element("p", { class: "hint" }, words.localOnly),
+        ),
+      ),
+    );
   }
 
   /** Keeps the boxes up to date while the page is visible, until `signal` aborts. */
@@ -34,7 +58,9 @@ export class Samples {
       if (!document.hidden) void this.#refresh();
     };
     const timer = setInterval(refresh, REFRESH_MS);
-    signal.addEventListener("abort", () => { clearInterval(timer); });
+    signal.addEventListener("abort", () => {
+      clearInterval(timer);
+    });
     document.addEventListener("visibilitychange", refresh, { signal });
     refresh();
   }
@@ -49,7 +75,10 @@ export class Samples {
 
   async #refresh(): Promise<void> {
     const request = ++this.#latestRequest;
-    const statuses = await checkSamples(this.app, this.#boxes.map(({ scan }) => scan)).catch(() => []);
+    const statuses = await checkSamples(
+      this.app,
+      this.#boxes.map(({ scan }) => scan),
+    ).catch(() => []);
     if (request !== this.#latestRequest) return;
     for (const [index, box] of this.#boxes.entries()) box.show(statuses[index]);
     this.#recall?.show(statuses.at(-1)?.lotState ?? null);

@@ -14,7 +14,9 @@ export function announceLeaflets(app: App, saved: Pack[], place: HTMLElement): v
   const lines = [...saved.filter(isSafety), ...saved.filter((pack) => !isSafety(pack))].flatMap((pack) => {
     const news = leafletNews(pack);
     if (!news) return [];
-    const link = button(filled(text[news], { medicine: nameOf(app, pack) }), "link", () => { openSavedLeaflet(app, pack); });
+    const link = button(filled(text[news], { medicine: nameOf(app, pack) }), "link", () => {
+      openSavedLeaflet(app, pack);
+    });
     return element("p", { class: `notice leaflet-news${isSafety(pack) ? " safety" : ""}` }, link);
   });
   // Unchanged lines are not read out again, and keep the focus.

@@ -8,11 +8,19 @@ import type { App } from "../app.js";
 import type { Pack } from "../packs.js";
 
 /** Reports the warning of the pack in hand, and resolves after the first report. An old answer is checked again for a recall. */
-export async function watchPackInHand(app: App, answer: Answer, pack: Pack | null, signal: AbortSignal, show: (warning: Warning | null) => void): Promise<void> {
+export async function watchPackInHand(
+  app: App,
+  answer: Answer,
+  pack: Pack | null,
+  signal: AbortSignal,
+  show: (warning: Warning | null) => void,
+): Promise<void> {
   const { session } = app;
   const { scan } = session;
   const drawn = element("div", {}, (await answerView(app, answer, pack)).content);
-  watchAnswer(drawn, signal, () => { show(warningIn(drawn)); });
+  watchAnswer(drawn, signal, () => {
+    show(warningIn(drawn));
+  });
   const recheck = async (code: string) => {
     const answers = await app.check.answers(code, null);
     const fresh = answers[session.purpose ?? "holder"];

@@ -21,7 +21,9 @@ export async function refreshCopies(sources: Sources, preferred: LeafletEdition,
   const pictures = new Map<string, string[]>();
   for (const pack of await packs.kept()) {
     if (!namesProduct(pack) || pack.checkedMs === 0 || pack.leafletCheckedMs === pack.checkedMs) continue;
-    const answer = await check.leaflet(pack.code ?? pack.scan, { ...(pack.leafletSeen?.edition ?? preferred), lot: pack.lot }).catch(() => null);
+    const answer = await check
+      .leaflet(pack.code ?? pack.scan, { ...(pack.leafletSeen?.edition ?? preferred), lot: pack.lot })
+      .catch(() => null);
     // Without a connection the other packs would wait just as long.
     if (answer?.attempts.every(({ outcome }) => outcome === "network" || outcome === "timeout")) break;
     if (!answer?.is_current) continue;
@@ -48,7 +50,11 @@ export async function saveCopy(packs: Packs, pack: Pack, answer: LeafletAnswer, 
 }
 
 /** Returns a pack's saved picture, or fetches and saves it. */
-export async function savedPicture({ packs, check }: Sources, packId: string, hash: string): Promise<Uint8Array | null> {
+export async function savedPicture(
+  { packs, check }: Sources,
+  packId: string,
+  hash: string,
+): Promise<Uint8Array | null> {
   const saved = await loadFile(packId, hash);
   if (saved) return saved;
   const file = await check.leafletPicture(hash);

@@ -22,7 +22,8 @@ export function savedSource(app: App, pack: Pack): Pick<ReaderOptions, "edition"
     picture: (hash) => savedPicture(app, pack.id, hash),
     load: async (edition, isChosen) => {
       const answer = await request(edition);
-      if (isChosen || !seen || !answer.is_current || isSameEdition(seen.edition, answer.publication?.edition)) return answer;
+      if (isChosen || !seen || !answer.is_current || isSameEdition(seen.edition, answer.publication?.edition))
+        return answer;
       // The page's language has changed. Switch editions only if that hides no change of the one that was seen.
       const previous = await request(seen.edition);
       return answer.publication && previous.is_current && !newsIn(previous) ? answer : previous;
@@ -32,8 +33,14 @@ export function savedSource(app: App, pack: Pack): Pick<ReaderOptions, "edition"
       const fields = { leafletSeen: versionOf(answer), ...(isChosen && { leafletChosenIn: pageLanguage }) };
       const saving = answer.is_current ? saveCopy(app.packs, pack, answer, fields) : app.packs.renew(pack.id, fields);
       // If saving fails, the announcement stays.
-      void saving.then(() => app.news.dispatchEvent(new Event("renewed")), () => undefined);
-      const isSwitch = seen && answer.publication && !isSameEdition(seen.edition, answer.publication.edition) &&
+      void saving.then(
+        () => app.news.dispatchEvent(new Event("renewed")),
+        () => undefined,
+      );
+      const isSwitch =
+        seen &&
+        answer.publication &&
+        !isSameEdition(seen.edition, answer.publication.edition) &&
         answer.editions.some((edition) => isSameEdition(edition, seen.edition));
       const news = isSwitch ? null : newsIn(answer);
       return news && news !== "leafletFirst" ? [keptWords(app)[`${news}Note`]] : [];

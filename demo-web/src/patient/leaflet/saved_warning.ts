@@ -10,7 +10,13 @@ import { recalledLotsNotice } from "../recalled_lots.js";
 import { keptWords } from "../words/kept/index.js";
 
 /** Reports the warning of a saved pack, now and after each check of it. */
-export async function watchSavedPack(app: App, catalogue: Catalogue, pack: Pack, signal: AbortSignal, show: (warning: Warning | null) => void): Promise<void> {
+export async function watchSavedPack(
+  app: App,
+  catalogue: Catalogue,
+  pack: Pack,
+  signal: AbortSignal,
+  show: (warning: Warning | null) => void,
+): Promise<void> {
   const lots = element("div", {});
   let latest = pack;
   const report = () => {
@@ -35,10 +41,13 @@ function savedWarning(app: App, catalogue: Catalogue, pack: Pack): Warning | nul
   const reasons = reasonLines(catalogue, pack, severity).map(({ textContent }) => textContent);
   if (severity === "bad") {
     const [order, ...why] = pack.recall && isRecalled(pack) ? explainRecall(catalogue, app.language, pack.recall) : [];
-    const lines = [...why.reverse().map((line) => line.title), order?.detail, ...reasons, next].filter((line) => typeof line === "string");
+    const lines = [...why.reverse().map((line) => line.title), order?.detail, ...reasons, next].filter(
+      (line) => typeof line === "string",
+    );
     return { tone: "bad", title: stopLine(app, pack), lines };
   }
   const text = keptWords(app);
-  if (severity === "warn") return { tone: "warn", title, lines: [...reasons, ...(pack.isUnchecked === true ? [text.leafletUnchecked] : [])] };
+  if (severity === "warn")
+    return { tone: "warn", title, lines: [...reasons, ...(pack.isUnchecked === true ? [text.leafletUnchecked] : [])] };
   return pack.isUnchecked === true ? { tone: "warn", title: text.leafletUnchecked, lines: [] } : null;
 }

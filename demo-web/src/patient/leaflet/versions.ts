@@ -26,7 +26,11 @@ export type LeafletNews = "leafletSafety" | "leafletChanged" | "leafletFirst" | 
 
 /** Returns the version in an answer, or null if it has no leaflet. */
 export const versionOf = ({ publication }: Leaflet): Version | null =>
-  publication && { edition: publication.edition, version: publication.version, safetyVersion: publication.safety_version };
+  publication && {
+    edition: publication.edition,
+    version: publication.version,
+    safetyVersion: publication.safety_version,
+  };
 
 /** Returns the change that the patient has not opened yet. */
 export function leafletNews({ leafletSeen: seen, leafletLatest: latest }: LeafletState): LeafletNews | null {

@@ -3,7 +3,8 @@ import type { Contrast } from "./looks.js";
 /** Makes a picture grey, and each pixel differ more from its surroundings, or less. */
 export function changeContrast({ data, width, height }: ImageData, { reach, strength }: Contrast): void {
   const grey = new Uint8Array(width * height);
-  for (let at = 0; at < grey.length; at += 1) grey[at] = (by(data, 4 * at) + 2 * by(data, 4 * at + 1) + by(data, 4 * at + 2)) / 4;
+  for (let at = 0; at < grey.length; at += 1)
+    grey[at] = (by(data, 4 * at) + 2 * by(data, 4 * at + 1) + by(data, 4 * at + 2)) / 4;
   const around = means(means(grey, width, height, reach), height, width, reach);
   for (let at = 0; at < grey.length; at += 1) {
     const value = by(grey, at) + strength * (by(grey, at) - by(around, at));

@@ -18,9 +18,14 @@ export function distinctSymbols<Result extends Located>(results: Result[]): Resu
 
 /** Separate symbols do not overlap, so their centres are more than half a diagonal apart. */
 function isSameSymbol(left: Located, right: Located): boolean {
-  return left.text === right.text && distance(centre(left), centre(right)) <= Math.max(diagonal(left), diagonal(right)) / 2;
+  return (
+    left.text === right.text && distance(centre(left), centre(right)) <= Math.max(diagonal(left), diagonal(right)) / 2
+  );
 }
 
 const distance = (from: Point, to: Point) => Math.hypot(from.x - to.x, from.y - to.y);
 const diagonal = ({ position }: Located) => distance(position.topLeft, position.bottomRight);
-const centre = ({ position: { topLeft, bottomRight } }: Located): Point => ({ x: (topLeft.x + bottomRight.x) / 2, y: (topLeft.y + bottomRight.y) / 2 });
+const centre = ({ position: { topLeft, bottomRight } }: Located): Point => ({
+  x: (topLeft.x + bottomRight.x) / 2,
+  y: (topLeft.y + bottomRight.y) / 2,
+});

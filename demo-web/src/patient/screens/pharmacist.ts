@@ -9,11 +9,21 @@ import { medicineLine } from "../medicine.js";
 
 /** A bad answer and the pack's numbers in large type, to show across a counter. */
 export async function pharmacist(app: App): Promise<Shown> {
-  const { text, session: { scan, answer } } = app;
+  const {
+    text,
+    session: { scan, answer },
+  } = app;
   const pack = scan !== null && answer ? await app.packs.like(scan, answer.scan).catch(() => null) : null;
   const view = answer && (await answerView(app, answer, pack));
   // The browser's history can lead here with another pack in hand.
-  if (!answer || view?.tone !== "bad") return { title: text.answerTitle, content: [], enter: () => { app.go("answer", true); } };
+  if (!answer || view?.tone !== "bad")
+    return {
+      title: text.answerTitle,
+      content: [],
+      enter: () => {
+        app.go("answer", true);
+      },
+    };
   return {
     title: text.pharmacistScreen,
     content: [
@@ -25,16 +35,37 @@ export async function pharmacist(app: App): Promise<Shown> {
 }
 
 /** Lists what the code says, and the register's value where it differs. */
-function values({ text, language }: App, { scan: { readings: [reading] }, verdict }: Answer): HTMLElement {
-  const { lot_ledger: registeredLot = null, expiry_day: registeredExpiry = null, since_day: since = null, states } = verdict?.axes ?? {};
+function values(
+  { text, language }: App,
+  {
+    scan: {
+      readings: [reading],
+    },
+    verdict,
+  }: Answer,
+): HTMLElement {
+  const {
+    lot_ledger: registeredLot = null,
+    expiry_day: registeredExpiry = null,
+    since_day: since = null,
+    states,
+  } = verdict?.axes ?? {};
   const [lot, expiry] = [reading?.lot ?? registeredLot, reading?.expiry_day ?? registeredExpiry];
   const code = (name: string, value?: string | null) => (value ? line(name, ...inGroups(value)) : null);
   const date = (name: string, value: number | null) => (value === null ? null : line(name, day(language, value)));
-  return element("dl", { class: "compare" },
-    code(text.codeLot, lot), registeredLot !== lot && code(text.registeredLot, registeredLot),
-    date(text.codeExpiry, expiry), registeredExpiry !== expiry && date(text.registeredExpiry, registeredExpiry),
+  return element(
+    "dl",
+    { class: "compare" },
+    code(text.codeLot, lot),
+    registeredLot !== lot && code(text.registeredLot, registeredLot),
+    date(text.codeExpiry, expiry),
+    registeredExpiry !== expiry && date(text.registeredExpiry, registeredExpiry),
     states?.effective === "dispensed" && date(text.dispensedOn, since),
-    code(text.codeSerial, reading?.serial), code(text.codeUnit, reading?.sscc), code(text.codeProduct, reading?.products[0]?.replace(/^\d+:/, "")));
+    code(text.codeSerial, reading?.serial),
+    code(text.codeUnit, reading?.sscc),
+    code(text.codeProduct, reading?.products[0]?.replace(/^\d+:/, "")),
+  );
 }
 
-const line = (name: string, ...value: (HTMLElement | string)[]) => element("div", {}, element("dt", {}, name), element("dd", {}, ...value));
+const line = (name: string, ...value: (HTMLElement | string)[]) =>
+  element("div", {}, element("dt", {}, name), element("dd", {}, ...value));

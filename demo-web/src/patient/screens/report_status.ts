@@ -13,7 +13,12 @@ export function reportStatus(app: App, draft: ReportDraft): HTMLElement[] {
   if (draft.isSending) return [element("p", { id: "sending", class: "told" }, text.reportSending)];
   if (draft.receipt) return received(app, draft, draft.receipt);
   if (draft.failure === "unsupported") {
-    const sendPlain = button(text.reportSendPlain, "plain", () => void draft.submit(session, nodes, true), "send-plain");
+    const sendPlain = button(
+      text.reportSendPlain,
+      "plain",
+      () => void draft.submit(session, nodes, true),
+      "send-plain",
+    );
     return [warning(element("h2", {}, text.problem), paragraph(text.reportOldNode), sendPlain)];
   }
   return draft.failure ? [warning(element("h2", {}, text.problem), paragraph(text.reportRefused))] : [];
@@ -29,15 +34,25 @@ function received(app: App, draft: ReportDraft, { id, host, kept, keepDays, phot
   const steps = [filled(text.reportNextReview, { node: host }), text.reportNextKeep, text.reportNextReply];
   if (keepDays !== null && kept.length > 0) steps.push(filled(text.reportNextErase, { days: keepDays }));
   return [
-    element("div", { class: "tile" },
+    element(
+      "div",
+      { class: "tile" },
       element("h2", {}, text.reportSent),
       paragraph(filled(text.reportNumber, { id })),
       written.length > 0 && !isTextLost && paragraph(text.reportTextKept),
-      draft.photo !== null && !isPhotoLost && paragraph(text.reportPhotoKept)),
-    ...(isTextLost || isPhotoLost ? [warning(
-      isTextLost && paragraph(text.reportTextLost),
-      isPhotoLost && paragraph(text.reportPhotoLost),
-      isPhotoLost && photoUrl !== null && button(text.reportPhotoRetry, "plain", () => void draft.retryPhoto(), "retry-photo"))] : []),
+      draft.photo !== null && !isPhotoLost && paragraph(text.reportPhotoKept),
+    ),
+    ...(isTextLost || isPhotoLost
+      ? [
+          warning(
+            isTextLost && paragraph(text.reportTextLost),
+            isPhotoLost && paragraph(text.reportPhotoLost),
+            isPhotoLost &&
+              photoUrl !== null &&
+              button(text.reportPhotoRetry, "plain", () => void draft.retryPhoto(), "retry-photo"),
+          ),
+        ]
+      : []),
     element("div", { class: "tile" }, element("h2", {}, text.reportNext), ...steps.map(paragraph)),
   ];
 }

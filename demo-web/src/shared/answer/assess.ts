@@ -6,7 +6,15 @@ import type { Answer } from "@medproof/verify/flow";
 import { dispensedDayOf } from "../pack.js";
 import type { Answers } from "./purposes.js";
 import { outcomeOf } from "./recorded.js";
-import { type Locale, type Summary, summarize, summarizeUnconfirmed, summarizeUndecided, withDenial, withPrintedExpiry } from "./summary.js";
+import {
+  type Locale,
+  type Summary,
+  summarize,
+  summarizeUnconfirmed,
+  summarizeUndecided,
+  withDenial,
+  withPrintedExpiry,
+} from "./summary.js";
 
 /** The user's reply to the question about the dispensing day. */
 export interface DayReply {
@@ -29,24 +37,40 @@ export interface Assessment {
 }
 
 /** Assesses a verdict. The summary is green only if no deciding question is open. */
-export function assess(locale: Locale, catalogue: Catalogue, verdict: Verdict, reading: Reading | undefined, state: AnswerState): Assessment {
+export function assess(
+  locale: Locale,
+  catalogue: Catalogue,
+  verdict: Verdict,
+  reading: Reading | undefined,
+  state: AnswerState,
+): Assessment {
   const purpose = state.purpose ?? "holder";
   // Before a choice, use a buyer's reasons: they state only facts, while a holder's include "not given to you".
   const facts = (state.purpose === null ? state.answers?.buyer.verdict : null) ?? verdict;
   const explanation = explain(catalogue, facts, { purpose, language: locale.language, reading });
-  const finish = (summary: Summary) => withDenial(locale.text, withPrintedExpiry(locale, summary, reading), state.isDenied);
+  const finish = (summary: Summary) =>
+    withDenial(locale.text, withPrintedExpiry(locale, summary, reading), state.isDenied);
   if (isUndecided(state)) {
     const summary = finish(summarizeUndecided(locale, facts, explanation));
     return { summary, explanation, question: summary.tone === "note" ? { kind: "purpose" } : null };
   }
   const dispensedDay = dispensedDayOf(verdict, purpose);
   const isSettled = dispensedDay === null || dispensedDay === state.confirmedDay;
-  const summary = finish(isSettled ? summarize(locale, verdict, explanation, purpose) : summarizeUnconfirmed(locale, dispensedDay, explanation));
-  return { summary, explanation, question: dispensedDay !== null && summary.tone !== "bad" ? { kind: "day", dispensedDay } : null };
+  const summary = finish(
+    isSettled
+      ? summarize(locale, verdict, explanation, purpose)
+      : summarizeUnconfirmed(locale, dispensedDay, explanation),
+  );
+  return {
+    summary,
+    explanation,
+    question: dispensedDay !== null && summary.tone !== "bad" ? { kind: "day", dispensedDay } : null,
+  };
 }
 
 /** Returns true if the verdict depends on a purpose that the user has not chosen yet. */
-export const isUndecided = ({ purpose, answers }: AnswerState): boolean => purpose === null && differs(answers, PATIENT_PURPOSES);
+export const isUndecided = ({ purpose, answers }: AnswerState): boolean =>
+  purpose === null && differs(answers, PATIENT_PURPOSES);
 
 /** Returns true if the verdict is not the same for all of `purposes`. */
 export function differs(answers: Answers | null, purposes: Purpose[]): boolean {
@@ -55,7 +79,8 @@ export function differs(answers: Answers | null, purposes: Purpose[]): boolean {
 }
 
 /** Returns the reading of a scan, unless there are several or none. */
-export const soleReading = ({ scan: { readings } }: Answer): Reading | undefined => (readings.length === 1 ? readings[0] : undefined);
+export const soleReading = ({ scan: { readings } }: Answer): Reading | undefined =>
+  readings.length === 1 ? readings[0] : undefined;
 
 /** Returns true if a reply may still rely on this check. A page that was left open must not turn green on an old proof. */
 export const isFresh = (checkedMs: number): boolean => Math.abs(Date.now() - checkedMs) < MAX_AGE_MS;

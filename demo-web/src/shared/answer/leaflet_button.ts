@@ -7,13 +7,18 @@ import type { AnswerWords } from "./words/en.js";
 
 /** Returns true if the answer names one product that may be registered. */
 export const mayHaveLeaflet = (answer: Answer): boolean =>
-  soleReading(answer)?.products[0] !== undefined && answer.verdict?.reasons.includes("identifier.unknown-product") !== true;
+  soleReading(answer)?.products[0] !== undefined &&
+  answer.verdict?.reasons.includes("identifier.unknown-product") !== true;
 
 /** Returns the lot that selects the pack's leaflet. */
-export const lotOf = (answer: Answer): string | null => answer.verdict?.axes.lot_ledger ?? soleReading(answer)?.lot ?? null;
+export const lotOf = (answer: Answer): string | null =>
+  answer.verdict?.axes.lot_ledger ?? soleReading(answer)?.lot ?? null;
 
 /** Builds the row that opens the leaflet. It says so if `open` fails, and ignores presses while it runs. */
-export function leafletButton(text: Pick<AnswerWords, "readLeaflet" | "noLeafletReader">, open: () => unknown): HTMLElement {
+export function leafletButton(
+  text: Pick<AnswerWords, "readLeaflet" | "noLeafletReader">,
+  open: () => unknown,
+): HTMLElement {
   const failure = element("div", { role: "alert" });
   const run = async () => {
     if (row.hasAttribute("aria-busy")) return;

@@ -7,7 +7,10 @@ import { nameIn } from "../product.js";
 import type { Locale, Summary } from "./summary.js";
 
 /** Returns the name, strength and pack size in one line, or null if the product has no name. */
-export function medicineName({ text, language }: Locale, product: Pick<ProductInfo, "name_en" | "name_zh" | "strength" | "pack_size">): string | null {
+export function medicineName(
+  { text, language }: Locale,
+  product: Pick<ProductInfo, "name_en" | "name_zh" | "strength" | "pack_size">,
+): string | null {
   const name = nameIn(language, product);
   if (!name) return null;
   const { strength, pack_size: pack } = product;
@@ -16,10 +19,19 @@ export function medicineName({ text, language }: Locale, product: Pick<ProductIn
 }
 
 /** Lists the values to compare with the print on the pack. */
-export function packValues({ text, language }: Locale, reading: Reading, verdict: Verdict | null, { tone, headline }: Summary): HTMLElement {
+export function packValues(
+  { text, language }: Locale,
+  reading: Reading,
+  verdict: Verdict | null,
+  { tone, headline }: Summary,
+): HTMLElement {
   // The panel of a good or an expired pack already names the date.
   const showsExpiry = tone !== "ok" && !headline.startsWith(text.causeExpired);
   const expiry = showsExpiry ? (reading.expiry_day ?? verdict?.axes.expiry_day ?? null) : null;
-  return pairs([text.codeSerial, reading.serial], [text.codeLot, reading.lot ?? verdict?.axes.lot_ledger],
-    [text.codeExpiry, expiry === null ? null : day(language, expiry)], [text.codeUnit, reading.sscc]);
+  return pairs(
+    [text.codeSerial, reading.serial],
+    [text.codeLot, reading.lot ?? verdict?.axes.lot_ledger],
+    [text.codeExpiry, expiry === null ? null : day(language, expiry)],
+    [text.codeUnit, reading.sscc],
+  );
 }

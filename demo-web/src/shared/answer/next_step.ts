@@ -16,34 +16,87 @@ export interface ReplyHandlers {
 }
 
 export function nextStepTile({ next }: Summary): HTMLElement | null {
-  return next && element("section", { class: "tile next" }, element("h2", {}, next.title), element("p", { part: "next" }, next.text));
+  return (
+    next &&
+    element("section", { class: "tile next" }, element("h2", {}, next.title), element("p", { part: "next" }, next.text))
+  );
 }
 
-export function questionTile(locale: Locale, question: Assessment["question"], confirmedDay: number | null, handlers: ReplyHandlers): HTMLElement | null {
+export function questionTile(
+  locale: Locale,
+  question: Assessment["question"],
+  confirmedDay: number | null,
+  handlers: ReplyHandlers,
+): HTMLElement | null {
   if (!question) return null;
   if (question.kind === "day") return dayQuestion(locale, question.dispensedDay, confirmedDay, handlers.onDay);
-  return element("section", { class: "tile next", id: "purpose", part: "question" },
-    element("h2", {}, locale.text.purposeTitle), purposeButtons(locale.text, PATIENT_PURPOSES, handlers.onPurpose));
+  return element(
+    "section",
+    { class: "tile next", id: "purpose", part: "question" },
+    element("h2", {}, locale.text.purposeTitle),
+    purposeButtons(locale.text, PATIENT_PURPOSES, handlers.onPurpose),
+  );
 }
 
-export function purposeButtons(text: AnswerWords, purposes: Purpose[], onPurpose: ReplyHandlers["onPurpose"]): HTMLElement {
+export function purposeButtons(
+  text: AnswerWords,
+  purposes: Purpose[],
+  onPurpose: ReplyHandlers["onPurpose"],
+): HTMLElement {
   const hints: Partial<Record<Purpose, string>> = { holder: text.holderHint, buyer: text.buyerHint };
-  return element("div", { class: "options stacked" }, ...purposes.map((purpose) => {
-    const option = button(text[purpose], "plain", () => { onPurpose(purpose); }, `purpose-${purpose}`);
-    option.append(element("span", {}, hints[purpose] ?? ""));
-    return option;
-  }));
+  return element(
+    "div",
+    { class: "options stacked" },
+    ...purposes.map((purpose) => {
+      const option = button(
+        text[purpose],
+        "plain",
+        () => {
+          onPurpose(purpose);
+        },
+        `purpose-${purpose}`,
+      );
+      option.append(element("span", {}, hints[purpose] ?? ""));
+      return option;
+    }),
+  );
 }
 
 /** Asks a holder whether they got the pack on the day when it was dispensed. A copied code fails only this check. */
-function dayQuestion({ text, language }: Locale, dispensedDay: number, confirmedDay: number | null, onDay: ReplyHandlers["onDay"]): HTMLElement {
+function dayQuestion(
+  { text, language }: Locale,
+  dispensedDay: number,
+  confirmedDay: number | null,
+  onDay: ReplyHandlers["onDay"],
+): HTMLElement {
   const isConfirmed = confirmedDay === dispensedDay;
-  const yes = button(text.yes, "plain", () => { onDay({ isDenied: false, confirmedDay: dispensedDay }); }, "got-it-yes");
+  const yes = button(
+    text.yes,
+    "plain",
+    () => {
+      onDay({ isDenied: false, confirmedDay: dispensedDay });
+    },
+    "got-it-yes",
+  );
   yes.setAttribute("aria-pressed", String(isConfirmed));
-  return element("section", { class: "tile question next", part: "question" },
+  return element(
+    "section",
+    { class: "tile question next", part: "question" },
     element("h2", {}, filled(text.gotItThen, { day: day(language, dispensedDay) })),
     element("p", { part: "next" }, isConfirmed ? text.gotItConfirmed : text.gotItThenWhy),
     !isConfirmed && element("p", { class: "hint" }, text.gotItThenZone),
-    element("div", { class: "options" }, yes,
-      button(text.no, "plain", () => { onDay({ isDenied: true, confirmedDay: null }); }, "got-it-no")));
+    element(
+      "div",
+      { class: "options" },
+      yes,
+      button(
+        text.no,
+        "plain",
+        () => {
+          onDay({ isDenied: true, confirmedDay: null });
+        },
+        "got-it-no",
+      ),
+    ),
+  );
 }

@@ -10,7 +10,12 @@ type Client = ReturnType<Verifier["client"]>;
  * Judges the proof of a holder's answer for the other purposes, without another request.
  * `ask` runs only if `client` cannot verify that proof, as in a browser that stores nothing.
  */
-export async function forEveryPurpose(client: Client, scan: string, holder: Answer, ask: (purpose: Purpose) => Promise<Answer>): Promise<Answers> {
+export async function forEveryPurpose(
+  client: Client,
+  scan: string,
+  holder: Answer,
+  ask: (purpose: Purpose) => Promise<Answer>,
+): Promise<Answers> {
   const answerFor = async (purpose: Purpose): Promise<Answer> => {
     const { verdict, proof, lookup } = holder;
     // The purpose only matters for something that is registered.
@@ -18,7 +23,12 @@ export async function forEveryPurpose(client: Client, scan: string, holder: Answ
     const judged = judge(client, scan, proof, { purpose, mode: lookup === "carried" ? "carried" : "online" });
     return judged.axes.trust === verdict.axes.trust ? { ...holder, verdict: judged } : ask(purpose);
   };
-  return { holder, buyer: await answerFor("buyer"), dispenser: await answerFor("dispenser"), receiver: await answerFor("receiver") };
+  return {
+    holder,
+    buyer: await answerFor("buyer"),
+    dispenser: await answerFor("dispenser"),
+    receiver: await answerFor("receiver"),
+  };
 }
 
 function judge(client: Client, scan: string, proof: Uint8Array, policy: Policy): Verdict {

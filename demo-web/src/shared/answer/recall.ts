@@ -2,7 +2,8 @@
 
 import type { Happening, Recalled, Verdict } from "@medproof/verify";
 
-export const isRecalled = ({ axes: { states } }: Verdict): boolean => isOrdered(states.lot) || isOrdered(states.product);
+export const isRecalled = ({ axes: { states } }: Verdict): boolean =>
+  isOrdered(states.lot) || isOrdered(states.product);
 
 /** Returns the recalled lot, or null if the order covers the whole product. */
 export const recalledLot = ({ axes }: Verdict): string | null => (isOrdered(axes.states.lot) ? axes.lot_ledger : null);

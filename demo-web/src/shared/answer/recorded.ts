@@ -15,5 +15,7 @@ export function sourceLines(catalogue: Catalogue, reasons: string[]): string[] {
  * and a holder alike, but only the holder must be told not to take it.
  */
 export function outcomeOf({ overall, reasons }: Verdict): string {
-  return overall === "warn" && reasons.includes(RECORDED) && reasons.includes("state.not-dispensed") ? "not-dispensed" : overall;
+  return overall === "warn" && reasons.includes(RECORDED) && reasons.includes("state.not-dispensed")
+    ? "not-dispensed"
+    : overall;
 }

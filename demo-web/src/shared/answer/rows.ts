@@ -14,14 +14,32 @@ export function row(name: IconName, label: string, part: string, ...content: Chi
 }
 
 /** Lists every reason, every check, the limits of the proof and its source. */
-export function howChecked(text: AnswerWords, catalogue: Catalogue, answer: Answer, explanation: Explanation, source: Pick<Footnotes, "fingerprint" | "recordOf">): HTMLElement {
+export function howChecked(
+  text: AnswerWords,
+  catalogue: Catalogue,
+  answer: Answer,
+  explanation: Explanation,
+  source: Pick<Footnotes, "fingerprint" | "recordOf">,
+): HTMLElement {
   const { lookup, node, proof, scan, historyShown, stored } = answer;
   const limits = ["not-proved.first-load", ...(!historyShown && node !== null ? ["not-proved.history"] : [])];
   const notProved = [...explanation.notProved, ...limits.map((code) => sentence(catalogue, code))];
   // Brackets are how people type, and no repair.
-  const repairs = scan.readings.length === 1 ? scan.readings.flatMap((reading) => reading.repairs).filter((name) => name !== "brackets") : [];
-  const notes = [...repairs.map((name) => sentence(catalogue, `repair.${name}`).title), ...(stored ? [] : [text.notStored])];
-  const footnotes = { ...source, lookup: lookup && text[lookup], node: node === null ? null : new URL(node).host, notes, proof };
+  const repairs =
+    scan.readings.length === 1
+      ? scan.readings.flatMap((reading) => reading.repairs).filter((name) => name !== "brackets")
+      : [];
+  const notes = [
+    ...repairs.map((name) => sentence(catalogue, `repair.${name}`).title),
+    ...(stored ? [] : [text.notStored]),
+  ];
+  const footnotes = {
+    ...source,
+    lookup: lookup && text[lookup],
+    node: node === null ? null : new URL(node).host,
+    notes,
+    proof,
+  };
   return answerDetails(text, { ...explanation, notProved }, footnotes);
 }
 

@@ -31,18 +31,25 @@ export function summarize(locale: Locale, verdict: Verdict, explanation: Explana
   const { text, language } = locale;
   const { overall, reasons } = explanation;
   const base = { tone: overall.severity, code: overall.code, next: nextStep(text, overall.next) };
-  if (verdict.overall === "do-not-use") return { ...base, ...doNotUse(text, explanation, purpose, verdict.axes.level === "pack") };
+  if (verdict.overall === "do-not-use")
+    return { ...base, ...doNotUse(text, explanation, purpose, verdict.axes.level === "pack") };
   if (verdict.overall === "ok") {
     const { expiry_day: expiry } = verdict.axes;
     const inDate = expiry === null ? [] : [filled(text.inDate, { day: day(language, expiry) })];
     return { ...base, headline: text.noRecall, lines: [...inDate, ...warnings(reasons)] };
   }
-  const cause = reasons.find(({ severity }) => severity === overall.severity) ?? reasons.find(({ code }) => !BACKGROUND.test(code));
+  const cause =
+    reasons.find(({ severity }) => severity === overall.severity) ?? reasons.find(({ code }) => !BACKGROUND.test(code));
   if (!cause || cause.code === "identifier.unknown-product" || overall.code === "overall.product-only") {
     return { ...base, headline: overall.title, lines: present(overall.detail) };
   }
   const isPatient = purpose === "holder" || purpose === "buyer";
-  if (isPatient && verdict.overall === "warn" && verdict.axes.level === "pack" && cause.code === "state.in-transit-unit") {
+  if (
+    isPatient &&
+    verdict.overall === "warn" &&
+    verdict.axes.level === "pack" &&
+    cause.code === "state.in-transit-unit"
+  ) {
     // The catalogue speaks of the case or pallet, which a patient never sees.
     return { ...base, headline: text.inTransit, lines: [text.inTransitDetail, ...warnings(reasons, cause)] };
   }
@@ -56,7 +63,8 @@ export function summarize(locale: Locale, verdict: Verdict, explanation: Explana
 /** Summarizes what holds for a holder and a buyer alike. `buyer` is the buyer's verdict. */
 export function summarizeUndecided({ text, language }: Locale, buyer: Verdict, { reasons }: Explanation): Summary {
   const base = { tone: "note", code: null, next: null } as const;
-  if (buyer.overall === "ok") return { ...base, headline: text.noRecall, lines: [text.notDispensed, ...warnings(reasons)] };
+  if (buyer.overall === "ok")
+    return { ...base, headline: text.noRecall, lines: [text.notDispensed, ...warnings(reasons)] };
   const { since_day: since, states } = buyer.axes;
   const cause = reasons.find(({ code }) => !BACKGROUND.test(code));
   const isDated = states.effective === "dispensed" && since !== null;
@@ -65,14 +73,33 @@ export function summarizeUndecided({ text, language }: Locale, buyer: Verdict, {
 }
 
 /** Summarizes a check that gave no verdict. */
-export function summarizeFailure<Failure extends string>(text: AnswerWords & NoInfer<FailureWords<Failure>>, failure: Failure): Summary {
+export function summarizeFailure<Failure extends string>(
+  text: AnswerWords & NoInfer<FailureWords<Failure>>,
+  failure: Failure,
+): Summary {
   const labels: FailureWords<Failure> = text;
-  return { tone: "cannot-tell", code: null, headline: labels[failure], lines: [labels[`${failure}Detail`]], next: nextStep(text, labels[`${failure}Next`]) };
+  return {
+    tone: "cannot-tell",
+    code: null,
+    headline: labels[failure],
+    lines: [labels[`${failure}Detail`]],
+    next: nextStep(text, labels[`${failure}Next`]),
+  };
 }
 
 /** Summarizes a pack that is good only if its holder got it on `dispensedDay`, which they have not confirmed. */
-export function summarizeUnconfirmed({ text, language }: Locale, dispensedDay: number, { reasons }: Explanation): Summary {
-  return { tone: "note", code: null, headline: filled(text.givenOut, { day: day(language, dispensedDay) }), lines: warnings(reasons), next: null };
+export function summarizeUnconfirmed(
+  { text, language }: Locale,
+  dispensedDay: number,
+  { reasons }: Explanation,
+): Summary {
+  return {
+    tone: "note",
+    code: null,
+    headline: filled(text.givenOut, { day: day(language, dispensedDay) }),
+    lines: warnings(reasons),
+    next: null,
+  };
 }
 
 /** Turns `summary` red if the holder said that they did not get the pack on the day when it was dispensed. */
@@ -88,7 +115,13 @@ export function withPrintedExpiry({ text, language }: Locale, summary: Summary, 
   const expiry = reading?.expiry_day ?? null;
   if (summary.tone === "bad" || expiry === null || daysLeft(expiry, Date.now()) >= 0) return summary;
   const lines = [filled(text.expired, { day: day(language, expiry) }), text.expiredDetail, summary.headline];
-  return { tone: "bad", code: null, headline: filled(text.holderStop, { cause: text.causeExpired }), lines, next: seePharmacist(text) };
+  return {
+    tone: "bad",
+    code: null,
+    headline: filled(text.holderStop, { cause: text.causeExpired }),
+    lines,
+    next: seePharmacist(text),
+  };
 }
 
 /** Returns the reason that best explains a `do-not-use`, and its short name. */
@@ -104,24 +137,40 @@ function mainCause(text: AnswerWords, reasons: Sentence[]): { reason: Sentence; 
   return dispensed ? { reason: dispensed, name: text.causeDispensed } : null;
 }
 
-function doNotUse(text: AnswerWords, { overall, reasons }: Explanation, purpose: Purpose, isPack: boolean): Pick<Summary, "headline" | "lines" | "next"> {
+function doNotUse(
+  text: AnswerWords,
+  { overall, reasons }: Explanation,
+  purpose: Purpose,
+  isPack: boolean,
+): Pick<Summary, "headline" | "lines" | "next"> {
   const next = purpose === "holder" ? seePharmacist(text) : nextStep(text, overall.next);
   const cause = mainCause(text, reasons);
   if (!cause) return { headline: overall.title, lines: warnings(reasons), next };
   const { reason, name } = cause;
   const isInUnit = isPack && /^state\..+-unit$/.test(reason.code);
-  const detail = reason.code === "identifier.absent-pack" ? text.notRegisteredDetail : isInUnit ? text.inUnitDetail : reason.detail;
+  const detail =
+    reason.code === "identifier.absent-pack" ? text.notRegisteredDetail : isInUnit ? text.inUnitDetail : reason.detail;
   const copied = name === text.causeDispensed ? [text.dispensedDetail] : null;
-  return { headline: filled(text[`${purpose}Stop`], { cause: name }), lines: [...(copied ?? present(detail)), ...warnings(reasons, reason)], next };
+  return {
+    headline: filled(text[`${purpose}Stop`], { cause: name }),
+    lines: [...(copied ?? present(detail)), ...warnings(reasons, reason)],
+    next,
+  };
 }
 
 /** Returns the titles of the reasons that must not be hidden in the details. */
 function warnings(reasons: Sentence[], shown?: Sentence): string[] {
-  return reasons.filter((reason) => reason !== shown && reason.severity !== "note" && reason.severity !== "ok").map(({ title }) => title);
+  return reasons
+    .filter((reason) => reason !== shown && reason.severity !== "note" && reason.severity !== "ok")
+    .map(({ title }) => title);
 }
 
-const nextStep = ({ next }: AnswerWords, text: string | null): Summary["next"] => (text === null ? null : { title: next, text });
-const seePharmacist = (text: AnswerWords): Summary["next"] => ({ title: text.pharmacistTitle, text: text.pharmacistNext });
+const nextStep = ({ next }: AnswerWords, text: string | null): Summary["next"] =>
+  text === null ? null : { title: next, text };
+const seePharmacist = (text: AnswerWords): Summary["next"] => ({
+  title: text.pharmacistTitle,
+  text: text.pharmacistNext,
+});
 const present = (line: string | null): string[] => (line === null ? [] : [line]);
 
 /** Reasons that never decide a verdict. */

@@ -3,8 +3,14 @@ import { button } from "../fields.js";
 import type { Locale } from "./locale.js";
 
 /** Builds the contents list and the button that opens it, or nothing if there are fewer than two headings. */
-export function contents({ text }: Locale, article: HTMLElement, reveal: (heading: HTMLElement) => void): HTMLElement[] {
-  const headings = [...article.querySelectorAll<HTMLElement>("h2, h3, h4, h5")].filter(({ textContent }) => textContent.trim() !== "");
+export function contents(
+  { text }: Locale,
+  article: HTMLElement,
+  reveal: (heading: HTMLElement) => void,
+): HTMLElement[] {
+  const headings = [...article.querySelectorAll<HTMLElement>("h2, h3, h4, h5")].filter(
+    ({ textContent }) => textContent.trim() !== "",
+  );
   if (headings.length < 2) return [];
   const list = element("ul", { lang: article.lang, dir: article.dir, translate: "no" });
   const menu = element("nav", { id: "contents", "aria-label": text.contents }, list);
@@ -13,7 +19,14 @@ export function contents({ text }: Locale, article: HTMLElement, reveal: (headin
     toggle.setAttribute("aria-expanded", String(isOpen));
     if (isOpen) menu.scrollIntoView({ block: "nearest" });
   };
-  const toggle = button(text.contents, "", () => { setOpen(menu.hidden !== false); }, "contents-toggle");
+  const toggle = button(
+    text.contents,
+    "",
+    () => {
+      setOpen(menu.hidden !== false);
+    },
+    "contents-toggle",
+  );
   for (const heading of headings) {
     const link = button("", heading.localName, () => {
       setOpen(false);
@@ -39,7 +52,9 @@ export function contents({ text }: Locale, article: HTMLElement, reveal: (headin
     part.addEventListener("keydown", handleKeyDown);
     part.addEventListener("focusout", handleFocusOut);
   }
-  article.addEventListener("click", () => { setOpen(false); });
+  article.addEventListener("click", () => {
+    setOpen(false);
+  });
   setOpen(false);
   return [toggle, menu];
 }

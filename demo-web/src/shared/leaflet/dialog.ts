@@ -12,9 +12,24 @@ import { warningIn, watchAnswer } from "./warning.js";
 export function openLeafletDialog(answer: Element, options: ReaderOptions): void {
   const { text, language } = localeOf(options.language);
   const reader = leafletReader(options);
-  const dialog = element("dialog", { lang: language, dir: "ltr", "aria-labelledby": "title" },
-    element("div", { class: "top" }, element("h1", { id: "title" }, text.title), button(text.close, "", () => { dialog.close(); }, "close")),
-    element("div", { class: "content" }, reader.element)) as HTMLDialogElement;
+  const dialog = element(
+    "dialog",
+    { lang: language, dir: "ltr", "aria-labelledby": "title" },
+    element(
+      "div",
+      { class: "top" },
+      element("h1", { id: "title" }, text.title),
+      button(
+        text.close,
+        "",
+        () => {
+          dialog.close();
+        },
+        "close",
+      ),
+    ),
+    element("div", { class: "content" }, reader.element),
+  ) as HTMLDialogElement;
   const host = styledHost("leaflet-dialog", dialog, STYLE);
   const open = new AbortController();
   const end = () => {

@@ -5,7 +5,10 @@ import { catalogueOf } from "../language.js";
 export function preferredEdition(pageLanguage: string): LeafletEdition {
   const tag = catalogueOf(navigator.language) === catalogueOf(pageLanguage) ? navigator.language : pageLanguage;
   const chinese = /-(Hant|TW|HK|MO)\b/i.test(tag) && !/-Hans/i.test(tag) ? "zh-hant" : "zh-hans";
-  return { language: catalogueOf(tag) === "en" ? tag : chinese, market: /-([a-z]{2})\b/i.exec(navigator.language)?.[1]?.toUpperCase() ?? "" };
+  return {
+    language: catalogueOf(tag) === "en" ? tag : chinese,
+    market: /-([a-z]{2})\b/i.exec(navigator.language)?.[1]?.toUpperCase() ?? "",
+  };
 }
 
 /** Returns true if both are the same language and market. */

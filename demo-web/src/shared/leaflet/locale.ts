@@ -10,7 +10,10 @@ export interface Locale {
 }
 
 /** Returns the reader's labels for a BCP 47 tag. */
-export const localeOf = (language: string): Locale => ({ language, text: catalogueOf(language) === "en" ? english : chinese });
+export const localeOf = (language: string): Locale => ({
+  language,
+  text: catalogueOf(language) === "en" ? english : chinese,
+});
 
 /** Names a language or country in `language`, or returns its code if the browser cannot. */
 export function displayName(language: string, type: "language" | "region", code: string): string {

@@ -22,7 +22,11 @@ export function markMatches(article: HTMLElement, query: string): HTMLElement[][
   for (const block of article.querySelectorAll(TEXT_BLOCKS)) {
     if (!fold(block.textContent).includes(wanted)) continue;
     const { text, positions } = indexText(block);
-    for (let at = text.indexOf(wanted); at >= 0 && matches.length < MAX_MATCHES; at = text.indexOf(wanted, at + wanted.length)) {
+    for (
+      let at = text.indexOf(wanted);
+      at >= 0 && matches.length < MAX_MATCHES;
+      at = text.indexOf(wanted, at + wanted.length)
+    ) {
       matches.push(positions.slice(at, at + wanted.length));
     }
   }
@@ -46,7 +50,8 @@ function indexText(block: Element): { text: string; positions: Position[] } {
 
 function mark(match: Position[]): HTMLElement[] {
   const spans = new Map<Text, Position>();
-  for (const position of match) spans.set(position.node, { ...(spans.get(position.node) ?? position), end: position.end });
+  for (const position of match)
+    spans.set(position.node, { ...(spans.get(position.node) ?? position), end: position.end });
   return [...spans.values()].map(({ node, start, end }) => {
     const found = node.splitText(start);
     // Two matches may share a ligature, and the later one has taken it.
@@ -58,7 +63,13 @@ function mark(match: Position[]): HTMLElement[] {
   });
 }
 
-const fold = (text: string): string => text.normalize("NFKD").toUpperCase().replace(IGNORED, "").replace(/\p{Pd}/gu, "-").replaceAll("’", "'");
+const fold = (text: string): string =>
+  text
+    .normalize("NFKD")
+    .toUpperCase()
+    .replace(IGNORED, "")
+    .replace(/\p{Pd}/gu, "-")
+    .replaceAll("’", "'");
 
 /** Spaces, invisible characters, accents, and the optional vowels of Hebrew and Arabic. */
 const IGNORED = /\s|\p{Cf}|[\u0300-\u036f]|[\u05b0-\u05bd]|[\u064b-\u0655]/gu;

@@ -19,9 +19,18 @@ export class Pictures {
   /** Builds the placeholder of a picture. Without a hash it stays one. */
   public placeholder(hash: string | null, name: string): HTMLElement {
     const { text, language } = this.#locale;
-    const placeholder = element("span", { class: "placeholder" }, name === "" ? text.picture : filled(text.pictureNamed, { name }), " ",
-      element("small", { lang: language, dir: "ltr" }, hash === null ? text.pictureMissing : text.pictureLoading));
-    if (hash !== null) this.#placeholders.set(hash, [...(this.#placeholders.get(hash) ?? []), { placeholder, name: name || text.picture }]);
+    const placeholder = element(
+      "span",
+      { class: "placeholder" },
+      name === "" ? text.picture : filled(text.pictureNamed, { name }),
+      " ",
+      element("small", { lang: language, dir: "ltr" }, hash === null ? text.pictureMissing : text.pictureLoading),
+    );
+    if (hash !== null)
+      this.#placeholders.set(hash, [
+        ...(this.#placeholders.get(hash) ?? []),
+        { placeholder, name: name || text.picture },
+      ]);
     return placeholder;
   }
 
@@ -38,7 +47,8 @@ export class Pictures {
   async #show(hash: string, file: Uint8Array | Blob | null): Promise<void> {
     const places = this.#placeholders.get(hash);
     if (!places) return;
-    const bitmap = file && (await createImageBitmap(file instanceof Blob ? file : new Blob([file.slice()])).catch(() => null));
+    const bitmap =
+      file && (await createImageBitmap(file instanceof Blob ? file : new Blob([file.slice()])).catch(() => null));
     for (const { placeholder, name } of places) {
       const canvas = bitmap && toCanvas(bitmap, name);
       if (canvas) placeholder.replaceWith(canvas);

@@ -5,7 +5,9 @@ export function printAlone(reader: HTMLElement, signal: AbortSignal): void {
   removeCopy?.();
   const copy = reader.cloneNode(true) as HTMLElement;
   const originals = reader.querySelectorAll("canvas");
-  copy.querySelectorAll("canvas").forEach((canvas, index) => canvas.getContext("2d")?.drawImage(originals.item(index), 0, 0));
+  copy
+    .querySelectorAll("canvas")
+    .forEach((canvas, index) => canvas.getContext("2d")?.drawImage(originals.item(index), 0, 0));
   const host = styledHost("medproof-print", copy);
   const sheet = styleSheet(PAGE_STYLE);
   document.adoptedStyleSheets = [...document.adoptedStyleSheets, sheet];
@@ -17,7 +19,8 @@ export function printAlone(reader: HTMLElement, signal: AbortSignal): void {
     document.adoptedStyleSheets = document.adoptedStyleSheets.filter((other) => other !== sheet);
   };
   // Phones may lay out the pages after `afterprint`, so the copy stays until the user is back.
-  for (const name of ["pointerdown", "keydown"]) addEventListener(name, removeCopy, { capture: true, signal: listeners.signal });
+  for (const name of ["pointerdown", "keydown"])
+    addEventListener(name, removeCopy, { capture: true, signal: listeners.signal });
   signal.addEventListener("abort", removeCopy, { signal: listeners.signal });
   print();
 }

@@ -46,14 +46,23 @@ export function leafletReader(options: ReaderOptions): Reader {
     // After a failure the user can still go back to the previous edition.
     if (answer && answer.status !== "not-proved") ({ editions } = answer);
     const publication = answer?.publication;
-    const cautions = ((answer && options.onShow?.(answer, isChosen)) ?? []).map((words, index) => caution(`caution-${index}`, words));
-    if (isChosen && publication && !isSameEdition(edition, publication.edition)) cautions.push(caution("other-edition", locale.text.editionNotSaved));
+    const cautions = ((answer && options.onShow?.(answer, isChosen)) ?? []).map((words, index) =>
+      caution(`caution-${index}`, words),
+    );
+    if (isChosen && publication && !isSameEdition(edition, publication.edition))
+      cautions.push(caution("other-edition", locale.text.editionNotSaved));
     const controls = [
       editions.length > 1 && editionChoice(locale, editions, publication?.edition, (chosen) => void open(chosen, true)),
       answer?.is_current !== true && button(locale.text.retry, "", () => void open(edition, isChosen), "retry"),
     ];
     if (answer && publication) {
-      const content = { blocks: answer.blocks, pictures: answer.pictures, textLanguage: publication.edition.language, photo: publication.photo, picture };
+      const content = {
+        blocks: answer.blocks,
+        pictures: answer.pictures,
+        textLanguage: publication.edition.language,
+        photo: publication.photo,
+        picture,
+      };
       view.show(answer.status, [...cautions, ...provenance(locale, catalogue, answer, publication)], controls, content);
     } else view.show(answer?.status ?? "not-proved", [...cautions, absence(locale, catalogue, answer)], controls);
   };
@@ -63,7 +72,13 @@ export function leafletReader(options: ReaderOptions): Reader {
     isDisposed = true;
     view.dispose();
   };
-  return { element: view.element, setWarning: (warning) => { view.setWarning(warning); }, dispose };
+  return {
+    element: view.element,
+    setWarning: (warning) => {
+      view.setWarning(warning);
+    },
+    dispose,
+  };
 }
 
 /** Creates a reader for a text without a proof. `note` replaces the caution that it is an unpublished preview. */
@@ -74,10 +89,16 @@ export function leafletPreview(options: Content & { language: string; note?: str
   return view;
 }
 
-function editionChoice(locale: Locale, editions: LeafletEdition[], shown: LeafletEdition | undefined, onChoose: (edition: LeafletEdition) => void): HTMLElement {
+function editionChoice(
+  locale: Locale,
+  editions: LeafletEdition[],
+  shown: LeafletEdition | undefined,
+  onChoose: (edition: LeafletEdition) => void,
+): HTMLElement {
   const select = element("select", { id: "edition", "aria-label": locale.text.edition }) as HTMLSelectElement;
   if (!shown) select.add(new Option(locale.text.edition, "-1"));
-  for (const [index, edition] of editions.entries()) select.add(new Option(editionName(locale, edition), String(index), false, isSameEdition(edition, shown)));
+  for (const [index, edition] of editions.entries())
+    select.add(new Option(editionName(locale, edition), String(index), false, isSameEdition(edition, shown)));
   select.addEventListener("change", () => {
     const chosen = editions[Number(select.value)];
     if (chosen) onChoose(chosen);

@@ -5,8 +5,19 @@ import type { Locale } from "./locale.js";
 import { MAX_MATCHES, markMatches } from "./matches.js";
 
 /** Builds the search field, and the row with the number of matches and the buttons that step through them. */
-export function search({ text }: Locale, article: HTMLElement, reveal: (match: HTMLElement) => void): { field: HTMLElement; results: HTMLElement } {
-  const attributes = { type: "search", placeholder: text.search, "aria-label": text.searchLabel, enterkeyhint: "search", autocomplete: "off", dir: "auto" };
+export function search(
+  { text }: Locale,
+  article: HTMLElement,
+  reveal: (match: HTMLElement) => void,
+): { field: HTMLElement; results: HTMLElement } {
+  const attributes = {
+    type: "search",
+    placeholder: text.search,
+    "aria-label": text.searchLabel,
+    enterkeyhint: "search",
+    autocomplete: "off",
+    dir: "auto",
+  };
   const field = element("input", attributes) as HTMLInputElement;
   const count = element("span", { id: "matches", role: "status" });
   let [query, index] = ["", 0];
@@ -20,12 +31,20 @@ export function search({ text }: Locale, article: HTMLElement, reveal: (match: H
     const current = matches[index] ?? [];
     for (const mark of current) mark.className = "current";
     const total = matches.length < MAX_MATCHES ? matches.length : `${MAX_MATCHES}+`;
-    count.textContent = matches.length > 0 ? filled(text.matches, { index: index + 1, count: total }) : query && text.noMatch;
+    count.textContent =
+      matches.length > 0 ? filled(text.matches, { index: index + 1, count: total }) : query && text.noMatch;
     for (const arrow of arrows) arrow.hidden = matches.length === 0;
     if (current[0]) reveal(current[0]);
   };
   const arrows = (["previous", "next"] as const).map((name) => {
-    const arrow = button("", "arrow", () => { move(name === "next" ? 1 : -1); }, name);
+    const arrow = button(
+      "",
+      "arrow",
+      () => {
+        move(name === "next" ? 1 : -1);
+      },
+      name,
+    );
     arrow.setAttribute("aria-label", text[name]);
     arrow.hidden = true;
     return arrow;
@@ -33,7 +52,8 @@ export function search({ text }: Locale, article: HTMLElement, reveal: (match: H
   const handleInput = (event: Event) => {
     clearTimeout(timer);
     // Unfinished pinyin is not a query.
-    if (!(event instanceof InputEvent && event.isComposing && /^(zh|ja)/.test(article.lang))) timer = setTimeout(move, DEBOUNCE_MS, 0);
+    if (!(event instanceof InputEvent && event.isComposing && /^(zh|ja)/.test(article.lang)))
+      timer = setTimeout(move, DEBOUNCE_MS, 0);
   };
   field.addEventListener("input", handleInput);
   field.addEventListener("compositionend", handleInput);

@@ -20,12 +20,20 @@ export class Speech {
 
   public constructor(locale: Locale, language: string, passages: () => Passage[]) {
     this.#locale = locale;
-    this.button = button("", "", () => {
-      this.status.textContent = "";
-      if (this.#current) this.stop();
-      else if (voiceFor(language)) this.#start(passages());
-      else this.status.textContent = filled(locale.text.noVoice, { language: displayName(locale.language, "language", language) });
-    }, "speak");
+    this.button = button(
+      "",
+      "",
+      () => {
+        this.status.textContent = "";
+        if (this.#current) this.stop();
+        else if (voiceFor(language)) this.#start(passages());
+        else
+          this.status.textContent = filled(locale.text.noVoice, {
+            language: displayName(locale.language, "language", language),
+          });
+      },
+      "speak",
+    );
     this.#drawButton();
     // Some browsers load their voices only after the first request.
     voiceFor(language);
@@ -72,12 +80,18 @@ export class Speech {
   }
 }
 
-function* utterances(passages: Passage[]): Generator<{ utterance: SpeechSynthesisUtterance; block: Element }, undefined> {
+function* utterances(
+  passages: Passage[],
+): Generator<{ utterance: SpeechSynthesisUtterance; block: Element }, undefined> {
   for (const { block, language } of passages) {
     const voice = voiceFor(language);
     if (!voice) continue;
     for (const part of spokenText(block, language).match(SPEECH_PART) ?? []) {
-      if (part.trim() !== "") yield { block, utterance: Object.assign(new SpeechSynthesisUtterance(part.trim()), { voice, lang: voice.lang }) };
+      if (part.trim() !== "")
+        yield {
+          block,
+          utterance: Object.assign(new SpeechSynthesisUtterance(part.trim()), { voice, lang: voice.lang }),
+        };
     }
   }
 }
@@ -85,7 +99,8 @@ function* utterances(passages: Passage[]): Generator<{ utterance: SpeechSynthesi
 /** Returns the words for a node. Raised and lowered text is set apart, so that 10⁹ is never read as 109. */
 function spokenText(node: Node, language: string): string {
   const raised = (text: string) => ` ${SUPERSCRIPT[primaryLanguage(language)] ?? "^"} ${text}, `;
-  if (!(node instanceof Element)) return (node.textContent ?? "").replace(/[⁺⁻]?[⁰¹²³⁴-⁹]+/g, (digits) => raised(digits.normalize("NFKC")));
+  if (!(node instanceof Element))
+    return (node.textContent ?? "").replace(/[⁺⁻]?[⁰¹²³⁴-⁹]+/g, (digits) => raised(digits.normalize("NFKC")));
   const text = [...node.childNodes].map((child) => spokenText(child, language)).join("");
   if (node.matches("sup") && /\d/.test(text)) return raised(text);
   return node.matches("sup, sub, br, canvas, .placeholder") ? ` ${node.getAttribute("aria-label") ?? text} ` : text;
@@ -96,5 +111,12 @@ const SPEECH_PART = /.{1,1000}(?:$|[.!?]\s|[。！？；])|.{1,1000}[\s，]|.{1,
 
 /** The word for raised text. It may be a power or a footnote, so the word names neither. */
 const SUPERSCRIPT: Record<string, string> = {
-  en: "superscript", zh: "上标", de: "hochgestellt", es: "superíndice", fr: "exposant", it: "apice", ja: "上付き", pt: "sobrescrito",
+  en: "superscript",
+  zh: "上标",
+  de: "hochgestellt",
+  es: "superíndice",
+  fr: "exposant",
+  it: "apice",
+  ja: "上付き",
+  pt: "sobrescrito",
 };

@@ -13,22 +13,43 @@ import { displayName, editionName, type Locale } from "./locale.js";
 export const caution = (id: string, words: string): HTMLElement => element("p", { id, class: "caution" }, words);
 
 /** Builds the lines above a published leaflet. */
-export function provenance(locale: Locale, catalogue: Catalogue, answer: LeafletAnswer, publication: LeafletPublication): Child[] {
+export function provenance(
+  locale: Locale,
+  catalogue: Catalogue,
+  answer: LeafletAnswer,
+  publication: LeafletPublication,
+): Child[] {
   const { text, language } = locale;
   const { edition, version } = publication;
-  const role = sentence(catalogue, `role.${publication.role}` in catalogue ? `role.${publication.role}` : "role.other").title;
+  const role = sentence(
+    catalogue,
+    `role.${publication.role}` in catalogue ? `role.${publication.role}` : "role.other",
+  ).title;
   const name = nameIn(language, { name_en: publication.publisher_en, name_zh: publication.publisher_zh }) || role;
-  const facts = [role, filled(text.version, { version }), editionName(locale, edition), ...(answer.lot === null ? [] : [filled(text.batch, { lot: answer.lot })])];
+  const facts = [
+    role,
+    filled(text.version, { version }),
+    editionName(locale, edition),
+    ...(answer.lot === null ? [] : [filled(text.batch, { lot: answer.lot })]),
+  ];
   const isForeign = primaryLanguage(edition.language) !== primaryLanguage(language);
   return [
     !answer.is_current && savedNote(locale, catalogue, answer, text.saved),
     answer.varies_by_batch && answer.lot === null && caution("varies", text.variesByBatch),
-    element("div", { id: "provenance" },
+    element(
+      "div",
+      { id: "provenance" },
       element("p", { id: "published" }, filled(text.published, { name, day: day(language, publication.day) })),
       element("p", {}, facts.join(" · ")),
       publication.safety_version === version && element("p", { id: "safety" }, text.safetyChange),
       answer.is_current && element("p", { id: "current" }, withTime(locale, text.current, answer)),
-      isForeign && element("p", { id: "foreign" }, filled(text.otherLanguage, { language: displayName(language, "language", edition.language) }))),
+      isForeign &&
+        element(
+          "p",
+          { id: "foreign" },
+          filled(text.otherLanguage, { language: displayName(language, "language", edition.language) }),
+        ),
+    ),
   ];
 }
 
@@ -36,8 +57,13 @@ export function provenance(locale: Locale, catalogue: Catalogue, answer: Leaflet
 export function absence(locale: Locale, catalogue: Catalogue, answer: LeafletAnswer | null): HTMLElement {
   const [title, ...lines] = absenceLines(locale, catalogue, answer);
   const isSaved = answer !== null && answer.status !== "not-proved" && !answer.is_current;
-  return element("div", { id: "absence" }, element("h2", {}, title ?? null), isSaved && savedNote(locale, catalogue, answer, locale.text.savedStatus),
-    ...lines.map((line) => line !== null && element("p", {}, line)));
+  return element(
+    "div",
+    { id: "absence" },
+    element("h2", {}, title ?? null),
+    isSaved && savedNote(locale, catalogue, answer, locale.text.savedStatus),
+    ...lines.map((line) => line !== null && element("p", {}, line)),
+  );
 }
 
 function absenceLines({ text }: Locale, catalogue: Catalogue, answer: LeafletAnswer | null): (string | null)[] {
@@ -45,7 +71,8 @@ function absenceLines({ text }: Locale, catalogue: Catalogue, answer: LeafletAns
   if (answer.status === "none") return [text.none, text.usePrinted];
   if (answer.status === "unknown-product") return [text.unknownProduct, text.usePrinted];
   if (answer.status === "other-batches" && answer.lot === null) return [text.needsBatch, text.variesByBatch];
-  if (answer.status === "other-batches") return [text.otherBatches, answer.editions.length > 1 ? text.chooseEdition : text.usePrinted];
+  if (answer.status === "other-batches")
+    return [text.otherBatches, answer.editions.length > 1 ? text.chooseEdition : text.usePrinted];
   const { code, title, detail, next } = sentence(catalogue, answer.reason ?? "leaflet.no-answer");
   // The advice of other codes is about packs.
   return code.startsWith("leaflet.") ? [title, detail, next] : [text.notVerified, title, text.usePrinted];

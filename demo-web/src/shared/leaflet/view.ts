@@ -42,14 +42,27 @@ export class View {
 
   public constructor(locale: Locale, heading = "") {
     this.#locale = locale;
-    this.#root = element("div", { class: "reader", lang: locale.language, dir: "ltr", tabindex: "-1" },
-      this.#warning, heading !== "" && element("p", { id: "subject" }, heading), this.#status, this.#body);
+    this.#root = element(
+      "div",
+      { class: "reader", lang: locale.language, dir: "ltr", tabindex: "-1" },
+      this.#warning,
+      heading !== "" && element("p", { id: "subject" }, heading),
+      this.#status,
+      this.#body,
+    );
     this.element = styledHost("leaflet", this.#root);
   }
 
   public setWarning(warning: Warning | null): void {
     const tone = warning?.tone ?? "bad";
-    const panel = warning && element("div", { id: "warning", class: tone }, element("h2", {}, shape(tone), warning.title), ...warning.lines.map((line) => element("p", {}, line)));
+    const panel =
+      warning &&
+      element(
+        "div",
+        { id: "warning", class: tone },
+        element("h2", {}, shape(tone), warning.title),
+        ...warning.lines.map((line) => element("p", {}, line)),
+      );
     // An unchanged warning is not announced again.
     if (panel?.isEqualNode(this.#warning.firstChild) !== true) this.#warning.replaceChildren(...(panel ? [panel] : []));
   }
@@ -73,7 +86,10 @@ export class View {
   #leaflet(content: Content, tools: HTMLElement): HTMLElement[] {
     const [locale, { signal }] = [this.#locale, this.#shown];
     const pictures = new Pictures(locale);
-    const photo = typeof content.photo === "string" ? [element("p", { id: "photo" }, pictures.placeholder(content.photo, locale.text.photo))] : [];
+    const photo =
+      typeof content.photo === "string"
+        ? [element("p", { id: "photo" }, pictures.placeholder(content.photo, locale.text.photo))]
+        : [];
     const article = buildArticle(locale, content.blocks, content.textLanguage, pictures);
     const loaded = pictures.load(content.picture, content.pictures, signal);
     const reveal = (target: HTMLElement) => {
@@ -81,10 +97,26 @@ export class View {
       target.scrollIntoView({ block: "start", inline: "nearest" });
     };
     const speech = new Speech(locale, content.textLanguage, () => this.#passages(article, bar));
-    signal.addEventListener("abort", () => { speech.stop(); });
-    addEventListener("pagehide", () => { speech.stop(); }, { signal });
+    signal.addEventListener("abort", () => {
+      speech.stop();
+    });
+    addEventListener(
+      "pagehide",
+      () => {
+        speech.stop();
+      },
+      { signal },
+    );
     const { field, results } = search(locale, article, reveal);
-    const bar: HTMLElement = element("div", { class: "bar" }, ...contents(locale, article, reveal), field, speech.button, results, speech.status);
+    const bar: HTMLElement = element(
+      "div",
+      { class: "bar" },
+      ...contents(locale, article, reveal),
+      field,
+      speech.button,
+      results,
+      speech.status,
+    );
     tools.append(this.#largePrintButton(), this.#printButton(loaded, signal));
     return [bar, ...photo, article];
   }
@@ -93,8 +125,14 @@ export class View {
   #passages(article: HTMLElement, bar: HTMLElement): Passage[] {
     const top = Math.max(0, bar.getBoundingClientRect().bottom);
     const blocks = [...article.querySelectorAll(`${TEXT_BLOCKS}, .marker`)];
-    const first = Math.max(0, blocks.findIndex((block) => block.getBoundingClientRect().bottom > top));
-    const warnings = [...this.#root.querySelectorAll("#warning > *, .caution")].map((block) => ({ block, language: this.#locale.language }));
+    const first = Math.max(
+      0,
+      blocks.findIndex((block) => block.getBoundingClientRect().bottom > top),
+    );
+    const warnings = [...this.#root.querySelectorAll("#warning > *, .caution")].map((block) => ({
+      block,
+      language: this.#locale.language,
+    }));
     return [...warnings, ...blocks.slice(first).map((block) => ({ block, language: article.lang }))];
   }
 
@@ -103,7 +141,14 @@ export class View {
       this.#root.classList.toggle("large", isLarge);
       toggle.setAttribute("aria-pressed", String(isLarge));
     };
-    const toggle = button(this.#locale.text.largePrint, "", () => { apply(rememberLargePrint(!this.#root.classList.contains("large"))); }, "large");
+    const toggle = button(
+      this.#locale.text.largePrint,
+      "",
+      () => {
+        apply(rememberLargePrint(!this.#root.classList.contains("large")));
+      },
+      "large",
+    );
     apply(rememberLargePrint());
     return toggle;
   }

@@ -36,9 +36,11 @@ export const chinese: ShopWords = {
   embedTitle: "任意网站：两行代码",
   embedHow: "把这两行粘贴到药品页面中。代码已锁定脚本和信任文件，服务器无法更改。",
   embedUpgrade: "这两行代码锁定了当前版本的核验组件，本服务器升级后仍可使用。如需新版本，请重新复制。",
-  wooHow: "在 WordPress 后台选择“插件 → 安装插件 → 上传插件”。GTIN 栏填有商品条码的产品及其各规格，都会显示核验标识。非药品请添加标签 no-medproof。",
+  wooHow:
+    "在 WordPress 后台选择“插件 → 安装插件 → 上传插件”。GTIN 栏填有商品条码的产品及其各规格，都会显示核验标识。非药品请添加标签 no-medproof。",
   wooDownload: "下载插件",
-  shopifyHow: "在模板编辑器中，为产品页面添加“自定义 Liquid”区块，并粘贴以下代码。核验标识随所选规格的条码切换。非药品请添加标签 no-medproof。",
+  shopifyHow:
+    "在模板编辑器中，为产品页面添加“自定义 Liquid”区块，并粘贴以下代码。核验标识随所选规格的条码切换。非药品请添加标签 no-medproof。",
   shopifyDownload: "下载代码片段",
   shopifyUpgrade: "代码片段锁定了当前版本的核验组件，本服务器升级后仍可使用。如需新版本，请重新复制。",
   trustTitle: "信任文件",
@@ -49,11 +51,13 @@ export const chinese: ShopWords = {
   filesTitle: "自行托管文件",
   download: "下载压缩包（zip）",
   notLoaded: "文件未能下载。请检查网络后重试。",
-  renew: "请记下这个日期：{day}。此后，这份信任文件无法再为新访客给出核验结果。请提前一个月重新复制代码；自行托管文件的，请重新下载压缩包并替换 anchor.mpanchor。",
+  renew:
+    "请记下这个日期：{day}。此后，这份信任文件无法再为新访客给出核验结果。请提前一个月重新复制代码；自行托管文件的，请重新下载压缩包并替换 anchor.mpanchor。",
   steps: "五个步骤",
   step1: "解压下载的文件，里面只有一个文件夹：medproof。",
   step2: "把这个文件夹上传到网站的根目录，方法与上传图片相同。",
-  step3: "打开您的网站地址，并在后面加上 /medproof/。其中的示例应当显示核验结果。在自己的电脑上直接打开文件时，核验无法进行。",
+  step3:
+    "打开您的网站地址，并在后面加上 /medproof/。其中的示例应当显示核验结果。在自己的电脑上直接打开文件时，核验无法进行。",
   step4: "点按结果，再点“核验方式”。请将其中的指纹与登记系统运营方公布的指纹核对。",
   step5: "把网页代码复制到药品的页面中。用于其他药品时，请修改“product”后面的数字。",
   tagTitle: "网页代码",
@@ -65,7 +69,8 @@ export const chinese: ShopWords = {
   fallbackOwner: "网站管理员入口",
   needsServer: "核验尚未开始。核验需要网页服务器，请见第 2 步。",
   example: "示例",
-  unfinished: "这份文件还不知道您使用哪个登记系统。请把信任文件 anchor.mpanchor 放入这个文件夹，并在 index.html 中替换药品数字和两个以 .example 结尾的地址。从服务器自己的页面 /widget/ 下载的压缩包已经包含这些内容。",
+  unfinished:
+    "这份文件还不知道您使用哪个登记系统。请把信任文件 anchor.mpanchor 放入这个文件夹，并在 index.html 中替换药品数字和两个以 .example 结尾的地址。从服务器自己的页面 /widget/ 下载的压缩包已经包含这些内容。",
   failed: "页面未能加载",
   failedNext: "请检查网络后重试。",
   again: "重试",

@@ -41,7 +41,12 @@ export function runInquiry(environment: Environment, create: () => Inquiry): Pro
     try {
       const result = await exchange(environment, client, attempt(create), silent);
       // A state that could not be loaded may still exist, with a newer header or a fork. Never overwrite it.
-      const stored = memory !== undefined && (await storage.save(client.memory()).then(() => true, () => false));
+      const stored =
+        memory !== undefined &&
+        (await storage.save(client.memory()).then(
+          () => true,
+          () => false,
+        ));
       return { ...result, stored, resumed, fork: client.fork() };
     } finally {
       client.free();
@@ -50,7 +55,10 @@ export function runInquiry(environment: Environment, create: () => Inquiry): Pro
 }
 
 /** Restores the saved client. Starts at the anchor if the state could not be loaded (`undefined`) or is damaged. */
-function restore({ verifier, anchor }: Environment, memory: Uint8Array | null | undefined): { client: Client; resumed: boolean } {
+function restore(
+  { verifier, anchor }: Environment,
+  memory: Uint8Array | null | undefined,
+): { client: Client; resumed: boolean } {
   try {
     if (memory !== undefined) return { client: verifier.client(anchor, memory), resumed: true };
   } catch {
@@ -60,13 +68,22 @@ function restore({ verifier, anchor }: Environment, memory: Uint8Array | null | 
 }
 
 /** Sends the inquiry's requests and passes the replies back, until it is finished. Frees the inquiry. */
-async function exchange(environment: Environment, { inner }: Client, inquiry: Inquiry, silent: string[]): Promise<InquiryResult> {
+async function exchange(
+  environment: Environment,
+  { inner }: Client,
+  inquiry: Inquiry,
+  silent: string[],
+): Promise<InquiryResult> {
   const { nodes, transport, now } = environment;
   const nowMs = (): bigint => argument.milliseconds(now());
   try {
     let questions = attempt(() => inquiry.begin(inner, shuffled(nodes), nowMs()));
     while (questions.length > 0) {
-      const replies = await Promise.all(questions.map(async (question) => (silent.includes(question.node) ? Reply.broken("timeout") : transport.send(question))));
+      const replies = await Promise.all(
+        questions.map(async (question) =>
+          silent.includes(question.node) ? Reply.broken("timeout") : transport.send(question),
+        ),
+      );
       questions = attempt(() => inquiry.next(inner, replies, nowMs()));
     }
     return attempt(() => ({ ...inquiry.finding(), ...inquiry.details(), leaflet: inquiry.leafletResult() }));

@@ -35,8 +35,12 @@ function deadline(timeoutMs: number): { signal: AbortSignal; extend: () => void;
   const controller = new AbortController();
   const endMs = performance.now() + timeoutMs * MAX_TIMEOUTS;
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const cancel = (): void => { clearTimeout(timer); };
-  const abort = (): void => { controller.abort(new DOMException("the request timed out", "TimeoutError")); };
+  const cancel = (): void => {
+    clearTimeout(timer);
+  };
+  const abort = (): void => {
+    controller.abort(new DOMException("the request timed out", "TimeoutError"));
+  };
   const extend = (): void => {
     const leftMs = endMs - performance.now();
     cancel();
@@ -91,7 +95,11 @@ async function readBody(response: Response, maxBytes: number, onData?: () => voi
 async function refusal(response: Response): Promise<Reply> {
   const { type, bits, status } = await readProblem(response);
   const code = typeof type === "string" ? type : null;
-  return Reply.refused(response.ok && isSmallCount(status) ? status : response.status, code, isSmallCount(bits) ? bits : null);
+  return Reply.refused(
+    response.ok && isSmallCount(status) ? status : response.status,
+    code,
+    isSmallCount(bits) ? bits : null,
+  );
 }
 
 /** Reads a problem document. A refusal without one is still a refusal. */
@@ -107,7 +115,13 @@ async function readProblem(response: Response): Promise<Record<string, unknown>>
 const isSmallCount = (value: unknown): value is number => typeof value === "number" && value === (value & 0xffff);
 
 /** Request options that identify no visitor, bypass caches and reach no other host. */
-const PRIVATE: RequestInit = { credentials: "omit", referrerPolicy: "no-referrer", cache: "no-store", redirect: "error", mode: "cors" };
+const PRIVATE: RequestInit = {
+  credentials: "omit",
+  referrerPolicy: "no-referrer",
+  cache: "no-store",
+  redirect: "error",
+  mode: "cors",
+};
 
 /**
  * The media type of a refused bucket request that has the status 200. Such refusals are part of a successful check, and browsers

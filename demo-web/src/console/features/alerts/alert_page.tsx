@@ -32,21 +32,43 @@ export function AlertPage(): ReactNode {
   const query = useQuery({
     queryKey: ["alert", id],
     queryFn: () => loadAlert(id),
-    refetchInterval: ({ state }) => (state.data?.packs.some(({ report, quarantine }) => report === "pending" || quarantine === "pending") ? PENDING_REFRESH_MS : false),
+    refetchInterval: ({ state }) =>
+      state.data?.packs.some(({ report, quarantine }) => report === "pending" || quarantine === "pending")
+        ? PENDING_REFRESH_MS
+        : false,
   });
-  const action = query.isSuccess && user.may("post /v1/alerts/{id}") && <Button type="primary" onClick={() => setIsRecording(true)}>{t("recordOutcome")}</Button>;
+  const action = query.isSuccess && user.may("post /v1/alerts/{id}") && (
+    <Button type="primary" onClick={() => setIsRecording(true)}>
+      {t("recordOutcome")}
+    </Button>
+  );
   return (
-    <Page title={query.data ? translate(kindOf(query.data).title, language) : t("alert")} parent={{ path: `/alerts${listFilter}`, label: t("alerts") }} actions={action}>
-      <Loaded query={query}>{(alert) => (
-        <>
-          {isOpen(alert) && <Notice type={alert.cause === "fork" ? "error" : "warning"} showIcon title={translate(kindOf(alert).advice, language)} description={["refusal", "staff"].includes(alert.cause) ? t("keepApart") : undefined} />}
-          {alert.waiting_reports > 0 && <Notice type="info" showIcon title={t("waiting", { count: alert.waiting_reports })} />}
-          <Facts alert={alert} />
-          {alert.subjects.length > 0 && <SubjectTable alert={alert} />}
-          {alert.cause === "report" && alert.details.has_private_parts && <ReportDetails id={alert.id} />}
-          <OutcomeHistory alert={alert} />
-        </>
-      )}</Loaded>
+    <Page
+      title={query.data ? translate(kindOf(query.data).title, language) : t("alert")}
+      parent={{ path: `/alerts${listFilter}`, label: t("alerts") }}
+      actions={action}
+    >
+      <Loaded query={query}>
+        {(alert) => (
+          <>
+            {isOpen(alert) && (
+              <Notice
+                type={alert.cause === "fork" ? "error" : "warning"}
+                showIcon
+                title={translate(kindOf(alert).advice, language)}
+                description={["refusal", "staff"].includes(alert.cause) ? t("keepApart") : undefined}
+              />
+            )}
+            {alert.waiting_reports > 0 && (
+              <Notice type="info" showIcon title={t("waiting", { count: alert.waiting_reports })} />
+            )}
+            <Facts alert={alert} />
+            {alert.subjects.length > 0 && <SubjectTable alert={alert} />}
+            {alert.cause === "report" && alert.details.has_private_parts && <ReportDetails id={alert.id} />}
+            <OutcomeHistory alert={alert} />
+          </>
+        )}
+      </Loaded>
       {isRecording && query.data && <OutcomeDialog alert={query.data} onClose={() => setIsRecording(false)} />}
     </Page>
   );
@@ -59,21 +81,46 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
   const { reporter, patient, height, contract, title, activity, signs = [], reasons = [] } = details;
   const isRefusal = ["refusal", "outbox", "epcis"].includes(cause);
   // A reporter can send any text as a code, so only the catalogue's codes are shown.
-  const titles = (codes: string[]): string => codes.flatMap((code) => (catalogue && Object.hasOwn(catalogue, code) ? sentence(catalogue, code).title : [])).join(" · ");
+  const titles = (codes: string[]): string =>
+    codes
+      .flatMap((code) => (catalogue && Object.hasOwn(catalogue, code) ? sentence(catalogue, code).title : []))
+      .join(" · ");
   const suspicion = isRefusal ? undefined : SUSPICIONS[details.suspects?.[0]?.reason ?? ""];
   const contractName = (title && localText(title, language)) || `#${contract ?? ""}`;
   const facts: [string, ReactNode][] = [
     [common("status"), <OutcomeTag key="status" alert={alert} what={alert.outcome?.what} />],
     [common("time"), formatTime(alert.time_ms)],
     [t(cause === "report" ? "reportNumber" : "number"), <Code key="id">{alert.id}</Code>],
-    [t("reporter"), reporter === undefined ? printable(details.reported_by ?? "") : <Link to={paths.member(reporter)}>{memberOf(reporter)}</Link>],
+    [
+      t("reporter"),
+      reporter === undefined ? (
+        printable(details.reported_by ?? "")
+      ) : (
+        <Link to={paths.member(reporter)}>{memberOf(reporter)}</Link>
+      ),
+    ],
     [common("reason"), suspicion && translate(suspicion, language)],
-    [t("contract"), contract !== undefined && (user.may("get /v1/contracts/{contract}") ? <Link to={paths.contract(contract)}>{contractName}</Link> : contractName)],
+    [
+      t("contract"),
+      contract !== undefined &&
+        (user.may("get /v1/contracts/{contract}") ? (
+          <Link to={paths.contract(contract)}>{contractName}</Link>
+        ) : (
+          contractName
+        )),
+    ],
     [t("member"), activity && memberOf(activity.member)],
     [t("overrideReason"), printable(activity?.reason ?? "")],
-    [t("signs"), signs.length > 0 && signs.map((sign, index) => <div key={index}>{translate(SIGNS[sign] ?? OTHER_SIGN, language)}</div>)],
+    [
+      t("signs"),
+      signs.length > 0 &&
+        signs.map((sign, index) => <div key={index}>{translate(SIGNS[sign] ?? OTHER_SIGN, language)}</div>),
+    ],
     [t("user"), printable(details.subject ?? "")],
-    [common("patient"), patient !== undefined && user.may(READ_PATIENTS) && <Link to={paths.patient(patient)}>{t("showPatient")}</Link>],
+    [
+      common("patient"),
+      patient !== undefined && user.may(READ_PATIENTS) && <Link to={paths.patient(patient)}>{t("showPatient")}</Link>,
+    ],
     [t("action"), titles([`event-kind.${details.kind ?? ""}`])],
     [t(isRefusal ? "refusal" : "verdict"), titles(isRefusal ? [alert.code] : reasons)],
     [t("emvs"), details.emvs_alert],
@@ -83,9 +130,20 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
   ];
   return (
     <Card size="small">
-      {activity && <p><strong>{localText(activity.text, language)}</strong></p>}
-      <Descriptions size="small" layout="vertical" colon={false} column={{ xs: 1, sm: 2, md: 3, lg: 3, xl: 3, xxl: 3 }}
-        items={facts.filter(([, value]) => Boolean(value)).map(([label, value]) => ({ label, children: <div>{value}</div> }))} />
+      {activity && (
+        <p>
+          <strong>{localText(activity.text, language)}</strong>
+        </p>
+      )}
+      <Descriptions
+        size="small"
+        layout="vertical"
+        colon={false}
+        column={{ xs: 1, sm: 2, md: 3, lg: 3, xl: 3, xxl: 3 }}
+        items={facts
+          .filter(([, value]) => Boolean(value))
+          .map(([label, value]) => ({ label, children: <div>{value}</div> }))}
+      />
     </Card>
   );
 }

@@ -54,7 +54,12 @@ export type Alert<Raw = Schema<"Alert">> = Omit<Raw, "details"> & { details: Det
 export const isOpen = ({ outcome }: Alert): boolean => !outcome || outcome.what === "under-investigation";
 
 /** Loads one page of alerts, newest first. */
-export async function loadAlerts(query: { before?: string; cause?: string; open?: "true"; most?: string }): Promise<{ alerts: Alert[]; next: string | null }> {
+export async function loadAlerts(query: {
+  before?: string;
+  cause?: string;
+  open?: "true";
+  most?: string;
+}): Promise<{ alerts: Alert[]; next: string | null }> {
   const { alerts, next } = await body(api.GET("/v1/alerts", { params: { query } }));
   return { alerts: await Promise.all(alerts.map(withSubjects)), next };
 }
@@ -66,7 +71,10 @@ export async function loadAlert(id: string): Promise<Alert<Schema<"AlertDetails"
 
 /** Returns the address of the alert whose number is `typed`, if the user may see it. Spaces, punctuation and case are ignored. */
 export async function findAlertPath(typed: string, user: User): Promise<string | undefined> {
-  const digits = typed.normalize("NFKC").toLowerCase().replace(/[\s\p{P}]/gu, "");
+  const digits = typed
+    .normalize("NFKC")
+    .toLowerCase()
+    .replace(/[\s\p{P}]/gu, "");
   if (!/^[0-9a-f]{32}$/.test(digits) || !user.may("get /v1/alerts/{id}")) return undefined;
   try {
     return paths.alert((await loadAlert(`${digits.slice(0, 16)}-${digits.slice(16)}`)).id);
@@ -83,7 +91,14 @@ async function withSubjects<Raw extends Schema<"Alert">>(alert: Raw): Promise<Al
 
 async function subjectsOf({ item, items = item ? [item] : [], code }: Details): Promise<Subject[]> {
   // The node keeps only the hash of a code that it could not read.
-  if (code === undefined || code.startsWith("unreadable")) return items.map((subject) => ({ ...subject, code: itemCode(subject) }));
+  if (code === undefined || code.startsWith("unreadable"))
+    return items.map((subject) => ({ ...subject, code: itemCode(subject) }));
   const [reading, another] = (await parseCode(code)).readings;
-  return [{ code, ...(reading && !another && { product: reading.products[0], serial: reading.serial, lot: reading.lot, sscc: reading.sscc }) }];
+  return [
+    {
+      code,
+      ...(reading &&
+        !another && { product: reading.products[0], serial: reading.serial, lot: reading.lot, sscc: reading.sscc }),
+    },
+  ];
 }

@@ -16,20 +16,38 @@ const watchesAlerts = (user: User): boolean => user.may("post /v1/alerts/{id}") 
 
 async function loadTodos(user: User, language: Language): Promise<Todo[]> {
   const t = translator(MESSAGES, language);
-  const { alerts, next } = await loadAlerts({ open: "true", most: String(MAX_ALERTS), ...(!user.may("post /v1/alerts/{id}") && { cause: "fork" }) });
+  const { alerts, next } = await loadAlerts({
+    open: "true",
+    most: String(MAX_ALERTS),
+    ...(!user.may("post /v1/alerts/{id}") && { cause: "fork" }),
+  });
   const medicines = await loadMedicines(alerts.flatMap(({ subjects: [first] }) => first?.product ?? []));
   // Alerts of one kind about one medicine are one task, so that they do not crowd out the others.
   const groups = new Map<string, Alert[]>();
   for (const alert of alerts) {
-    const [title, medicine] = [translate(kindOf(alert).title, language), medicines.get(alert.subjects[0]?.product ?? "")];
+    const [title, medicine] = [
+      translate(kindOf(alert).title, language),
+      medicines.get(alert.subjects[0]?.product ?? ""),
+    ];
     const task = medicine ? t("todo", { title, name: medicineName(medicine, language) }) : title;
     groups.set(task, [alert, ...(groups.get(task) ?? [])]);
   }
   const todos = [...groups].flatMap(([task, [oldest, ...others]]): Todo[] => {
     if (!oldest) return [];
-    const todo = { severity: "error" as const, kind: translate(SOURCES[oldest.cause] ?? MESSAGES.alert, language), sinceMs: oldest.time_ms };
+    const todo = {
+      severity: "error" as const,
+      kind: translate(SOURCES[oldest.cause] ?? MESSAGES.alert, language),
+      sinceMs: oldest.time_ms,
+    };
     if (others.length === 0) return [{ ...todo, task, path: paths.alert(oldest.id) }];
-    return [{ ...todo, count: others.length + 1, task: t("todoGroup", { task, count: others.length + 1 }), path: `/alerts?source=${oldest.cause}` }];
+    return [
+      {
+        ...todo,
+        count: others.length + 1,
+        task: t("todoGroup", { task, count: others.length + 1 }),
+        path: `/alerts?source=${oldest.cause}`,
+      },
+    ];
   });
   return next ? [...todos, { severity: "error", kind: t("alert"), task: t("todoMore"), path: "/alerts" }] : todos;
 }

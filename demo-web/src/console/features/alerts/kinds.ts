@@ -9,38 +9,143 @@ interface Kind {
   advice: Text;
 }
 
-const COPIED: Text = ["Two packs may carry the same code, and one of them may be falsified.", "可能有两盒药品使用同一追溯码，其中一盒疑似仿冒。"];
-const MISREAD: Text = ["The scanner may have misread the code. If not, the pack may be falsified.", "可能是扫码枪误读；如非误读，该药品疑似仿冒。"];
-const SCANNED_TWICE: Text = ["Usually somebody scanned it twice. Check that the pack is really there.", "多为重复扫码，请核对实物。"];
+const COPIED: Text = [
+  "Two packs may carry the same code, and one of them may be falsified.",
+  "可能有两盒药品使用同一追溯码，其中一盒疑似仿冒。",
+];
+const MISREAD: Text = [
+  "The scanner may have misread the code. If not, the pack may be falsified.",
+  "可能是扫码枪误读；如非误读，该药品疑似仿冒。",
+];
+const SCANNED_TWICE: Text = [
+  "Usually somebody scanned it twice. Check that the pack is really there.",
+  "多为重复扫码，请核对实物。",
+];
 
 /** The keys are causes, and for refusals mostly the codes of the European verification system. */
 const KINDS: Record<string, Kind> = {
-  A1: { title: ["Medicine not registered", "药品未登记"], advice: ["Nobody has registered its product code. Often the manufacturer is late, or the code was misread.", "该产品编码尚未登记，多为生产企业未及时登记或扫码误读。"] },
+  A1: {
+    title: ["Medicine not registered", "药品未登记"],
+    advice: [
+      "Nobody has registered its product code. Often the manufacturer is late, or the code was misread.",
+      "该产品编码尚未登记，多为生产企业未及时登记或扫码误读。",
+    ],
+  },
   A3: { title: ["Serial number not registered", "序列号未登记"], advice: MISREAD },
-  A4: { title: ["Undo came too late", "撤销已超期"], advice: ["The pack can no longer return to stock. Do not dispense it again.", "该药品已不能退回库存，请勿再次发放。"] },
+  A4: {
+    title: ["Undo came too late", "撤销已超期"],
+    advice: [
+      "The pack can no longer return to stock. Do not dispense it again.",
+      "该药品已不能退回库存，请勿再次发放。",
+    ],
+  },
   A7: { title: ["Already dispensed elsewhere", "已在其他单位发药"], advice: COPIED },
   A10: { title: ["Dispensed twice here", "本单位重复发药"], advice: SCANNED_TWICE },
-  A24: { title: ["Blocked pack refused", "已停用药品被拦截"], advice: ["The pack is recorded as blocked, destroyed, stolen or otherwise out of stock. Nobody may use it.", "该药品已登记为停用、销毁、被盗或已出库，不得使用。"] },
+  A24: {
+    title: ["Blocked pack refused", "已停用药品被拦截"],
+    advice: [
+      "The pack is recorded as blocked, destroyed, stolen or otherwise out of stock. Nobody may use it.",
+      "该药品已登记为停用、销毁、被盗或已出库，不得使用。",
+    ],
+  },
   A52: { title: ["Expiry date differs", "有效期不符"], advice: MISREAD },
   A68: { title: ["Batch number differs", "批号不符"], advice: MISREAD },
   repeated: { title: ["Action repeated", "重复操作"], advice: SCANNED_TWICE },
-  undo: { title: ["Undo refused", "撤销被拒绝"], advice: ["Only the last step can be undone, and only where it was done. Check the record and the pack.", "只能由原操作单位撤销最近一次操作，请核对记录和实物。"] },
+  undo: {
+    title: ["Undo refused", "撤销被拒绝"],
+    advice: [
+      "Only the last step can be undone, and only where it was done. Check the record and the pack.",
+      "只能由原操作单位撤销最近一次操作，请核对记录和实物。",
+    ],
+  },
   elsewhere: { title: ["Delivered pack is recorded at another member", "到货药品登记在其他单位"], advice: COPIED },
-  staff: { title: ["Suspect pack reported by staff", "本单位人员上报可疑药品"], advice: ["Examine the pack. If you confirm the suspicion, the regulator and the issuer get a report.", "请核查该药品。确认可疑后，将上报监管部门和登记企业。"] },
-  suspicion: { title: ["Suspect pack reported by a member", "成员单位上报可疑药品"], advice: ["It may be falsified, or its code may have been copied. Contact the member that reported it.", "该药品疑似仿冒，或追溯码被复制。请联系上报单位。"] },
-  report: { title: ["Pack reported by a patient", "患者举报"], advice: ["Somebody who has this pack thinks that something is wrong with it. Check other packs of the batch, too.", "持有人认为该药品有问题，请同时检查同批次的其他药品。"] },
-  outbox: { title: ["Dispensed, then refused by the ledger", "已发药，但账本拒绝登记"], advice: ["The ledger was unreachable when the pack was dispensed. Find out who has it and whether it may be used.", "发药时无法连接账本。请查明药品去向，并确认能否使用。"] },
-  blocked: { title: ["Set aside, then refused by the ledger", "已隔离，但账本拒绝登记"], advice: ["The ledger was unreachable when the pack was set aside. Find it and keep it from being used.", "隔离时无法连接账本。请找到该药品并防止其被使用。"] },
-  epcis: { title: ["EPCIS event not applied", "EPCIS 事件未生效"], advice: ["The ledger still shows these packs in their earlier state. Set aside any that must not be used, remove the cause, and have the document sent again.", "账本中这些药品仍为原状态。请将不得使用的药品单独存放，排除原因后重新发送该文档。"] },
-  stock: { title: ["Dispensed more than was in stock", "发药数量超出账面库存"], advice: ["The shortfall was booked as an adjustment. Look for a receipt or move that was not booked, and count the stock.", "不足部分已按库存调整补记。请核查是否漏记入库或调拨，并盘点库存。"] },
-  contract: { title: ["A contract needs attention", "合约提醒"], advice: ["Read the contract’s message, and check the goods or documents that it names.", "请查看合约提示，并核对所涉药品或单据。"] },
-  "contract-override": { title: ["A contract was overridden", "合约被例外放行"], advice: ["Staff went on although a contract refused or failed. Check their reason.", "合约拒绝或运行失败后，操作人仍继续了操作。请核实放行理由。"] },
-  "contract-quarantine": { title: ["Packs quarantined by a contract", "药品被合约隔离"], advice: ["Examine the packs under Quarantine, then release or return them.", "请在“隔离”页面核查这些药品，再解除隔离或退货。"] },
-  fork: { title: ["The ledger has two conflicting versions", "账本出现两个冲突版本"], advice: ["Do not rely on any answer. Tell the node's administrator and the regulator at once.", "所有核验结果均不可采信，请立即通知节点管理员和监管部门。"] },
-  emergency: { title: ["Patient's records opened in an emergency", "紧急调阅患者记录"], advice: ["Ask the user whether it was an emergency.", "请向调阅人核实是否确属紧急情况。"] },
+  staff: {
+    title: ["Suspect pack reported by staff", "本单位人员上报可疑药品"],
+    advice: [
+      "Examine the pack. If you confirm the suspicion, the regulator and the issuer get a report.",
+      "请核查该药品。确认可疑后，将上报监管部门和登记企业。",
+    ],
+  },
+  suspicion: {
+    title: ["Suspect pack reported by a member", "成员单位上报可疑药品"],
+    advice: [
+      "It may be falsified, or its code may have been copied. Contact the member that reported it.",
+      "该药品疑似仿冒，或追溯码被复制。请联系上报单位。",
+    ],
+  },
+  report: {
+    title: ["Pack reported by a patient", "患者举报"],
+    advice: [
+      "Somebody who has this pack thinks that something is wrong with it. Check other packs of the batch, too.",
+      "持有人认为该药品有问题，请同时检查同批次的其他药品。",
+    ],
+  },
+  outbox: {
+    title: ["Dispensed, then refused by the ledger", "已发药，但账本拒绝登记"],
+    advice: [
+      "The ledger was unreachable when the pack was dispensed. Find out who has it and whether it may be used.",
+      "发药时无法连接账本。请查明药品去向，并确认能否使用。",
+    ],
+  },
+  blocked: {
+    title: ["Set aside, then refused by the ledger", "已隔离，但账本拒绝登记"],
+    advice: [
+      "The ledger was unreachable when the pack was set aside. Find it and keep it from being used.",
+      "隔离时无法连接账本。请找到该药品并防止其被使用。",
+    ],
+  },
+  epcis: {
+    title: ["EPCIS event not applied", "EPCIS 事件未生效"],
+    advice: [
+      "The ledger still shows these packs in their earlier state. Set aside any that must not be used, remove the cause, and have the document sent again.",
+      "账本中这些药品仍为原状态。请将不得使用的药品单独存放，排除原因后重新发送该文档。",
+    ],
+  },
+  stock: {
+    title: ["Dispensed more than was in stock", "发药数量超出账面库存"],
+    advice: [
+      "The shortfall was booked as an adjustment. Look for a receipt or move that was not booked, and count the stock.",
+      "不足部分已按库存调整补记。请核查是否漏记入库或调拨，并盘点库存。",
+    ],
+  },
+  contract: {
+    title: ["A contract needs attention", "合约提醒"],
+    advice: [
+      "Read the contract’s message, and check the goods or documents that it names.",
+      "请查看合约提示，并核对所涉药品或单据。",
+    ],
+  },
+  "contract-override": {
+    title: ["A contract was overridden", "合约被例外放行"],
+    advice: [
+      "Staff went on although a contract refused or failed. Check their reason.",
+      "合约拒绝或运行失败后，操作人仍继续了操作。请核实放行理由。",
+    ],
+  },
+  "contract-quarantine": {
+    title: ["Packs quarantined by a contract", "药品被合约隔离"],
+    advice: [
+      "Examine the packs under Quarantine, then release or return them.",
+      "请在“隔离”页面核查这些药品，再解除隔离或退货。",
+    ],
+  },
+  fork: {
+    title: ["The ledger has two conflicting versions", "账本出现两个冲突版本"],
+    advice: [
+      "Do not rely on any answer. Tell the node's administrator and the regulator at once.",
+      "所有核验结果均不可采信，请立即通知节点管理员和监管部门。",
+    ],
+  },
+  emergency: {
+    title: ["Patient's records opened in an emergency", "紧急调阅患者记录"],
+    advice: ["Ask the user whether it was an emergency.", "请向调阅人核实是否确属紧急情况。"],
+  },
 };
 
-const OTHER: Kind = { title: ["Action refused", "操作被拒绝"], advice: ["Examine the pack, and scan it again.", "请核查该药品并重新扫码。"] };
+const OTHER: Kind = {
+  title: ["Action refused", "操作被拒绝"],
+  advice: ["Examine the pack, and scan it again.", "请核查该药品并重新扫码。"],
+};
 
 /** The event kinds `lock` and `quarantine`. */
 const HOLD_EVENTS = [1100, 1102];
@@ -63,31 +168,79 @@ type Outcomes = Record<Schema<"What">, { label: Text; hint: Text }>;
 
 /** The outcomes of an alert about packs. */
 export const PACK_OUTCOMES: Outcomes = {
-  "under-investigation": { label: ["Under investigation", "调查中"], hint: ["The alert stays open.", "警报保持未关闭。"] },
+  "under-investigation": {
+    label: ["Under investigation", "调查中"],
+    hint: ["The alert stays open.", "警报保持未关闭。"],
+  },
   procedural: { label: ["Handling error", "操作失误"], hint: ["Scanned twice, or mistyped.", "重复扫码或输入错误。"] },
-  technical: { label: ["System error", "系统故障"], hint: ["A scanner, a program, or data that arrived late.", "扫码枪或程序故障，或数据延迟。"] },
+  technical: {
+    label: ["System error", "系统故障"],
+    hint: ["A scanner, a program, or data that arrived late.", "扫码枪或程序故障，或数据延迟。"],
+  },
   confirmed: {
     label: ["Suspicion confirmed", "确认可疑"],
-    hint: ["The node reports the pack and quarantines it if you hold it. A report cannot be withdrawn. Keep the pack.", "节点将上报该药品，在库的同时隔离。上报后不能撤回，请保留实物备查。"],
+    hint: [
+      "The node reports the pack and quarantines it if you hold it. A report cannot be withdrawn. Keep the pack.",
+      "节点将上报该药品，在库的同时隔离。上报后不能撤回，请保留实物备查。",
+    ],
   },
 };
 
 const INVESTIGATING = { "under-investigation": PACK_OUTCOMES["under-investigation"] };
 
 const OUTCOMES: Record<string, Partial<Outcomes>> = {
-  report: { ...PACK_OUTCOMES, procedural: { label: ["Nothing wrong with the pack", "药品无问题"], hint: ["The reporter was mistaken.", "举报人误判。"] } },
-  fork: { ...INVESTIGATING, technical: PACK_OUTCOMES.technical, confirmed: { label: ["Confirmed, regulator informed", "属实，已通知监管部门"], hint: ["Rely on no answer until the regulator gives the all-clear.", "监管部门宣布恢复前，不要采信任何结果。"] } },
-  epcis: { ...INVESTIGATING, procedural: { label: ["Wrong or missing data", "数据有误或缺失"], hint: ["The document or the medicine's record was corrected.", "已更正文档或药品信息。"] }, technical: PACK_OUTCOMES.technical },
-  stock: { ...INVESTIGATING, procedural: { label: ["Booking error", "漏记或错记"], hint: ["A receipt or move was not booked.", "入库或调拨未登记。"] }, technical: PACK_OUTCOMES.technical },
+  report: {
+    ...PACK_OUTCOMES,
+    procedural: {
+      label: ["Nothing wrong with the pack", "药品无问题"],
+      hint: ["The reporter was mistaken.", "举报人误判。"],
+    },
+  },
+  fork: {
+    ...INVESTIGATING,
+    technical: PACK_OUTCOMES.technical,
+    confirmed: {
+      label: ["Confirmed, regulator informed", "属实，已通知监管部门"],
+      hint: ["Rely on no answer until the regulator gives the all-clear.", "监管部门宣布恢复前，不要采信任何结果。"],
+    },
+  },
+  epcis: {
+    ...INVESTIGATING,
+    procedural: {
+      label: ["Wrong or missing data", "数据有误或缺失"],
+      hint: ["The document or the medicine's record was corrected.", "已更正文档或药品信息。"],
+    },
+    technical: PACK_OUTCOMES.technical,
+  },
+  stock: {
+    ...INVESTIGATING,
+    procedural: {
+      label: ["Booking error", "漏记或错记"],
+      hint: ["A receipt or move was not booked.", "入库或调拨未登记。"],
+    },
+    technical: PACK_OUTCOMES.technical,
+  },
   contract: {
     ...INVESTIGATING,
-    procedural: { label: ["Reviewed and settled", "已核实并处理"], hint: ["Nothing more needs to be done.", "无需进一步处理。"] },
-    technical: { label: ["Fault in the contract", "合约或参数有误"], hint: ["Its code or parameters need correcting.", "需更正合约代码或参数。"] },
+    procedural: {
+      label: ["Reviewed and settled", "已核实并处理"],
+      hint: ["Nothing more needs to be done.", "无需进一步处理。"],
+    },
+    technical: {
+      label: ["Fault in the contract", "合约或参数有误"],
+      hint: ["Its code or parameters need correcting.", "需更正合约代码或参数。"],
+    },
   },
   emergency: {
     ...INVESTIGATING,
-    procedural: { label: ["It was an emergency", "确属紧急情况"], hint: ["The patient needed help at once.", "患者当时急需救治。"] },
-    confirmed: { label: ["It was not an emergency", "不属于紧急情况"], hint: ["Tell your data protection officer.", "请通知数据保护负责人。"] },
+    procedural: {
+      label: ["It was an emergency", "确属紧急情况"],
+      hint: ["The patient needed help at once.", "患者当时急需救治。"],
+    },
+    confirmed: {
+      label: ["It was not an emergency", "不属于紧急情况"],
+      hint: ["Tell your data protection officer.", "请通知数据保护负责人。"],
+    },
   },
 };
 

@@ -14,10 +14,19 @@ import { MESSAGES } from "./messages.js";
 export function OpenAlerts({ product, serial }: { product: string; serial: string }): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
   const query = useQuery({ queryKey: ["newest-alerts"], queryFn: () => loadAlerts({ most: String(MAX_ALERTS) }) });
-  const alert = query.data?.alerts.find((one) => isOpen(one) && one.subjects.some((subject) => subject.product === product && subject.serial === serial));
+  const alert = query.data?.alerts.find(
+    (one) => isOpen(one) && one.subjects.some((subject) => subject.product === product && subject.serial === serial),
+  );
   if (!alert) return <ErrorAlert error={query.error} />;
   const title = t("openAlert", { title: translate(kindOf(alert).title, language) });
-  return <Alert type="warning" showIcon title={title} action={<LinkButton to={paths.alert(alert.id)}>{t("showAlert")}</LinkButton>} />;
+  return (
+    <Alert
+      type="warning"
+      showIcon
+      title={title}
+      action={<LinkButton to={paths.alert(alert.id)}>{t("showAlert")}</LinkButton>}
+    />
+  );
 }
 
 const MAX_ALERTS = 100;

@@ -18,7 +18,9 @@ type Parts = Schema<"ReportDetails"> & { photo: Blob | undefined };
 async function loadParts(id: string): Promise<Parts | "restricted" | "notStored"> {
   try {
     const details = await body(api.GET("/v1/reports/{id}", { params: { path: { id } } }));
-    const photo = details.has_photo ? await request(`/v1/reports/${encodeURIComponent(id)}/photo`, { headers: { accept: "image/jpeg" } }) : undefined;
+    const photo = details.has_photo
+      ? await request(`/v1/reports/${encodeURIComponent(id)}/photo`, { headers: { accept: "image/jpeg" } })
+      : undefined;
     return { ...details, photo: photo && new Blob([await photo.arrayBuffer()], { type: "image/jpeg" }) };
   } catch (error) {
     if (error instanceof Refusal && error.status === 403) return "restricted";
@@ -31,25 +33,48 @@ async function loadParts(id: string): Promise<Parts | "restricted" | "notStored"
 export function ReportDetails({ id }: { id: string }): ReactNode {
   const [t, common, user] = [useMessages(MESSAGES), useMessages(COMMON), useUser()];
   const [step, setStep] = useState<"shown" | "erasing" | "erased">("shown");
-  const query = useQuery({ queryKey: ["report", id], queryFn: () => (user.may("get /v1/reports/{id}") ? loadParts(id) : ("restricted" as const)), gcTime: 0 });
+  const query = useQuery({
+    queryKey: ["report", id],
+    queryFn: () => (user.may("get /v1/reports/{id}") ? loadParts(id) : ("restricted" as const)),
+    gcTime: 0,
+  });
   const erase = async (): Promise<void> => {
     await api.DELETE("/v1/reports/{id}", { params: { path: { id } } });
     setStep("erased");
   };
   const show = ({ note, place, photo, erase_at_ms: eraseAt }: Parts): ReactNode => (
     <Flex vertical gap="small" align="start">
-      <Descriptions size="small" column={1} styles={{ content: { whiteSpace: "pre-wrap", overflowWrap: "anywhere" } }}
-        items={[{ label: common("note"), children: printable(note ?? "") }, { label: t("place"), children: printable(place ?? "") }].filter(({ children }) => children)} />
+      <Descriptions
+        size="small"
+        column={1}
+        styles={{ content: { whiteSpace: "pre-wrap", overflowWrap: "anywhere" } }}
+        items={[
+          { label: common("note"), children: printable(note ?? "") },
+          { label: t("place"), children: printable(place ?? "") },
+        ].filter(({ children }) => children)}
+      />
       {photo && <Photo photo={photo} alt={t("photo")} />}
       <span className="secondary">{t("unverified", { date: formatDate(eraseAt) })}</span>
-      <Button danger onClick={() => setStep("erasing")}>{t("erase")}</Button>
+      <Button danger onClick={() => setStep("erasing")}>
+        {t("erase")}
+      </Button>
     </Flex>
   );
   return (
     <Card size="small" title={<h2>{t("privateParts")}</h2>}>
-      {step === "erased" ? <span role="status">{t("erased")}</span> : <Loaded query={query}>{(parts) => (typeof parts === "string" ? t(parts) : show(parts))}</Loaded>}
+      {step === "erased" ? (
+        <span role="status">{t("erased")}</span>
+      ) : (
+        <Loaded query={query}>{(parts) => (typeof parts === "string" ? t(parts) : show(parts))}</Loaded>
+      )}
       {step === "erasing" && (
-        <FormDialog title={t("erase")} submitLabel={t("erase")} isDangerous onSubmit={erase} onClose={() => setStep((current) => (current === "erasing" ? "shown" : current))}>
+        <FormDialog
+          title={t("erase")}
+          submitLabel={t("erase")}
+          isDangerous
+          onSubmit={erase}
+          onClose={() => setStep((current) => (current === "erasing" ? "shown" : current))}
+        >
           <p>{t("eraseDetail")}</p>
         </FormDialog>
       )}

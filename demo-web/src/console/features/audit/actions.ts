@@ -9,13 +9,21 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/setup", ["Set up the node", "初始化节点"], "Set up the node"],
   ["POST /v1/accounts", ["Create an account", "新增用户"], "Created the account"],
   ["POST /v1/accounts/{name}", ["Change an account", "修改用户"], "Changed the account"],
-  ["POST /v1/accounts/{name}/unlink", ["Unlink an account from single sign-on", "解除统一登录绑定"], "Unlinked from single sign-on the account"],
+  [
+    "POST /v1/accounts/{name}/unlink",
+    ["Unlink an account from single sign-on", "解除统一登录绑定"],
+    "Unlinked from single sign-on the account",
+  ],
   ["POST /v1/api-keys", ["Create an API key", "创建 API 密钥"], "Created the API key"],
   ["POST /v1/api-keys/{name}/revoke", ["Revoke an API key", "吊销 API 密钥"], "Revoked the API key"],
   ["POST /v1/dispensings,POST /v1/packs/dispense,POST /v1/packs/dispense-partly", ["Dispense", "发药"], "Dispensed"],
   ["POST /v1/dispensings/undo", ["Undo a dispensing", "撤销发药"], "Undid a dispensing"],
   ["POST /v1/packs/undo", ["Undo a step", "撤销操作"], "Undid a step"],
-  ["POST /v1/goods-in,POST /v1/packs/receive,POST /v1/stock/receive", ["Receive a delivery", "收货"], "Received a delivery"],
+  [
+    "POST /v1/goods-in,POST /v1/packs/receive,POST /v1/stock/receive",
+    ["Receive a delivery", "收货"],
+    "Received a delivery",
+  ],
   ["POST /v1/packs/put-away,POST /v1/packs/ward-issue,POST /v1/stock/move", ["Move stock", "移库"], "Moved stock"],
   ["POST /v1/packs/return,POST /v1/stock/return", ["Return to the supplier", "退货"], "Returned to the supplier"],
   ["POST /v1/packs/destroy,POST /v1/stock/write-off", ["Write off stock", "报损"], "Wrote off stock"],
@@ -28,21 +36,37 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/packs/release", ["Release packs from quarantine", "解除隔离"], "Released packs from quarantine"],
   ["POST /v1/packs/lock", ["Lock packs", "锁定"], "Locked packs"],
   ["POST /v1/packs/unlock", ["Unlock packs", "解锁"], "Unlocked packs"],
-  ["POST /v1/packs/register,POST /v1/packs/alias,POST /v1/serials", ["Register pack codes", "登记追溯码"], "Registered pack codes"],
-  ["POST /v1/packs/take-back", ["Cancel the registration of packs", "注销误登记的追溯码"], "Cancelled the registration of packs"],
+  [
+    "POST /v1/packs/register,POST /v1/packs/alias,POST /v1/serials",
+    ["Register pack codes", "登记追溯码"],
+    "Registered pack codes",
+  ],
+  [
+    "POST /v1/packs/take-back",
+    ["Cancel the registration of packs", "注销误登记的追溯码"],
+    "Cancelled the registration of packs",
+  ],
   ["POST /v1/ssccs", ["Generate case codes", "生成箱码"], "Generated case codes"],
   ["POST /v1/labels", ["Create labels", "生成标签"], "Created labels"],
   ["POST /v1/units/pack", ["Pack a case", "装箱"], "Packed a case"],
   ["POST /v1/units/unpack", ["Unpack a case", "拆箱"], "Unpacked a case"],
   ["POST /v1/medicines", ["Register a medicine", "登记药品"], "Registered a medicine"],
-  ["POST /v1/medicines/change,POST /v1/medicines/alias,POST /v1/medicines/take-over", ["Change a medicine", "变更药品"], "Changed a medicine"],
+  [
+    "POST /v1/medicines/change,POST /v1/medicines/alias,POST /v1/medicines/take-over",
+    ["Change a medicine", "变更药品"],
+    "Changed a medicine",
+  ],
   ["POST /v1/leaflets/preview", ["Preview a leaflet", "预览说明书"], "Previewed a leaflet"],
   ["POST /v1/leaflets", ["Publish a leaflet", "发布说明书"], "Published a leaflet"],
   ["POST /v1/leaflets/withdraw", ["Withdraw a leaflet", "撤回说明书"], "Withdrew a leaflet"],
   ["POST /v1/lots", ["Release a batch", "批次放行"], "Released a batch"],
   ["POST /v1/lots/correct", ["Correct an expiry date", "更正有效期"], "Corrected an expiry date"],
   ["POST /v1/import", ["Import a list", "导入清单"], "Imported a list"],
-  ["POST /v1/import/mappings,POST /v1/import/mappings/remove", ["Change a supplier's columns", "变更供应商列设置"], "Changed a supplier's columns"],
+  [
+    "POST /v1/import/mappings,POST /v1/import/mappings/remove",
+    ["Change a supplier's columns", "变更供应商列设置"],
+    "Changed a supplier's columns",
+  ],
   ["POST /v1/catalogues", ["Import a catalogue", "导入药品目录"], "Imported a catalogue"],
   ["POST /v1/catalogues/remove", ["Remove a catalogue", "删除药品目录"], "Removed a catalogue"],
   ["POST /v1/readings/import", ["Import temperatures", "导入温度记录"], "Imported temperatures"],
@@ -52,7 +76,11 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/stocktakes", ["Start a stocktake", "开始盘点"], "Started a stocktake"],
   ["POST /v1/stocktakes/{number}/count", ["Count stock", "录入盘点数量"], "Counted stock in stocktake"],
   ["POST /v1/stocktakes/{number}/approve", ["Approve a stocktake", "审核盘点"], "Approved stocktake"],
-  ["POST /v1/stocktakes/{number}/write-off", ["Write off missing packs", "盘亏报损"], "Wrote off the missing packs of stocktake"],
+  [
+    "POST /v1/stocktakes/{number}/write-off",
+    ["Write off missing packs", "盘亏报损"],
+    "Wrote off the missing packs of stocktake",
+  ],
   ["POST /v1/stocktakes/{number}/cancel", ["Cancel a stocktake", "取消盘点"], "Cancelled stocktake"],
   ["POST /v1/purchase-orders", ["Place an order", "下单"], "Placed an order"],
   ["POST /v1/purchase-orders/{order}/cancel", ["Cancel an order", "取消订单"], "Cancelled order"],
@@ -63,10 +91,26 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/contracts/{contract}/leave", ["Switch off a contract", "停用合约"], "Switched off contract"],
   ["POST /v1/contracts/{contract}/call", ["Call a contract", "调用合约"], "Called contract"],
   ["POST /v1/contract-code", ["Upload a contract’s code", "上传合约代码"], "Uploaded a contract’s code"],
-  ["POST /v1/contract-code/{code}/freeze", ["Freeze or unfreeze a contract’s code", "冻结或解冻合约代码"], "Froze or unfroze, or asked to, the contract code"],
-  ["POST /v1/contract-proposals/{number}/accept", ["Accept a contract’s proposal", "采纳合约建议"], "Accepted a proposal of contract"],
-  ["POST /v1/contract-proposals/{number}/decline", ["Decline a contract’s proposal", "驳回合约建议"], "Declined a proposal of contract"],
-  ["POST /v1/recalls", ["Recall, hold or release a medicine", "发起或解除召回、停用"], "Recalled, held or released a medicine"],
+  [
+    "POST /v1/contract-code/{code}/freeze",
+    ["Freeze or unfreeze a contract’s code", "冻结或解冻合约代码"],
+    "Froze or unfroze, or asked to, the contract code",
+  ],
+  [
+    "POST /v1/contract-proposals/{number}/accept",
+    ["Accept a contract’s proposal", "采纳合约建议"],
+    "Accepted a proposal of contract",
+  ],
+  [
+    "POST /v1/contract-proposals/{number}/decline",
+    ["Decline a contract’s proposal", "驳回合约建议"],
+    "Declined a proposal of contract",
+  ],
+  [
+    "POST /v1/recalls",
+    ["Recall, hold or release a medicine", "发起或解除召回、停用"],
+    "Recalled, held or released a medicine",
+  ],
   ["POST /v1/recalls/notices", ["Enter a recall notice", "录入召回通知"], "Entered a recall notice"],
   ["POST /v1/recalls/notices/{id}/lift", ["Lift a recall notice", "解除召回通知"], "Lifted a recall notice"],
   ["POST /v1/alerts", ["Report a suspect pack", "报告可疑药品"], "Reported a suspect pack"],
@@ -89,10 +133,22 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/members", ["Admit a member", "准入成员"], "Admitted a member"],
   ["POST /v1/members/{member}", ["Change a member", "变更成员"], "Changed the member"],
   ["POST /v1/members/{member}/keys", ["Change a member’s keys", "变更成员密钥"], "Changed the keys of"],
-  ["POST /v1/validators,POST /v1/parameters", ["Request a change to the ledger", "申请变更账本设置"], "Requested a change to the ledger"],
+  [
+    "POST /v1/validators,POST /v1/parameters",
+    ["Request a change to the ledger", "申请变更账本设置"],
+    "Requested a change to the ledger",
+  ],
   ["POST /v1/approvals", ["Apply an approved request", "提交已批准的申请"], "Applied an approved request"],
-  ["POST /v1/events,POST /epcis/capture,POST /epcis/events", ["Send events from another system", "对接系统上报事件"], "Sent events from another system"],
-  ["POST /epcis/queries,DELETE /epcis/queries/{name},POST /epcis/queries/{name}/subscriptions,DELETE /epcis/queries/{name}/subscriptions/{id}", ["Change an event subscription", "修改事件订阅"], "Changed an event subscription"],
+  [
+    "POST /v1/events,POST /epcis/capture,POST /epcis/events",
+    ["Send events from another system", "对接系统上报事件"],
+    "Sent events from another system",
+  ],
+  [
+    "POST /epcis/queries,DELETE /epcis/queries/{name},POST /epcis/queries/{name}/subscriptions,DELETE /epcis/queries/{name}/subscriptions/{id}",
+    ["Change an event subscription", "修改事件订阅"],
+    "Changed an event subscription",
+  ],
 ];
 
 const READING: Action = ["", ["Read data", "查看数据"], "Read data"];
@@ -108,7 +164,8 @@ const RECORD_KINDS: Record<string, Text> = {
 
 /** Returns the words for a route that succeeded, or that was only attempted. `target` is the name that the node logged. */
 export function describeAction(route: string, isDone: boolean, target = ""): Text {
-  const [, [english, chinese], past] = ACTIONS.find(([routes]) => routes.split(",").includes(route)) ?? (route.startsWith("GET ") ? READING : OTHER);
+  const [, [english, chinese], past] =
+    ACTIONS.find(([routes]) => routes.split(",").includes(route)) ?? (route.startsWith("GET ") ? READING : OTHER);
   if (!isDone) return [`Tried to ${english.charAt(0).toLowerCase()}${english.slice(1)}`, `尝试${chinese}`];
   if (!route.includes("/fhir/{kind}")) return [`${past} ${target}`.trim(), `${chinese} ${target}`.trim()];
   const record = RECORD_KINDS[target] ?? ["a patient’s record", "患者记录"];

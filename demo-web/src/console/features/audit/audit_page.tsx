@@ -32,8 +32,11 @@ export function AuditPage(): ReactNode {
   const [params, setFilters] = useFilters();
   const { person, action, outcome, from, until } = { ...NO_FILTERS, ...Object.fromEntries(params) };
   const filter = {
-    ...(person && { person }), ...(action && { action }), ...(outcome && { outcome }),
-    ...(from && { from_ms: startOfDay(from, 0) }), ...(until && { until_ms: startOfDay(until, 1) }),
+    ...(person && { person }),
+    ...(action && { action }),
+    ...(outcome && { outcome }),
+    ...(from && { from_ms: startOfDay(from, 0) }),
+    ...(until && { until_ms: startOfDay(until, 1) }),
   };
   const page = useCursorPage(["audit", filter], async (cursor) => {
     const { entries, next } = await body(api.GET("/v1/audit/entries", { params: { query: { ...filter, ...cursor } } }));
@@ -46,10 +49,24 @@ export function AuditPage(): ReactNode {
     void queryClient.invalidateQueries({ queryKey: ["audit"] });
   };
   return (
-    <Page title={t("audit")} actions={<Button icon={<DownloadOutlined aria-hidden />} loading={save.isPending} onClick={() => save.mutate()}>{t("export")}</Button>}>
+    <Page
+      title={t("audit")}
+      actions={
+        <Button icon={<DownloadOutlined aria-hidden />} loading={save.isPending} onClick={() => save.mutate()}>
+          {t("export")}
+        </Button>
+      }
+    >
       <ErrorAlert error={save.error} />
       <FilterForm values={{ person, action, outcome, from, until }} onApply={apply} />
-      <Loaded query={page}>{({ rows, next }) => <><EntryTable entries={rows} /><CursorPager next={next} /></>}</Loaded>
+      <Loaded query={page}>
+        {({ rows, next }) => (
+          <>
+            <EntryTable entries={rows} />
+            <CursorPager next={next} />
+          </>
+        )}
+      </Loaded>
       <span className="secondary">{t("hint")}</span>
     </Page>
   );
@@ -74,16 +91,38 @@ function FilterForm({ values, onApply }: { values: Filters; onApply: (values: Fi
   };
   return (
     <Card size="small">
-      <Form form={form} name="audit" layout="vertical" className="audit-filters" initialValues={values} onFinish={onApply}>
-        <Form.Item name="person" label={t("person")}><Input autoComplete="off" /></Form.Item>
-        <Form.Item name="action" label={t("action")} className="wide">
-          <Select showSearch={{ optionFilterProp: "label" }} popupMatchSelectWidth={300} options={[all, ...actions]} onChange={form.submit} />
+      <Form
+        form={form}
+        name="audit"
+        layout="vertical"
+        className="audit-filters"
+        initialValues={values}
+        onFinish={onApply}
+      >
+        <Form.Item name="person" label={t("person")}>
+          <Input autoComplete="off" />
         </Form.Item>
-        <Form.Item name="outcome" label={t("result")}><Select options={[all, ...outcomes]} onChange={form.submit} /></Form.Item>
-        <Form.Item name="from" label={t("from")} {...DATE_FIELD}><DatePicker /></Form.Item>
-        <Form.Item name="until" label={t("until")} dependencies={["from"]} rules={[{ validator }]} {...DATE_FIELD}><DatePicker /></Form.Item>
+        <Form.Item name="action" label={t("action")} className="wide">
+          <Select
+            showSearch={{ optionFilterProp: "label" }}
+            popupMatchSelectWidth={300}
+            options={[all, ...actions]}
+            onChange={form.submit}
+          />
+        </Form.Item>
+        <Form.Item name="outcome" label={t("result")}>
+          <Select options={[all, ...outcomes]} onChange={form.submit} />
+        </Form.Item>
+        <Form.Item name="from" label={t("from")} {...DATE_FIELD}>
+          <DatePicker />
+        </Form.Item>
+        <Form.Item name="until" label={t("until")} dependencies={["from"]} rules={[{ validator }]} {...DATE_FIELD}>
+          <DatePicker />
+        </Form.Item>
         <Flex gap="small">
-          <Button type="primary" htmlType="submit">{t("apply")}</Button>
+          <Button type="primary" htmlType="submit">
+            {t("apply")}
+          </Button>
           <Button onClick={reset}>{t("reset")}</Button>
         </Flex>
       </Form>

@@ -29,19 +29,33 @@ export function EntryTable({ entries, isCompact = false }: { entries: Entry[]; i
     return printable(member && member !== user.member ? `${shown} (${memberName(member)})` : shown);
   };
   return (
-    <DataTable rows={entries} rowKey={({ number }) => number} empty={t("empty")} hasFilter={false} hasCard={!isCompact} columns={[
-      !isCompact && { title: common("time"), width: 170, render: (entry) => formatSeconds(entry.time_ms) },
-      { title: t("person"), width: 130, render: person },
-      { title: t("action"), render: (entry) => <Action entry={entry} /> },
-      { title: t("result"), width: isCompact ? 90 : 160, render: (entry) => <Result entry={entry} hasDetail={!isCompact} /> },
-    ]} />
+    <DataTable
+      rows={entries}
+      rowKey={({ number }) => number}
+      empty={t("empty")}
+      hasFilter={false}
+      hasCard={!isCompact}
+      columns={[
+        !isCompact && { title: common("time"), width: 170, render: (entry) => formatSeconds(entry.time_ms) },
+        { title: t("person"), width: 130, render: person },
+        { title: t("action"), render: (entry) => <Action entry={entry} /> },
+        {
+          title: t("result"),
+          width: isCompact ? 90 : 160,
+          render: (entry) => <Result entry={entry} hasDetail={!isCompact} />,
+        },
+      ]}
+    />
   );
 }
 
 /** The dashboard's card with the newest entries. */
 export function RecentActivity(): ReactNode {
   const t = useMessages(MESSAGES);
-  const page = useQuery({ queryKey: ["audit", "recent"], queryFn: () => body(api.GET("/v1/audit/entries", { params: { query: { most: "6" } } })) });
+  const page = useQuery({
+    queryKey: ["audit", "recent"],
+    queryFn: () => body(api.GET("/v1/audit/entries", { params: { query: { most: "6" } } })),
+  });
   return (
     <Card size="small" title={<h2>{t("recent")}</h2>} extra={<Link to="/audit">{t("showAll")}</Link>}>
       <Loaded query={page}>{({ entries }) => <EntryTable entries={entries} isCompact />}</Loaded>
@@ -49,35 +63,80 @@ export function RecentActivity(): ReactNode {
   );
 }
 
-function Action({ entry: { action, outcome, target, account, set_aside: setAside, contract_override: override, was_quarantined: wasQuarantined, changes } }: { entry: Entry }): ReactNode {
+function Action({
+  entry: {
+    action,
+    outcome,
+    target,
+    account,
+    set_aside: setAside,
+    contract_override: override,
+    was_quarantined: wasQuarantined,
+    changes,
+  },
+}: {
+  entry: Entry;
+}): ReactNode {
   const [t, language, memberName] = [useMessages(MESSAGES), useLanguage(), useMemberNames()];
   const name = target && action.includes("{member}") ? memberName(Number(target)) : (target ?? "");
   const [english, chinese] = describeAction(action, outcome === "done", printable(name));
   // A single change says all that the action's name would, unless it is only a consequence.
-  if (changes.length === 1 && outcome === "done" && !target && !setAside && !override && !wasQuarantined && !/\/(notices|alerts)/.test(action)) return <Change change={changes[0]} />;
+  if (
+    changes.length === 1 &&
+    outcome === "done" &&
+    !target &&
+    !setAside &&
+    !override &&
+    !wasQuarantined &&
+    !/\/(notices|alerts)/.test(action)
+  )
+    return <Change change={changes[0]} />;
   return (
     <>
       <span title={action}>{language === "en" ? english : chinese}</span>
-      {setAside && <div className="secondary">{t(changes.length > 0 ? "setAside" : "allSetAside", { count: setAside })}</div>}
-      {override && <div><StatusTag tone="warning">{t("overridden")}</StatusTag> {printable(override)}</div>}
+      {setAside && (
+        <div className="secondary">{t(changes.length > 0 ? "setAside" : "allSetAside", { count: setAside })}</div>
+      )}
+      {override && (
+        <div>
+          <StatusTag tone="warning">{t("overridden")}</StatusTag> {printable(override)}
+        </div>
+      )}
       {wasQuarantined && <div className="secondary">{t("quarantined")}</div>}
       {account && <AccountChange change={account} />}
-      {changes.map((change, index) => <div key={index} className="secondary"><Change change={change} /></div>)}
+      {changes.map((change, index) => (
+        <div key={index} className="secondary">
+          <Change change={change} />
+        </div>
+      ))}
     </>
   );
 }
 
-function AccountChange({ change: { staff, closed, new_password: hasPassword, new_badge: hasBadge } }: { change: NonNullable<Entry["account"]> }): ReactNode {
+function AccountChange({
+  change: { staff, closed, new_password: hasPassword, new_badge: hasBadge },
+}: {
+  change: NonNullable<Entry["account"]>;
+}): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
   const roles = staff && roleNames(staff, language);
-  const parts = [roles && t("roles", { roles }), typeof closed === "boolean" && t(closed ? "closed" : "reopened"), hasPassword && t("newPassword"), hasBadge && t("newBadge")];
+  const parts = [
+    roles && t("roles", { roles }),
+    typeof closed === "boolean" && t(closed ? "closed" : "reopened"),
+    hasPassword && t("newPassword"),
+    hasBadge && t("newBadge"),
+  ];
   return <div className="secondary">{parts.filter(Boolean).join(" · ")}</div>;
 }
 
 function Result({ entry, hasDetail }: { entry: Entry; hasDetail: boolean }): ReactNode {
   const t = useMessages(MESSAGES);
   const state = entry.outcome === "done" && entry.was_queued ? "queued" : entry.outcome;
-  const details = [state === "queued" && t("queuedDetail"), entry.reason, entry.count > 1 && t("times", { count: entry.count })].filter(Boolean);
+  const details = [
+    state === "queued" && t("queuedDetail"),
+    entry.reason,
+    entry.count > 1 && t("times", { count: entry.count }),
+  ].filter(Boolean);
   return (
     <>
       <StatusTag tone={TONES[state]}>{t(state)}</StatusTag>

@@ -21,7 +21,10 @@ export const MESSAGES = defineMessages({
   empty: ["No entries", "没有记录"],
   badRange: ["The end is before the start", "结束日期早于开始日期"],
   export: ["Export the whole log", "导出完整日志"],
-  hint: ["Entries never name a patient. The export is the tamper-evident hash chain: check it with “medproof audit verify”.", "日志不含患者身份。导出文件为防篡改的哈希链，可用 medproof audit verify 校验。"],
+  hint: [
+    "Entries never name a patient. The export is the tamper-evident hash chain: check it with “medproof audit verify”.",
+    "日志不含患者身份。导出文件为防篡改的哈希链，可用 medproof audit verify 校验。",
+  ],
   setAside: ["{count} set aside", "拒收 {count} 项"],
   allSetAside: ["Nothing entered stock: {count} set aside", "未入库：拒收 {count} 项"],
   overridden: ["Contract override", "合约例外放行"],

@@ -25,13 +25,20 @@ export function Activity({ contract, empty }: { contract: string; empty: string 
   const t = useMessages(MESSAGES);
   const query = useInfiniteQuery({
     queryKey: ["contract-activity", contract],
-    queryFn: ({ pageParam }) => body(api.GET("/v1/contracts/{contract}/activity", { params: { path: { contract }, query: { offset: String(pageParam), limit: String(LIMIT) } } })),
+    queryFn: ({ pageParam }) =>
+      body(
+        api.GET("/v1/contracts/{contract}/activity", {
+          params: { path: { contract }, query: { offset: String(pageParam), limit: String(LIMIT) } },
+        }),
+      ),
     initialPageParam: 0,
     getNextPageParam: (last, _pages, offset) => (last.has_more ? offset + last.entries.length : null),
   });
   return (
     <Card size="small" title={<h2>{t("activity")}</h2>}>
-      <LoadedPages query={query}>{(pages) => <ActivityTable entries={pages.flatMap(({ entries }) => entries)} empty={empty} />}</LoadedPages>
+      <LoadedPages query={query}>
+        {(pages) => <ActivityTable entries={pages.flatMap(({ entries }) => entries)} empty={empty} />}
+      </LoadedPages>
     </Card>
   );
 }
@@ -44,21 +51,57 @@ export function ActivityTable({ entries, empty }: { entries: Entry[]; empty: str
     <>
       {localText(text, language)}
       {reason && <div className="secondary">{t("labelled", { label: common("reason"), value: reason })}</div>}
-      {order && <div>{user.may("get /v1/purchase-orders/{order}") ? <Link to={paths.order(order)}>{t("order", { number: order })}</Link> : t("order", { number: order })}</div>}
+      {order && (
+        <div>
+          {user.may("get /v1/purchase-orders/{order}") ? (
+            <Link to={paths.order(order)}>{t("order", { number: order })}</Link>
+          ) : (
+            t("order", { number: order })
+          )}
+        </div>
+      )}
     </>
   );
   return (
-    <DataTable rows={entries.map((entry, key) => ({ ...entry, key }))} rowKey={({ key }) => key} empty={empty} hasCard={false} hasFilter={entries.length > PAGE_SIZE} pageSize={PAGE_SIZE} columns={[
-      { title: common("time"), width: 150, value: (entry) => formatTime(entry.time_ms) },
-      { title: t("outcome"), width: 130, value: ({ kind }) => t(`kind.${kind}`), render: ({ kind }) => <StatusTag tone={TONES[kind]}>{t(`kind.${kind}`)}</StatusTag> },
-      { title: t("why"), value: ({ text, reason }) => `${localText(text, language)} ${printable(reason ?? "")}`, render: showText },
-      entries.some(({ member }) => member !== user.member) && { title: t("member"), value: ({ member }) => memberName(member) },
-    ]} />
+    <DataTable
+      rows={entries.map((entry, key) => ({ ...entry, key }))}
+      rowKey={({ key }) => key}
+      empty={empty}
+      hasCard={false}
+      hasFilter={entries.length > PAGE_SIZE}
+      pageSize={PAGE_SIZE}
+      columns={[
+        { title: common("time"), width: 150, value: (entry) => formatTime(entry.time_ms) },
+        {
+          title: t("outcome"),
+          width: 130,
+          value: ({ kind }) => t(`kind.${kind}`),
+          render: ({ kind }) => <StatusTag tone={TONES[kind]}>{t(`kind.${kind}`)}</StatusTag>,
+        },
+        {
+          title: t("why"),
+          value: ({ text, reason }) => `${localText(text, language)} ${printable(reason ?? "")}`,
+          render: showText,
+        },
+        entries.some(({ member }) => member !== user.member) && {
+          title: t("member"),
+          value: ({ member }) => memberName(member),
+        },
+      ]}
+    />
   );
 }
 
 const TONES: Record<Entry["kind"], Tone> = {
-  refused: "error", failed: "error", overridden: "warning", quarantined: "warning", alert: "warning", note: "neutral", proposed: "info", sent: "success", declined: "neutral",
+  refused: "error",
+  failed: "error",
+  overridden: "warning",
+  quarantined: "warning",
+  alert: "warning",
+  note: "neutral",
+  proposed: "info",
+  sent: "success",
+  declined: "neutral",
 };
 
 const LIMIT = 100;

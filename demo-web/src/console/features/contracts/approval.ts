@@ -24,10 +24,17 @@ export async function readCodeChange({ kind, body }: Schema<"ApprovalRequest">):
   take(32 * Number.parseInt(take(1), 16));
   if (kind === CONTRACT_PUBLISH) {
     const wasm = take(Number.parseInt(take(4), 16));
-    return { action: "publish", hash: isSecureContext ? await sha256(wasm) : undefined, title: await titleOf(fromHex(wasm)) };
+    return {
+      action: "publish",
+      hash: isSecureContext ? await sha256(wasm) : undefined,
+      title: await titleOf(fromHex(wasm)),
+    };
   }
   const [hash, isFrozen] = [take(32), take(1) === "01"];
-  const known = await loadContracts().then(({ available }) => available.find((code) => code.hash === hash), () => undefined);
+  const known = await loadContracts().then(
+    ({ available }) => available.find((code) => code.hash === hash),
+    () => undefined,
+  );
   return { action: isFrozen ? "freeze" : "unfreeze", hash, title: known?.manifest?.title };
 }
 

@@ -14,7 +14,17 @@ import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { ChangeResult } from "../members/changes.js";
-import { type Code, type Contract, formPath, mayFollow, mayFreeze, shortHash, titleOf, useContracts, useSuccessors } from "./api.js";
+import {
+  type Code,
+  type Contract,
+  formPath,
+  mayFollow,
+  mayFreeze,
+  shortHash,
+  titleOf,
+  useContracts,
+  useSuccessors,
+} from "./api.js";
 import { FollowDialog, FreezeDialog, UploadDialog } from "./dialogs.js";
 import { ContractStatus } from "./labels.js";
 import { MESSAGES } from "./messages.js";
@@ -38,15 +48,34 @@ export function ContractList(): ReactNode {
       <span className="secondary">{t("intro")}</span>
       <ChangeResult result={approval} />
       <Proposals />
-      <Loaded query={query}>{({ contracts, others, available }) => (
-        <>
-          <Card size="small" title={<h2>{t("own")}</h2>}><ContractTable contracts={contracts} /></Card>
-          <Card size="small" title={<h2>{t("available")}</h2>}>
-            <div className="contract-codes">{available.map((code) => <CodeCard key={code.hash} code={code} isInUse={contracts.some((contract) => contract.code.hash === code.hash && contract.status !== "off")} onFreeze={setFreezing} />)}</div>
-          </Card>
-          {others.length > 0 && <Card size="small" title={<h2>{t("others")}</h2>}><ContractTable contracts={others} hasOwner /></Card>}
-        </>
-      )}</Loaded>
+      <Loaded query={query}>
+        {({ contracts, others, available }) => (
+          <>
+            <Card size="small" title={<h2>{t("own")}</h2>}>
+              <ContractTable contracts={contracts} />
+            </Card>
+            <Card size="small" title={<h2>{t("available")}</h2>}>
+              <div className="contract-codes">
+                {available.map((code) => (
+                  <CodeCard
+                    key={code.hash}
+                    code={code}
+                    isInUse={contracts.some(
+                      (contract) => contract.code.hash === code.hash && contract.status !== "off",
+                    )}
+                    onFreeze={setFreezing}
+                  />
+                ))}
+              </div>
+            </Card>
+            {others.length > 0 && (
+              <Card size="small" title={<h2>{t("others")}</h2>}>
+                <ContractTable contracts={others} hasOwner />
+              </Card>
+            )}
+          </>
+        )}
+      </Loaded>
       {isUploading && <UploadDialog onApproval={setApproval} onClose={() => setUploading(false)} />}
       {freezing && <FreezeDialog code={freezing} onApproval={setApproval} onClose={() => setFreezing(undefined)} />}
     </Page>
@@ -63,34 +92,73 @@ function ContractTable({ contracts, hasOwner = false }: { contracts: Contract[];
     return (
       <>
         <Link to={paths.contract(id)}>{titleOf(code, language)}</Link>
-        <div className="secondary">{[t("numbered", { id }), node ? t(node.is_automatic ? "automatic" : "asksFirst") : t("onLedger")].join(" · ")}</div>
+        <div className="secondary">
+          {[t("numbered", { id }), node ? t(node.is_automatic ? "automatic" : "asksFirst") : t("onLedger")].join(" · ")}
+        </div>
         {successor && <div>{t("replacedBy", { id: successor })}</div>}
       </>
     );
   };
   const showFollow = (contract: Contract): ReactNode =>
-    mayFollow(user, contract) && <Button size="small" onClick={() => setFollowing(contract)}>{t(contract.owner === user.member ? "switchOn" : "follow")}</Button>;
+    mayFollow(user, contract) && (
+      <Button size="small" onClick={() => setFollowing(contract)}>
+        {t(contract.owner === user.member ? "switchOn" : "follow")}
+      </Button>
+    );
   return (
     <>
-      <DataTable rows={contracts} rowKey={({ id }) => id} empty={t("noContracts")} hasCard={false} hasFilter={contracts.length > PAGE_SIZE} pageSize={PAGE_SIZE} columns={[
-        { title: t("contract"), value: ({ code }) => titleOf(code, language), render: showName },
-        isWide && { title: t("parameters"), render: ({ code, parameters }) => <ParameterSummary form={code.manifest?.parameters ?? []} values={parameters} /> },
-        hasOwner && { title: t("owner"), value: ({ owner }) => memberName(owner) },
-        isWide && { title: t("runs"), align: "right", value: ({ runs }) => runs, render: ({ runs, node }) => (node ? formatNumber(runs) : t("acceptedCount", { count: runs })) },
-        (!hasOwner || contracts.some(({ code }) => code.is_frozen)) && { title: common("status"), render: (contract) => (!hasOwner || contract.code.is_frozen) && <ContractStatus contract={contract} /> },
-        contracts.some((contract) => mayFollow(user, contract)) && { title: common("actions"), render: showFollow },
-      ]} />
+      <DataTable
+        rows={contracts}
+        rowKey={({ id }) => id}
+        empty={t("noContracts")}
+        hasCard={false}
+        hasFilter={contracts.length > PAGE_SIZE}
+        pageSize={PAGE_SIZE}
+        columns={[
+          { title: t("contract"), value: ({ code }) => titleOf(code, language), render: showName },
+          isWide && {
+            title: t("parameters"),
+            render: ({ code, parameters }) => (
+              <ParameterSummary form={code.manifest?.parameters ?? []} values={parameters} />
+            ),
+          },
+          hasOwner && { title: t("owner"), value: ({ owner }) => memberName(owner) },
+          isWide && {
+            title: t("runs"),
+            align: "right",
+            value: ({ runs }) => runs,
+            render: ({ runs, node }) => (node ? formatNumber(runs) : t("acceptedCount", { count: runs })),
+          },
+          (!hasOwner || contracts.some(({ code }) => code.is_frozen)) && {
+            title: common("status"),
+            render: (contract) => (!hasOwner || contract.code.is_frozen) && <ContractStatus contract={contract} />,
+          },
+          contracts.some((contract) => mayFollow(user, contract)) && { title: common("actions"), render: showFollow },
+        ]}
+      />
       {following && <FollowDialog contract={following} onClose={() => setFollowing(undefined)} />}
     </>
   );
 }
 
-function CodeCard({ code, isInUse, onFreeze }: { code: Code; isInUse: boolean; onFreeze: (code: Code) => void }): ReactNode {
+function CodeCard({
+  code,
+  isInUse,
+  onFreeze,
+}: {
+  code: Code;
+  isInUse: boolean;
+  onFreeze: (code: Code) => void;
+}): ReactNode {
   const [t, language, user] = [useMessages(MESSAGES), useLanguage(), useUser()];
   const { manifest, is_frozen: isFrozen } = code;
   // A member runs a node contract's code only once.
   const maySetUp = user.may("post /v1/contracts") && !(isInUse && manifest?.node);
-  const formLabel = maySetUp ? (isInUse ? "addAnother" : "setUp") : !user.may("post /v1/contracts") && user.may("post /v1/contract-trials") && "try";
+  const formLabel = maySetUp
+    ? isInUse
+      ? "addAnother"
+      : "setUp"
+    : !user.may("post /v1/contracts") && user.may("post /v1/contract-trials") && "try";
   return (
     <Card size="small" role="group" aria-label={titleOf(code, language)}>
       <Flex gap="small" align="center" wrap>
@@ -101,9 +169,16 @@ function CodeCard({ code, isInUse, onFreeze }: { code: Code; isInUse: boolean; o
       </Flex>
       <p>{manifest ? localText(manifest.description, language) : t("noManifest")}</p>
       <Flex justify="space-between" align="center" gap="small" wrap>
-        <span className="secondary">{manifest && `${t(manifest.node ? "onNode" : "onLedger")} · `}<Monospace>{shortHash(code)}</Monospace></span>
+        <span className="secondary">
+          {manifest && `${t(manifest.node ? "onNode" : "onLedger")} · `}
+          <Monospace>{shortHash(code)}</Monospace>
+        </span>
         <Flex gap="small">
-          {mayFreeze(user, code) && <Button type="text" danger={!isFrozen} onClick={() => onFreeze(code)}>{t(isFrozen ? "unfreeze" : "freeze")}</Button>}
+          {mayFreeze(user, code) && (
+            <Button type="text" danger={!isFrozen} onClick={() => onFreeze(code)}>
+              {t(isFrozen ? "unfreeze" : "freeze")}
+            </Button>
+          )}
           {manifest && !isFrozen && formLabel && <LinkButton to={formPath(code)}>{t(formLabel)}</LinkButton>}
         </Flex>
       </Flex>

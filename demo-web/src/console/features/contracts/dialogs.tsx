@@ -30,11 +30,28 @@ interface CodeDialogProps {
 export function FollowDialog({ contract: { id, code, owner, parameters }, onClose }: ContractDialogProps): ReactNode {
   const [t, language, memberName] = [useMessages(MESSAGES), useLanguage(), useMemberNames()];
   const isOwn = useUser().member === owner;
-  const namesake = useContracts().data?.contracts.find((other) => other.id !== id && other.status === "in-force" && (other.code.manifest?.name ?? other.code.hash) === (code.manifest?.name ?? code.hash));
-  const follow = (): Promise<unknown> => api.POST("/v1/contracts/{contract}/follow", { params: { path: { contract: id } }, body: {} });
+  const namesake = useContracts().data?.contracts.find(
+    (other) =>
+      other.id !== id &&
+      other.status === "in-force" &&
+      (other.code.manifest?.name ?? other.code.hash) === (code.manifest?.name ?? code.hash),
+  );
+  const follow = (): Promise<unknown> =>
+    api.POST("/v1/contracts/{contract}/follow", { params: { path: { contract: id } }, body: {} });
   return (
-    <FormDialog title={t(isOwn ? "switchOnTitle" : "followTitle", { name: titleOf(code, language) })} submitLabel={t(isOwn ? "switchOn" : "follow")} success={t("switchedOn")} onSubmit={follow} onClose={onClose}>
-      {code.manifest && <><p>{localText(code.manifest.description, language)}</p><ParameterSummary form={code.manifest.parameters} values={parameters} /></>}
+    <FormDialog
+      title={t(isOwn ? "switchOnTitle" : "followTitle", { name: titleOf(code, language) })}
+      submitLabel={t(isOwn ? "switchOn" : "follow")}
+      success={t("switchedOn")}
+      onSubmit={follow}
+      onClose={onClose}
+    >
+      {code.manifest && (
+        <>
+          <p>{localText(code.manifest.description, language)}</p>
+          <ParameterSummary form={code.manifest.parameters} values={parameters} />
+        </>
+      )}
       <p className="secondary">{isOwn ? t("appliesAtOnce") : t("followHint", { name: memberName(owner) })}</p>
       {namesake && <Alert className="spaced" type="warning" showIcon title={t("runsBeside", { id: namesake.id })} />}
     </FormDialog>
@@ -44,9 +61,17 @@ export function FollowDialog({ contract: { id, code, owner, parameters }, onClos
 /** Switches a contract off for the user's member. */
 export function LeaveDialog({ contract: { id, code }, onClose }: ContractDialogProps): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
-  const leave = (): Promise<unknown> => api.POST("/v1/contracts/{contract}/leave", { params: { path: { contract: id } }, body: {} });
+  const leave = (): Promise<unknown> =>
+    api.POST("/v1/contracts/{contract}/leave", { params: { path: { contract: id } }, body: {} });
   return (
-    <FormDialog title={t("switchOffTitle", { name: titleOf(code, language) })} submitLabel={t("switchOff")} isDangerous success={t("switchedOff")} onSubmit={leave} onClose={onClose}>
+    <FormDialog
+      title={t("switchOffTitle", { name: titleOf(code, language) })}
+      submitLabel={t("switchOff")}
+      isDangerous
+      success={t("switchedOff")}
+      onSubmit={leave}
+      onClose={onClose}
+    >
       <p>{t("switchOffHint")}</p>
     </FormDialog>
   );
@@ -58,11 +83,31 @@ export function FreezeDialog({ code, onApproval, onClose }: CodeDialogProps & { 
   const isImmediate = isRegulator(useUser()) && !code.is_frozen;
   const action = code.is_frozen ? "unfreeze" : "freeze";
   const freeze = async (): Promise<void> =>
-    onApproval(approvalOf(await body(api.POST("/v1/contract-code/{code}/freeze", { params: { path: { code: code.hash } }, body: { is_frozen: !code.is_frozen } }))));
+    onApproval(
+      approvalOf(
+        await body(
+          api.POST("/v1/contract-code/{code}/freeze", {
+            params: { path: { code: code.hash } },
+            body: { is_frozen: !code.is_frozen },
+          }),
+        ),
+      ),
+    );
   return (
-    <FormDialog title={t(`${action}Title`, { name: titleOf(code, language) })} submitLabel={t(isImmediate ? "freeze" : "createRequest")} isDangerous={isImmediate} onSubmit={freeze} onClose={onClose}>
+    <FormDialog
+      title={t(`${action}Title`, { name: titleOf(code, language) })}
+      submitLabel={t(isImmediate ? "freeze" : "createRequest")}
+      isDangerous={isImmediate}
+      onSubmit={freeze}
+      onClose={onClose}
+    >
       <p>{t(`${action}Hint`)}</p>
-      <Alert className="spaced" type={isImmediate ? "warning" : "info"} showIcon title={t(isImmediate ? "freezeAtOnce" : "needsApproval")} />
+      <Alert
+        className="spaced"
+        type={isImmediate ? "warning" : "info"}
+        showIcon
+        title={t(isImmediate ? "freezeAtOnce" : "needsApproval")}
+      />
     </FormDialog>
   );
 }
@@ -78,11 +123,19 @@ export function UploadDialog({ onApproval, onClose }: CodeDialogProps): ReactNod
   };
   return (
     <FormDialog title={t("upload")} submitLabel={t("uploadSubmit")} onSubmit={upload} onClose={onClose}>
-      <Form.Item name="file" label={t("module")} extra={t("moduleHint")} rules={[{ required: true, message: t("chooseFile") }]}><FileField accept=".wasm" /></Form.Item>
+      <Form.Item
+        name="file"
+        label={t("module")}
+        extra={t("moduleHint")}
+        rules={[{ required: true, message: t("chooseFile") }]}
+      >
+        <FileField accept=".wasm" />
+      </Form.Item>
     </FormDialog>
   );
 }
 
-const approvalOf = ({ approval }: Schema<"ContractCodeChange">): Schema<"ApprovalRequest"> | undefined => (approval ?? undefined) as Schema<"ApprovalRequest"> | undefined;
+const approvalOf = ({ approval }: Schema<"ContractCodeChange">): Schema<"ApprovalRequest"> | undefined =>
+  (approval ?? undefined) as Schema<"ApprovalRequest"> | undefined;
 
 const MAX_MODULE_BYTES = 65_536;

@@ -15,6 +15,13 @@ export const feature: Feature = {
     { path: "/contracts/:id", component: ContractPage, requires: "get /v1/contracts/{contract}" },
   ],
   menu: [{ path: "/contracts", label: MESSAGES.contracts, icon: <SolutionOutlined />, order: 82 }],
-  todos: [{ name: "contract-proposals", requires: "post /v1/contract-proposals/{number}/accept", menuPath: "/contracts", load: loadProposalTodos }],
+  todos: [
+    {
+      name: "contract-proposals",
+      requires: "post /v1/contract-proposals/{number}/accept",
+      menuPath: "/contracts",
+      load: loadProposalTodos,
+    },
+  ],
   Notice: QuarantineNotice,
 };

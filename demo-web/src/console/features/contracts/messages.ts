@@ -3,7 +3,10 @@ import { defineMessages } from "../../i18n/messages.js";
 export const MESSAGES = defineMessages({
   contracts: ["Contracts", "智能合约"],
   contract: ["Contract", "合约"],
-  intro: ["Contracts check deliveries and do routine work by your own rules. They never block dispensing, a recall or a hold.", "合约按本单位设定的规则自动核查收发货、处理日常事务，不会阻止发药、召回或停用。"],
+  intro: [
+    "Contracts check deliveries and do routine work by your own rules. They never block dispensing, a recall or a hold.",
+    "合约按本单位设定的规则自动核查收发货、处理日常事务，不会阻止发药、召回或停用。",
+  ],
   own: ["Your contracts", "本单位的合约"],
   noContracts: ["No contract is switched on", "尚未启用任何合约"],
   available: ["Available contracts", "可启用的合约"],
@@ -37,7 +40,10 @@ export const MESSAGES = defineMessages({
   code: ["Code", "代码"],
   download: ["Download", "下载"],
   frozen: ["This contract is frozen", "该合约已被冻结"],
-  frozenDetail: ["A regulator or the validators have stopped its code. It checks nothing until they unfreeze it.", "监管部门或验证方已冻结其代码，解冻前不再执行任何核查。"],
+  frozenDetail: [
+    "A regulator or the validators have stopped its code. It checks nothing until they unfreeze it.",
+    "监管部门或验证方已冻结其代码，解冻前不再执行任何核查。",
+  ],
 
   parameters: ["Parameters", "参数"],
   none: ["None", "无"],
@@ -70,8 +76,14 @@ export const MESSAGES = defineMessages({
   automatic: ["Acts by itself", "自动执行"],
   sentToday: ["By itself: {sent} of {limit} today", "自动执行：今日 {sent} 次，上限 {limit} 次"],
   dailyLimit: ["Daily limit", "每日上限"],
-  dailyLimitHint: ["The most actions that it sends by itself in one day. Further ones wait for a person.", "每天最多自动执行的次数，超出部分转为人工确认。"],
-  ledgerHint: ["It applies as soon as you save it. All members can see its parameters. Staff can override it with a reason.", "保存后立即生效，所有成员单位均可查看其参数。操作人可填写理由后例外放行。"],
+  dailyLimitHint: [
+    "The most actions that it sends by itself in one day. Further ones wait for a person.",
+    "每天最多自动执行的次数，超出部分转为人工确认。",
+  ],
+  ledgerHint: [
+    "It applies as soon as you save it. All members can see its parameters. Staff can override it with a reason.",
+    "保存后立即生效，所有成员单位均可查看其参数。操作人可填写理由后例外放行。",
+  ],
   nodeHint: ["It runs on this node, and never sees patients’ records.", "该合约在本节点运行，不会读取患者记录。"],
   othersKeep: ["Other members that follow it keep the old parameters.", "已加入的其他单位仍沿用原参数。"],
   onlyAdministrators: ["Only an administrator can switch it on.", "只有系统管理员可以启用合约。"],
@@ -86,20 +98,32 @@ export const MESSAGES = defineMessages({
   switchOn: ["Switch on", "启用"],
   switchOnTitle: ["Switch on “{name}”?", "启用“{name}”？"],
   appliesAtOnce: ["It applies at once.", "启用后立即生效。"],
-  runsBeside: ["Contract {id} has the same name and is in force. Both will run.", "同名的合约 {id} 已启用，两份合约将同时生效。"],
+  runsBeside: [
+    "Contract {id} has the same name and is in force. Both will run.",
+    "同名的合约 {id} 已启用，两份合约将同时生效。",
+  ],
   switchedOn: ["The contract is in force", "合约已启用"],
   follow: ["Follow", "加入"],
   followTitle: ["Follow “{name}”?", "加入“{name}”？"],
-  followHint: ["It applies to your organisation at once. You share its parameters and state with {name} and its other followers.", "加入后立即对本单位生效，并与{name}及其他已加入的单位共用参数和数据。"],
+  followHint: [
+    "It applies to your organisation at once. You share its parameters and state with {name} and its other followers.",
+    "加入后立即对本单位生效，并与{name}及其他已加入的单位共用参数和数据。",
+  ],
   switchOff: ["Switch off", "停用"],
   switchOffTitle: ["Switch off “{name}”?", "停用“{name}”？"],
-  switchOffHint: ["It stops running for your organisation. Its record stays.", "停用后不再对本单位生效，历史记录仍保留。"],
+  switchOffHint: [
+    "It stops running for your organisation. Its record stays.",
+    "停用后不再对本单位生效，历史记录仍保留。",
+  ],
   switchedOff: ["The contract is off", "合约已停用"],
 
   upload: ["Upload a contract", "上传合约"],
   uploadSubmit: ["Upload", "上传"],
   module: ["WebAssembly module", "WebAssembly 模块"],
-  moduleHint: ["The file from “medproof contract build”. A ledger contract needs the validators’ approval before anybody can switch it on.", "请选择 medproof contract build 生成的文件。账本合约须经验证方审批后才能启用。"],
+  moduleHint: [
+    "The file from “medproof contract build”. A ledger contract needs the validators’ approval before anybody can switch it on.",
+    "请选择 medproof contract build 生成的文件。账本合约须经验证方审批后才能启用。",
+  ],
   chooseFile: ["Choose a file", "请选择文件"],
   tooLarge: ["A contract’s module has at most 64 KiB", "合约模块不能超过 64 KiB"],
   uploaded: ["“{name}” is available", "“{name}”已可启用"],
@@ -108,11 +132,20 @@ export const MESSAGES = defineMessages({
   createRequest: ["Create the request", "生成申请"],
   freeze: ["Freeze", "冻结"],
   freezeTitle: ["Freeze “{name}”?", "冻结“{name}”？"],
-  freezeHint: ["Every contract with this code stops running, for all members. Their deliveries go on without its checks.", "所有成员单位使用该代码的合约都将停止运行，收发货不再经其核查。"],
-  freezeAtOnce: ["This takes effect at once. Unfreezing needs the validators’ approval.", "冻结立即生效，解冻须经验证方审批。"],
+  freezeHint: [
+    "Every contract with this code stops running, for all members. Their deliveries go on without its checks.",
+    "所有成员单位使用该代码的合约都将停止运行，收发货不再经其核查。",
+  ],
+  freezeAtOnce: [
+    "This takes effect at once. Unfreezing needs the validators’ approval.",
+    "冻结立即生效，解冻须经验证方审批。",
+  ],
   unfreeze: ["Unfreeze", "解冻"],
   unfreezeTitle: ["Unfreeze “{name}”?", "解冻“{name}”？"],
-  unfreezeHint: ["Every contract with this code runs again, for the members that follow it.", "使用该代码的合约将对已启用的单位恢复运行。"],
+  unfreezeHint: [
+    "Every contract with this code runs again, for the members that follow it.",
+    "使用该代码的合约将对已启用的单位恢复运行。",
+  ],
 
   proposals: ["Proposals", "待确认的建议"],
   proposal: ["Proposal", "建议内容"],
@@ -133,7 +166,10 @@ export const MESSAGES = defineMessages({
 
   activity: ["What it did", "运行记录"],
   noActivity: ["It has not stepped in yet", "暂无运行记录"],
-  earlierActivity: ["It has not stepped in yet. Earlier activity is with contract {id}, which it replaced.", "暂无运行记录。此前的记录请查看被其取代的合约 {id}。"],
+  earlierActivity: [
+    "It has not stepped in yet. Earlier activity is with contract {id}, which it replaced.",
+    "暂无运行记录。此前的记录请查看被其取代的合约 {id}。",
+  ],
   outcome: ["Outcome", "结果"],
   why: ["Why", "说明"],
   member: ["Member", "单位"],

@@ -21,7 +21,9 @@ export interface ParameterValues {
 /** Returns the form's first values: those of `current` if there are any, or else the defaults. */
 export function initialParameters(form: Parameter[], current?: unknown): unknown[] {
   const known = new Map(Object.entries(current ?? {}));
-  return form.map(({ name, type, default: preset }) => known.get(name) ?? preset ?? (type === "boolean" ? false : undefined));
+  return form.map(
+    ({ name, type, default: preset }) => known.get(name) ?? preset ?? (type === "boolean" ? false : undefined),
+  );
 }
 
 /** Converts the form's values for the node. */
@@ -40,8 +42,17 @@ export function ParameterFields({ form }: { form: Parameter[] }): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
   return form.map((parameter, index) => {
     const [name, label] = [["parameters", index], localText(parameter.label, language)];
-    if (parameter.type === "boolean") return <Form.Item key={parameter.name} name={name} valuePropName="checked"><Checkbox>{label}</Checkbox></Form.Item>;
-    return <Form.Item key={parameter.name} name={name} label={label} rules={[ruleOf(parameter, t)]}>{controlOf(parameter)}</Form.Item>;
+    if (parameter.type === "boolean")
+      return (
+        <Form.Item key={parameter.name} name={name} valuePropName="checked">
+          <Checkbox>{label}</Checkbox>
+        </Form.Item>
+      );
+    return (
+      <Form.Item key={parameter.name} name={name} label={label} rules={[ruleOf(parameter, t)]}>
+        {controlOf(parameter)}
+      </Form.Item>
+    );
   });
 }
 
@@ -52,21 +63,52 @@ function controlOf({ type, optional }: Parameter): ReactNode {
   return type === "products" ? <MedicinesSelect /> : <Input autoComplete="off" />;
 }
 
-function ruleOf({ type, optional, default: preset, min, max }: Parameter, t: Translate<keyof typeof MESSAGES>): FormRule {
+function ruleOf(
+  { type, optional, default: preset, min, max }: Parameter,
+  t: Translate<keyof typeof MESSAGES>,
+): FormRule {
   const mayBeEmpty = optional && (preset ?? null) === null;
   if (type === "member" || type === "product") return { required: !mayBeEmpty, message: t(`choose.${type}`) };
   const limits = { min: formatNumber(min ?? 0), max: formatNumber(max ?? 0) };
-  const range = typeof min === "number" ? (typeof max === "number" ? "between" : "atLeast") : typeof max === "number" ? "atMost" : "any";
+  const range =
+    typeof min === "number"
+      ? typeof max === "number"
+        ? "between"
+        : "atLeast"
+      : typeof max === "number"
+        ? "atMost"
+        : "any";
   const message = t(`${type === "integer" ? "integer" : type === "products" ? "products" : "text"}.${range}`, limits);
-  if (type === "integer") return { required: !mayBeEmpty, type: "integer", min: min ?? Number.MIN_SAFE_INTEGER, max: max ?? Number.MAX_SAFE_INTEGER, message };
+  if (type === "integer")
+    return {
+      required: !mayBeEmpty,
+      type: "integer",
+      min: min ?? Number.MIN_SAFE_INTEGER,
+      max: max ?? Number.MAX_SAFE_INTEGER,
+      message,
+    };
   const required = !mayBeEmpty && ((min ?? 0) > 0 || (preset ?? null) === null);
-  return { required, type: type === "products" ? "array" : "string", min: min ?? 0, max: max ?? Number.MAX_SAFE_INTEGER, message };
+  return {
+    required,
+    type: type === "products" ? "array" : "string",
+    min: min ?? 0,
+    max: max ?? Number.MAX_SAFE_INTEGER,
+    message,
+  };
 }
 
 /** A contract's parameters, with the names of medicines and members. */
 export function ParameterList({ form, values }: { form: Parameter[]; values: unknown }): ReactNode {
   const [language, describe] = [useLanguage(), useParameterText(form, values)];
-  return <Descriptions size="small" layout="vertical" colon={false} column={{ xs: 1, sm: 2, md: 3, lg: 3, xl: 3, xxl: 3 }} items={form.map((parameter) => ({ label: localText(parameter.label, language), children: describe(parameter) }))} />;
+  return (
+    <Descriptions
+      size="small"
+      layout="vertical"
+      colon={false}
+      column={{ xs: 1, sm: 2, md: 3, lg: 3, xl: 3, xxl: 3 }}
+      items={form.map((parameter) => ({ label: localText(parameter.label, language), children: describe(parameter) }))}
+    />
+  );
 }
 
 /** The same in a few short lines, for a table. */
@@ -74,13 +116,20 @@ export function ParameterSummary({ form, values }: { form: Parameter[]; values: 
   const [t, language, describe] = [useMessages(MESSAGES), useLanguage(), useParameterText(form, values)];
   const known = new Map(Object.entries(values ?? {}));
   const isSet = ({ name }: Parameter): boolean => [known.get(name) ?? false].flat().some((value) => value !== false);
-  return form.filter(isSet).map((parameter) => <div key={parameter.name} className="contract-summary">{t("labelled", { label: localText(parameter.label, language), value: describe(parameter) })}</div>);
+  return form.filter(isSet).map((parameter) => (
+    <div key={parameter.name} className="contract-summary">
+      {t("labelled", { label: localText(parameter.label, language), value: describe(parameter) })}
+    </div>
+  ));
 }
 
 function useParameterText(form: Parameter[], values: unknown): (parameter: Parameter) => string {
   const [t, memberName] = [useMessages(MESSAGES), useMemberNames()];
   const known = new Map<string, unknown>(Object.entries(values ?? {}));
-  const productsOf = ({ name, type }: Parameter): string[] => (type === "product" || type === "products" ? [known.get(name)].flat().filter((code) => typeof code === "string") : []);
+  const productsOf = ({ name, type }: Parameter): string[] =>
+    type === "product" || type === "products"
+      ? [known.get(name)].flat().filter((code) => typeof code === "string")
+      : [];
   const nameOf = useMedicineNames(form.flatMap(productsOf));
   return (parameter) => {
     const value = known.get(parameter.name) ?? null;
@@ -93,4 +142,5 @@ function useParameterText(form: Parameter[], values: unknown): (parameter: Param
 }
 
 /** Formats any value of a contract as text. */
-export const valueText = (value: unknown): string => printable(typeof value === "string" ? value : JSON.stringify(value, null, 1).replace(/\n */g, " "));
+export const valueText = (value: unknown): string =>
+  printable(typeof value === "string" ? value : JSON.stringify(value, null, 1).replace(/\n */g, " "));

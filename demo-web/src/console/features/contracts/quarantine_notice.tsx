@@ -20,8 +20,21 @@ export function QuarantineNotice(): ReactNode {
     apiEvents.addEventListener("quarantined", show);
     return () => apiEvents.removeEventListener("quarantined", show);
   }, [isReceiving]);
-  const action = user.may("get /v1/alerts") && <LinkButton size="small" to="/alerts?source=contract">{t("showAlerts")}</LinkButton>;
-  return isShown && (
-    <Alert type="warning" showIcon title={shared("contractQuarantine")} description={shared("contractQuarantineDetail")} action={action} closable={{ closeIcon: true, "aria-label": common("close"), onClose: () => setShown(false) }} />
+  const action = user.may("get /v1/alerts") && (
+    <LinkButton size="small" to="/alerts?source=contract">
+      {t("showAlerts")}
+    </LinkButton>
+  );
+  return (
+    isShown && (
+      <Alert
+        type="warning"
+        showIcon
+        title={shared("contractQuarantine")}
+        description={shared("contractQuarantineDetail")}
+        action={action}
+        closable={{ closeIcon: true, "aria-label": common("close"), onClose: () => setShown(false) }}
+      />
+    )
   );
 }

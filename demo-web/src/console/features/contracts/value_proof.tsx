@@ -19,16 +19,37 @@ interface ValueProofProps {
 /** Checks a public value on this device, against the page's trust anchor. It is green only if the proved value is the one shown. */
 export function ValueProof({ contract, codeHash, name, value }: ValueProofProps): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
-  const check = useMutation({ mutationFn: async () => (await createChecker()).checkContractValue(contract, name), meta: { skipReload: true } });
+  const check = useMutation({
+    mutationFn: async () => (await createChecker()).checkContractValue(contract, name),
+    meta: { skipReload: true },
+  });
   const { data, error } = check;
   const isSame = data?.status === "present" && data.value === value && data.code_hash === codeHash;
   const isUnproved = error !== null || data?.status === "not-proved";
   return (
     <div role="status">
       {isSame && <StatusTag tone="success">{t("proved")}</StatusTag>}
-      {isUnproved && <div><StatusTag tone="warning">{t("notProved")}</StatusTag> {error ? describeError(error, language).title : t("notProvedDetail")}</div>}
-      {data && !isSame && !isUnproved && <div><StatusTag tone="error">{t("differs")}</StatusTag> {data.code_hash !== codeHash ? t("otherContract") : data.value === null ? t("provedAbsent") : t("provedValue", { value: data.value })}</div>}
-      {!isSame && <Button size="small" loading={check.isPending} onClick={() => check.mutate()}>{t("prove")}</Button>}
+      {isUnproved && (
+        <div>
+          <StatusTag tone="warning">{t("notProved")}</StatusTag>{" "}
+          {error ? describeError(error, language).title : t("notProvedDetail")}
+        </div>
+      )}
+      {data && !isSame && !isUnproved && (
+        <div>
+          <StatusTag tone="error">{t("differs")}</StatusTag>{" "}
+          {data.code_hash !== codeHash
+            ? t("otherContract")
+            : data.value === null
+              ? t("provedAbsent")
+              : t("provedValue", { value: data.value })}
+        </div>
+      )}
+      {!isSame && (
+        <Button size="small" loading={check.isPending} onClick={() => check.mutate()}>
+          {t("prove")}
+        </Button>
+      )}
     </div>
   );
 }

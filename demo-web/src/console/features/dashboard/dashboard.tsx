@@ -16,8 +16,11 @@ import { MESSAGES } from "./messages.js";
 export function Dashboard(): ReactNode {
   const t = useMessages(MESSAGES);
   const user = useUser();
-  const widgets = FEATURES.flatMap(({ widgets = [] }) => widgets).filter(({ requires }) => meets(user, requires)).toSorted((a, b) => a.order - b.order);
-  const render = (slot: Widget["slot"]): ReactNode => widgets.map((widget, index) => widget.slot === slot && <widget.component key={index} />);
+  const widgets = FEATURES.flatMap(({ widgets = [] }) => widgets)
+    .filter(({ requires }) => meets(user, requires))
+    .toSorted((a, b) => a.order - b.order);
+  const render = (slot: Widget["slot"]): ReactNode =>
+    widgets.map((widget, index) => widget.slot === slot && <widget.component key={index} />);
   return (
     <Page title={t("dashboard")} actions={render("action")}>
       {render("banner")}
@@ -38,11 +41,19 @@ function TodoList(): ReactNode {
       {isIncomplete && <Alert className="spaced" type="warning" showIcon title={t("incomplete")} />}
       {isLoading && todos.length === 0 && <Skeleton title={false} />}
       {(todos.length > 0 || !(isLoading || isIncomplete)) && (
-        <DataTable rows={todos} rowKey={({ path, task }) => `${path} ${task}`} empty={t("nothing")} hasFilter={false} hasCard={false} pageSize={8} columns={[
-          { title: t("kind"), render: ({ severity, kind }) => <StatusTag tone={severity}>{kind}</StatusTag> },
-          { title: t("task"), render: ({ path, task }) => <Link to={path}>{task}</Link> },
-          { title: t("since"), width: 110, render: ({ sinceMs }) => sinceMs !== undefined && formatDate(sinceMs) },
-        ]} />
+        <DataTable
+          rows={todos}
+          rowKey={({ path, task }) => `${path} ${task}`}
+          empty={t("nothing")}
+          hasFilter={false}
+          hasCard={false}
+          pageSize={8}
+          columns={[
+            { title: t("kind"), render: ({ severity, kind }) => <StatusTag tone={severity}>{kind}</StatusTag> },
+            { title: t("task"), render: ({ path, task }) => <Link to={path}>{task}</Link> },
+            { title: t("since"), width: 110, render: ({ sinceMs }) => sinceMs !== undefined && formatDate(sinceMs) },
+          ]}
+        />
       )}
     </Card>
   );

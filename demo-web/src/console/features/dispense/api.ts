@@ -33,7 +33,11 @@ export async function checkCode(code: string, isLookup: boolean): Promise<Check>
 
 /** Loads a medicine, which may be named by an alias. */
 export async function findMedicine(product: string): Promise<Schema<"Medicine"> | undefined> {
-  const found = await queryClient.fetchQuery({ queryKey: ["medicine-names", [product]], queryFn: () => loadMedicines([product]), staleTime: MEDICINE_STALE_MS });
+  const found = await queryClient.fetchQuery({
+    queryKey: ["medicine-names", [product]],
+    queryFn: () => loadMedicines([product]),
+    staleTime: MEDICINE_STALE_MS,
+  });
   return [...found.values()][0];
 }
 
@@ -48,11 +52,16 @@ export function dispense(request: Schema<"DispenseRequest">, key: string): Promi
 }
 
 /** Lists the dispensings from `source`, newest first. Stops paging once one of them satisfies `isEnough`. */
-export async function listDispensings(source: Source, isEnough: (dispensing: Dispensing) => boolean = () => false): Promise<Dispensing[]> {
+export async function listDispensings(
+  source: Source,
+  isEnough: (dispensing: Dispensing) => boolean = () => false,
+): Promise<Dispensing[]> {
   const all: Dispensing[] = [];
   let before: string | undefined;
   do {
-    const page = await body(api.GET("/v1/dispensings", { params: { query: { ...source, ...(before && { before }) } } }));
+    const page = await body(
+      api.GET("/v1/dispensings", { params: { query: { ...source, ...(before && { before }) } } }),
+    );
     all.push(...page.dispensings);
     before = page.dispensings.some(isEnough) ? undefined : page.next?.toString();
   } while (before);

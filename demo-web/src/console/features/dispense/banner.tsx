@@ -18,22 +18,48 @@ export function Banner({ onReport }: { onReport: (line: Line) => void }): ReactN
   const [t, outbox, words, user] = [useMessages(MESSAGES), useMessages(OUTBOX_MESSAGES), useLineWords(), useUser()];
   const { round, lines, latest, pending, needsConfirmation } = useDeskState();
   const line = lines.find(({ id }) => id === latest?.id);
-  const show = (props: AlertProps): ReactNode => <Alert className="dispense-banner dispense-alert" showIcon {...props} />;
-  if (pending > 0) return show({ type: "info", title: t("checking", { count: pending }), description: t("checkingDetail") });
-  if (!line) return round && !needsConfirmation && show({ type: "info", title: t("ready", { name: patientName(round.patient) }), description: t("readyDetail") });
+  const show = (props: AlertProps): ReactNode => (
+    <Alert className="dispense-banner dispense-alert" showIcon {...props} />
+  );
+  if (pending > 0)
+    return show({ type: "info", title: t("checking", { count: pending }), description: t("checkingDetail") });
+  if (!line)
+    return (
+      round &&
+      !needsConfirmation &&
+      show({ type: "info", title: t("ready", { name: patientName(round.patient) }), description: t("readyDetail") })
+    );
   // These have their own place on the page, where they stay until they are settled.
-  if (line.outcome.state === "question" || line.outcome.state === "unknown" || line.outcome.state === "rejected") return null;
-  const { tone, title, detail } = latest?.isRepeat ? { tone: "warning" as const, title: t("repeat"), detail: t("repeatDetail") } : words.outcome(line);
+  if (line.outcome.state === "question" || line.outcome.state === "unknown" || line.outcome.state === "rejected")
+    return null;
+  const { tone, title, detail } = latest?.isRepeat
+    ? { tone: "warning" as const, title: t("repeat"), detail: t("repeatDetail") }
+    : words.outcome(line);
   const { outcome } = line;
-  const isSuspect = isPack(line) && (latest?.isRepeat || (outcome.state === "refused" && !("refusal" in outcome.cause)));
+  const isSuspect =
+    isPack(line) && (latest?.isRepeat || (outcome.state === "refused" && !("refusal" in outcome.cause)));
   const action = (
     <Flex gap="small" wrap>
       {outcome.state === "queued" && <LinkButton to={OUTBOX_PATH}>{outbox("title")}</LinkButton>}
       {isSuspect && <LinkButton to={paths.item(line.code)}>{t("journey")}</LinkButton>}
-      {isSuspect && user.may(REPORT) && <Button type={tone === "error" ? "primary" : "default"} danger onClick={() => onReport(line)}>{t("report")}</Button>}
+      {isSuspect && user.may(REPORT) && (
+        <Button type={tone === "error" ? "primary" : "default"} danger onClick={() => onReport(line)}>
+          {t("report")}
+        </Button>
+      )}
     </Flex>
   );
-  return show({ type: tone === "neutral" ? "info" : tone, title, description: <><div>{words.summary(line)}</div>{detail}</>, action });
+  return show({
+    type: tone === "neutral" ? "info" : tone,
+    title,
+    description: (
+      <>
+        <div>{words.summary(line)}</div>
+        {detail}
+      </>
+    ),
+    action,
+  });
 }
 
 /** Lists the dispensings whose response was lost, and the failures that the user may have missed. */
@@ -44,17 +70,45 @@ export function Failures(): ReactNode {
   const describe = (line: Line): ReactNode => {
     const { title, detail } = words.outcome(line);
     const context = line.outcome.state === "rejected" ? detail : line.round && patientName(line.round.patient);
-    return <li key={line.id}><strong>{title}</strong> · {[words.summary(line), context].filter(Boolean).join(" · ")}</li>;
+    return (
+      <li key={line.id}>
+        <strong>{title}</strong> · {[words.summary(line), context].filter(Boolean).join(" · ")}
+      </li>
+    );
   };
   return (
     <>
-      {lines.filter(({ outcome }) => outcome.state === "unknown").map((line) => (
-        <Alert key={line.id} className="dispense-alert" type="error" showIcon title={words.outcome(line).title} description={<><div>{words.summary(line)}</div>{t("unknownDetail")}</>}
-          action={<Button type="primary" loading={pending > 0} onClick={() => desk.retry(line.id)}>{t("sendAgain")}</Button>} />
-      ))}
+      {lines
+        .filter(({ outcome }) => outcome.state === "unknown")
+        .map((line) => (
+          <Alert
+            key={line.id}
+            className="dispense-alert"
+            type="error"
+            showIcon
+            title={words.outcome(line).title}
+            description={
+              <>
+                <div>{words.summary(line)}</div>
+                {t("unknownDetail")}
+              </>
+            }
+            action={
+              <Button type="primary" loading={pending > 0} onClick={() => desk.retry(line.id)}>
+                {t("sendAgain")}
+              </Button>
+            }
+          />
+        ))}
       {pinned.length > 0 && (
-        <Alert className="dispense-alert dispense-pinned" type="error" showIcon title={t("pinned", { count: pinned.length })} description={<ul tabIndex={0}>{pinned.map(describe)}</ul>}
-          action={<Button onClick={() => desk.dismissPinned()}>{t("dismiss")}</Button>} />
+        <Alert
+          className="dispense-alert dispense-pinned"
+          type="error"
+          showIcon
+          title={t("pinned", { count: pinned.length })}
+          description={<ul tabIndex={0}>{pinned.map(describe)}</ul>}
+          action={<Button onClick={() => desk.dismissPinned()}>{t("dismiss")}</Button>}
+        />
       )}
     </>
   );

@@ -15,10 +15,25 @@ export function MedicineByName({ onSelect }: { onSelect: (product: string) => vo
   const { data, error, isFetching } = useQuery({ ...countedStockQuery, enabled: isOpen });
   const medicines = new Map(data?.balances.map((balance) => [balance.product, balance]));
   const nameOf = useMedicineNames(medicines.keys());
-  const options = [...medicines].map(([value, balance]) => ({ value, label: nameOf(value), names: `${balance.name_en} ${balance.name_zh}` }));
+  const options = [...medicines].map(([value, balance]) => ({
+    value,
+    label: nameOf(value),
+    names: `${balance.name_en} ${balance.name_zh}`,
+  }));
   return (
-    <Select<string | null> className="dispense-by-name" size="large" aria-label={t("byName")} placeholder={t("byName")} value={null} options={options} loading={isFetching} popupMatchSelectWidth={false}
-      showSearch={{ optionFilterProp: ["label", "names"] }} onOpenChange={setOpen} onSelect={(product) => product && onSelect(product)}
-      notFoundContent={error ? describeError(error, language).title : isFetching ? "…" : t("noCounted")} />
+    <Select<string | null>
+      className="dispense-by-name"
+      size="large"
+      aria-label={t("byName")}
+      placeholder={t("byName")}
+      value={null}
+      options={options}
+      loading={isFetching}
+      popupMatchSelectWidth={false}
+      showSearch={{ optionFilterProp: ["label", "names"] }}
+      onOpenChange={setOpen}
+      onSelect={(product) => product && onSelect(product)}
+      notFoundContent={error ? describeError(error, language).title : isFetching ? "…" : t("noCounted")}
+    />
   );
 }

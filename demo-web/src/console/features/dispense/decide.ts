@@ -18,7 +18,9 @@ export async function classify(scan: string, current: Patient | undefined): Prom
   if (product === undefined) return "unknown-wristband";
   // One patient number in ten has a valid check digit, and so also reads as a product code.
   const digits = /^(?:\][^E]\w)?(\d+)$/.exec(scan)?.[1];
-  const isEan = digits === undefined || (digits.length === EAN_LENGTH && (!current || patientNumber(current).length !== EAN_LENGTH));
+  const isEan =
+    digits === undefined ||
+    (digits.length === EAN_LENGTH && (!current || patientNumber(current).length !== EAN_LENGTH));
   return isEan || (await findMedicine(product)) ? "goods" : "unknown-wristband";
 }
 
@@ -29,14 +31,20 @@ export async function identify(code: string): Promise<string> {
 }
 
 /** Returns the reasons of a verdict that speak against dispensing. */
-export const objections = ({ reasons }: Check): string[] => reasons.filter((reason) => !HARMLESS_REASONS.includes(reason));
+export const objections = ({ reasons }: Check): string[] =>
+  reasons.filter((reason) => !HARMLESS_REASONS.includes(reason));
 
 /** Returns the refusal or question that stops a pack, or nothing if it can be dispensed at once. */
 export function decidePack(line: Line, check: Check): Outcome | undefined {
-  const { overall, axes: { states, quantity_left: left } } = check;
-  if (check.waiting !== null) return refused({ refusal: isDispensingKind(check.waiting) ? "queuedAlready" : "queuedHold" });
+  const {
+    overall,
+    axes: { states, quantity_left: left },
+  } = check;
+  if (check.waiting !== null)
+    return refused({ refusal: isDispensingKind(check.waiting) ? "queuedAlready" : "queuedHold" });
   const isOpened = states.effective === "partly-dispensed";
-  if (!["ok", "warn"].includes(overall) || !(isOpened || states.effective === "active")) return refused({ verdict: check });
+  if (!["ok", "warn"].includes(overall) || !(isOpened || states.effective === "active"))
+    return refused({ verdict: check });
   if (left !== null) {
     const needsQuantity = line.amount === undefined ? isOpened || (isVaccine(line) && left > 1) : line.amount > left;
     if (needsQuantity) return ask({ about: "quantity", left });
@@ -53,7 +61,11 @@ export interface BatchContext {
 }
 
 /** Returns the balance to dispense a scan without a serial from, or the refusal or question that stops it. */
-export async function decideBatch(line: Line, check: Check, { isRepeat, site }: BatchContext): Promise<Outcome | Schema<"CountedBalance">> {
+export async function decideBatch(
+  line: Line,
+  check: Check,
+  { isRepeat, site }: BatchContext,
+): Promise<Outcome | Schema<"CountedBalance">> {
   if (check.reading?.level === "unit") return refused({ refusal: "caseCode" });
   if (check.overall === "unknown") return refused({ refusal: "unknownBarcode" });
   if (!["ok", "warn"].includes(check.overall) || !line.medicine) return refused({ verdict: check });
@@ -62,7 +74,8 @@ export async function decideBatch(line: Line, check: Check, { isRepeat, site }: 
   const balances = all.filter((balance) => !lot || balance.lot === lot);
   if (lot && all.length > 0 && balances.length === 0) balances.push(emptyBalance(line.medicine.product, lot, store));
   if (balances.length === 0) return refused({ refusal: "noSerial" });
-  const balance = site === undefined && balances.length === 1 ? balances[0] : balances.find((candidate) => candidate.site === site);
+  const balance =
+    site === undefined && balances.length === 1 ? balances[0] : balances.find((candidate) => candidate.site === site);
   const isClear = lot && !isRepeat && balance && balance.quantity >= (line.amount ?? 1);
   return isClear ? balance : ask({ about: "batch", stock: { store, balances } });
 }
@@ -84,4 +97,9 @@ function emptyBalance(product: string, lot: string, site: number): Schema<"Count
 const GS1_PRODUCT_PREFIX = /^(\]\w\w)?(\(01\)|01)\d{14}./;
 const EAN_LENGTH = 13;
 /** Packs that the hospital recorded itself at goods-in are everyday stock, and need no confirmation. */
-export const HARMLESS_REASONS = ["state.active", "state.partly-dispensed-pack", "issuer.recorded-by-hospital", "identifier.read-as"];
+export const HARMLESS_REASONS = [
+  "state.active",
+  "state.partly-dispensed-pack",
+  "issuer.recorded-by-hospital",
+  "identifier.read-as",
+];

@@ -5,7 +5,16 @@ import { randomKey, Refusal, type Schema } from "../../api/client.js";
 import { normaliseCode } from "../../scanner/codes.js";
 import { playSound, type Sound } from "../../scanner/sounds.js";
 import { CapsLockError, loadPatient, mergedInto, type Patient } from "../patients/api.js";
-import { checkCode, dispense, type Dispensing, findMedicine, listDispensings, loadBalances, loadOutbox, parseQuantity } from "./api.js";
+import {
+  checkCode,
+  dispense,
+  type Dispensing,
+  findMedicine,
+  listDispensings,
+  loadBalances,
+  loadOutbox,
+  parseQuantity,
+} from "./api.js";
 import { classify, decideBatch, decidePack, identify, refused } from "./decide.js";
 import { type Cause, dispensingOf, isGiven, isPack, type Line, type Outcome, type Round, sourceOf } from "./lines.js";
 
@@ -33,7 +42,14 @@ export interface DeskState {
 export class Desk {
   /** False once the user has logged out. Scans that are still waiting are then dropped. */
   isActive = true;
-  #state: DeskState = { round: undefined, lines: [], latest: undefined, pending: 0, nextAmount: undefined, needsConfirmation: false };
+  #state: DeskState = {
+    round: undefined,
+    lines: [],
+    latest: undefined,
+    pending: 0,
+    nextAmount: undefined,
+    needsConfirmation: false,
+  };
   readonly #listeners = new Set<() => void>();
   #queue: Promise<void> = Promise.resolve();
   #activeMs = 0;
@@ -51,7 +67,9 @@ export class Desk {
     const [timeMs, { nextAmount }] = [Date.now(), this.#state];
     this.#enqueue(async () => {
       this.#noteActivity(timeMs);
-      const kind = await classify(scan, this.#state.round?.patient).catch((error: unknown) => (error instanceof CapsLockError ? "capsLock" : "patientUnchecked"));
+      const kind = await classify(scan, this.#state.round?.patient).catch((error: unknown) =>
+        error instanceof CapsLockError ? "capsLock" : "patientUnchecked",
+      );
       if (kind === "goods") await this.#takeGoods(scan, nextAmount?.isUsed ? undefined : nextAmount);
       else if (typeof kind === "object") this.#begin(kind);
       else this.#losePatient(scan, kind === "unknown-wristband" ? "patientNotFound" : kind);
@@ -124,7 +142,8 @@ export class Desk {
   noteUndo({ id, returned }: Dispensing): void {
     for (const line of this.#state.lines) {
       const dispensing = dispensingOf(line);
-      if (dispensing?.id === id) this.#update(line.id, { outcome: { state: "dispensed", dispensing: { ...dispensing, returned } } });
+      if (dispensing?.id === id)
+        this.#update(line.id, { outcome: { state: "dispensed", dispensing: { ...dispensing, returned } } });
     }
   }
 
@@ -135,10 +154,16 @@ export class Desk {
     for (const line of queued) {
       const dispensing = dispensingOf(line);
       // An event gets a new ID when the node signs it again.
-      const isWaiting = outbox.some(({ event, items }) => event === dispensing?.event || items.some(({ serial }) => serial === line.check?.reading?.serial));
+      const isWaiting = outbox.some(
+        ({ event, items }) =>
+          event === dispensing?.event || items.some(({ serial }) => serial === line.check?.reading?.serial),
+      );
       if (!dispensing || isWaiting) continue;
       const recorded = (await listDispensings(sourceOf(line))).find(({ id }) => id === dispensing.id);
-      this.#update(line.id, { outcome: { state: recorded ? "dispensed" : "rejected", dispensing: recorded ?? dispensing }, isPinned: !recorded });
+      this.#update(line.id, {
+        outcome: { state: recorded ? "dispensed" : "rejected", dispensing: recorded ?? dispensing },
+        isPinned: !recorded,
+      });
       if (!recorded) playSound("refusal");
     }
   }
@@ -202,12 +227,18 @@ export class Desk {
     if (!round) return { refusal: "noPatient" };
     if (needsConfirmation) return { refusal: "unconfirmed" };
     if (nextAmount && parseQuantity(nextAmount.text, MAX_AMOUNT) === undefined) return { refusal: "badQuantity" };
-    const isLostForOther = earlier.some((line) => line.outcome.state === "unknown" && line.round?.patient.id !== round.patient.id);
+    const isLostForOther = earlier.some(
+      (line) => line.outcome.state === "unknown" && line.round?.patient.id !== round.patient.id,
+    );
     return isLostForOther ? { refusal: "unknownForOther" } : undefined;
   }
 
   /** Checks a line at the node. `given` is the same code's earlier dispensing to this patient. */
-  async #decide(id: number, given: Line | undefined, obstacle: Cause | undefined): Promise<Outcome | "repeat" | undefined> {
+  async #decide(
+    id: number,
+    given: Line | undefined,
+    obstacle: Cause | undefined,
+  ): Promise<Outcome | "repeat" | undefined> {
     const { code, amount } = this.#line(id);
     // A double scan is no sign of a copied code, so it must not raise an alert.
     const check = await checkCode(code, given !== undefined || obstacle !== undefined);
@@ -226,7 +257,10 @@ export class Desk {
   }
 
   #ignoreRepeat(id: number, given: Line | undefined): void {
-    this.#set({ lines: this.#state.lines.filter((line) => line.id !== id), latest: given && { id: given.id, isRepeat: true } });
+    this.#set({
+      lines: this.#state.lines.filter((line) => line.id !== id),
+      latest: given && { id: given.id, isRepeat: true },
+    });
     playSound("warning");
   }
 
@@ -268,7 +302,12 @@ export class Desk {
   #add(code: string, more: Partial<Line> = {}): number {
     const { lines, round } = this.#state;
     const id = (lines[0]?.id ?? 0) + 1;
-    this.#set({ lines: [{ id, timeMs: Date.now(), code, identity: code, round, outcome: { state: "checking" }, ...more }, ...lines] });
+    this.#set({
+      lines: [
+        { id, timeMs: Date.now(), code, identity: code, round, outcome: { state: "checking" }, ...more },
+        ...lines,
+      ],
+    });
     return id;
   }
 
@@ -290,11 +329,19 @@ export class Desk {
 }
 
 function requestFor({ code, round, amount, balance }: Line): Schema<"DispenseRequest"> {
-  const batch = balance && { lot: balance.lot, location: String(balance.site), ...(!code && { product: balance.product }) };
+  const batch = balance && {
+    lot: balance.lot,
+    location: String(balance.site),
+    ...(!code && { product: balance.product }),
+  };
   return { code, patient: round?.patient.id ?? "", ...batch, ...(amount !== undefined && { amount }) };
 }
 
-const SOUNDS: Partial<Record<Outcome["state"], Sound>> = { dispensed: "success", refused: "refusal", unknown: "refusal" };
+const SOUNDS: Partial<Record<Outcome["state"], Sound>> = {
+  dispensed: "success",
+  refused: "refusal",
+  unknown: "refusal",
+};
 /** After this time without a scan, the next pack may be for another patient. */
 const MAX_PAUSE_MS = 300_000;
 /** The largest quantity that the ledger can count. */

@@ -43,8 +43,18 @@ export function DispensePage(): ReactNode {
       <PatientBar />
       <Banner onReport={(line) => setDialog({ kind: "report", line })} />
       {round && needsConfirmation && (
-        <Alert className="dispense-alert" type="warning" showIcon title={t("confirmTitle", { name: patientName(round.patient) })} description={t("confirmDetail")}
-          action={<Button type="primary" onClick={() => desk.select(round.patient)}>{t("confirm")}</Button>} />
+        <Alert
+          className="dispense-alert"
+          type="warning"
+          showIcon
+          title={t("confirmTitle", { name: patientName(round.patient) })}
+          description={t("confirmDetail")}
+          action={
+            <Button type="primary" onClick={() => desk.select(round.patient)}>
+              {t("confirm")}
+            </Button>
+          }
+        />
       )}
       <Questions />
       <Failures />
@@ -79,27 +89,70 @@ function ScanFields(): ReactNode {
       {nextAmount && (
         <label className="dispense-amount">
           {t("nextQuantity")}
-          <Input size="large" autoFocus inputMode="numeric" autoComplete="off" value={nextAmount.text} onChange={({ target }) => desk.setNextAmount(target.value)} />
+          <Input
+            size="large"
+            autoFocus
+            inputMode="numeric"
+            autoComplete="off"
+            value={nextAmount.text}
+            onChange={({ target }) => desk.setNextAmount(target.value)}
+          />
         </label>
       )}
-      <Button size="large" onClick={() => desk.setNextAmount(nextAmount ? undefined : "")}>{t(nextAmount ? "wholePack" : "part")}</Button>
+      <Button size="large" onClick={() => desk.setNextAmount(nextAmount ? undefined : "")}>
+        {t(nextAmount ? "wholePack" : "part")}
+      </Button>
       <MedicineByName onSelect={desk.pick} />
     </div>
   );
 }
 
-const Lists = memo(function Lists({ round, lines, onDialog }: { round: Round | undefined; lines: Line[]; onDialog: (dialog: OpenDialog) => void }): ReactNode {
+const Lists = memo(function Lists({
+  round,
+  lines,
+  onDialog,
+}: {
+  round: Round | undefined;
+  lines: Line[];
+  onDialog: (dialog: OpenDialog) => void;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const onUndo = (line: Line): void => onDialog({ kind: "undo", line });
   const onLeaflet = (line: Line): void => onDialog({ kind: "leaflet", line });
   const [params, setParams] = useSearchParams();
   const items = [
-    ...(round ? [{ key: "patient", label: t("thisPatient"), children: <LineTable lines={lines.filter((line) => line.round === round)} showsPatient={false} onUndo={onUndo} onLeaflet={onLeaflet} /> }] : []),
-    { key: "all", label: t("allScans"), children: <LineTable lines={lines} showsPatient onUndo={onUndo} onLeaflet={onLeaflet} /> },
+    ...(round
+      ? [
+          {
+            key: "patient",
+            label: t("thisPatient"),
+            children: (
+              <LineTable
+                lines={lines.filter((line) => line.round === round)}
+                showsPatient={false}
+                onUndo={onUndo}
+                onLeaflet={onLeaflet}
+              />
+            ),
+          },
+        ]
+      : []),
+    {
+      key: "all",
+      label: t("allScans"),
+      children: <LineTable lines={lines} showsPatient onUndo={onUndo} onLeaflet={onLeaflet} />,
+    },
     { key: "opened", label: t("opened"), children: <OpenedPacks /> },
   ];
   const activeKey = (items.find(({ key }) => key === params.get("tab")) ?? items[0])?.key ?? "";
-  return <Tabs items={items} activeKey={activeKey} onChange={(tab) => setParams({ tab }, { replace: true })} destroyOnHidden />;
+  return (
+    <Tabs
+      items={items}
+      activeKey={activeKey}
+      onChange={(tab) => setParams({ tab }, { replace: true })}
+      destroyOnHidden
+    />
+  );
 });
 
 function LineDialog({ kind, line, onClose }: OpenDialog & { onClose: () => void }): ReactNode {
@@ -113,7 +166,11 @@ function LineDialog({ kind, line, onClose }: OpenDialog & { onClose: () => void 
   };
   if (kind === "leaflet") {
     const lot = line.check?.axes.lot_ledger ?? lotOf(line);
-    return line.medicine && <LeafletDialog medicine={line.medicine} lot={lot || undefined} onScan={onScan} onClose={onClose} />;
+    return (
+      line.medicine && (
+        <LeafletDialog medicine={line.medicine} lot={lot || undefined} onScan={onScan} onClose={onClose} />
+      )
+    );
   }
   const shared = { medicine: words.summary(line), onScan, onClose };
   if (kind === "report") return <ReportDialog code={line.code} reasons={line.check?.reasons ?? []} {...shared} />;

@@ -14,7 +14,11 @@ import { OutboxPage } from "./outbox.js";
 import { DeskProvider, DISPENSE_PATH, openOnWristband, OUTBOX_PATH } from "./provider.js";
 
 function DispenseButton(): ReactNode {
-  return <LinkButton type="primary" to={DISPENSE_PATH}>{useMessages(MESSAGES)("dispense")}</LinkButton>;
+  return (
+    <LinkButton type="primary" to={DISPENSE_PATH}>
+      {useMessages(MESSAGES)("dispense")}
+    </LinkButton>
+  );
 }
 
 async function loadTodos(language: Language): Promise<Todo[]> {
@@ -22,7 +26,9 @@ async function loadTodos(language: Language): Promise<Todo[]> {
   const waiting = await loadOutbox();
   const count = waiting.flatMap(({ items }) => items).length;
   const sinceMs = Math.min(Date.now(), ...waiting.flatMap(({ since_ms: since }) => since ?? []));
-  return count === 0 ? [] : [{ severity: "warning", kind: t("todoKind"), task: t("todo", { count }), path: OUTBOX_PATH, sinceMs }];
+  return count === 0
+    ? []
+    : [{ severity: "warning", kind: t("todoKind"), task: t("todo", { count }), path: OUTBOX_PATH, sinceMs }];
 }
 
 export const feature: Feature = {

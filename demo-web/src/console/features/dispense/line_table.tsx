@@ -31,30 +31,72 @@ export function LineTable({ lines, showsPatient, onUndo, onLeaflet }: LineTableP
   const nameOf = ({ round }: Line): string => (round ? patientName(round.patient) : "");
   const result = (line: Line): ReactNode => {
     const { tone, label } = words.outcome(line);
-    return <span className={`dispense-result dispense-${tone}`}>{ICONS[tone]} {label}</span>;
+    return (
+      <span className={`dispense-result dispense-${tone}`}>
+        {ICONS[tone]} {label}
+      </span>
+    );
   };
   const actions = (line: Line): ReactNode => (
     <Flex gap="small" align="center" wrap={!isWide} className="dispense-actions">
       {isPack(line) && <Link to={paths.item(line.code)}>{t("details")}</Link>}
-      {onLeaflet && line.medicine && <Button type="link" size="small" onClick={() => onLeaflet(line)}>{leaflets("leaflet")}</Button>}
-      {onUndo && user.may(UNDO) && line.outcome.state === "dispensed" && isGiven(line) && <Button type="link" size="small" onClick={() => onUndo(line)}>{t("undo")}</Button>}
+      {onLeaflet && line.medicine && (
+        <Button type="link" size="small" onClick={() => onLeaflet(line)}>
+          {leaflets("leaflet")}
+        </Button>
+      )}
+      {onUndo && user.may(UNDO) && line.outcome.state === "dispensed" && isGiven(line) && (
+        <Button type="link" size="small" onClick={() => onUndo(line)}>
+          {t("undo")}
+        </Button>
+      )}
     </Flex>
   );
-  const compact = (line: Line): ReactNode => <><div>{[showsPatient && nameOf(line), words.summary(line)].filter(Boolean).join(" · ")}</div>{result(line)}</>;
+  const compact = (line: Line): ReactNode => (
+    <>
+      <div>{[showsPatient && nameOf(line), words.summary(line)].filter(Boolean).join(" · ")}</div>
+      {result(line)}
+    </>
+  );
   return (
-    <DataTable rows={lines} rowKey={({ id }) => id} empty={t("noScans")} hasFilter={showsPatient && isWide && lines.length > PAGE_SIZE} hasCard={false} pageSize={PAGE_SIZE} columns={isWide ? [
-      { title: common("time"), width: 90, render: ({ timeMs }) => dayjs(timeMs).format("HH:mm:ss") },
-      showsPatient && { title: common("patient"), value: nameOf },
-      { title: common("medicine"), value: (line) => words.medicine(line), render: (line) => <span className="dispense-medicine">{words.medicine(line)}</span> },
-      (isWidest || !showsPatient) && { title: common("batch"), value: lotOf, render: (line) => <Code>{lotOf(line)}</Code> },
-      isWidest && { title: common("expiry"), width: 120, render: expiryOf },
-      { title: common("quantity"), render: (line) => words.quantity(line) },
-      { title: t("result"), width: isWidest ? 280 : 170, value: (line) => words.outcome(line).label, render: result },
-      { title: common("actions"), width: 170, render: actions },
-    ] : [
-      { title: common("medicine"), render: compact },
-      { title: common("actions"), width: 80, render: actions },
-    ]} />
+    <DataTable
+      rows={lines}
+      rowKey={({ id }) => id}
+      empty={t("noScans")}
+      hasFilter={showsPatient && isWide && lines.length > PAGE_SIZE}
+      hasCard={false}
+      pageSize={PAGE_SIZE}
+      columns={
+        isWide
+          ? [
+              { title: common("time"), width: 90, render: ({ timeMs }) => dayjs(timeMs).format("HH:mm:ss") },
+              showsPatient && { title: common("patient"), value: nameOf },
+              {
+                title: common("medicine"),
+                value: (line) => words.medicine(line),
+                render: (line) => <span className="dispense-medicine">{words.medicine(line)}</span>,
+              },
+              (isWidest || !showsPatient) && {
+                title: common("batch"),
+                value: lotOf,
+                render: (line) => <Code>{lotOf(line)}</Code>,
+              },
+              isWidest && { title: common("expiry"), width: 120, render: expiryOf },
+              { title: common("quantity"), render: (line) => words.quantity(line) },
+              {
+                title: t("result"),
+                width: isWidest ? 280 : 170,
+                value: (line) => words.outcome(line).label,
+                render: result,
+              },
+              { title: common("actions"), width: 170, render: actions },
+            ]
+          : [
+              { title: common("medicine"), render: compact },
+              { title: common("actions"), width: 80, render: actions },
+            ]
+      }
+    />
   );
 }
 

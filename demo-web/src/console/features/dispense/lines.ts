@@ -12,9 +12,7 @@ export interface Round {
 
 /** A question that the user must answer before a scan is dispensed. */
 export type Question =
-  | { about: "quantity"; left: number }
-  | { about: "warning" }
-  | { about: "batch"; stock: Schema<"CountedBalances"> };
+  { about: "quantity"; left: number } | { about: "warning" } | { about: "batch"; stock: Schema<"CountedBalances"> };
 
 /** The reason for a refusal: the console's own, the pack's verdict, or a failed request. */
 export type Cause = { refusal: keyof typeof REFUSALS } | { verdict: Check } | { error: unknown };
@@ -50,7 +48,8 @@ export interface Line {
 }
 
 /** Returns the line's dispensing, if the node made one. */
-export const dispensingOf = ({ outcome }: Line): Dispensing | undefined => ("dispensing" in outcome ? outcome.dispensing : undefined);
+export const dispensingOf = ({ outcome }: Line): Dispensing | undefined =>
+  "dispensing" in outcome ? outcome.dispensing : undefined;
 
 /** Returns true if the patient has units from this line, according to the node. */
 export function isGiven({ outcome }: Line): boolean {
@@ -67,10 +66,12 @@ export const isPack = ({ check }: Line): boolean => check?.reading?.level === "p
 export const isVaccine = ({ medicine }: Line): boolean => medicine?.info?.atc.startsWith("J07") ?? false;
 
 /** Returns the pack or batch that the line dispenses from. */
-export const sourceOf = ({ code, balance }: Line): Source => (balance ? { product: balance.product, lot: balance.lot } : { code });
+export const sourceOf = ({ code, balance }: Line): Source =>
+  balance ? { product: balance.product, lot: balance.lot } : { code };
 
 /** Returns the batch number as printed, or else as the ledger has it. */
-export const lotOf = ({ balance, check }: Line): string => balance?.lot ?? check?.reading?.lot ?? check?.axes.lot_ledger ?? "";
+export const lotOf = ({ balance, check }: Line): string =>
+  balance?.lot ?? check?.reading?.lot ?? check?.axes.lot_ledger ?? "";
 
 /** Returns the expiry date as `YYYY-MM-DD`, or an empty string. */
 export function expiryOf({ balance, check }: Line): string {

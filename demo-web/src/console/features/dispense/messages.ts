@@ -6,7 +6,10 @@ export const MESSAGES = defineMessages({
   orSearch: ["Or find the patient below.", "也可以在下方查找患者。"],
   scanPack: ["Scan a pack, or the next patient's wristband", "请扫描药品追溯码或下一位患者的腕带"],
   ready: ["Ready to dispense to {name}", "当前患者：{name}"],
-  readyDetail: ["Each pack is recorded as soon as you scan it. This includes vaccines.", "药品和疫苗扫码后立即记录，无需再点击确认。"],
+  readyDetail: [
+    "Each pack is recorded as soon as you scan it. This includes vaccines.",
+    "药品和疫苗扫码后立即记录，无需再点击确认。",
+  ],
   age: ["{count} year|{count} years", "{count} 岁"],
   number: ["No. {number}", "编号 {number}"],
   dispensedCount: ["{count} dispensed", "已发 {count} 项"],
@@ -15,7 +18,10 @@ export const MESSAGES = defineMessages({
   finish: ["Finish", "完成发药"],
   records: ["Records", "用药记录"],
   confirmTitle: ["Are you still dispensing to {name}?", "是否仍在为 {name} 发药？"],
-  confirmDetail: ["Scan the wristband again or confirm. Then scan the pack again.", "请重新扫描腕带或点击确认，然后重新扫描药品。"],
+  confirmDetail: [
+    "Scan the wristband again or confirm. Then scan the pack again.",
+    "请重新扫描腕带或点击确认，然后重新扫描药品。",
+  ],
   confirm: ["Yes, same patient", "是，同一位患者"],
   scanIgnored: ["The scan was ignored. Close this dialog first.", "本次扫码未处理，请先关闭当前对话框。"],
   part: ["Part of a pack", "拆零发药"],
@@ -27,11 +33,20 @@ export const MESSAGES = defineMessages({
   checkingDetail: ["Wait for the result before you hand anything over.", "请等待结果后再交付药品。"],
   dispensedTo: ["Dispensed to {name}", "已发药：{name}"],
   vaccinatedTo: ["Vaccination recorded for {name}", "已登记接种：{name}"],
-  shortfall: ["The books had {count} too few at this location. The pharmacy has been alerted.", "该库位账面数量少 {count}，已通知药剂科。"],
+  shortfall: [
+    "The books had {count} too few at this location. The pharmacy has been alerted.",
+    "该库位账面数量少 {count}，已通知药剂科。",
+  ],
   queuedTo: ["Queued for {name}: not on the ledger yet", "待同步：{name} 的发药尚未写入账本"],
-  queuedDetail: ["The patient's record is written. If the ledger refuses the pack later, an alert is raised.", "用药记录已保存。如账本恢复后拒绝该药品，系统将发出警报。"],
+  queuedDetail: [
+    "The patient's record is written. If the ledger refuses the pack later, an alert is raised.",
+    "用药记录已保存。如账本恢复后拒绝该药品，系统将发出警报。",
+  ],
   repeat: ["Scanned twice: the second scan was ignored", "重复扫码，本次已忽略"],
-  repeatDetail: ["If this is a second pack with the same code, keep it apart and report it.", "如果这是追溯码相同的另一盒药，请单独存放并上报。"],
+  repeatDetail: [
+    "If this is a second pack with the same code, keep it apart and report it.",
+    "如果这是追溯码相同的另一盒药，请单独存放并上报。",
+  ],
   doNotDispense: ["Do not dispense: {reason}", "禁止发药：{reason}"],
   notDispensedBecause: ["Not dispensed: {reason}", "未发药：{reason}"],
   blocked: ["the pack failed the check", "未通过核验"],
@@ -40,13 +55,22 @@ export const MESSAGES = defineMessages({
   unknownDetail: ["Send it again. It will not be recorded twice.", "请重新发送，不会重复记录。"],
   sendAgain: ["Send again", "重新发送"],
   rejectedTitle: ["The ledger refused a pack that {name} was given", "账本拒绝了已发给 {name} 的药品"],
-  rejectedDetail: ["Stop its use and call the pharmacy. An alert has been raised.", "请暂停使用并联系药剂科，系统已发出警报。"],
+  rejectedDetail: [
+    "Stop its use and call the pharmacy. An alert has been raised.",
+    "请暂停使用并联系药剂科，系统已发出警报。",
+  ],
   undoneFor: ["Dispensing to {name} undone", "已撤销 {name} 的发药"],
-  pinned: ["{count} earlier scan needs your attention|{count} earlier scans need your attention", "此前有 {count} 条扫码需要处理"],
+  pinned: [
+    "{count} earlier scan needs your attention|{count} earlier scans need your attention",
+    "此前有 {count} 条扫码需要处理",
+  ],
   dismiss: ["Dismiss", "知道了"],
   askQuantity: ["How many for {name}? The pack has {left} left.", "发给 {name} 多少？本盒剩余 {left}。"],
   askWarning: ["Check this pack before you dispense it to {name}", "发给 {name} 之前请先核实该药品"],
-  askBatch: ["No serial number: confirm the batch and quantity for {name}", "无追溯码药品：请确认发给 {name} 的批号和数量"],
+  askBatch: [
+    "No serial number: confirm the batch and quantity for {name}",
+    "无追溯码药品：请确认发给 {name} 的批号和数量",
+  ],
   notYet: ["Not dispensed yet.", "尚未发药。"],
   dispenseAnyway: ["Dispense anyway", "仍然发药"],
   batchAndLocation: ["Batch and location", "批号和库位"],
@@ -57,7 +81,10 @@ export const MESSAGES = defineMessages({
   badQuantity: ["Enter a number from 1 to {max}", "请输入 1 至 {max} 的整数"],
   thisPatient: ["This patient", "当前患者"],
   allScans: ["All scans", "全部扫码"],
-  noScans: ["Nothing scanned since this patient was chosen. Earlier dispensings are in the patient’s record.", "本次尚未扫码。此前的发药见患者档案。"],
+  noScans: [
+    "Nothing scanned since this patient was chosen. Earlier dispensings are in the patient’s record.",
+    "本次尚未扫码。此前的发药见患者档案。",
+  ],
   result: ["Result", "结果"],
   unknownCode: ["Code {code}", "条码 {code}"],
   batchOf: ["batch {lot}", "批号 {lot}"],
@@ -81,8 +108,14 @@ export const MESSAGES = defineMessages({
   noOpened: ["No pack is open", "暂无已拆零药品"],
   left: ["Left", "剩余数量"],
   lastUsed: ["Last used", "最近拆零"],
-  paused: ["Dispensing to {name} is paused. Packs scanned on this page are not dispensed.", "{name} 的发药已暂停，在本页扫码不会发药。"],
-  attention: ["{count} dispensing needs your attention|{count} dispensings need your attention", "有 {count} 条发药需要处理"],
+  paused: [
+    "Dispensing to {name} is paused. Packs scanned on this page are not dispensed.",
+    "{name} 的发药已暂停，在本页扫码不会发药。",
+  ],
+  attention: [
+    "{count} dispensing needs your attention|{count} dispensings need your attention",
+    "有 {count} 条发药需要处理",
+  ],
   resume: ["Back to dispensing", "返回发药"],
 });
 
@@ -107,13 +140,28 @@ export const REFUSALS = defineMessages({
 
 /** The next step for a pack that is known, but must not be used. */
 export const ADVICE = defineMessages({
-  recalled: ["Take another pack. Keep this one apart and give it to the pharmacy for the recall.", "请另取一盒。该药品请单独存放，交药剂科按召回处理。"],
-  expired: ["Take another pack. Keep this one apart so that the pharmacy can write it off.", "请另取一盒。该药品请单独存放，交药剂科报损。"],
-  held: ["Take another pack. Keep this one apart until quality assurance releases it.", "请另取一盒。该药品请单独存放，待质量管理员放行。"],
+  recalled: [
+    "Take another pack. Keep this one apart and give it to the pharmacy for the recall.",
+    "请另取一盒。该药品请单独存放，交药剂科按召回处理。",
+  ],
+  expired: [
+    "Take another pack. Keep this one apart so that the pharmacy can write it off.",
+    "请另取一盒。该药品请单独存放，交药剂科报损。",
+  ],
+  held: [
+    "Take another pack. Keep this one apart until quality assurance releases it.",
+    "请另取一盒。该药品请单独存放，待质量管理员放行。",
+  ],
 });
 
-const PATIENT_CLEARED = ["No patient is selected now. Scan the wristband again, or search by name.", "当前未选择任何患者。请重新扫描腕带，或按姓名查找。"] as const;
-const SCAN_SERIAL = ["Scan the square code or the 20-digit trace code on the pack.", "请扫描最小包装上的二维码或 20 位追溯码。"] as const;
+const PATIENT_CLEARED = [
+  "No patient is selected now. Scan the wristband again, or search by name.",
+  "当前未选择任何患者。请重新扫描腕带，或按姓名查找。",
+] as const;
+const SCAN_SERIAL = [
+  "Scan the square code or the 20-digit trace code on the pack.",
+  "请扫描最小包装上的二维码或 20 位追溯码。",
+] as const;
 const SCAN_AGAIN = ["Scan the pack again if you still want to dispense it.", "如仍需发药，请重新扫码。"] as const;
 
 /** The next step after each refusal. */
@@ -128,9 +176,15 @@ export const NEXT_STEPS = defineMessages<keyof typeof REFUSALS>({
   noSerial: SCAN_SERIAL,
   unknownBarcode: SCAN_SERIAL,
   caseCode: SCAN_SERIAL,
-  queuedAlready: ["Take another pack. This one is blocked until the ledger is back.", "请另取一盒，该药品在账本恢复前不能再发。"],
+  queuedAlready: [
+    "Take another pack. This one is blocked until the ledger is back.",
+    "请另取一盒，该药品在账本恢复前不能再发。",
+  ],
   queuedHold: ["Keep it apart and ask quality assurance.", "请单独存放并联系质量管理员。"],
-  unknownForOther: ["Send that dispensing again first, and undo it if it is wrong.", "请先重新发送那条发药，如有误再撤销。"],
+  unknownForOther: [
+    "Send that dispensing again first, and undo it if it is wrong.",
+    "请先重新发送那条发药，如有误再撤销。",
+  ],
   cancelled: SCAN_AGAIN,
   unanswered: SCAN_AGAIN,
 });
@@ -144,11 +198,20 @@ export const UNDO_MESSAGES = defineMessages({
   patientUnavailable: ["Patient could not be loaded", "患者信息加载失败"],
   mistake: ["Recorded by mistake", "录入错误，实际未发"],
   returned: ["Returned by the patient", "患者退药"],
-  mistakeEffect: ["Everything goes back into stock. The record is marked as entered in error.", "全部退回库存，用药记录标记为录入错误。"],
-  returnEffect: ["The record shows the smaller quantity. A recall still finds the patient.", "用药记录改为退药后的数量，召回时仍能查到该患者。"],
+  mistakeEffect: [
+    "Everything goes back into stock. The record is marked as entered in error.",
+    "全部退回库存，用药记录标记为录入错误。",
+  ],
+  returnEffect: [
+    "The record shows the smaller quantity. A recall still finds the patient.",
+    "用药记录改为退药后的数量，召回时仍能查到该患者。",
+  ],
   returnedQuantity: ["Quantity returned", "退药数量"],
   badQuantity: MESSAGES.badQuantity,
-  noRecord: ["If another system wrote the patient's record, correct it there too.", "如用药记录由其他系统写入，请同时在该系统中更正。"],
+  noRecord: [
+    "If another system wrote the patient's record, correct it there too.",
+    "如用药记录由其他系统写入，请同时在该系统中更正。",
+  ],
   done: ["The dispensing was undone", "已撤销发药"],
 });
 
@@ -157,7 +220,10 @@ export const REPORT_MESSAGES = defineMessages({
   send: ["Send report", "上报"],
   done: ["Reported. Keep the pack apart for quality assurance.", "已上报，请将药品单独存放，等待质量管理员处理。"],
   signs: ["What did you notice?", "可疑之处"],
-  keepApart: ["A pack from your stock also goes into quarantine. Keep it apart until quality assurance has seen it.", "本单位在库的药品将同时被隔离。请单独存放，等待质量管理员核查。"],
+  keepApart: [
+    "A pack from your stock also goes into quarantine. Keep it apart until quality assurance has seen it.",
+    "本单位在库的药品将同时被隔离。请单独存放，等待质量管理员核查。",
+  ],
   "looks-falsified": ["It looks suspicious", "外观可疑"],
   "dispensed-twice": ["Its code was already dispensed", "追溯码已发出过（重码）"],
   "not-registered": ["Its code is not registered", "追溯码未登记"],
@@ -171,7 +237,10 @@ export const REPORT_MESSAGES = defineMessages({
 
 export const OUTBOX_MESSAGES = defineMessages({
   title: ["Waiting for the ledger", "待同步"],
-  intro: ["These were recorded while the ledger was paused. The node sends them by itself when it is back.", "以下操作在账本暂停期间记录，账本恢复后节点会自动同步。"],
+  intro: [
+    "These were recorded while the ledger was paused. The node sends them by itself when it is back.",
+    "以下操作在账本暂停期间记录，账本恢复后节点会自动同步。",
+  ],
   none: ["Nothing is waiting", "没有待同步的记录"],
   action: ["Action", "操作类型"],
   dispensing: ["Dispensing", "发药"],
@@ -181,7 +250,10 @@ export const OUTBOX_MESSAGES = defineMessages({
   own: ["Your queued dispensings", "您的待同步发药及结果"],
   refused: ["Refused by the ledger", "账本已拒绝"],
   noneRefused: ["No refusal is waiting for review", "没有待处理的拒绝记录"],
-  othersAlerted: ["If the ledger refuses a pack later, the pharmacy gets an alert.", "如账本事后拒绝某盒药品，药剂科会收到警报。"],
+  othersAlerted: [
+    "If the ledger refuses a pack later, the pharmacy gets an alert.",
+    "如账本事后拒绝某盒药品，药剂科会收到警报。",
+  ],
   todoKind: ["Ledger", "账本"],
   todo: ["{count} item is waiting for the ledger|{count} items are waiting for the ledger", "{count} 条记录待同步"],
 });

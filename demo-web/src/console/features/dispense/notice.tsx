@@ -14,6 +14,19 @@ export function DispensingNotice(): ReactNode {
   const { round, lines } = useDeskState();
   const count = lines.filter((line) => line.isPinned || isUnsettled(line)).length;
   if (useLocation().pathname === DISPENSE_PATH || (!round && count === 0)) return null;
-  const title = [count > 0 && t("attention", { count }), round && t("paused", { name: patientName(round.patient) })].filter(Boolean).join(" · ");
-  return <Alert type={count > 0 ? "error" : "warning"} showIcon title={title} action={<LinkButton size="small" to={DISPENSE_PATH}>{t("resume")}</LinkButton>} />;
+  const title = [count > 0 && t("attention", { count }), round && t("paused", { name: patientName(round.patient) })]
+    .filter(Boolean)
+    .join(" · ");
+  return (
+    <Alert
+      type={count > 0 ? "error" : "warning"}
+      showIcon
+      title={title}
+      action={
+        <LinkButton size="small" to={DISPENSE_PATH}>
+          {t("resume")}
+        </LinkButton>
+      }
+    />
+  );
 }

@@ -24,19 +24,32 @@ export function OpenedPacks(): ReactNode {
   const actions = (pack: Schema<"OpenedPack">): ReactNode => {
     const code = itemCode(pack);
     if (!code) return null;
-    return round ? <Button type="link" size="small" onClick={() => desk.scan(code)}>{t("dispense")}</Button> : <Link to={paths.item(code)}>{t("details")}</Link>;
+    return round ? (
+      <Button type="link" size="small" onClick={() => desk.scan(code)}>
+        {t("dispense")}
+      </Button>
+    ) : (
+      <Link to={paths.item(code)}>{t("details")}</Link>
+    );
   };
   return (
     <Loaded query={query}>
       {(packs) => (
-        <DataTable rows={packs} rowKey={({ product, serial }) => `${product} ${serial}`} empty={t("noOpened")} hasCard={false} pageSize={10} columns={[
-          { title: common("medicine"), value: ({ product }) => nameOf(product) },
-          { title: t("left"), align: "right", value: ({ left }) => left },
-          { title: common("batch"), value: ({ lot }) => lot, render: ({ lot }) => <Code>{lot ?? ""}</Code> },
-          { title: common("serial"), value: ({ serial }) => serial, render: ({ serial }) => <Code>{serial}</Code> },
-          { title: t("lastUsed"), value: ({ since }) => since },
-          { title: common("actions"), render: actions },
-        ]} />
+        <DataTable
+          rows={packs}
+          rowKey={({ product, serial }) => `${product} ${serial}`}
+          empty={t("noOpened")}
+          hasCard={false}
+          pageSize={10}
+          columns={[
+            { title: common("medicine"), value: ({ product }) => nameOf(product) },
+            { title: t("left"), align: "right", value: ({ left }) => left },
+            { title: common("batch"), value: ({ lot }) => lot, render: ({ lot }) => <Code>{lot ?? ""}</Code> },
+            { title: common("serial"), value: ({ serial }) => serial, render: ({ serial }) => <Code>{serial}</Code> },
+            { title: t("lastUsed"), value: ({ since }) => since },
+            { title: common("actions"), render: actions },
+          ]}
+        />
       )}
     </Loaded>
   );
@@ -51,5 +64,9 @@ export function OpenedFigure(): ReactNode {
 
 /** Queries the opened packs, and again whenever `revision` changes. */
 function useOpenedPacks(revision: number): UseQueryResult<Schema<"OpenedPack">[]> {
-  return useQuery({ queryKey: ["opened-packs", revision], queryFn: async () => (await body(api.GET("/v1/packs/opened"))).opened, gcTime: 0 });
+  return useQuery({
+    queryKey: ["opened-packs", revision],
+    queryFn: async () => (await body(api.GET("/v1/packs/opened"))).opened,
+    gcTime: 0,
+  });
 }

@@ -20,7 +20,13 @@ export function PatientBar(): ReactNode {
     document.title = `${title} – MedProof`;
   }, [title]);
   return (
-    <Flex className={`dispense-patient ${round ? "dispense-selected" : ""}`} align="center" justify="space-between" gap="small" wrap>
+    <Flex
+      className={`dispense-patient ${round ? "dispense-selected" : ""}`}
+      align="center"
+      justify="space-between"
+      gap="small"
+      wrap
+    >
       <Flex align="baseline" wrap className="dispense-identity">
         <h1 tabIndex={-1}>{round ? patientName(round.patient) : t("noPatient")}</h1>
         {round ? <Details round={round} /> : <span className="secondary">{t("orSearch")}</span>}
@@ -30,7 +36,9 @@ export function PatientBar(): ReactNode {
           <Counts lines={lines.filter((line) => line.round === round)} />
           <Flex gap="small">
             <LinkButton to={paths.patient(round.patient.id)}>{t("records")}</LinkButton>
-            <Button type="primary" onClick={desk.finish}>{t("finish")}</Button>
+            <Button type="primary" onClick={desk.finish}>
+              {t("finish")}
+            </Button>
           </Flex>
         </Flex>
       )}
@@ -43,12 +51,19 @@ function Details({ round: { patient } }: { round: Round }): ReactNode {
   const { birthDate } = patient;
   const age = birthDate?.length === "YYYY-MM-DD".length && t("age", { count: dayjs().diff(birthDate, "year") });
   const number = patientNumber(patient);
-  return <span>{[patient.gender && gender(patient.gender), age, birthDate, number && t("number", { number })].filter(Boolean).join(" · ")}</span>;
+  return (
+    <span>
+      {[patient.gender && gender(patient.gender), age, birthDate, number && t("number", { number })]
+        .filter(Boolean)
+        .join(" · ")}
+    </span>
+  );
 }
 
 function Counts({ lines }: { lines: Line[] }): ReactNode {
   const t = useMessages(MESSAGES);
-  const count = (...states: Line["outcome"]["state"][]): number => lines.filter(({ outcome }) => states.includes(outcome.state)).length;
+  const count = (...states: Line["outcome"]["state"][]): number =>
+    lines.filter(({ outcome }) => states.includes(outcome.state)).length;
   const [queued, refused] = [count("queued"), count("refused", "rejected")];
   return (
     <>

@@ -1,7 +1,15 @@
 // Keeps the desk while the user visits other pages, and opens it for a wristband that is scanned there.
 
 import { useQuery } from "@tanstack/react-query";
-import { createContext, type ReactNode, useContext, useEffect, useLayoutEffect, useState, useSyncExternalStore } from "react";
+import {
+  createContext,
+  type ReactNode,
+  useContext,
+  useEffect,
+  useLayoutEffect,
+  useState,
+  useSyncExternalStore,
+} from "react";
 import type { NavigateFunction } from "react-router";
 import type { User } from "../../auth/user.js";
 import { isCode } from "../../scanner/codes.js";
@@ -26,7 +34,9 @@ let handover: Promise<unknown> = Promise.resolve();
 /** Provides the desk, follows its queued dispensings, and warns before a tab with unsettled scans is closed. */
 export function DeskProvider({ children }: { children: ReactNode }): ReactNode {
   const [desk] = useState(() => new Desk());
-  const hasQueued = useSyncExternalStore(desk.subscribe, () => desk.state().lines.some(({ outcome }) => outcome.state === "queued"));
+  const hasQueued = useSyncExternalStore(desk.subscribe, () =>
+    desk.state().lines.some(({ outcome }) => outcome.state === "queued"),
+  );
   useQuery({
     queryKey: ["queued-dispensings"],
     queryFn: () => desk.refreshQueued().then(() => null),

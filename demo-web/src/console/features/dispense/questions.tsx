@@ -16,7 +16,10 @@ import { useLineWords } from "./wording.js";
 
 /** Shows every open question. */
 export function Questions(): ReactNode {
-  return useDeskState().lines.map((line) => line.outcome.state === "question" && <QuestionForm key={line.id} line={line} question={line.outcome.question} />);
+  return useDeskState().lines.map(
+    (line) =>
+      line.outcome.state === "question" && <QuestionForm key={line.id} line={line} question={line.outcome.question} />,
+  );
 }
 
 interface Answer {
@@ -32,14 +35,28 @@ function QuestionForm({ line, question }: { line: Line; question: Question }): R
   const balances = question.about === "batch" ? question.stock.balances : [];
   const submit = ({ quantity, balance: index }: Answer): void => {
     const balance = balances[index ?? -1];
-    desk.answer(line.id, { ...(quantity !== undefined && { amount: parseQuantity(quantity, max) }), ...(balance && { balance }) });
+    desk.answer(line.id, {
+      ...(quantity !== undefined && { amount: parseQuantity(quantity, max) }),
+      ...(balance && { balance }),
+    });
   };
-  const validator = (_: unknown, text = ""): Promise<void> => (parseQuantity(text, max) ? Promise.resolve() : Promise.reject(new Error(t("badQuantity", { max }))));
+  const validator = (_: unknown, text = ""): Promise<void> =>
+    parseQuantity(text, max) ? Promise.resolve() : Promise.reject(new Error(t("badQuantity", { max })));
   // A product's barcode does not name the batch, so the user must read it from the pack.
-  const initial: Answer = question.about === "batch" ? { quantity: String(line.amount ?? 1), ...(balances.length === 1 && line.check?.reading?.lot && { balance: 0 }) } : {};
+  const initial: Answer =
+    question.about === "batch"
+      ? { quantity: String(line.amount ?? 1), ...(balances.length === 1 && line.check?.reading?.lot && { balance: 0 }) }
+      : {};
   const warnings = question.about !== "batch" && line.check ? words.objections(line.check) : [];
   const form = (
-    <Form<Answer> name={`question-${line.id}`} layout="vertical" requiredMark={false} validateTrigger="onSubmit" initialValues={initial} onFinish={submit}>
+    <Form<Answer>
+      name={`question-${line.id}`}
+      layout="vertical"
+      requiredMark={false}
+      validateTrigger="onSubmit"
+      initialValues={initial}
+      onFinish={submit}
+    >
       <p>{[words.summary(line), ...warnings, t("notYet")].join(" · ")}</p>
       <Flex gap="small" align="start" wrap>
         {question.about === "batch" && <BalanceField stock={question.stock} />}
@@ -50,21 +67,40 @@ function QuestionForm({ line, question }: { line: Line; question: Question }): R
         )}
       </Flex>
       <Flex gap="small">
-        <Button type="primary" htmlType="submit">{t(question.about === "warning" ? "dispenseAnyway" : "dispense")}</Button>
+        <Button type="primary" htmlType="submit">
+          {t(question.about === "warning" ? "dispenseAnyway" : "dispense")}
+        </Button>
         <Button onClick={() => desk.cancel(line.id)}>{common("cancel")}</Button>
       </Flex>
     </Form>
   );
-  return <Alert className="dispense-alert" type="warning" showIcon title={t(TITLES[question.about], { name, left: max })} description={form} />;
+  return (
+    <Alert
+      className="dispense-alert"
+      type="warning"
+      showIcon
+      title={t(TITLES[question.about], { name, left: max })}
+      description={form}
+    />
+  );
 }
 
 function BalanceField({ stock: { store, balances } }: { stock: Schema<"CountedBalances"> }): ReactNode {
   const t = useMessages(MESSAGES);
   const wards = useWards().data;
-  const locationOf = (site: number): string => (site === store ? t("store") : printable(wards?.find((ward) => ward.site === site)?.name ?? t("otherLocation")));
-  const options = balances.map(({ lot, site, quantity }, value) => ({ value, label: t("balance", { lot: printable(lot), location: locationOf(site), count: quantity }) }));
+  const locationOf = (site: number): string =>
+    site === store ? t("store") : printable(wards?.find((ward) => ward.site === site)?.name ?? t("otherLocation"));
+  const options = balances.map(({ lot, site, quantity }, value) => ({
+    value,
+    label: t("balance", { lot: printable(lot), location: locationOf(site), count: quantity }),
+  }));
   return (
-    <Form.Item className="dispense-balance" name="balance" label={t("batchAndLocation")} rules={[{ required: true, message: t("chooseBatch") }]}>
+    <Form.Item
+      className="dispense-balance"
+      name="balance"
+      label={t("batchAndLocation")}
+      rules={[{ required: true, message: t("chooseBatch") }]}
+    >
       <Select options={options} />
     </Form.Item>
   );

@@ -23,10 +23,23 @@ type Values = Omit<Schema<"NewSuspicion">, "code" | "quarantine">;
 export function ReportDialog({ code, medicine, reasons = [], onScan, onClose }: ReportDialogProps): ReactNode {
   const [t, common] = [useMessages(REPORT_MESSAGES), useMessages(COMMON)];
   const quarantine = useUser().may("post /v1/packs/quarantine");
-  const submit = (values: Values): Promise<unknown> => api.POST("/v1/alerts", { body: { code, quarantine, ...values } });
+  const submit = (values: Values): Promise<unknown> =>
+    api.POST("/v1/alerts", { body: { code, quarantine, ...values } });
   return (
-    <FormDialog<Values> title={t("title")} submitLabel={t("send")} initialValues={{ reason: suggestReason(reasons), signs: [] }} success={t("done")} onSubmit={submit} onClose={onClose} {...(onScan && { onScan })}>
-      {medicine && <p><strong>{medicine}</strong></p>}
+    <FormDialog<Values>
+      title={t("title")}
+      submitLabel={t("send")}
+      initialValues={{ reason: suggestReason(reasons), signs: [] }}
+      success={t("done")}
+      onSubmit={submit}
+      onClose={onClose}
+      {...(onScan && { onScan })}
+    >
+      {medicine && (
+        <p>
+          <strong>{medicine}</strong>
+        </p>
+      )}
       <Form.Item name="reason" label={common("reason")}>
         <Radio.Group vertical options={REASONS.map((value) => ({ value, label: t(value) }))} />
       </Form.Item>

@@ -38,15 +38,20 @@ export function UndoDialog({ source, dispensingId, recordId, medicine, onScan, o
   const [t, desk] = [useMessages(UNDO_MESSAGES), useDesk()];
   const [form] = Form.useForm<Values>();
   const wanted = dispensingId ?? recordId;
-  const isWanted = ({ id, record }: Dispensing): boolean => id === wanted || (wanted !== undefined && record === wanted);
+  const isWanted = ({ id, record }: Dispensing): boolean =>
+    id === wanted || (wanted !== undefined && record === wanted);
   const candidates = useQuery({
     queryKey: ["undo-candidates", source, wanted],
-    queryFn: async () => (await listDispensings(source, isWanted)).filter((found) => outstanding(found) > 0 && (wanted === undefined || isWanted(found))),
+    queryFn: async () =>
+      (await listDispensings(source, isWanted)).filter(
+        (found) => outstanding(found) > 0 && (wanted === undefined || isWanted(found)),
+      ),
     // After a lost response the same request must be sent again, so the list must not change under the form.
     staleTime: "static",
     gcTime: 0,
   });
-  const choose = (id: string | undefined): Dispensing | undefined => candidates.data?.find((found, _, all) => found.id === id || all.length === 1);
+  const choose = (id: string | undefined): Dispensing | undefined =>
+    candidates.data?.find((found, _, all) => found.id === id || all.length === 1);
   const chosen = choose(Form.useWatch("id", form));
   const submit = async ({ id, reason, amount: typed = "1" }: Values): Promise<void> => {
     const dispensing = choose(id);
@@ -54,24 +59,56 @@ export function UndoDialog({ source, dispensingId, recordId, medicine, onScan, o
     const max = outstanding(dispensing);
     const amount = reason === "return" ? parseQuantity(typed, max) : null;
     if (amount === undefined) throw new InputError(t("badQuantity", { max }));
-    desk.noteUndo(await body(api.POST("/v1/dispensings/undo", { body: { ...("code" in source && source), dispensing: dispensing.id, amount } })));
+    desk.noteUndo(
+      await body(
+        api.POST("/v1/dispensings/undo", {
+          body: { ...("code" in source && source), dispensing: dispensing.id, amount },
+        }),
+      ),
+    );
   };
   return (
-    <FormDialog<Values> title={t("title")} submitLabel={t("title")} form={form} initialValues={{ reason: "mistake" }} success={t("done")} onSubmit={submit} onClose={onClose} {...(onScan && { onScan })}>
-      {medicine && <p><strong>{medicine}</strong></p>}
+    <FormDialog<Values>
+      title={t("title")}
+      submitLabel={t("title")}
+      form={form}
+      initialValues={{ reason: "mistake" }}
+      success={t("done")}
+      onSubmit={submit}
+      onClose={onClose}
+      {...(onScan && { onScan })}
+    >
+      {medicine && (
+        <p>
+          <strong>{medicine}</strong>
+        </p>
+      )}
       <Loaded query={candidates}>
-        {(all) => (all.length === 0 ? <Alert className="spaced" type="info" showIcon title={t("nothing")} /> : (
-          <>
-            {all.length === 1 && chosen && <p><Summary dispensing={chosen} /></p>}
-            {all.length > 1 && (
-              <Form.Item name="id" label={t("dispensing")}>
-                <Select options={all.map((dispensing) => ({ value: dispensing.id, label: <Summary dispensing={dispensing} /> }))} />
-              </Form.Item>
-            )}
-            <ReasonFields max={chosen ? outstanding(chosen) : 1} />
-            {chosen && !chosen.record && <p className="secondary">{t("noRecord")}</p>}
-          </>
-        ))}
+        {(all) =>
+          all.length === 0 ? (
+            <Alert className="spaced" type="info" showIcon title={t("nothing")} />
+          ) : (
+            <>
+              {all.length === 1 && chosen && (
+                <p>
+                  <Summary dispensing={chosen} />
+                </p>
+              )}
+              {all.length > 1 && (
+                <Form.Item name="id" label={t("dispensing")}>
+                  <Select
+                    options={all.map((dispensing) => ({
+                      value: dispensing.id,
+                      label: <Summary dispensing={dispensing} />,
+                    }))}
+                  />
+                </Form.Item>
+              )}
+              <ReasonFields max={chosen ? outstanding(chosen) : 1} />
+              {chosen && !chosen.record && <p className="secondary">{t("noRecord")}</p>}
+            </>
+          )
+        }
       </Loaded>
     </FormDialog>
   );
@@ -83,7 +120,13 @@ function ReasonFields({ max }: { max: number }): ReactNode {
   return (
     <>
       <Form.Item name="reason" label={common("reason")} extra={t(isReturn ? "returnEffect" : "mistakeEffect")}>
-        <Radio.Group vertical options={[{ value: "mistake", label: t("mistake") }, { value: "return", label: t("returned") }]} />
+        <Radio.Group
+          vertical
+          options={[
+            { value: "mistake", label: t("mistake") },
+            { value: "return", label: t("returned") },
+          ]}
+        />
       </Form.Item>
       {isReturn && max > 1 && (
         <Form.Item name="amount" label={t("returnedQuantity")} initialValue="" preserve={false}>
@@ -107,5 +150,7 @@ function Summary({ dispensing }: { dispensing: Dispensing }): ReactNode {
     enabled: Boolean(record),
   });
   const name = patient.isError ? t("patientUnavailable") : patient.data && patientName(patient.data);
-  return [name, formatTime(time), t("quantity", { count: outstanding(dispensing) }), printable(staff ?? "")].filter(Boolean).join(" · ");
+  return [name, formatTime(time), t("quantity", { count: outstanding(dispensing) }), printable(staff ?? "")]
+    .filter(Boolean)
+    .join(" · ");
 }

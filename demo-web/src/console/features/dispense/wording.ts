@@ -36,13 +36,25 @@ export class LineWords {
   /** Returns the medicine's name, or the code if the node knows none. */
   medicine({ medicine, code }: Line): string {
     if (medicine) return medicineName(medicine, this.#language);
-    return code && this.#t("unknownCode", { code: printable(code.replace(/^\]\w\w/, "").replaceAll("\u001d", " ").slice(0, MAX_CODE_LENGTH)) });
+    return (
+      code &&
+      this.#t("unknownCode", {
+        code: printable(
+          code
+            .replace(/^\]\w\w/, "")
+            .replaceAll("\u001d", " ")
+            .slice(0, MAX_CODE_LENGTH),
+        ),
+      })
+    );
   }
 
   /** Returns the medicine, batch and quantity. */
   summary(line: Line): string {
     const lot = lotOf(line);
-    return [this.medicine(line), lot && this.#t("batchOf", { lot: printable(lot) }), this.quantity(line)].filter(Boolean).join(" · ");
+    return [this.medicine(line), lot && this.#t("batchOf", { lot: printable(lot) }), this.quantity(line)]
+      .filter(Boolean)
+      .join(" · ");
   }
 
   /** Returns the quantity that was dispensed, or an empty string. */
@@ -58,7 +70,9 @@ export class LineWords {
   objections(check: Check): string[] {
     const catalogue = this.#catalogue;
     const sentences = catalogue ? objections(check).map((reason) => sentence(catalogue, reason)) : [];
-    return sentences.toSorted((a, b) => Number(b.severity === "bad") - Number(a.severity === "bad")).map(({ title }) => title);
+    return sentences
+      .toSorted((a, b) => Number(b.severity === "bad") - Number(a.severity === "bad"))
+      .map(({ title }) => title);
   }
 
   /** Describes the outcome. Only a dispensing that is on the ledger or in the stock journal is green. */
@@ -66,19 +80,37 @@ export class LineWords {
     const t = this.#t;
     const name = round ? patientName(round.patient) : "";
     switch (outcome.state) {
-      case "checking": return { tone: "neutral", label: t("stateChecking"), title: t("stateChecking"), detail: "" };
-      case "question": return { tone: "warning", label: t("stateQuestion"), title: t("stateQuestion"), detail: t("notYet") };
-      case "unknown": return { tone: "error", label: t("stateUnknown"), title: t("unknownTitle", { name }), detail: t("unknownDetail") };
-      case "queued": return { tone: "warning", label: t("stateQueued"), title: t("queuedTo", { name }), detail: t("queuedDetail") };
-      case "rejected": return { tone: "error", label: t("stateRejected"), title: t("rejectedTitle", { name }), detail: t("rejectedDetail") };
-      case "dispensed": return this.#dispensed(outcome.dispensing, name);
-      case "refused": return { tone: "error", ...this.#refused(outcome.cause) };
+      case "checking":
+        return { tone: "neutral", label: t("stateChecking"), title: t("stateChecking"), detail: "" };
+      case "question":
+        return { tone: "warning", label: t("stateQuestion"), title: t("stateQuestion"), detail: t("notYet") };
+      case "unknown":
+        return {
+          tone: "error",
+          label: t("stateUnknown"),
+          title: t("unknownTitle", { name }),
+          detail: t("unknownDetail"),
+        };
+      case "queued":
+        return { tone: "warning", label: t("stateQueued"), title: t("queuedTo", { name }), detail: t("queuedDetail") };
+      case "rejected":
+        return {
+          tone: "error",
+          label: t("stateRejected"),
+          title: t("rejectedTitle", { name }),
+          detail: t("rejectedDetail"),
+        };
+      case "dispensed":
+        return this.#dispensed(outcome.dispensing, name);
+      case "refused":
+        return { tone: "error", ...this.#refused(outcome.cause) };
     }
   }
 
   #dispensed(dispensing: Dispensing, name: string): Wording {
     const t = this.#t;
-    if (outstanding(dispensing) === 0) return { tone: "neutral", label: t("stateUndone"), title: t("undoneFor", { name }), detail: "" };
+    if (outstanding(dispensing) === 0)
+      return { tone: "neutral", label: t("stateUndone"), title: t("undoneFor", { name }), detail: "" };
     const isVaccination = dispensing.record_type === "Immunization";
     const returned = dispensing.returned > 0 ? t("stateReturned", { count: dispensing.returned }) : "";
     const shortfall = dispensing.counted?.shortfall ?? 0;
@@ -94,13 +126,23 @@ export class LineWords {
     const t = this.#t;
     if ("verdict" in cause) {
       const [reason = t("blocked"), ...others] = this.objections(cause.verdict);
-      const next = adviceFor(objections(cause.verdict), this.#language) ?? (this.#catalogue && sentence(this.#catalogue, `overall.${cause.verdict.overall}.dispenser`).next);
-      return { label: t("notDispensedBecause", { reason }), title: t("doNotDispense", { reason }), detail: [...others, next].filter(Boolean).join(" · ") };
+      const next =
+        adviceFor(objections(cause.verdict), this.#language) ??
+        (this.#catalogue && sentence(this.#catalogue, `overall.${cause.verdict.overall}.dispenser`).next);
+      return {
+        label: t("notDispensedBecause", { reason }),
+        title: t("doNotDispense", { reason }),
+        detail: [...others, next].filter(Boolean).join(" · "),
+      };
     }
     if ("error" in cause) {
       const { title: reason, detail } = describeError(cause.error, this.#language);
       const title = t("notDispensedBecause", { reason });
-      return { label: title, title, detail: cause.error instanceof Refusal && cause.error.isFinal ? detail : t("scanAgain") };
+      return {
+        label: title,
+        title,
+        detail: cause.error instanceof Refusal && cause.error.isFinal ? detail : t("scanAgain"),
+      };
     }
     const reason = translate(REFUSALS[cause.refusal], this.#language);
     const title = cause.refusal.startsWith("patient") ? reason : t("notDispensedBecause", { reason });
@@ -110,7 +152,12 @@ export class LineWords {
 
 /** Returns the next step for a recalled, expired or held pack. Returns nothing if a reason suggests a scanning error or a forgery. */
 export function adviceFor(reasons: readonly string[], language: Language): string | undefined {
-  if (reasons.some((reason) => /^(agreement\.|identifier\.absent|state\.(dispensed|stolen|destroyed|exported))/.test(reason))) return undefined;
+  if (
+    reasons.some((reason) =>
+      /^(agreement\.|identifier\.absent|state\.(dispensed|stolen|destroyed|exported))/.test(reason),
+    )
+  )
+    return undefined;
   const found = ADVICE_BY_REASON.find(([pattern]) => reasons.some((reason) => pattern.test(reason)));
   return found && translate(found[1], language);
 }
@@ -118,5 +165,9 @@ export function adviceFor(reasons: readonly string[], language: Language): strin
 /** Returns the words for lines in the user's language. */
 export const useLineWords = (): LineWords => new LineWords(useLanguage(), useCatalogue());
 
-const ADVICE_BY_REASON = [[/^state\.(recalled|withdrawn)-/, ADVICE.recalled], [/^expiry\./, ADVICE.expired], [/^state\.(quarantined|locked)-/, ADVICE.held]] as const;
+const ADVICE_BY_REASON = [
+  [/^state\.(recalled|withdrawn)-/, ADVICE.recalled],
+  [/^expiry\./, ADVICE.expired],
+  [/^state\.(quarantined|locked)-/, ADVICE.held],
+] as const;
 const MAX_CODE_LENGTH = 40;

@@ -23,8 +23,13 @@ export function BlockPage(): ReactNode {
   const block = useQuery({ queryKey: [...useLedgerKey(), "block", height], queryFn: () => loadBlock(height) });
   const parent = { path: "/ledger", label: t("ledger") };
   if (block.isSuccess) return <BlockDetails block={block.data} parent={parent} />;
-  if (block.error instanceof Refusal && block.error.status === 404) return <Page title={t("notFound")} parent={parent} />;
-  return <Page title={t("block")} parent={parent}><Loaded query={block}>{() => null}</Loaded></Page>;
+  if (block.error instanceof Refusal && block.error.status === 404)
+    return <Page title={t("notFound")} parent={parent} />;
+  return (
+    <Page title={t("block")} parent={parent}>
+      <Loaded query={block}>{() => null}</Loaded>
+    </Page>
+  );
 }
 
 function BlockDetails({ block, parent }: { block: Block; parent: { path: string; label: string } }): ReactNode {
@@ -32,7 +37,11 @@ function BlockDetails({ block, parent }: { block: Block; parent: { path: string;
   const { height } = block;
   const events = useEvents({ height: String(height) });
   const isLatest = (page?: { rows: Block[] }): boolean => (page?.rows[0]?.height ?? 0) <= height;
-  const newest = useQuery({ queryKey: [...useLedgerKey(), "recent", "1"], queryFn: () => loadBlocks({ most: "1" }), refetchInterval: ({ state }) => isLatest(state.data) && REFRESH_MS });
+  const newest = useQuery({
+    queryKey: [...useLedgerKey(), "recent", "1"],
+    queryFn: () => loadBlocks({ most: "1" }),
+    refetchInterval: ({ state }) => isLatest(state.data) && REFRESH_MS,
+  });
   const verification = useVerification(events.isSuccess ? [block] : [], events.data?.rows);
   const actions = (
     <>
@@ -45,21 +54,41 @@ function BlockDetails({ block, parent }: { block: Block; parent: { path: string;
     <Page title={t("blockTitle", { height: formatNumber(height) })} parent={parent} actions={actions}>
       {verification.result}
       <Card size="small">
-        <Descriptions size="small" column={1} colon={false} classNames={{ label: "ledger-label" }} items={[
-          { label: common("time"), children: formatSeconds(block.time_ms) },
-          { label: t("hash"), children: <Code>{block.hash}</Code> },
-          { label: t("previous"), children: height > 0 ? <Code>{block.parent_hash}</Code> : "—" },
-          { label: t("stateRoot"), children: <Code>{block.state_root}</Code> },
-          { label: t("logRoot"), children: <Code>{block.log_root}</Code> },
-          { label: t("rules"), children: String(block.rules_version) },
-        ]} />
+        <Descriptions
+          size="small"
+          column={1}
+          colon={false}
+          classNames={{ label: "ledger-label" }}
+          items={[
+            { label: common("time"), children: formatSeconds(block.time_ms) },
+            { label: t("hash"), children: <Code>{block.hash}</Code> },
+            { label: t("previous"), children: height > 0 ? <Code>{block.parent_hash}</Code> : "—" },
+            { label: t("stateRoot"), children: <Code>{block.state_root}</Code> },
+            { label: t("logRoot"), children: <Code>{block.log_root}</Code> },
+            { label: t("rules"), children: String(block.rules_version) },
+          ]}
+        />
       </Card>
-      <Card size="small" title={<h2>{t("events")} ({formatNumber(block.event_count)})</h2>}>
+      <Card
+        size="small"
+        title={
+          <h2>
+            {t("events")} ({formatNumber(block.event_count)})
+          </h2>
+        }
+      >
         <Loaded query={events}>
-          {({ rows, next }) => <Flex vertical gap="small"><EventTable events={rows} column={verification.column} isInBlock /><CursorPager next={next} /></Flex>}
+          {({ rows, next }) => (
+            <Flex vertical gap="small">
+              <EventTable events={rows} column={verification.column} isInBlock />
+              <CursorPager next={next} />
+            </Flex>
+          )}
         </Loaded>
       </Card>
-      <Card size="small" title={<h2>{t("validators")}</h2>}><ValidatorTable block={block} /></Card>
+      <Card size="small" title={<h2>{t("validators")}</h2>}>
+        <ValidatorTable block={block} />
+      </Card>
     </Page>
   );
 }

@@ -20,7 +20,17 @@ export function Change({ kind, change }: { kind?: number; change: Schema<"Change
     change?.units && t("units", { count: change.units }),
     change?.member && localName(change.member, language),
   ].filter(Boolean);
-  return <span>{label}{parts.map((part, index) => <Fragment key={index}>{index > 0 ? " · " : language === "en" ? ": " : "："}{part}</Fragment>)}</span>;
+  return (
+    <span>
+      {label}
+      {parts.map((part, index) => (
+        <Fragment key={index}>
+          {index > 0 ? " · " : language === "en" ? ": " : "："}
+          {part}
+        </Fragment>
+      ))}
+    </span>
+  );
 }
 
 function Medicine({ medicine }: { medicine: Schema<"ChangedMedicine"> }): ReactNode {
@@ -29,8 +39,15 @@ function Medicine({ medicine }: { medicine: Schema<"ChangedMedicine"> }): ReactN
   const comma = language === "en" ? ", " : "，";
   return (
     <>
-      <Link className="inline-link" to={lot ? paths.batch(product, lot) : paths.medicine(product)}>{printable(`${localName(medicine, language) || productCode(product)} ${strength}`.trim())}</Link>
-      {lot && <>{comma}{t("batch")} <Code>{lot}</Code></>}
+      <Link className="inline-link" to={lot ? paths.batch(product, lot) : paths.medicine(product)}>
+        {printable(`${localName(medicine, language) || productCode(product)} ${strength}`.trim())}
+      </Link>
+      {lot && (
+        <>
+          {comma}
+          {t("batch")} <Code>{lot}</Code>
+        </>
+      )}
       {packs !== 0 && comma + (amount > 0 ? t("amount", { count: amount }) : t("packs", { count: packs }))}
     </>
   );

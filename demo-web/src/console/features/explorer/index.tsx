@@ -10,5 +10,7 @@ export const feature: Feature = {
     { path: "/ledger", component: LedgerPage, isPublic: true },
     { path: "/ledger/blocks/:height", component: BlockPage, isPublic: true },
   ],
-  menu: [{ path: "/ledger", label: MESSAGES.ledger, icon: <BlockOutlined />, order: 100, requires: "get /v1/events/stream" }],
+  menu: [
+    { path: "/ledger", label: MESSAGES.ledger, icon: <BlockOutlined />, order: 100, requires: "get /v1/events/stream" },
+  ],
 };

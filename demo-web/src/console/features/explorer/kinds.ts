@@ -96,5 +96,8 @@ const JOURNAL_KINDS: Record<string, Text> = {
 
 /** Returns the label of an event kind by its number or name, or of a kind in the stock journal. */
 export function kindLabel(kind: number | string): Text {
-  return EVENT_KINDS.find(([number, name]) => kind === number || kind === name)?.[2] ?? JOURNAL_KINDS[kind] ?? ["Other event", "其他事件"];
+  return (
+    EVENT_KINDS.find(([number, name]) => kind === number || kind === name)?.[2] ??
+    JOURNAL_KINDS[kind] ?? ["Other event", "其他事件"]
+  );
 }

@@ -12,7 +12,10 @@ export const MESSAGES = defineMessages({
   newest: ["Newest block", "最新区块"],
   eventTotal: ["Events in all", "事件总数"],
   signedNewest: ["{count} signed the newest block", "最新区块有 {count} 个签名"],
-  publicView: ["Anyone can see the kind, day and role of an event. Only its sender’s staff see what it contains.", "事件的类型、日期和角色对所有人公开，具体内容仅发送单位的人员可见。"],
+  publicView: [
+    "Anyone can see the kind, day and role of an event. Only its sender’s staff see what it contains.",
+    "事件的类型、日期和角色对所有人公开，具体内容仅发送单位的人员可见。",
+  ],
   block: ["Block", "区块"],
   blockTitle: ["Block {height}", "区块 {height}"],
   hash: ["Hash", "哈希"],
@@ -38,7 +41,10 @@ export const MESSAGES = defineMessages({
   signed: ["Signed", "已签名"],
   notSigned: ["Not among the signers", "未参与签名"],
   recent: ["Recent blocks signed", "近期签名区块数"],
-  quorum: ["A block needs more than two thirds of the voting power, so a healthy validator can be missing from it.", "区块只需超过三分之二的投票权签名，因此运行正常的验证方也可能不在其中。"],
+  quorum: [
+    "A block needs more than two thirds of the voting power, so a healthy validator can be missing from it.",
+    "区块只需超过三分之二的投票权签名，因此运行正常的验证方也可能不在其中。",
+  ],
   previous: ["Previous block", "上一区块"],
   next: ["Next block", "下一区块"],
   stateRoot: ["State root", "状态根"],
@@ -62,7 +68,13 @@ export const MESSAGES = defineMessages({
   untrusted: ["The node’s newest block could not be verified", "节点的最新区块未通过核验"],
   doNotRely: ["Do not rely on this page. Tell your administrator.", "请勿以本页内容为准，并通知系统管理员。"],
   tooOld: ["Block {height} cannot be verified here", "无法在此核验区块 {height}"],
-  tooOldDetail: ["It is older than this page’s trust anchor, and the anchor’s validators did not sign it.", "该区块早于本页面的信任锚，且不是由信任锚中的验证方签名的。"],
+  tooOldDetail: [
+    "It is older than this page’s trust anchor, and the anchor’s validators did not sign it.",
+    "该区块早于本页面的信任锚，且不是由信任锚中的验证方签名的。",
+  ],
   needsHttps: ["Verifying needs a secure connection", "核验需要安全连接"],
-  needsHttpsDetail: ["Open the console with HTTPS, or on the node’s own computer.", "请通过 HTTPS 访问，或在节点所在的电脑上打开。"],
+  needsHttpsDetail: [
+    "Open the console with HTTPS, or on the node’s own computer.",
+    "请通过 HTTPS 访问，或在节点所在的电脑上打开。",
+  ],
 });

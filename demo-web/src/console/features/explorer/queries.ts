@@ -10,10 +10,15 @@ export type LedgerEvent = Schema<"LedgerEvent">;
 export const REFRESH_MS = 3_000;
 
 /** Loads a block by its height, its hash or the id of one of its events. */
-export const loadBlock = (block: string | number): Promise<Block> => body(api.GET("/v1/ledger/blocks/{block}", { params: { path: { block: String(block) } } }));
+export const loadBlock = (block: string | number): Promise<Block> =>
+  body(api.GET("/v1/ledger/blocks/{block}", { params: { path: { block: String(block) } } }));
 
 /** Loads a page of blocks. */
-export async function loadBlocks(query: { before?: string; most: string; with_events?: string }): Promise<CursorPage<Block>> {
+export async function loadBlocks(query: {
+  before?: string;
+  most: string;
+  with_events?: string;
+}): Promise<CursorPage<Block>> {
   const { blocks, next } = await body(api.GET("/v1/ledger/blocks", { params: { query } }));
   return { rows: blocks, next: next ?? null };
 }
@@ -22,9 +27,17 @@ export async function loadBlocks(query: { before?: string; most: string; with_ev
 export const useLedgerKey = (): unknown[] => ["ledger", useOptionalUser()?.member];
 
 /** Queries the page of events that the address names. The events of one block never change. */
-export function useEvents(filter: { kind?: string; height?: string; own?: string }): UseQueryResult<CursorPage<LedgerEvent>> {
-  return useCursorPage([...useLedgerKey(), "events", filter], async (page) => {
-    const { events, next } = await body(api.GET("/v1/ledger/events", { params: { query: { ...filter, ...page } } }));
-    return { rows: events, next: next ?? null };
-  }, filter.height === undefined ? REFRESH_MS : undefined);
+export function useEvents(filter: {
+  kind?: string;
+  height?: string;
+  own?: string;
+}): UseQueryResult<CursorPage<LedgerEvent>> {
+  return useCursorPage(
+    [...useLedgerKey(), "events", filter],
+    async (page) => {
+      const { events, next } = await body(api.GET("/v1/ledger/events", { params: { query: { ...filter, ...page } } }));
+      return { rows: events, next: next ?? null };
+    },
+    filter.height === undefined ? REFRESH_MS : undefined,
+  );
 }

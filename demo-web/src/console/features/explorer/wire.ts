@@ -33,7 +33,8 @@ export function uint(value: number, length: number): string {
 export const tag = (name: string): string => uint(name.length, 1) + toHex(new TextEncoder().encode(name));
 
 /** Computes SHA-256, from and to hexadecimal. */
-export const sha256 = async (hex: string): Promise<string> => toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", fromHex(hex))));
+export const sha256 = async (hex: string): Promise<string> =>
+  toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", fromHex(hex))));
 
 class Reader {
   readonly #bytes: Uint8Array;
@@ -63,8 +64,17 @@ export function parseHeader(hex: string): Header {
   const reader = new Reader(fromHex(hex));
   const hash = (): string => reader.hex(32);
   return {
-    hex, chainId: hash(), height: reader.uint(8), timeMs: reader.uint(8), setHash: hash(), nextSetHash: hash(), parentHash: hash(),
-    logSize: reader.uint(8), logRoot: hash(), stateRoot: hash(), rulesVersion: reader.uint(4),
+    hex,
+    chainId: hash(),
+    height: reader.uint(8),
+    timeMs: reader.uint(8),
+    setHash: hash(),
+    nextSetHash: hash(),
+    parentHash: hash(),
+    logSize: reader.uint(8),
+    logRoot: hash(),
+    stateRoot: hash(),
+    rulesVersion: reader.uint(4),
   };
 }
 
@@ -84,7 +94,9 @@ export function updateHeaders(update: Uint8Array): { handOvers: Header[]; newest
     const header = reader.header();
     // Skip the certificate, which has one signature for each set bit, and the new validator set.
     reader.hex(8 + 4 + 32);
-    const signers = BigInt(`0x${reader.hex(Math.ceil(reader.uint(2) / 8))}`).toString(2).replaceAll("0", "").length;
+    const signers = BigInt(`0x${reader.hex(Math.ceil(reader.uint(2) / 8))}`)
+      .toString(2)
+      .replaceAll("0", "").length;
     reader.hex(64 * signers);
     reader.hex(36 * reader.uint(2));
     return header;
@@ -93,7 +105,12 @@ export function updateHeaders(update: Uint8Array): { handOvers: Header[]; newest
 }
 
 /** Computes the log's root from an entry and its inclusion proof (RFC 9162, section 2.1.3.2). Returns null if the proof has the wrong length. */
-export async function rootFromInclusion(entry: string, index: number, size: number, proof: readonly string[]): Promise<string | null> {
+export async function rootFromInclusion(
+  entry: string,
+  index: number,
+  size: number,
+  proof: readonly string[],
+): Promise<string | null> {
   const siblings = [...proof];
   let hash = await sha256(`00${entry}`);
   for (let [node, last] = [index, size - 1]; last > 0; [node, last] = [Math.floor(node / 2), Math.floor(last / 2)]) {

@@ -29,11 +29,23 @@ export function ColumnChoices(props: ChoicesProps): ReactNode {
   const [t, fieldName] = [useMessages(MESSAGES), useMessages(FIELDS)];
   const options = (Object.keys(FIELDS) as Field[]).map((value) => ({ value, label: fieldName(value) }));
   const choose = (number: number, field: string): void =>
-    onChange({ ...choices, columns: [...choices.columns.filter((choice) => !choice.endsWith(`=${number}`)), `${field}=${number}`] });
+    onChange({
+      ...choices,
+      columns: [...choices.columns.filter((choice) => !choice.endsWith(`=${number}`)), `${field}=${number}`],
+    });
   const select = ({ number, name, field, question }: Column): ReactNode => (
     <>
-      <Select aria-label={t("readColumnAs", { name: printable(name) })} style={{ width: 240 }} disabled={isDisabled} virtual={false} options={options}
-        value={field ?? null} placeholder={t("chooseField")} status={field ? "" : "warning"} onChange={(chosen: string) => choose(number, chosen)} />
+      <Select
+        aria-label={t("readColumnAs", { name: printable(name) })}
+        style={{ width: 240 }}
+        disabled={isDisabled}
+        virtual={false}
+        options={options}
+        value={field ?? null}
+        placeholder={t("chooseField")}
+        status={field ? "" : "warning"}
+        onChange={(chosen: string) => choose(number, chosen)}
+      />
       {Boolean(question) && <div className="secondary">{printable((question as RowProblem).title)}</div>}
     </>
   );
@@ -43,15 +55,29 @@ export function ColumnChoices(props: ChoicesProps): ReactNode {
         <SavedMappings {...props} />
         <label>
           {t("headingRow")}{" "}
-          <InputNumber min={0} precision={0} disabled={isDisabled} value={choices.headingRow ?? layout?.heading_row ?? null} onChange={(row) => onChange({ ...choices, headingRow: row ?? undefined })} />
+          <InputNumber
+            min={0}
+            precision={0}
+            disabled={isDisabled}
+            value={choices.headingRow ?? layout?.heading_row ?? null}
+            onChange={(row) => onChange({ ...choices, headingRow: row ?? undefined })}
+          />
         </label>
       </Flex>
       {layout && layout.columns.length > 0 && (
-        <DataTable rows={layout.columns} rowKey={({ number }) => number} empty="" hasCard={false} hasFilter={false} pageSize={layout.columns.length} columns={[
-          { title: t("column"), render: ({ name }) => printable(name) },
-          { title: t("examples"), render: ({ examples }) => printable(examples.join(" · ")) },
-          { title: t("readAs"), width: 280, render: select },
-        ]} />
+        <DataTable
+          rows={layout.columns}
+          rowKey={({ number }) => number}
+          empty=""
+          hasCard={false}
+          hasFilter={false}
+          pageSize={layout.columns.length}
+          columns={[
+            { title: t("column"), render: ({ name }) => printable(name) },
+            { title: t("examples"), render: ({ examples }) => printable(examples.join(" · ")) },
+            { title: t("readAs"), width: 280, render: select },
+          ]}
+        />
       )}
     </Flex>
   );
@@ -76,20 +102,51 @@ function SavedMappings({ choices, layout, isDisabled, onChange }: ChoicesProps):
     },
   });
   const { supplier } = choices;
-  const options = (saved.data?.mappings ?? []).map((mapping) => ({ value: mapping.supplier, label: printable(mapping.supplier) }));
+  const options = (saved.data?.mappings ?? []).map((mapping) => ({
+    value: mapping.supplier,
+    label: printable(mapping.supplier),
+  }));
   return (
     <>
       {options.length > 0 && (
-        <Select aria-label={t("savedColumns")} placeholder={t("savedColumns")} style={{ width: 260 }} allowClear showSearch disabled={isDisabled} options={options}
-          value={supplier ?? null} onChange={(chosen: string | undefined) => onChange({ columns: [], supplier: chosen })} />
+        <Select
+          aria-label={t("savedColumns")}
+          placeholder={t("savedColumns")}
+          style={{ width: 260 }}
+          allowClear
+          showSearch
+          disabled={isDisabled}
+          options={options}
+          value={supplier ?? null}
+          onChange={(chosen: string | undefined) => onChange({ columns: [], supplier: chosen })}
+        />
       )}
-      <Button disabled={isDisabled || !layout} onClick={() => setSaving(true)}>{t("saveColumns")}</Button>
-      {supplier !== undefined && <Button disabled={isDisabled} loading={remove.isPending} onClick={() => remove.mutate(supplier)}>{t("removeColumns")}</Button>}
+      <Button disabled={isDisabled || !layout} onClick={() => setSaving(true)}>
+        {t("saveColumns")}
+      </Button>
+      {supplier !== undefined && (
+        <Button disabled={isDisabled} loading={remove.isPending} onClick={() => remove.mutate(supplier)}>
+          {t("removeColumns")}
+        </Button>
+      )}
       {savedFor !== undefined && <Alert type="success" showIcon title={t("savedFor", { name: printable(savedFor) })} />}
       <ErrorAlert error={saved.error ?? remove.error} />
       {isSaving && (
-        <FormDialog title={t("saveColumns")} submitLabel={t("save")} initialValues={{ supplier: supplier ?? "" }} onSubmit={save} onClose={() => setSaving(false)}>
-          <Form.Item name="supplier" label={t("supplier")} extra={t("supplierHint")} rules={[{ required: true, whitespace: true }]}><Input autoFocus maxLength={100} /></Form.Item>
+        <FormDialog
+          title={t("saveColumns")}
+          submitLabel={t("save")}
+          initialValues={{ supplier: supplier ?? "" }}
+          onSubmit={save}
+          onClose={() => setSaving(false)}
+        >
+          <Form.Item
+            name="supplier"
+            label={t("supplier")}
+            extra={t("supplierHint")}
+            rules={[{ required: true, whitespace: true }]}
+          >
+            <Input autoFocus maxLength={100} />
+          </Form.Item>
         </FormDialog>
       )}
     </>

@@ -37,11 +37,34 @@ export function ImportPage(): ReactNode {
     <Page title={t("title")} parent={{ path: "/stock", label: translate(STOCK.stock, language) }}>
       <Card size="small">
         {t("intro")}
-        <ul>{(["ruleProduct", "ruleLot", "ruleSerial", "ruleRelations"] as const).map((rule) => <li key={rule}>{t(rule)}</li>)}</ul>
+        <ul>
+          {(["ruleProduct", "ruleLot", "ruleSerial", "ruleRelations"] as const).map((rule) => (
+            <li key={rule}>{t(rule)}</li>
+          ))}
+        </ul>
         <Flex gap="small" wrap>
-          <Button icon={<DownloadOutlined aria-hidden />} href={language === "en" ? englishTemplate : chineseTemplate} download={t("templateName")}>{t("template")}</Button>
-          <Button icon={<UploadOutlined aria-hidden />} type={chosen ? "default" : "primary"} disabled={isBusy} onClick={() => input.current?.click()}>{t("choose")}</Button>
-          <input ref={input} type="file" hidden accept=".xlsx,.xls,.ods,.csv,.tsv,.txt,.xml" onChange={({ target }) => choose(target)} />
+          <Button
+            icon={<DownloadOutlined aria-hidden />}
+            href={language === "en" ? englishTemplate : chineseTemplate}
+            download={t("templateName")}
+          >
+            {t("template")}
+          </Button>
+          <Button
+            icon={<UploadOutlined aria-hidden />}
+            type={chosen ? "default" : "primary"}
+            disabled={isBusy}
+            onClick={() => input.current?.click()}
+          >
+            {t("choose")}
+          </Button>
+          <input
+            ref={input}
+            type="file"
+            hidden
+            accept=".xlsx,.xls,.ods,.csv,.tsv,.txt,.xml"
+            onChange={({ target }) => choose(target)}
+          />
         </Flex>
       </Card>
       {chosen && <FileImport key={chosen.id} {...chosen} onBusy={setBusy} />}
@@ -56,8 +79,19 @@ function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isB
   const [percent, setPercent] = useState(0);
   const isSending = useRef(false);
   const setSending = (value: boolean): void => onBusy((isSending.current = value));
-  const run = useMutation({ mutationFn: ({ seen, override }: { seen: Preview; override: Override | undefined }) => importList(seen, setPercent, override), onSettled: () => setSending(false) });
-  const preview = useQuery({ queryKey: ["import", id, choices, language], queryFn: () => loadPreview(file, choices), staleTime: "static", gcTime: 0, placeholderData: keepPreviousData, enabled: !run.isSuccess });
+  const run = useMutation({
+    mutationFn: ({ seen, override }: { seen: Preview; override: Override | undefined }) =>
+      importList(seen, setPercent, override),
+    onSettled: () => setSending(false),
+  });
+  const preview = useQuery({
+    queryKey: ["import", id, choices, language],
+    queryFn: () => loadPreview(file, choices),
+    staleTime: "static",
+    gcTime: 0,
+    placeholderData: keepPreviousData,
+    enabled: !run.isSuccess,
+  });
   const start = (seen: Preview, override?: Override): void => {
     if (isSending.current) return;
     setSending(true);
@@ -66,19 +100,38 @@ function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isB
   const [sent, objections] = [run.variables, objectionsOf(run.error, objectionsIn(run.data?.problems ?? []))];
   // While a new preview loads, the old one stays on screen but cannot be imported.
   const { data, isPlaceholderData: isOutdated } = preview;
-  const button = data && hasNews(data) && !run.isSuccess && <Button type="primary" disabled={isOutdated} loading={run.isPending} onClick={() => start(data)}>{t(data.refused_rows > 0 ? "submitRest" : "submit")}</Button>;
+  const button = data && hasNews(data) && !run.isSuccess && (
+    <Button type="primary" disabled={isOutdated} loading={run.isPending} onClick={() => start(data)}>
+      {t(data.refused_rows > 0 ? "submitRest" : "submit")}
+    </Button>
+  );
   let content = <Loaded query={preview}>{(loaded) => <ListPreview preview={loaded} />}</Loaded>;
   if (run.isSuccess) content = <Result result={run.data} />;
-  else if (data?.question) content = <Question question={data.question} onDates={(dates) => setChoices({ ...choices, dates })} />;
+  else if (data?.question)
+    content = <Question question={data.question} onDates={(dates) => setChoices({ ...choices, dates })} />;
   return (
     <Card title={<h2>{printable(file.name)}</h2>} extra={button}>
       <Flex vertical gap="middle">
         {run.isPending && <Progress aria-label={t("progress")} percent={percent} />}
         {run.isError && <Alert type="warning" showIcon title={t("interrupted")} />}
-        {sent && objections.length > 0
-          ? <OverrideOffer objections={[...(sent.override?.objections ?? []), ...objections]} scope={t("overrideScope")} reason={sent.override?.reason} onOverride={(override) => start(sent.seen, override)} />
-          : <ErrorAlert error={run.error} />}
-        {!run.isSuccess && !preview.isPending && <ColumnChoices choices={choices} layout={data?.layout ?? undefined} isDisabled={run.isPending} onChange={setChoices} />}
+        {sent && objections.length > 0 ? (
+          <OverrideOffer
+            objections={[...(sent.override?.objections ?? []), ...objections]}
+            scope={t("overrideScope")}
+            reason={sent.override?.reason}
+            onOverride={(override) => start(sent.seen, override)}
+          />
+        ) : (
+          <ErrorAlert error={run.error} />
+        )}
+        {!run.isSuccess && !preview.isPending && (
+          <ColumnChoices
+            choices={choices}
+            layout={data?.layout ?? undefined}
+            isDisabled={run.isPending}
+            onChange={setChoices}
+          />
+        )}
         {content}
       </Flex>
     </Card>
@@ -86,7 +139,13 @@ function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isB
 }
 
 /** Says why the rows cannot be read yet: the columns or the order of dates are not clear, or the file needs correcting. */
-function Question({ question: { type, title, detail = "", next = "" }, onDates }: { question: RowProblem; onDates: (order: string) => void }): ReactNode {
+function Question({
+  question: { type, title, detail = "", next = "" },
+  onDates,
+}: {
+  question: RowProblem;
+  onDates: (order: string) => void;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   if (!type.startsWith("list.dates")) {
     const advice = /^list\.(column|heading)/.test(type) ? t("answerAbove") : next;
@@ -95,7 +154,13 @@ function Question({ question: { type, title, detail = "", next = "" }, onDates }
   return (
     <>
       <Alert type="warning" showIcon title={t("dates")} description={printable(detail)} />
-      <Flex gap="small" wrap>{(["dmy", "mdy", "ymd"] as const).map((order) => <Button key={order} onClick={() => onDates(order)}>{t(order)}</Button>)}</Flex>
+      <Flex gap="small" wrap>
+        {(["dmy", "mdy", "ymd"] as const).map((order) => (
+          <Button key={order} onClick={() => onDates(order)}>
+            {t(order)}
+          </Button>
+        ))}
+      </Flex>
     </>
   );
 }
@@ -106,7 +171,12 @@ function Result({ result: { problems, ...counts } }: { result: ImportResult }): 
   const values = Object.fromEntries(Object.entries(counts).map(([kind, count]) => [kind, formatNumber(count)]));
   return (
     <>
-      <Alert type={isWhole ? "success" : "warning"} showIcon title={t(isWhole ? "done" : "donePartly")} description={t("doneCounts", values) + (counts.cases > 0 ? ` · ${t("doneCases", values)}` : "")} />
+      <Alert
+        type={isWhole ? "success" : "warning"}
+        showIcon
+        title={t(isWhole ? "done" : "donePartly")}
+        description={t("doneCounts", values) + (counts.cases > 0 ? ` · ${t("doneCases", values)}` : "")}
+      />
       <Problems problems={problems} />
     </>
   );

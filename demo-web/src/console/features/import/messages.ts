@@ -2,11 +2,23 @@ import { defineMessages } from "../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
   title: ["Import a list", "导入清单"],
-  intro: ["Register medicines, batches, packs and opening stock from a workbook (.xlsx, .xls, .ods) or text (.csv, .tsv, .txt). You see a preview before anything is registered.", "从工作簿（.xlsx、.xls、.ods）或文本文件（.csv、.tsv、.txt）导入药品、批次、追溯码和期初库存。导入前可先预览。"],
-  ruleProduct: ["Every row needs the medicine's GTIN. A new medicine also needs its name.", "每行都要填写商品条码；新药品还要填写药品名称。"],
+  intro: [
+    "Register medicines, batches, packs and opening stock from a workbook (.xlsx, .xls, .ods) or text (.csv, .tsv, .txt). You see a preview before anything is registered.",
+    "从工作簿（.xlsx、.xls、.ods）或文本文件（.csv、.tsv、.txt）导入药品、批次、追溯码和期初库存。导入前可先预览。",
+  ],
+  ruleProduct: [
+    "Every row needs the medicine's GTIN. A new medicine also needs its name.",
+    "每行都要填写商品条码；新药品还要填写药品名称。",
+  ],
   ruleLot: ["A new batch needs its expiry date, such as 2030-05-31.", "新批次要填写有效期至，如 2030-05-31。"],
-  ruleSerial: ["Give each pack with a serial number its own row. For stock without serials, enter a quantity instead.", "有序列号的药品每盒一行；无追溯码的药品不填序列号，填写数量。"],
-  ruleRelations: ["A Chinese packing line's relation file (.xml) registers batches, packs and cases. Register its medicine first.", "也可导入赋码系统的关联关系文件（.xml），登记批次、追溯码和箱码；请先登记该药品。"],
+  ruleSerial: [
+    "Give each pack with a serial number its own row. For stock without serials, enter a quantity instead.",
+    "有序列号的药品每盒一行；无追溯码的药品不填序列号，填写数量。",
+  ],
+  ruleRelations: [
+    "A Chinese packing line's relation file (.xml) registers batches, packs and cases. Register its medicine first.",
+    "也可导入赋码系统的关联关系文件（.xml），登记批次、追溯码和箱码；请先登记该药品。",
+  ],
   template: ["Download the template", "下载模板"],
   templateName: ["import-template.xlsx", "导入模板.xlsx"],
   choose: ["Choose a file", "选择文件"],
@@ -20,7 +32,10 @@ export const MESSAGES = defineMessages({
   readAs: ["Read as", "对应字段"],
   readColumnAs: ["Read {name} as", "{name} 对应的字段"],
   chooseField: ["Choose", "请选择"],
-  chooseColumn: ["To change how a column is read, use “Read as” above.", "如需更改某列的读取方式，请在上方的“对应字段”中选择。"],
+  chooseColumn: [
+    "To change how a column is read, use “Read as” above.",
+    "如需更改某列的读取方式，请在上方的“对应字段”中选择。",
+  ],
   answerAbove: ["Choose above how to read the columns.", "请在上表中选择各列对应的字段。"],
   headingRow: ["Heading row (0 for none)", "表头所在行（无表头填 0）"],
   savedColumns: ["Use a supplier's columns", "使用供应商的列设置"],
@@ -40,8 +55,14 @@ export const MESSAGES = defineMessages({
   new: ["New", "新增"],
   known: ["Already registered", "已登记"],
   refused: ["Skipped", "跳过"],
-  stock: ["{count} pack without serials will be received into the store.|{count} packs without serials will be received into the store.", "{count} 件无追溯码药品将入库至药库。"],
-  refusedRows: ["{count} row has a problem. Correct the file and choose it again, or import the rest.|{count} rows have a problem. Correct the file and choose it again, or import the rest.", "{count} 行有问题。请修改文件后重新选择，或只导入其余各行。"],
+  stock: [
+    "{count} pack without serials will be received into the store.|{count} packs without serials will be received into the store.",
+    "{count} 件无追溯码药品将入库至药库。",
+  ],
+  refusedRows: [
+    "{count} row has a problem. Correct the file and choose it again, or import the rest.|{count} rows have a problem. Correct the file and choose it again, or import the rest.",
+    "{count} 行有问题。请修改文件后重新选择，或只导入其余各行。",
+  ],
   firstProblems: ["Only the first problems are listed.", "仅列出前面部分问题。"],
   nothingNew: ["The list has nothing new to import.", "清单中没有需要导入的新内容。"],
   row: ["Row", "行号"],
@@ -53,11 +74,20 @@ export const MESSAGES = defineMessages({
   submit: ["Import", "确认导入"],
   submitRest: ["Import the rest", "导入其余各行"],
   progress: ["Import progress", "导入进度"],
-  overrideScope: ["The list is imported again with the refused rows. Nothing is registered twice.", "将重新导入本清单（含被拒绝的行），已导入的内容不会重复。"],
-  interrupted: ["The import stopped before its end. Import again to continue: nothing is registered twice.", "导入已中断。再次导入即可继续，已导入的内容不会重复。"],
+  overrideScope: [
+    "The list is imported again with the refused rows. Nothing is registered twice.",
+    "将重新导入本清单（含被拒绝的行），已导入的内容不会重复。",
+  ],
+  interrupted: [
+    "The import stopped before its end. Import again to continue: nothing is registered twice.",
+    "导入已中断。再次导入即可继续，已导入的内容不会重复。",
+  ],
   done: ["Import finished", "导入完成"],
   donePartly: ["Import finished, but some rows were skipped", "导入结束，部分行已跳过"],
-  doneCounts: ["Medicines: {products} · Batches: {lots} · Packs with a serial number: {packs} · Packs without serials: {stock}", "药品 {products} 个 · 批次 {lots} 个 · 追溯码 {packs} 个 · 无追溯码药品 {stock} 件"],
+  doneCounts: [
+    "Medicines: {products} · Batches: {lots} · Packs with a serial number: {packs} · Packs without serials: {stock}",
+    "药品 {products} 个 · 批次 {lots} 个 · 追溯码 {packs} 个 · 无追溯码药品 {stock} 件",
+  ],
 });
 
 /** The fields that a column can hold, by their names in requests. */

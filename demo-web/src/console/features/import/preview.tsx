@@ -14,7 +14,8 @@ const KINDS = ["products", "lots", "packs", "cases"] as const;
 const TONES = { new: "info", known: "neutral", refused: "error" } as const;
 
 /** Returns true if importing would register or receive anything. */
-export const hasNews = (preview: Preview): boolean => KINDS.some((kind) => preview[kind].new > 0) || preview.stock.packs > 0;
+export const hasNews = (preview: Preview): boolean =>
+  KINDS.some((kind) => preview[kind].new > 0) || preview.stock.packs > 0;
 
 /** The totals, problems and rows of a list that is not imported yet. */
 export function ListPreview({ preview }: { preview: Preview }): ReactNode {
@@ -24,26 +25,64 @@ export function ListPreview({ preview }: { preview: Preview }): ReactNode {
   return (
     <Flex vertical gap="middle">
       {!hasNews(preview) && <Alert type="info" showIcon title={t("nothingNew")} />}
-      {refusedRows > 0 && <Alert type="error" showIcon title={t("refusedRows", { count: refusedRows })} description={refused.length < refusedRows ? t("firstProblems") : undefined} />}
+      {refusedRows > 0 && (
+        <Alert
+          type="error"
+          showIcon
+          title={t("refusedRows", { count: refusedRows })}
+          description={refused.length < refusedRows ? t("firstProblems") : undefined}
+        />
+      )}
       <Problems problems={refused} />
-      {notes.map(({ title, detail, next }, index) => <Alert key={index} type="warning" showIcon title={printable(title)} description={printable([detail, consoleAdvice(next, t)].filter(Boolean).join(" "))} />)}
-      <DataTable rows={KINDS.map((kind) => ({ kind, ...preview[kind] })).filter((counts) => counts.kind !== "cases" || counts.new + counts.known > 0)} rowKey={({ kind }) => kind} empty="" hasCard={false} hasFilter={false} columns={[
-        { title: t("kind"), render: ({ kind }) => t(kind) },
-        { title: t("new"), align: "right", value: (counts) => counts.new },
-        { title: t("known"), align: "right", value: ({ known }) => known },
-      ]} />
+      {notes.map(({ title, detail, next }, index) => (
+        <Alert
+          key={index}
+          type="warning"
+          showIcon
+          title={printable(title)}
+          description={printable([detail, consoleAdvice(next, t)].filter(Boolean).join(" "))}
+        />
+      ))}
+      <DataTable
+        rows={KINDS.map((kind) => ({ kind, ...preview[kind] })).filter(
+          (counts) => counts.kind !== "cases" || counts.new + counts.known > 0,
+        )}
+        rowKey={({ kind }) => kind}
+        empty=""
+        hasCard={false}
+        hasFilter={false}
+        columns={[
+          { title: t("kind"), render: ({ kind }) => t(kind) },
+          { title: t("new"), align: "right", value: (counts) => counts.new },
+          { title: t("known"), align: "right", value: ({ known }) => known },
+        ]}
+      />
       {stock.packs > 0 && <Alert type="info" showIcon title={t("stock", { count: stock.packs })} />}
-      <DataTable rows={rows.map((row, key) => ({ ...row, key }))} rowKey={({ key }) => key} empty="" hasCard={false} pageSize={10}
+      <DataTable
+        rows={rows.map((row, key) => ({ ...row, key }))}
+        rowKey={({ key }) => key}
+        empty=""
+        hasCard={false}
+        pageSize={10}
         toolbar={<strong>{rows.length < MAX_ROWS ? t("rows") : t("firstRows", { count: rows.length })}</strong>}
         columns={[
           { title: t("row"), value: ({ row }) => row },
           { title: common("medicine"), value: (row) => localName(row, language) || productCode(row.product) },
           { title: common("batch"), value: ({ lot }) => lot, render: ({ lot }) => <Code>{lot ?? ""}</Code> },
           { title: common("expiry"), value: ({ expiry }) => expiry },
-          { title: common("serial"), value: ({ serial }) => serial, render: ({ serial }) => <Code>{serial ?? ""}</Code> },
+          {
+            title: common("serial"),
+            value: ({ serial }) => serial,
+            render: ({ serial }) => <Code>{serial ?? ""}</Code>,
+          },
           quantities.size > 0 && { title: common("quantity"), align: "right", value: ({ row }) => quantities.get(row) },
-          { title: t("fate"), value: ({ fate }) => t(fate), render: ({ fate }) => <StatusTag tone={TONES[fate]}>{t(fate)}</StatusTag> },
-        ]} />
+          {
+            title: t("fate"),
+            value: ({ fate }) => t(fate),
+            render: ({ fate }) => <StatusTag tone={TONES[fate]}>{t(fate)}</StatusTag>,
+          },
+        ]}
+      />
     </Flex>
   );
 }
@@ -52,15 +91,29 @@ export function ListPreview({ preview }: { preview: Preview }): ReactNode {
 export function Problems({ problems }: { problems: RowProblem[] }): ReactNode {
   const t = useMessages(MESSAGES);
   if (problems.length === 0) return null;
-  const describe = ({ title, detail = "" }: RowProblem): ReactNode => <><strong>{printable(title)}</strong><div>{printable(detail)}</div></>;
+  const describe = ({ title, detail = "" }: RowProblem): ReactNode => (
+    <>
+      <strong>{printable(title)}</strong>
+      <div>{printable(detail)}</div>
+    </>
+  );
   return (
-    <DataTable rows={problems.map((problem, key) => ({ ...problem, key }))} rowKey={({ key }) => key} empty="" hasCard={false} hasFilter={problems.length > 10} pageSize={10} columns={[
-      { title: t("row"), width: 80, value: ({ row }) => row },
-      { title: t("problem"), value: ({ title, detail = "" }) => `${title} ${detail}`, render: describe },
-      { title: t("next"), value: ({ next }) => consoleAdvice(next, t) },
-    ]} />
+    <DataTable
+      rows={problems.map((problem, key) => ({ ...problem, key }))}
+      rowKey={({ key }) => key}
+      empty=""
+      hasCard={false}
+      hasFilter={problems.length > 10}
+      pageSize={10}
+      columns={[
+        { title: t("row"), width: 80, value: ({ row }) => row },
+        { title: t("problem"), value: ({ title, detail = "" }) => `${title} ${detail}`, render: describe },
+        { title: t("next"), value: ({ next }) => consoleAdvice(next, t) },
+      ]}
+    />
   );
 }
 
 /** Replaces the node's advice where it names an option of the command line. */
-const consoleAdvice = (next: string | undefined, t: (key: "chooseColumn") => string): string | undefined => (next?.includes("--column") ? t("chooseColumn") : next);
+const consoleAdvice = (next: string | undefined, t: (key: "chooseColumn") => string): string | undefined =>
+  next?.includes("--column") ? t("chooseColumn") : next;

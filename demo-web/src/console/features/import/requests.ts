@@ -44,23 +44,42 @@ export const MAX_ROWS = 1_000;
 
 /** Asks the node what importing `file` would do. */
 export function loadPreview(file: File, { columns, headingRow, dates, supplier }: Choices): Promise<Preview> {
-  const query = new URLSearchParams({ parts: "true", ask: "true", most: String(MAX_ROWS), columns: columns.join("\n") });
-  for (const [name, value] of Object.entries({ "heading-row": headingRow, dates, supplier })) if (value !== undefined) query.set(name, String(value));
+  const query = new URLSearchParams({
+    parts: "true",
+    ask: "true",
+    most: String(MAX_ROWS),
+    columns: columns.join("\n"),
+  });
+  for (const [name, value] of Object.entries({ "heading-row": headingRow, dates, supplier }))
+    if (value !== undefined) query.set(name, String(value));
   return uploadFile(`/v1/import/preview?${query}`, file);
 }
 
 /** Imports a previewed list part by part, and reports the percentage that is done. */
-export async function importList({ parts, refused }: Preview, onProgress: (percent: number) => void, override?: Override): Promise<ImportResult> {
+export async function importList(
+  { parts, refused }: Preview,
+  onProgress: (percent: number) => void,
+  override?: Override,
+): Promise<ImportResult> {
   const result = { products: 0, lots: 0, packs: 0, stock: 0, cases: 0 };
   const problems = [...refused];
   for (const [index, part] of parts.entries()) {
     onProgress(Math.round((100 * index) / parts.length));
-    const answer = await body(api.POST("/v1/import", { params: { query: { proceed: "true" } }, headers: overrideHeaders(override), body: part }));
+    const answer = await body(
+      api.POST("/v1/import", {
+        params: { query: { proceed: "true" } },
+        headers: overrideHeaders(override),
+        body: part,
+      }),
+    );
     for (const kind of ["products", "lots", "packs"] as const) result[kind] += answer.done[kind];
     result.stock += answer.stock.packs;
     result.cases += answer.cases.new;
     problems.push(...([...answer.refused, ...answer.failed] as RowProblem[]));
   }
   // The node repeats some of the preview's problems.
-  return { ...result, problems: [...new Map(problems.map((problem) => [[problem.row, problem.type].join(), problem])).values()] };
+  return {
+    ...result,
+    problems: [...new Map(problems.map((problem) => [[problem.row, problem.type].join(), problem])).values()],
+  };
 }

@@ -30,11 +30,17 @@ export interface ItemDialogProps {
 }
 
 /** The form's fields, which have the names of the request's parameters. */
-type Values = Partial<Record<"reason" | "consignee" | "site" | "country" | "allowance_minutes" | "note", string | number | null>>;
+type Values = Partial<
+  Record<"reason" | "consignee" | "site" | "country" | "allowance_minutes" | "note", string | number | null>
+>;
 
 /** Names the item that a dialog is about. */
 export function Subject({ name, id }: { name: string; id: string }): ReactNode {
-  return <p><strong>{name}</strong> · <Code>{id}</Code></p>;
+  return (
+    <p>
+      <strong>{name}</strong> · <Code>{id}</Code>
+    </p>
+  );
 }
 
 /** The result of an action. `ledger` is set if it is queued. */
@@ -59,12 +65,26 @@ export function ActionDialog({ allowed, item, code, name, onClose }: ItemDialogP
   const { action } = allowed;
   const [label, effect] = ACTIONS[action];
   const isFinal = FINAL.includes(action);
-  const supplier = item.history.findLast(({ kind, consignee }) => kind === "ship" && consignee?.member === user.member)?.member?.member;
-  const submit = async (values: Values, override?: Override): Promise<void> => announce(await send(allowed, item, code, values, override));
-  const notes = [effect && translate(effect, language), item.sscc && action !== "unpack" && t("wholeCase"), isFinal && t("final")].filter(Boolean).join(" ");
+  const supplier = item.history.findLast(({ kind, consignee }) => kind === "ship" && consignee?.member === user.member)
+    ?.member?.member;
+  const submit = async (values: Values, override?: Override): Promise<void> =>
+    announce(await send(allowed, item, code, values, override));
+  const notes = [
+    effect && translate(effect, language),
+    item.sscc && action !== "unpack" && t("wholeCase"),
+    isFinal && t("final"),
+  ]
+    .filter(Boolean)
+    .join(" ");
   return (
-    <FormDialog<Values> title={translate(label, language)} submitLabel={translate(label, language)} isDangerous={isFinal}
-      initialValues={action === "return" && supplier ? { consignee: supplier } : {}} onSubmit={submit} onClose={onClose}>
+    <FormDialog<Values>
+      title={translate(label, language)}
+      submitLabel={translate(label, language)}
+      isDangerous={isFinal}
+      initialValues={action === "return" && supplier ? { consignee: supplier } : {}}
+      onSubmit={submit}
+      onClose={onClose}
+    >
       <Subject name={name} id={item.serial ?? item.sscc ?? ""} />
       {isFinal ? <Alert className="spaced" type="warning" showIcon title={notes} /> : notes && <p>{notes}</p>}
       <Fields action={action} item={item} />
@@ -73,23 +93,50 @@ export function ActionDialog({ allowed, item, code, name, onClose }: ItemDialogP
 }
 
 function Fields({ action, item }: { action: Schema<"ItemAction">; item: Item }): ReactNode {
-  const [t, words, common, language, user] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES), useMessages(COMMON), useLanguage(), useUser()];
+  const [t, words, common, language, user] = [
+    useMessages(FORM_MESSAGES),
+    useMessages(MESSAGES),
+    useMessages(COMMON),
+    useLanguage(),
+    useUser(),
+  ];
   const reasons = reasonsOf(action).map((text, index) => ({ value: index + 1, label: translate(text, language) }));
-  const isPartner = ({ member, roles }: Schema<"Member">): boolean => member !== user.member && roles.some((role) => role !== "regulator");
+  const isPartner = ({ member, roles }: Schema<"Member">): boolean =>
+    member !== user.member && roles.some((role) => role !== "regulator");
   return (
     <>
       {(action === "ship" || action === "return") && (
-        <Form.Item name="consignee" label={action === "ship" ? words("consignee") : common("supplier")} rules={REQUIRED}><MemberSelect filter={isPartner} /></Form.Item>
+        <Form.Item
+          name="consignee"
+          label={action === "ship" ? words("consignee") : common("supplier")}
+          rules={REQUIRED}
+        >
+          <MemberSelect filter={isPartner} />
+        </Form.Item>
       )}
       {action === "ward-issue" && <WardField />}
       {action === "export" && (
-        <Form.Item name="country" label={t("country")} extra={t("countryHint")} normalize={(text: string) => text.toUpperCase()} rules={[{ required: true, pattern: /^[A-Z]{2}$/, message: t("countryHint") }]}><Input /></Form.Item>
+        <Form.Item
+          name="country"
+          label={t("country")}
+          extra={t("countryHint")}
+          normalize={(text: string) => text.toUpperCase()}
+          rules={[{ required: true, pattern: /^[A-Z]{2}$/, message: t("countryHint") }]}
+        >
+          <Input />
+        </Form.Item>
       )}
       {action === "release" && item.history.some(({ kind }) => kind === "reading") && (
-        <Form.Item name="allowance_minutes" label={t("allowance")} rules={[{ type: "integer", min: 0, max: 65_535 }]}><InputNumber /></Form.Item>
+        <Form.Item name="allowance_minutes" label={t("allowance")} rules={[{ type: "integer", min: 0, max: 65_535 }]}>
+          <InputNumber />
+        </Form.Item>
       )}
       {(action === "release" || action === "unlock") && <ReleaseReasonField />}
-      {reasons.length > 0 && <Form.Item name="reason" label={common("reason")} rules={REQUIRED}><Select options={reasons} /></Form.Item>}
+      {reasons.length > 0 && (
+        <Form.Item name="reason" label={common("reason")} rules={REQUIRED}>
+          <Select options={reasons} />
+        </Form.Item>
+      )}
     </>
   );
 }
@@ -101,17 +148,34 @@ function WardField(): ReactNode {
   return (
     <>
       <Form.Item name="site" label={t("ward")} rules={REQUIRED}>
-        <Select loading={wards.isPending} showSearch={{ optionFilterProp: "label" }} options={wards.data?.map((ward) => ({ value: ward.site, label: locationName(t, ward) })) ?? []} />
+        <Select
+          loading={wards.isPending}
+          showSearch={{ optionFilterProp: "label" }}
+          options={wards.data?.map((ward) => ({ value: ward.site, label: locationName(t, ward) })) ?? []}
+        />
       </Form.Item>
       <ErrorAlert error={wards.error} onRetry={() => void wards.refetch()} />
     </>
   );
 }
 
-async function send({ action, ...parameters }: Schema<"AllowedItemAction">, { sscc }: Item, code: string, values: Values, override: Override | undefined): Promise<ActionResult> {
-  if (action === "unpack") return body(api.POST("/v1/units/unpack", { body: { sscc: sscc ?? "", items: [] } })).then(() => ({}));
-  const query = Object.entries({ ...parameters, ...values }).flatMap(([name, value]) => (value === null || value === undefined ? [] : [[name, String(value)]]));
-  const init = { method: "POST", headers: { "content-type": "application/json", ...overrideHeaders(override) }, body: JSON.stringify([code]) };
+async function send(
+  { action, ...parameters }: Schema<"AllowedItemAction">,
+  { sscc }: Item,
+  code: string,
+  values: Values,
+  override: Override | undefined,
+): Promise<ActionResult> {
+  if (action === "unpack")
+    return body(api.POST("/v1/units/unpack", { body: { sscc: sscc ?? "", items: [] } })).then(() => ({}));
+  const query = Object.entries({ ...parameters, ...values }).flatMap(([name, value]) =>
+    value === null || value === undefined ? [] : [[name, String(value)]],
+  );
+  const init = {
+    method: "POST",
+    headers: { "content-type": "application/json", ...overrideHeaders(override) },
+    body: JSON.stringify([code]),
+  };
   // The node answers with an error if it refuses the only item.
   const response = await request(`/v1/packs/${action}?${new URLSearchParams(query).toString()}`, init);
   return { ...((await response.json()) as Schema<"PacksDone">), isQuarantined: hasQuarantined(response) };

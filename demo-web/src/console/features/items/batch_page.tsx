@@ -17,7 +17,18 @@ import { translate, useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { LeafletButton } from "../leaflets/leaflet_dialog.js";
 import { Subject } from "./action_dialog.js";
-import { batchStates, Facts, GoodsLinks, Heading, ItemLink, itemStates, locationName, RestrictionAlert, Section, StateTags } from "./display.js";
+import {
+  batchStates,
+  Facts,
+  GoodsLinks,
+  Heading,
+  ItemLink,
+  itemStates,
+  locationName,
+  RestrictionAlert,
+  Section,
+  StateTags,
+} from "./display.js";
 import { History } from "./history.js";
 import { reasonsOf, stateOf } from "./labels.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
@@ -30,19 +41,29 @@ export function BatchPage(): ReactNode {
   const [t, form, language] = [useMessages(MESSAGES), useMessages(FORM_MESSAGES), useLanguage()];
   const { product = "", lot = "" } = useParams();
   const [corrected, setCorrected] = useState<Batch>();
-  const query = useQuery({ queryKey: ["batch", product, lot], queryFn: () => body(api.GET("/v1/lots/details", { params: { query: { product, lot } } })), gcTime: 0 });
+  const query = useQuery({
+    queryKey: ["batch", product, lot],
+    queryFn: () => body(api.GET("/v1/lots/details", { params: { query: { product, lot } } })),
+    gcTime: 0,
+  });
   const batch = query.isSuccess ? query.data : undefined;
   const title = t("batchNumber", { lot: printable(lot) });
   const actions = batch && (
     <>
-      {batch.actions.includes("shorten-expiry") && <Button onClick={() => setCorrected(batch)}>{form("correctExpiry")}</Button>}
+      {batch.actions.includes("shorten-expiry") && (
+        <Button onClick={() => setCorrected(batch)}>{form("correctExpiry")}</Button>
+      )}
       <LeafletButton medicine={batch} lot={batch.lot} />
       <GoodsLinks goods={batch} lot={lot} />
     </>
   );
   return (
-    <Page title={title} heading={batch && <Heading title={title} states={batchStates(batch)} />} actions={actions}
-      parent={{ path: paths.medicine(product), label: batch ? medicineName(batch, language) : t("batches") }}>
+    <Page
+      title={title}
+      heading={batch && <Heading title={title} states={batchStates(batch)} />}
+      actions={actions}
+      parent={{ path: paths.medicine(product), label: batch ? medicineName(batch, language) : t("batches") }}
+    >
       <Loaded query={query}>{(loaded) => <Content batch={loaded} />}</Loaded>
       {corrected && <ExpiryDialog batch={corrected} onClose={() => setCorrected(undefined)} />}
     </Page>
@@ -53,18 +74,28 @@ function Content({ batch }: { batch: Batch }): ReactNode {
   const [t, common, language, user] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage(), useUser()];
   const { stock, issuer } = batch;
   const locations = stock?.map(({ ward, is_serialised: isSerialised, packs }, index) => (
-    <div key={index}>{locationName(t, ward)} · {formatNumber(packs)} {!isSerialised && <span className="secondary">{t("counted")}</span>}</div>
+    <div key={index}>
+      {locationName(t, ward)} · {formatNumber(packs)}{" "}
+      {!isSerialised && <span className="secondary">{t("counted")}</span>}
+    </div>
   ));
   return (
     <>
       <RestrictionAlert goods={batch} lot={batch.lot} />
-      <Facts facts={[
-        [common("medicine"), <Link key="medicine" to={paths.medicine(batch.product)}>{medicineName(batch, language)}</Link>],
-        [common("expiry"), batch.expiry],
-        [t("issuer"), issuer ? localName(issuer, language) : t("recorded")],
-        [t("released"), batch.released],
-        [t("onHand"), locations && (locations.length > 0 ? locations : 0)],
-      ]} />
+      <Facts
+        facts={[
+          [
+            common("medicine"),
+            <Link key="medicine" to={paths.medicine(batch.product)}>
+              {medicineName(batch, language)}
+            </Link>,
+          ],
+          [common("expiry"), batch.expiry],
+          [t("issuer"), issuer ? localName(issuer, language) : t("recorded")],
+          [t("released"), batch.released],
+          [t("onHand"), locations && (locations.length > 0 ? locations : 0)],
+        ]}
+      />
       {user.may("get /v1/recalls/impact") && <Holders batch={batch} />}
       {stock?.some(({ is_serialised: isSerialised }) => isSerialised) && <Packs batch={batch} />}
       <History history={batch.history} />
@@ -75,35 +106,70 @@ function Content({ batch }: { batch: Batch }): ReactNode {
 /** The packs of each holder, for the issuer and the regulator. */
 function Holders({ batch: { product, lot } }: { batch: Batch }): ReactNode {
   const [t, language, memberName] = [useMessages(MESSAGES), useLanguage(), useMemberNames()];
-  const query = useQuery({ queryKey: ["batch-holders", product, lot], queryFn: () => body(api.GET("/v1/recalls/impact", { params: { query: { product, lot } } })) });
-  const standings = { held: t("onHand"), "in-transit": translate(stateOf("in-transit")[0], language), dispensed: translate(stateOf("dispensed")[0], language), out: t("writtenOff") };
+  const query = useQuery({
+    queryKey: ["batch-holders", product, lot],
+    queryFn: () => body(api.GET("/v1/recalls/impact", { params: { query: { product, lot } } })),
+  });
+  const standings = {
+    held: t("onHand"),
+    "in-transit": translate(stateOf("in-transit")[0], language),
+    dispensed: translate(stateOf("dispensed")[0], language),
+    out: t("writtenOff"),
+  };
   return (
-    <Loaded query={query}>{({ stock, sees_all: seesAll }) => seesAll && (
-      <Section title={t("holders")}>
-        <DataTable<{ member: number }> rows={[...new Set(stock.map(({ member }) => member))].map((member) => ({ member }))} rowKey={({ member }) => member} empty={t("noHolders")} hasCard={false} hasFilter={false} pageSize={10} columns={[
-          { title: t("organisation"), value: ({ member }) => memberName(member) },
-          ...Object.entries(standings).map(([standing, title]) => ({
-            title, align: "right" as const, value: ({ member }: { member: number }) => stock.find((row) => row.member === member && row.standing === standing)?.packs ?? 0,
-          })),
-        ]} />
-      </Section>
-    )}</Loaded>
+    <Loaded query={query}>
+      {({ stock, sees_all: seesAll }) =>
+        seesAll && (
+          <Section title={t("holders")}>
+            <DataTable<{ member: number }>
+              rows={[...new Set(stock.map(({ member }) => member))].map((member) => ({ member }))}
+              rowKey={({ member }) => member}
+              empty={t("noHolders")}
+              hasCard={false}
+              hasFilter={false}
+              pageSize={10}
+              columns={[
+                { title: t("organisation"), value: ({ member }) => memberName(member) },
+                ...Object.entries(standings).map(([standing, title]) => ({
+                  title,
+                  align: "right" as const,
+                  value: ({ member }: { member: number }) =>
+                    stock.find((row) => row.member === member && row.standing === standing)?.packs ?? 0,
+                })),
+              ]}
+            />
+          </Section>
+        )
+      }
+    </Loaded>
   );
 }
 
 function Packs({ batch }: { batch: Batch }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const { product, lot } = batch;
-  const [query, pagination] = useNodePage(["batch-packs", product, lot], (page) => body(api.GET("/v1/lots/packs", { params: { query: { product, lot, ...page } } })));
+  const [query, pagination] = useNodePage(["batch-packs", product, lot], (page) =>
+    body(api.GET("/v1/lots/packs", { params: { query: { product, lot, ...page } } })),
+  );
   return (
     <Section title={t("packsOnHand")}>
-      <Loaded query={query}>{({ packs }) => (
-        <DataTable rows={packs} rowKey={({ serial }) => serial ?? ""} empty={t("noPacks")} hasCard={false} hasFilter={false} tableProps={{ pagination }} columns={[
-          { title: common("serial"), render: (item) => <ItemLink item={item} /> },
-          { title: common("location"), render: ({ ward }) => locationName(t, ward) },
-          { title: common("status"), render: ({ state }) => <StateTags states={itemStates({ state, batch })} /> },
-        ]} />
-      )}</Loaded>
+      <Loaded query={query}>
+        {({ packs }) => (
+          <DataTable
+            rows={packs}
+            rowKey={({ serial }) => serial ?? ""}
+            empty={t("noPacks")}
+            hasCard={false}
+            hasFilter={false}
+            tableProps={{ pagination }}
+            columns={[
+              { title: common("serial"), render: (item) => <ItemLink item={item} /> },
+              { title: common("location"), render: ({ ward }) => locationName(t, ward) },
+              { title: common("status"), render: ({ state }) => <StateTags states={itemStates({ state, batch })} /> },
+            ]}
+          />
+        )}
+      </Loaded>
     </Section>
   );
 }
@@ -112,17 +178,40 @@ function ExpiryDialog({ batch, onClose }: { batch: Batch; onClose: () => void })
   const [t, common, language] = [useMessages(FORM_MESSAGES), useMessages(COMMON), useLanguage()];
   const { product, lot, actions } = batch;
   const validator = (_: unknown, expiry = ""): Promise<void> => {
-    const problem = expiry === batch.expiry ? "expiryUnchanged" : expiry > batch.expiry && !actions.includes("extend-expiry") ? "earlierOnly" : undefined;
+    const problem =
+      expiry === batch.expiry
+        ? "expiryUnchanged"
+        : expiry > batch.expiry && !actions.includes("extend-expiry")
+          ? "earlierOnly"
+          : undefined;
     return problem ? Promise.reject(new Error(t(problem))) : Promise.resolve();
   };
-  const options = reasonsOf("lot-correct").map((text, index) => ({ value: index + 1, label: translate(text, language) })).filter(({ value }) => CORRECTION_REASONS.includes(value));
-  const submit = (values: { expiry: string; reason: number }): Promise<unknown> => body(api.POST("/v1/lots/correct", { body: { product, lot, ...values } }));
+  const options = reasonsOf("lot-correct")
+    .map((text, index) => ({ value: index + 1, label: translate(text, language) }))
+    .filter(({ value }) => CORRECTION_REASONS.includes(value));
+  const submit = (values: { expiry: string; reason: number }): Promise<unknown> =>
+    body(api.POST("/v1/lots/correct", { body: { product, lot, ...values } }));
   return (
-    <FormDialog title={t("correctExpiry")} success={t("done")} initialValues={{ expiry: batch.expiry }} onSubmit={submit} onClose={onClose}>
+    <FormDialog
+      title={t("correctExpiry")}
+      success={t("done")}
+      initialValues={{ expiry: batch.expiry }}
+      onSubmit={submit}
+      onClose={onClose}
+    >
       <Subject name={medicineName(batch, language)} id={lot} />
       <Alert className="spaced" type="warning" showIcon title={t("expiryEffect")} />
-      <Form.Item name="expiry" label={t("newExpiry")} validateFirst rules={[{ required: true, pattern: /^\d{4}-\d{2}-\d{2}$/, message: t("dateFormat") }, { validator }]}><Input /></Form.Item>
-      <Form.Item name="reason" label={common("reason")} rules={[{ required: true }]}><Select options={options} /></Form.Item>
+      <Form.Item
+        name="expiry"
+        label={t("newExpiry")}
+        validateFirst
+        rules={[{ required: true, pattern: /^\d{4}-\d{2}-\d{2}$/, message: t("dateFormat") }, { validator }]}
+      >
+        <Input />
+      </Form.Item>
+      <Form.Item name="reason" label={common("reason")} rules={[{ required: true }]}>
+        <Select options={options} />
+      </Form.Item>
     </FormDialog>
   );
 }

@@ -34,33 +34,63 @@ export function DispenseDialog({ item, code, name, onClose }: ItemDialogProps): 
     choose(undefined);
     setAnonymous(false);
     const turn = latestScan.current;
-    const outcome = await findByWristband(scan).then((found) => ({ found, error: found ? undefined : new InputError(t("patientNotFound")) }), (error: unknown) => ({ found: undefined, error }));
+    const outcome = await findByWristband(scan).then(
+      (found) => ({ found, error: found ? undefined : new InputError(t("patientNotFound")) }),
+      (error: unknown) => ({ found: undefined, error }),
+    );
     if (turn !== latestScan.current) return;
     playSound(outcome.found ? "success" : "refusal");
     setPatient(outcome.found);
     setScanError(outcome.error);
   };
   const submit = async ({ amount = left }: { amount?: number }): Promise<void> => {
-    if (isAnonymous) return announce(await body(api.POST(amount < left ? "/v1/packs/dispense-partly" : "/v1/packs/dispense", { body: [{ code, amount }] })));
+    if (isAnonymous)
+      return announce(
+        await body(
+          api.POST(amount < left ? "/v1/packs/dispense-partly" : "/v1/packs/dispense", { body: [{ code, amount }] }),
+        ),
+      );
     if (!patient) throw new InputError(t("choosePatient"));
     announce(await body(api.POST("/v1/dispensings", { body: { code, patient: patient.id, amount } })));
   };
   return (
-    <FormDialog<{ amount?: number }> title={label} submitLabel={label} width={720} initialValues={{ amount: left }} onSubmit={submit} onClose={onClose}
-      {...(hasRecords && { onScan: (scan: string) => void takeWristband(scan) })}>
+    <FormDialog<{ amount?: number }>
+      title={label}
+      submitLabel={label}
+      width={720}
+      initialValues={{ amount: left }}
+      onSubmit={submit}
+      onClose={onClose}
+      {...(hasRecords && { onScan: (scan: string) => void takeWristband(scan) })}
+    >
       <Subject name={name} id={item.serial ?? ""} />
       <Flex vertical gap="small" className="spaced">
         <ErrorAlert error={scanError} />
-        {!isAnonymous && (!patient ? <PatientSearch onSelect={choose} /> : (
-          <Flex gap="middle" align="center" wrap>
-            <h2>{patientName(patient)}</h2><Code>{patientNumber(patient)}</Code>{patient.birthDate}
-            <Button size="small" onClick={() => choose(undefined)}>{t("otherPatient")}</Button>
-          </Flex>
-        ))}
-        {hasRecords && !patient && <Checkbox checked={isAnonymous} onChange={({ target }) => (choose(undefined), setAnonymous(target.checked))}>{t("withoutPatient")}</Checkbox>}
+        {!isAnonymous &&
+          (!patient ? (
+            <PatientSearch onSelect={choose} />
+          ) : (
+            <Flex gap="middle" align="center" wrap>
+              <h2>{patientName(patient)}</h2>
+              <Code>{patientNumber(patient)}</Code>
+              {patient.birthDate}
+              <Button size="small" onClick={() => choose(undefined)}>
+                {t("otherPatient")}
+              </Button>
+            </Flex>
+          ))}
+        {hasRecords && !patient && (
+          <Checkbox checked={isAnonymous} onChange={({ target }) => (choose(undefined), setAnonymous(target.checked))}>
+            {t("withoutPatient")}
+          </Checkbox>
+        )}
         {isAnonymous && <span className="secondary">{t("withoutPatientHint")}</span>}
       </Flex>
-      {left > 1 && <Form.Item name="amount" label={t("amount")} rules={[{ required: true, type: "integer", min: 1, max: left }]}><InputNumber /></Form.Item>}
+      {left > 1 && (
+        <Form.Item name="amount" label={t("amount")} rules={[{ required: true, type: "integer", min: 1, max: left }]}>
+          <InputNumber />
+        </Form.Item>
+      )}
     </FormDialog>
   );
 }

@@ -18,27 +18,55 @@ import { MESSAGES } from "./messages.js";
 type Dispensing = Schema<"DispensingRecord">;
 
 async function loadPatientId({ record, record_type: type }: Dispensing): Promise<string> {
-  const { subject, patient } = await readFhir<Partial<Record<"subject" | "patient", { reference: string }>>>(`/fhir/${type}/${record}`);
+  const { subject, patient } = await readFhir<Partial<Record<"subject" | "patient", { reference: string }>>>(
+    `/fhir/${type}/${record}`,
+  );
   return (subject ?? patient)?.reference.split("/").at(-1) ?? "";
 }
 
 /** Lists the dispensings. It reads a patient's record only on request, because each read is logged. */
 export function Dispensings({ code }: { code: string }): ReactNode {
   const [t, common, navigate] = [useMessages(MESSAGES), useMessages(COMMON), useNavigate()];
-  const query = useQuery({ queryKey: ["item-dispensings", code], queryFn: () => body(api.GET("/v1/dispensings", { params: { query: { code } } })), gcTime: 0 });
-  const open = useMutation({ mutationFn: loadPatientId, onSuccess: (id) => navigate(paths.patient(id)), meta: { skipReload: true } });
+  const query = useQuery({
+    queryKey: ["item-dispensings", code],
+    queryFn: () => body(api.GET("/v1/dispensings", { params: { query: { code } } })),
+    gcTime: 0,
+  });
+  const open = useMutation({
+    mutationFn: loadPatientId,
+    onSuccess: (id) => navigate(paths.patient(id)),
+    meta: { skipReload: true },
+  });
   return (
     <Section title={t("dispensings")}>
       <ErrorAlert error={open.error} />
-      <Loaded query={query}>{({ dispensings: rows }) => (
-        <DataTable rows={rows} rowKey={({ id }) => id} empty="" hasCard={false} hasFilter={false} pageSize={10} columns={[
-          { title: common("time"), value: ({ time_ms: time }) => formatTime(time), width: 160 },
-          { title: t("staff"), value: ({ staff }) => staff },
-          { title: common("quantity"), align: "right", value: ({ amount }) => amount },
-          { title: t("returned"), align: "right", value: ({ returned }) => returned },
-          rows.some(({ record }) => record) && { title: common("patient"), render: (row) => row.record && <Button type="link" size="small" onClick={() => open.mutate(row)}>{t("openPatient")}</Button> },
-        ]} />
-      )}</Loaded>
+      <Loaded query={query}>
+        {({ dispensings: rows }) => (
+          <DataTable
+            rows={rows}
+            rowKey={({ id }) => id}
+            empty=""
+            hasCard={false}
+            hasFilter={false}
+            pageSize={10}
+            columns={[
+              { title: common("time"), value: ({ time_ms: time }) => formatTime(time), width: 160 },
+              { title: t("staff"), value: ({ staff }) => staff },
+              { title: common("quantity"), align: "right", value: ({ amount }) => amount },
+              { title: t("returned"), align: "right", value: ({ returned }) => returned },
+              rows.some(({ record }) => record) && {
+                title: common("patient"),
+                render: (row) =>
+                  row.record && (
+                    <Button type="link" size="small" onClick={() => open.mutate(row)}>
+                      {t("openPatient")}
+                    </Button>
+                  ),
+              },
+            ]}
+          />
+        )}
+      </Loaded>
     </Section>
   );
 }

@@ -31,34 +31,70 @@ export function StateTags({ states }: { states: string[] }): ReactNode {
   const others = [...new Set(states)].filter((state) => state !== "active");
   return (others.length > 0 ? others : states.slice(0, 1)).map((state) => {
     const [name, tone] = stateOf(state);
-    return <StatusTag key={state} tone={tone}>{translate(name, language)}</StatusTag>;
+    return (
+      <StatusTag key={state} tone={tone}>
+        {translate(name, language)}
+      </StatusTag>
+    );
   });
 }
 
 /** A page's heading with its states. */
 export function Heading({ title, states }: { title: string; states: string[] }): ReactNode {
-  return <span className="item-heading">{title} <StateTags states={states} /></span>;
+  return (
+    <span className="item-heading">
+      {title} <StateTags states={states} />
+    </span>
+  );
 }
 
 /** A card of labelled values. It leaves out the empty ones. */
 export function Facts({ facts }: { facts: [label: string, value: ReactNode][] }): ReactNode {
   const present = facts.filter(([, value]) => Boolean(value) || value === 0);
-  return <Card size="small"><dl className="item-facts">{present.map(([label, value]) => <div key={label}><dt>{label}</dt><dd>{value}</dd></div>)}</dl></Card>;
+  return (
+    <Card size="small">
+      <dl className="item-facts">
+        {present.map(([label, value]) => (
+          <div key={label}>
+            <dt>{label}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+    </Card>
+  );
 }
 
 /** A card with a heading. */
-export function Section({ title, extra, children }: { title: string; extra?: ReactNode; children: ReactNode }): ReactNode {
-  return <Card size="small" title={<h2>{title}</h2>} extra={extra}>{children}</Card>;
+export function Section({
+  title,
+  extra,
+  children,
+}: {
+  title: string;
+  extra?: ReactNode;
+  children: ReactNode;
+}): ReactNode {
+  return (
+    <Card size="small" title={<h2>{title}</h2>} extra={extra}>
+      {children}
+    </Card>
+  );
 }
 
 /** A serial number or case code that links to the item's page. */
-export function ItemLink({ item: { code, serial, sscc } }: { item: Pick<Schema<"ItemSummary">, "code" | "serial" | "sscc"> }): ReactNode {
+export function ItemLink({
+  item: { code, serial, sscc },
+}: {
+  item: Pick<Schema<"ItemSummary">, "code" | "serial" | "sscc">;
+}): ReactNode {
   const name = <Code>{serial ?? sscc ?? ""}</Code>;
   return code ? <Link to={paths.item(code)}>{name}</Link> : name;
 }
 
 /** Names a ward, or the store. */
-export const locationName = (t: Words, ward: Schema<"Ward"> | null | undefined): string => (ward ? printable(ward.name) || t("unnamedWard") : t("store"));
+export const locationName = (t: Words, ward: Schema<"Ward"> | null | undefined): string =>
+  ward ? printable(ward.name) || t("unnamedWard") : t("store");
 
 /** Formats storage limits. */
 export const limitsText = (t: Words, limits: Schema<"Limits"> | null | undefined): string =>
@@ -75,8 +111,16 @@ export function RestrictionAlert({ goods: { product, state, notice }, lot }: Goo
   if (state === "active" && !notice) return null;
   const [name, tone] = stateOf(notice ? "recalled" : state);
   return (
-    <Alert type={tone === "error" ? "error" : "warning"} showIcon title={t("restricted", { state: translate(name, language) })}
-      action={<LinkButton size="small" to={paths.recall(product, lot)}>{t("openRecall")}</LinkButton>} />
+    <Alert
+      type={tone === "error" ? "error" : "warning"}
+      showIcon
+      title={t("restricted", { state: translate(name, language) })}
+      action={
+        <LinkButton size="small" to={paths.recall(product, lot)}>
+          {t("openRecall")}
+        </LinkButton>
+      }
+    />
   );
 }
 
@@ -87,8 +131,14 @@ export function GoodsLinks({ goods: { product, state, measures, actions }, lot }
   const mayEnterNotice = actions.includes("enter-notice") && state !== "recalled";
   return (
     <>
-      {(mayRecall || mayEnterNotice) && <LinkButton danger to={paths.newRecall(product, lot)}>{t(mayRecall ? "recall" : "enterNotice")}</LinkButton>}
-      {lot === undefined && state === "active" && user.may("post /v1/purchase-orders") && <LinkButton to={paths.newOrder(product)}>{t("order")}</LinkButton>}
+      {(mayRecall || mayEnterNotice) && (
+        <LinkButton danger to={paths.newRecall(product, lot)}>
+          {t(mayRecall ? "recall" : "enterNotice")}
+        </LinkButton>
+      )}
+      {lot === undefined && state === "active" && user.may("post /v1/purchase-orders") && (
+        <LinkButton to={paths.newOrder(product)}>{t("order")}</LinkButton>
+      )}
     </>
   );
 }

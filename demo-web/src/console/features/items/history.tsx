@@ -32,8 +32,14 @@ export interface Step {
 
 /** The text fields of a medicine, each with the key of its label. */
 export const INFO_FIELDS = [
-  ["name_zh", "name_zh"], ["name_en", "name_en"], ["form", "form"], ["strength", "strength"], ["pack_size", "pack_size"],
-  ["holder", "authorisationHolder"], ["approval_number", "approval_number"], ["atc", "atc"],
+  ["name_zh", "name_zh"],
+  ["name_en", "name_en"],
+  ["form", "form"],
+  ["strength", "strength"],
+  ["pack_size", "pack_size"],
+  ["holder", "authorisationHolder"],
+  ["approval_number", "approval_number"],
+  ["atc", "atc"],
 ] as const;
 
 /** Puts a history into words, oldest first. It leaves out the packing and unpacking of other items in the same case. */
@@ -58,8 +64,18 @@ export function useSteps(history: Entry[]): Step[] {
       entry.note && printable(entry.note),
       ...(before && entry.info ? changes(t, before, entry.info) : []),
     ];
-    const actor = entry.member ? localName(entry.member, language) : role ? translate(role, language) : t("otherMember");
-    return { entry, position, name: translate(eventName(entry.kind), language), actor, details: details.filter(Boolean).join(" · ") };
+    const actor = entry.member
+      ? localName(entry.member, language)
+      : role
+        ? translate(role, language)
+        : t("otherMember");
+    return {
+      entry,
+      position,
+      name: translate(eventName(entry.kind), language),
+      actor,
+      details: details.filter(Boolean).join(" · "),
+    };
   };
   return history.map(describe).filter(({ entry }) => !(entry.is_indirect && entry.kind.endsWith("aggregate")));
 }
@@ -67,7 +83,9 @@ export function useSteps(history: Entry[]): Step[] {
 function changes(t: Words, before: Info, after: Info): string[] {
   const fields = INFO_FIELDS.map(([field, label]) => [t(label), before[field], after[field]]);
   const all = [...fields, [t("storage"), limitsText(t, before.limits), limitsText(t, after.limits)]];
-  return all.filter(([, old, now]) => old !== now).map(([label, old, now]) => printable(`${label}: ${old || "–"} → ${now || "–"}`));
+  return all
+    .filter(([, old, now]) => old !== now)
+    .map(([label, old, now]) => printable(`${label}: ${old || "–"} → ${now || "–"}`));
 }
 
 /** A table of events, newest first. */
@@ -76,13 +94,30 @@ export function History({ history }: { history: Entry[] }): ReactNode {
   const steps = useSteps(history).toReversed();
   return (
     <Section title={t("history")}>
-      <DataTable rows={steps} rowKey={({ position }) => position} empty="" hasCard={false} hasFilter={steps.length > PAGE_SIZE} pageSize={PAGE_SIZE} columns={[
-        { title: common("time"), value: ({ entry }) => formatTime(entry.time_ms), width: 160 },
-        { title: t("event"), value: ({ name, entry }) => (entry.is_indirect && entry.kind !== "dissolve" ? `${name} · ${t("withCase")}` : name) },
-        { title: t("organisation"), value: ({ actor }) => actor },
-        { title: t("details"), value: ({ details }) => details },
-        { title: t("blockColumn"), align: "right", value: ({ entry }) => entry.height, render: ({ entry }) => <Link to={paths.block(entry.height)}>{formatNumber(entry.height)}</Link> },
-      ]} />
+      <DataTable
+        rows={steps}
+        rowKey={({ position }) => position}
+        empty=""
+        hasCard={false}
+        hasFilter={steps.length > PAGE_SIZE}
+        pageSize={PAGE_SIZE}
+        columns={[
+          { title: common("time"), value: ({ entry }) => formatTime(entry.time_ms), width: 160 },
+          {
+            title: t("event"),
+            value: ({ name, entry }) =>
+              entry.is_indirect && entry.kind !== "dissolve" ? `${name} · ${t("withCase")}` : name,
+          },
+          { title: t("organisation"), value: ({ actor }) => actor },
+          { title: t("details"), value: ({ details }) => details },
+          {
+            title: t("blockColumn"),
+            align: "right",
+            value: ({ entry }) => entry.height,
+            render: ({ entry }) => <Link to={paths.block(entry.height)}>{formatNumber(entry.height)}</Link>,
+          },
+        ]}
+      />
     </Section>
   );
 }

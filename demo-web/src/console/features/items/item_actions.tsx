@@ -26,21 +26,42 @@ export function ItemActions({ found, name, isCurrent }: { found: Found; name: st
   const actions = isCurrent && item ? item.actions.filter(({ action }) => action !== "dispense-partly") : [];
   const isUnusable = item && itemStates(item).some((state) => ["warning", "error"].includes(stateOf(state)[1]));
   const isProminent = ({ action }: Allowed): boolean =>
-    actions.length <= 3 || (EVERYDAY.includes(action) && !(action === "quarantine" && item?.state === "quarantined")) || Boolean(isUnusable && DISPOSALS.includes(action));
+    actions.length <= 3 ||
+    (EVERYDAY.includes(action) && !(action === "quarantine" && item?.state === "quarantined")) ||
+    Boolean(isUnusable && DISPOSALS.includes(action));
   const label = ({ action }: Allowed): string => translate(ACTIONS[action][0], language);
   const start = (allowed: Allowed): void => setOpen(item && { allowed, item });
-  const others = actions.filter((allowed) => !isProminent(allowed)).map((allowed) => ({ key: allowed.action, label: label(allowed), onClick: () => start(allowed) }));
+  const others = actions
+    .filter((allowed) => !isProminent(allowed))
+    .map((allowed) => ({ key: allowed.action, label: label(allowed), onClick: () => start(allowed) }));
   const serial = item?.serial ?? reading?.serial;
   const close = (): void => setOpen(undefined);
   return (
     <>
       {actions.filter(isProminent).map((allowed, index) => (
-        <Button key={allowed.action} type={index === 0 && PRIMARY.includes(allowed.action) ? "primary" : "default"} danger={allowed.action === "destroy"} onClick={() => start(allowed)}>{label(allowed)}</Button>
+        <Button
+          key={allowed.action}
+          type={index === 0 && PRIMARY.includes(allowed.action) ? "primary" : "default"}
+          danger={allowed.action === "destroy"}
+          onClick={() => start(allowed)}
+        >
+          {label(allowed)}
+        </Button>
       ))}
       {item?.batch && <LeafletButton medicine={item.batch} lot={item.batch.lot} />}
       {serial && user.may("post /v1/alerts") && <Button onClick={() => setOpen("report")}>{t("report")}</Button>}
-      {others.length > 0 && <Dropdown trigger={["click"]} autoFocus menu={{ items: others }}><Button icon={<DownOutlined aria-hidden />} iconPlacement="end">{t("more")}</Button></Dropdown>}
-      {open === "report" ? <ReportDialog code={code} medicine={name} reasons={suspicions(found)} onClose={close} /> : open && <Dialog {...open} code={code} name={name} onClose={close} />}
+      {others.length > 0 && (
+        <Dropdown trigger={["click"]} autoFocus menu={{ items: others }}>
+          <Button icon={<DownOutlined aria-hidden />} iconPlacement="end">
+            {t("more")}
+          </Button>
+        </Dropdown>
+      )}
+      {open === "report" ? (
+        <ReportDialog code={code} medicine={name} reasons={suspicions(found)} onClose={close} />
+      ) : (
+        open && <Dialog {...open} code={code} name={name} onClose={close} />
+      )}
     </>
   );
 }
@@ -53,9 +74,21 @@ function suspicions({ item }: Found): string[] {
 
 function Dialog(props: ItemDialogProps): ReactNode {
   if (props.allowed.action === "dispense") return <DispenseDialog {...props} />;
-  return props.allowed.action === "undo-dispensing" ? <UndoDialog source={{ code: props.code }} medicine={props.name} onClose={props.onClose} /> : <ActionDialog {...props} />;
+  return props.allowed.action === "undo-dispensing" ? (
+    <UndoDialog source={{ code: props.code }} medicine={props.name} onClose={props.onClose} />
+  ) : (
+    <ActionDialog {...props} />
+  );
 }
 
 const PRIMARY: Schema<"ItemAction">[] = ["receive", "dispense", "release", "unlock"];
-const EVERYDAY: Schema<"ItemAction">[] = [...PRIMARY, "undo-dispensing", "ward-issue", "put-away", "unpack", "quarantine", "ship-cancel"];
+const EVERYDAY: Schema<"ItemAction">[] = [
+  ...PRIMARY,
+  "undo-dispensing",
+  "ward-issue",
+  "put-away",
+  "unpack",
+  "quarantine",
+  "ship-cancel",
+];
 const DISPOSALS: Schema<"ItemAction">[] = ["return", "return-outside", "destroy"];

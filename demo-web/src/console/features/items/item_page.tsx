@@ -48,14 +48,28 @@ function Visit({ visit, code, isScanned }: { visit: string; code: string; isScan
     gcTime: 0,
     refetchInterval: ({ state: { data } }) => (data && "item" in data && data.item?.waiting ? POLL_MS : false),
   });
-  if (query.data && "path" in query.data) return <Navigate replace to={query.data.path} state={{ query: query.data.query }} />;
+  if (query.data && "path" in query.data)
+    return <Navigate replace to={query.data.path} state={{ query: query.data.query }} />;
   const found = query.data;
   const { item, reading } = (query.isSuccess && found) || {};
   const title = item?.batch ? medicineName(item.batch, language) : t((item?.sscc ?? reading?.sscc) ? "case" : "pack");
-  const parent = item?.batch && { path: paths.batch(item.batch.product, item.batch.lot), label: t("batchNumber", { lot: item.batch.lot }) };
-  const heading = item && <Heading title={title} states={item.waiting || item.mismatch ? itemStates(item).filter((state) => state !== "active") : itemStates(item)} />;
+  const parent = item?.batch && {
+    path: paths.batch(item.batch.product, item.batch.lot),
+    label: t("batchNumber", { lot: item.batch.lot }),
+  };
+  const heading = item && (
+    <Heading
+      title={title}
+      states={item.waiting || item.mismatch ? itemStates(item).filter((state) => state !== "active") : itemStates(item)}
+    />
+  );
   return (
-    <Page title={title} heading={heading} {...(parent && { parent })} actions={found && <ItemActions found={found} name={title} isCurrent={query.isSuccess} />}>
+    <Page
+      title={title}
+      heading={heading}
+      {...(parent && { parent })}
+      actions={found && <ItemActions found={found} name={title} isCurrent={query.isSuccess} />}
+    >
       <Loaded query={query}>{() => found && <Content visit={visit} found={found} isScanned={isScanned} />}</Loaded>
     </Page>
   );
@@ -64,19 +78,33 @@ function Visit({ visit, code, isScanned }: { visit: string; code: string; isScan
 function Content({ visit, found, isScanned }: { visit: string; found: Found; isScanned: boolean }): ReactNode {
   const [t, user] = [useMessages(MESSAGES), useUser()];
   const { item, provable, purpose } = found;
-  const proof = useQuery({ queryKey: ["item-proof", visit, provable, item?.history.length], queryFn: provable ? () => prove(provable, purpose) : skipToken, gcTime: 0 });
+  const proof = useQuery({
+    queryKey: ["item-proof", visit, provable, item?.history.length],
+    queryFn: provable ? () => prove(provable, purpose) : skipToken,
+    gcTime: 0,
+  });
   return (
     <>
       <VerdictAlert found={found} proof={proof} isScanned={isScanned} />
-      {user.may("get /v1/alerts") && item?.serial && item.batch && <OpenAlerts product={item.batch.product} serial={item.serial} />}
-      {!item ? <Printed found={found} /> : (
+      {user.may("get /v1/alerts") && item?.serial && item.batch && (
+        <OpenAlerts product={item.batch.product} serial={item.serial} />
+      )}
+      {!item ? (
+        <Printed found={found} />
+      ) : (
         <>
           <ItemFacts item={item} />
           {item.actions.length === 0 && !item.waiting && <span className="secondary">{t("noActions")}</span>}
           <Journey item={item} proof={proof} />
-          {user.may("get /v1/readings") && (item.contents?.batches ?? [item.batch]).some((batch) => batch?.info?.limits) && <Temperature code={found.code} />}
+          {user.may("get /v1/readings") &&
+            (item.contents?.batches ?? [item.batch]).some((batch) => batch?.info?.limits) && (
+              <Temperature code={found.code} />
+            )}
           {item.contents && <Contents contents={item.contents} />}
-          {user.may("get /v1/dispensings") && item.history.some(({ kind, member }) => kind.startsWith("dispense") && member?.member === user.member) && <Dispensings code={found.code} />}
+          {user.may("get /v1/dispensings") &&
+            item.history.some(({ kind, member }) => kind.startsWith("dispense") && member?.member === user.member) && (
+              <Dispensings code={found.code} />
+            )}
           <History history={item.history} />
         </>
       )}
@@ -92,29 +120,53 @@ function Printed({ found: { reading, refusal, hasNotice } }: { found: Found }): 
   const isOutside = refusal?.told.code === "rules.product.absent" && !hasNotice && user.may("post /v1/goods-in");
   return (
     <>
-      <Facts facts={[[t("productCode"), code(productCode(reading.products[0] ?? ""))], [common("serial"), code(reading.serial)], [common("batch"), code(reading.lot)], [t("sscc"), code(reading.sscc)]]} />
-      {isOutside && <div><LinkButton to="/receive">{t("receiveOutside")}</LinkButton></div>}
+      <Facts
+        facts={[
+          [t("productCode"), code(productCode(reading.products[0] ?? ""))],
+          [common("serial"), code(reading.serial)],
+          [common("batch"), code(reading.lot)],
+          [t("sscc"), code(reading.sscc)],
+        ]}
+      />
+      {isOutside && (
+        <div>
+          <LinkButton to="/receive">{t("receiveOutside")}</LinkButton>
+        </div>
+      )}
     </>
   );
 }
 
 function ItemFacts({ item }: { item: Item }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
-  const { batch, holder, inside: [sscc] } = item;
+  const {
+    batch,
+    holder,
+    inside: [sscc],
+  } = item;
   const holderLabel = item.state === "in-transit" ? "consignee" : GONE.includes(item.state) ? "lastHolder" : "holder";
   return (
-    <Facts facts={[
-      [t(item.sscc?.[1] === "2" ? "internalCase" : "sscc"), item.sscc && <Code>{item.sscc}</Code>],
-      [common("serial"), item.serial && <Code>{item.serial}</Code>],
-      [common("batch"), batch && <BatchLink product={batch.product} lot={batch.lot} />],
-      [common("expiry"), batch?.expiry],
-      [t("productCode"), batch && <Link to={paths.medicine(batch.product)}><Code>{productCode(batch.product)}</Code></Link>],
-      [t("unitsLeft"), item.units_left],
-      [t(holderLabel), holder ? localName(holder, language) : t("otherMember")],
-      [common("location"), item.is_on_hand && locationName(t, item.ward)],
-      [t("inside"), sscc && <ItemLink item={{ sscc, code: `]C100${sscc}` }} />],
-      [t("storage"), limitsText(t, batch?.info?.limits)],
-    ]} />
+    <Facts
+      facts={[
+        [t(item.sscc?.[1] === "2" ? "internalCase" : "sscc"), item.sscc && <Code>{item.sscc}</Code>],
+        [common("serial"), item.serial && <Code>{item.serial}</Code>],
+        [common("batch"), batch && <BatchLink product={batch.product} lot={batch.lot} />],
+        [common("expiry"), batch?.expiry],
+        [
+          t("productCode"),
+          batch && (
+            <Link to={paths.medicine(batch.product)}>
+              <Code>{productCode(batch.product)}</Code>
+            </Link>
+          ),
+        ],
+        [t("unitsLeft"), item.units_left],
+        [t(holderLabel), holder ? localName(holder, language) : t("otherMember")],
+        [common("location"), item.is_on_hand && locationName(t, item.ward)],
+        [t("inside"), sscc && <ItemLink item={{ sscc, code: `]C100${sscc}` }} />],
+        [t("storage"), limitsText(t, batch?.info?.limits)],
+      ]}
+    />
   );
 }
 
@@ -125,7 +177,11 @@ function Temperature({ code }: { code: string }): ReactNode {
   const title = minutes && limits ? t("excursion", { minutes, allowed: limits.cumulative_minutes }) : t("temperature");
   return (
     <Section title={title} extra={<Link to={paths.temperature(code)}>{t("temperatures")}</Link>}>
-      <Loaded query={query}>{(series) => (series.readings.length > 0 ? <Curve series={series} /> : <span className="secondary">{t("noReadings")}</span>)}</Loaded>
+      <Loaded query={query}>
+        {(series) =>
+          series.readings.length > 0 ? <Curve series={series} /> : <span className="secondary">{t("noReadings")}</span>
+        }
+      </Loaded>
     </Section>
   );
 }
@@ -135,19 +191,44 @@ function Contents({ contents: { batches, items, total } }: { contents: Schema<"U
   return (
     <Section title={t("contents")}>
       <Flex vertical gap="middle">
-        <DataTable rows={batches} rowKey={({ product, lot }) => `${product} ${lot}`} empty={t("empty")} hasCard={false} hasFilter={false} columns={[
-          { title: common("medicine"), value: (batch) => medicineName(batch, language) },
-          { title: common("batch"), value: ({ lot }) => lot, render: ({ product, lot }) => <BatchLink product={product} lot={lot} /> },
-          { title: common("expiry"), value: ({ expiry }) => expiry },
-          { title: common("status"), render: (batch) => <StateTags states={itemStates({ state: batch.state, batch })} /> },
-          { title: t("packs"), align: "right", value: ({ packs }) => packs },
-        ]} />
-        <DataTable rows={items} rowKey={({ product, serial, sscc }) => sscc ?? `${product} ${serial}`} empty={t("empty")} hasCard={false} pageSize={10}
-          toolbar={total > items.length && t("firstOnly", { shown: items.length, total })} columns={[
-            { title: common("serial"), value: ({ serial, sscc }) => serial ?? sscc, render: (item) => <ItemLink item={item} /> },
+        <DataTable
+          rows={batches}
+          rowKey={({ product, lot }) => `${product} ${lot}`}
+          empty={t("empty")}
+          hasCard={false}
+          hasFilter={false}
+          columns={[
+            { title: common("medicine"), value: (batch) => medicineName(batch, language) },
+            {
+              title: common("batch"),
+              value: ({ lot }) => lot,
+              render: ({ product, lot }) => <BatchLink product={product} lot={lot} />,
+            },
+            { title: common("expiry"), value: ({ expiry }) => expiry },
+            {
+              title: common("status"),
+              render: (batch) => <StateTags states={itemStates({ state: batch.state, batch })} />,
+            },
+            { title: t("packs"), align: "right", value: ({ packs }) => packs },
+          ]}
+        />
+        <DataTable
+          rows={items}
+          rowKey={({ product, serial, sscc }) => sscc ?? `${product} ${serial}`}
+          empty={t("empty")}
+          hasCard={false}
+          pageSize={10}
+          toolbar={total > items.length && t("firstOnly", { shown: items.length, total })}
+          columns={[
+            {
+              title: common("serial"),
+              value: ({ serial, sscc }) => serial ?? sscc,
+              render: (item) => <ItemLink item={item} />,
+            },
             { title: common("medicine"), value: ({ batch }) => (batch ? medicineName(batch, language) : t("case")) },
             { title: common("status"), render: (item) => <StateTags states={itemStates(item)} /> },
-          ]} />
+          ]}
+        />
       </Flex>
     </Section>
   );

@@ -1,4 +1,14 @@
-import { BarcodeOutlined, CheckOutlined, ExclamationOutlined, HomeOutlined, InboxOutlined, SafetyCertificateFilled, SwapOutlined, TruckOutlined, UserOutlined } from "@ant-design/icons";
+import {
+  BarcodeOutlined,
+  CheckOutlined,
+  ExclamationOutlined,
+  HomeOutlined,
+  InboxOutlined,
+  SafetyCertificateFilled,
+  SwapOutlined,
+  TruckOutlined,
+  UserOutlined,
+} from "@ant-design/icons";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { Alert, Button } from "antd";
 import type { ReactNode } from "react";
@@ -22,13 +32,29 @@ export function Journey({ item, proof }: { item: Item; proof: UseQueryResult<Pro
   const { timeline, bundle, verdict } = proof.isSuccess ? proof.data : {};
   const isProved = Boolean(timeline && isSameHistory(timeline, item.history));
   const height = Number(verdict?.axes.height);
-  const save = (): void => download(`${(item.serial ?? item.sscc ?? "").replace(/\W/g, "_")}.mpbundle`, "application/vnd.medproof.bundle", new Uint8Array(bundle ?? []));
+  const save = (): void =>
+    download(
+      `${(item.serial ?? item.sscc ?? "").replace(/\W/g, "_")}.mpbundle`,
+      "application/vnd.medproof.bundle",
+      new Uint8Array(bundle ?? []),
+    );
   return (
-    <Section title={t("journey")} extra={isProved && <Button size="small" onClick={save}>{t("saveProof")}</Button>}>
+    <Section
+      title={t("journey")}
+      extra={
+        isProved && (
+          <Button size="small" onClick={save}>
+            {t("saveProof")}
+          </Button>
+        )
+      }
+    >
       <ol className={isProved ? "journey" : "journey journey-unproved"}>
         {stops.map(({ step: { entry, position, name, actor, details }, count }) => (
           <li key={position} className={`journey-${TONES[entry.kind] ?? "normal"}`}>
-            <span className="stop" aria-hidden>{TONES[entry.kind] ? <ExclamationOutlined /> : (ICONS[entry.kind] ?? <SwapOutlined />)}</span>
+            <span className="stop" aria-hidden>
+              {TONES[entry.kind] ? <ExclamationOutlined /> : (ICONS[entry.kind] ?? <SwapOutlined />)}
+            </span>
             <strong>{name}</strong>
             <span className="secondary">{actor}</span>
             <span className="secondary">{count > 1 ? t("times", { count }) : details}</span>
@@ -38,14 +64,27 @@ export function Journey({ item, proof }: { item: Item; proof: UseQueryResult<Pro
       </ol>
       {isProved && (
         <div>
-          <span className="item-proved"><SafetyCertificateFilled aria-hidden /> {t("proved")} · <Link to={paths.block(height)}>{t("block", { height: formatNumber(height) })}</Link></span>
+          <span className="item-proved">
+            <SafetyCertificateFilled aria-hidden /> {t("proved")} ·{" "}
+            <Link to={paths.block(height)}>{t("block", { height: formatNumber(height) })}</Link>
+          </span>
           <div className="secondary">{t("provedScope")}</div>
         </div>
       )}
-      {!isProved && (proof.isFetching ? <div role="status" aria-busy className="secondary">{t("proving")}</div> : (
-        <Alert type={timeline ? "error" : "warning"} showIcon title={t(timeline ? "differs" : "unproved")} description={t("unprovedDetail")}
-          action={<Button onClick={() => void queryClient.invalidateQueries()}>{common("retry")}</Button>} />
-      ))}
+      {!isProved &&
+        (proof.isFetching ? (
+          <div role="status" aria-busy className="secondary">
+            {t("proving")}
+          </div>
+        ) : (
+          <Alert
+            type={timeline ? "error" : "warning"}
+            showIcon
+            title={t(timeline ? "differs" : "unproved")}
+            description={t("unprovedDetail")}
+            action={<Button onClick={() => void queryClient.invalidateQueries()}>{common("retry")}</Button>}
+          />
+        ))}
     </Section>
   );
 }
@@ -55,7 +94,8 @@ function merge(steps: Step[]): { step: Step; count: number }[] {
   const stops: { step: Step; count: number }[] = [];
   for (const step of steps) {
     const last = stops.at(-1);
-    if (last?.step.name === step.name && last.step.actor === step.actor) Object.assign(last, { step, count: last.count + 1 });
+    if (last?.step.name === step.name && last.step.actor === step.actor)
+      Object.assign(last, { step, count: last.count + 1 });
     else stops.push({ step, count: 1 });
   }
   return stops;
@@ -76,4 +116,10 @@ const ICONS: Record<string, ReactNode> = {
   "dispense-partly": <UserOutlined />,
 };
 
-const TONES: Record<string, "warning" | "error"> = { lock: "warning", quarantine: "warning", reading: "error", stolen: "error", destroy: "error" };
+const TONES: Record<string, "warning" | "error"> = {
+  lock: "warning",
+  quarantine: "warning",
+  reading: "error",
+  stolen: "error",
+  destroy: "error",
+};

@@ -69,12 +69,42 @@ const EVENTS: Record<string, Text> = {
 };
 
 /** Names an event. Restrictions have the same name for a pack, a batch and a medicine. */
-export const eventName = (kind: string): Text => EVENTS[kind] ?? EVENTS[kind.replace(/^(lot|product)-/, "")] ?? ["Other event", "其他事件"];
+export const eventName = (kind: string): Text =>
+  EVENTS[kind] ?? EVENTS[kind.replace(/^(lot|product)-/, "")] ?? ["Other event", "其他事件"];
 
-const PACK_HOLD_REASONS: Text[] = [["Quality concern", "质量问题"], ["Suspected falsification", "疑似伪造"], ["Damaged", "破损"], ["Problem with the documents", "票据问题"], ["Recall expected", "预计召回"], ["Temperature", "温度异常"], ["Inspection", "待检"]];
-const RETURN_REASONS: Text[] = [["Wrong goods", "错发"], ["Recall", "召回"], ["Expired", "过期"], ["Damaged", "破损"], ["Surplus", "积压"], ["Quality concern", "质量问题"]];
-const DESTROY_REASONS: Text[] = [["Expired", "过期"], ["Damaged", "破损"], ["Recalled", "召回"], ["Returned by a patient", "患者退回"], ["Kept too warm or too cold", "超温"], ["Ordered by an authority", "监管部门责令"]];
-const BATCH_REASONS: Text[] = [["Quality concern", "质量问题"], ["Inspection", "检查"], ["Suspected falsification", "疑似伪造"], ["Problem with the documents", "票据问题"], ["Concern resolved", "问题已排除"], ["Entered by mistake", "录入错误"]];
+const PACK_HOLD_REASONS: Text[] = [
+  ["Quality concern", "质量问题"],
+  ["Suspected falsification", "疑似伪造"],
+  ["Damaged", "破损"],
+  ["Problem with the documents", "票据问题"],
+  ["Recall expected", "预计召回"],
+  ["Temperature", "温度异常"],
+  ["Inspection", "待检"],
+];
+const RETURN_REASONS: Text[] = [
+  ["Wrong goods", "错发"],
+  ["Recall", "召回"],
+  ["Expired", "过期"],
+  ["Damaged", "破损"],
+  ["Surplus", "积压"],
+  ["Quality concern", "质量问题"],
+];
+const DESTROY_REASONS: Text[] = [
+  ["Expired", "过期"],
+  ["Damaged", "破损"],
+  ["Recalled", "召回"],
+  ["Returned by a patient", "患者退回"],
+  ["Kept too warm or too cold", "超温"],
+  ["Ordered by an authority", "监管部门责令"],
+];
+const BATCH_REASONS: Text[] = [
+  ["Quality concern", "质量问题"],
+  ["Inspection", "检查"],
+  ["Suspected falsification", "疑似伪造"],
+  ["Problem with the documents", "票据问题"],
+  ["Concern resolved", "问题已排除"],
+  ["Entered by mistake", "录入错误"],
+];
 
 /** Returns the reasons that an event can state. The ledger numbers them from 1. */
 export function reasonsOf(kind: string): Text[] {
@@ -86,25 +116,73 @@ export function reasonsOf(kind: string): Text[] {
 
 /** Each action's button, and a sentence about its effect. */
 export const ACTIONS: Record<Schema<"ItemAction">, [label: Text, effect?: Text]> = {
-  receive: [["Receive", "确认收货"], ["It joins your stock. To compare a delivery with its order, use Receiving in the menu.", "药品将计入本单位库存。如需与订单核对，请使用菜单中的“入库验收”。"]],
+  receive: [
+    ["Receive", "确认收货"],
+    [
+      "It joins your stock. To compare a delivery with its order, use Receiving in the menu.",
+      "药品将计入本单位库存。如需与订单核对，请使用菜单中的“入库验收”。",
+    ],
+  ],
   dispense: [["Dispense", "发药"]],
   "dispense-partly": [["Dispense", "发药"]],
   "undo-dispensing": [["Undo dispensing", "撤销发药"]],
-  release: [["Release", "解除隔离"], ["Release it only after you have found it fit for use.", "请在确认质量合格后再解除隔离。"]],
-  unlock: [["Unlock", "解锁"], ["Your lock is lifted. Other holds stay.", "将解除本单位的锁定，其他限制保持不变。"]],
+  release: [
+    ["Release", "解除隔离"],
+    ["Release it only after you have found it fit for use.", "请在确认质量合格后再解除隔离。"],
+  ],
+  unlock: [
+    ["Unlock", "解锁"],
+    ["Your lock is lifted. Other holds stay.", "将解除本单位的锁定，其他限制保持不变。"],
+  ],
   "ward-issue": [["Issue to a ward", "发往病区"]],
   "put-away": [["Move to the store", "退回药库"]],
-  unpack: [["Unpack", "拆箱"], ["Its contents become loose stock, and the case code no longer stands for them.", "箱内药品将转为散件库存，箱码不再代表这些药品。"]],
-  quarantine: [["Quarantine", "隔离"], ["Nobody can dispense it until quality assurance releases it.", "质量管理员解除隔离之前，不得发药。"]],
-  lock: [["Lock", "锁定"], ["Nobody can dispense, ship or return it until it is unlocked.", "解锁之前，不得发药、发货或退货。"]],
+  unpack: [
+    ["Unpack", "拆箱"],
+    [
+      "Its contents become loose stock, and the case code no longer stands for them.",
+      "箱内药品将转为散件库存，箱码不再代表这些药品。",
+    ],
+  ],
+  quarantine: [
+    ["Quarantine", "隔离"],
+    ["Nobody can dispense it until quality assurance releases it.", "质量管理员解除隔离之前，不得发药。"],
+  ],
+  lock: [
+    ["Lock", "锁定"],
+    ["Nobody can dispense, ship or return it until it is unlocked.", "解锁之前，不得发药、发货或退货。"],
+  ],
   ship: [["Ship", "发货"]],
-  "ship-cancel": [["Cancel the shipment", "取消发货"], ["It returns to your stock.", "药品将退回本单位库存。"]],
+  "ship-cancel": [
+    ["Cancel the shipment", "取消发货"],
+    ["It returns to your stock.", "药品将退回本单位库存。"],
+  ],
   return: [["Return to supplier", "退货"]],
-  "return-outside": [["Return to an outside supplier", "退回非成员供应商"], ["It leaves your stock and the ledger.", "药品将从本单位库存和账本中移出。"]],
-  sample: [["Take as a sample", "抽样"], ["It can no longer be dispensed.", "抽样后不得再发药。"]],
-  export: [["Export", "出口"], ["It leaves this market.", "药品将退出本市场流通。"]],
-  undo: [["Undo the last step", "撤销上一步"], ["It returns to the stock.", "药品将恢复为库存。"]],
-  "take-back": [["Cancel the registration", "注销登记"], ["Use this only for a serial number that was registered by mistake.", "仅用于误登记的序列号。"]],
-  stolen: [["Report stolen", "报告失窃"], ["Every later scan warns that it was stolen.", "此后任何人扫码都会看到失窃警示。"]],
-  destroy: [["Destroy", "销毁"], ["The ledger records it as destroyed.", "账本将记录该药品已销毁。"]],
+  "return-outside": [
+    ["Return to an outside supplier", "退回非成员供应商"],
+    ["It leaves your stock and the ledger.", "药品将从本单位库存和账本中移出。"],
+  ],
+  sample: [
+    ["Take as a sample", "抽样"],
+    ["It can no longer be dispensed.", "抽样后不得再发药。"],
+  ],
+  export: [
+    ["Export", "出口"],
+    ["It leaves this market.", "药品将退出本市场流通。"],
+  ],
+  undo: [
+    ["Undo the last step", "撤销上一步"],
+    ["It returns to the stock.", "药品将恢复为库存。"],
+  ],
+  "take-back": [
+    ["Cancel the registration", "注销登记"],
+    ["Use this only for a serial number that was registered by mistake.", "仅用于误登记的序列号。"],
+  ],
+  stolen: [
+    ["Report stolen", "报告失窃"],
+    ["Every later scan warns that it was stolen.", "此后任何人扫码都会看到失窃警示。"],
+  ],
+  destroy: [
+    ["Destroy", "销毁"],
+    ["The ledger records it as destroyed.", "账本将记录该药品已销毁。"],
+  ],
 };

@@ -34,7 +34,11 @@ export async function lookUp(input: string, user: User, isScanned: boolean): Pro
   const code = await normaliseCode(input);
   const { readings } = await parseCode(code);
   const reading = readings.length === 1 ? readings[0] : undefined;
-  const found = await (reading && !reading.serial && !reading.sscc ? findGoods(reading) : body(api.GET("/v1/items", { params: { query: { code } } }))).catch(keepRefusal);
+  const found = await (
+    reading && !reading.serial && !reading.sscc
+      ? findGoods(reading)
+      : body(api.GET("/v1/items", { params: { query: { code } } }))
+  ).catch(keepRefusal);
   if ("path" in found) return found;
   if (found instanceof Refusal && (await isSearchText(input, readings))) return { path: "/search", query: input };
   const [item, refusal] = found instanceof Refusal ? [undefined, found] : [found, undefined];
@@ -43,7 +47,15 @@ export async function lookUp(input: string, user: User, isScanned: boolean): Pro
   const purpose = user.may("post /v1/packs/dispense") && !isCase ? "dispenser" : "receiver";
   const isChecked = readings.length > 0 && (isScanned || !item) && user.may("post /v1/packs/verify");
   const hasNotice = (isChecked && (await check(code, purpose, isScanned))) || Boolean(item?.batch?.notice);
-  return { code, provable: reading && !item?.sscc ? code : (item?.code ?? undefined), reading, purpose, item, refusal, hasNotice };
+  return {
+    code,
+    provable: reading && !item?.sscc ? code : (item?.code ?? undefined),
+    reading,
+    purpose,
+    item,
+    refusal,
+    hasNotice,
+  };
 }
 
 /** Returns true if an unknown code is more likely a serial, batch or telephone number that reads as a code by chance. */
@@ -55,13 +67,20 @@ async function isSearchText(text: string, readings: Reading[]): Promise<boolean>
 }
 
 async function findGoods({ products: [product = ""], lot }: Reading): Promise<Elsewhere> {
-  if (lot === null) return { path: paths.medicine((await body(api.GET("/v1/medicines/details", { params: { query: { product } } }))).product) };
-  return { path: paths.batch((await body(api.GET("/v1/lots/details", { params: { query: { product, lot } } }))).product, lot) };
+  if (lot === null)
+    return {
+      path: paths.medicine((await body(api.GET("/v1/medicines/details", { params: { query: { product } } }))).product),
+    };
+  return {
+    path: paths.batch((await body(api.GET("/v1/lots/details", { params: { query: { product, lot } } }))).product, lot),
+  };
 }
 
 /** Has the node check a code, and returns true if a recall notice covers it. */
 async function check(code: string, purpose: Purpose, isScanned: boolean): Promise<boolean> {
-  const { verdicts } = await body(api.POST("/v1/packs/verify", { params: { query: { purpose, lookup: String(!isScanned) } }, body: [code] }));
+  const { verdicts } = await body(
+    api.POST("/v1/packs/verify", { params: { query: { purpose, lookup: String(!isScanned) } }, body: [code] }),
+  );
   return verdicts.some((verdict) => "recall_notice" in verdict);
 }
 

@@ -16,7 +16,16 @@ import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { LeafletButton } from "../leaflets/leaflet_dialog.js";
 import { LeafletList } from "../leaflets/leaflet_list.js";
-import { batchStates, Facts, GoodsLinks, Heading, limitsText, RestrictionAlert, Section, StateTags } from "./display.js";
+import {
+  batchStates,
+  Facts,
+  GoodsLinks,
+  Heading,
+  limitsText,
+  RestrictionAlert,
+  Section,
+  StateTags,
+} from "./display.js";
 import { History, INFO_FIELDS } from "./history.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
 import { useNodePage } from "./paging.js";
@@ -29,19 +38,34 @@ export function MedicinePage(): ReactNode {
   const [t, form, language] = [useMessages(MESSAGES), useMessages(FORM_MESSAGES), useLanguage()];
   const { product = "" } = useParams();
   const [edit, setEdit] = useState<Edit>();
-  const query = useQuery({ queryKey: ["medicine", product], queryFn: () => body(api.GET("/v1/medicines/details", { params: { query: { product } } })), gcTime: 0 });
+  const query = useQuery({
+    queryKey: ["medicine", product],
+    queryFn: () => body(api.GET("/v1/medicines/details", { params: { query: { product } } })),
+    gcTime: 0,
+  });
   const medicine = query.isSuccess ? query.data : undefined;
   const title = medicine ? medicineName(medicine, language) : printable(productCode(product));
   const actions = medicine && (
     <>
-      {medicine.actions.includes("take-over") && <Button type="primary" onClick={() => setEdit({ medicine, isTakeOver: true })}>{form("takeOver")}</Button>}
-      {medicine.actions.includes("change") && <Button onClick={() => setEdit({ medicine, isTakeOver: false })}>{form("change")}</Button>}
+      {medicine.actions.includes("take-over") && (
+        <Button type="primary" onClick={() => setEdit({ medicine, isTakeOver: true })}>
+          {form("takeOver")}
+        </Button>
+      )}
+      {medicine.actions.includes("change") && (
+        <Button onClick={() => setEdit({ medicine, isTakeOver: false })}>{form("change")}</Button>
+      )}
       <LeafletButton medicine={medicine} />
       <GoodsLinks goods={medicine} />
     </>
   );
   return (
-    <Page title={title} heading={medicine && <Heading title={title} states={[medicine.notice ? "recalled" : medicine.state]} />} parent={{ path: "/medicines", label: t("medicines") }} actions={actions}>
+    <Page
+      title={title}
+      heading={medicine && <Heading title={title} states={[medicine.notice ? "recalled" : medicine.state]} />}
+      parent={{ path: "/medicines", label: t("medicines") }}
+      actions={actions}
+    >
       <Loaded query={query}>{(loaded) => <Content medicine={loaded} />}</Loaded>
       {edit && <DetailsDialog {...edit} onClose={() => setEdit(undefined)} />}
     </Page>
@@ -54,14 +78,16 @@ function Content({ medicine }: { medicine: Medicine }): ReactNode {
   return (
     <>
       <RestrictionAlert goods={medicine} />
-      <Facts facts={[
-        [t("productCode"), <Code key="code">{productCode(product)}</Code>],
-        ...INFO_FIELDS.map(([field, label]): [string, string] => [t(label), printable(info?.[field] ?? "")]),
-        [t("aliases"), aliases.length > 0 && <Code>{aliases.map(productCode).join(", ")}</Code>],
-        [t("storage"), limitsText(t, info?.limits)],
-        [t("owner"), owner ? localName(owner, language) : t("recorded")],
-        [t("onHand"), typeof onHand === "number" && formatNumber(onHand)],
-      ]} />
+      <Facts
+        facts={[
+          [t("productCode"), <Code key="code">{productCode(product)}</Code>],
+          ...INFO_FIELDS.map(([field, label]): [string, string] => [t(label), printable(info?.[field] ?? "")]),
+          [t("aliases"), aliases.length > 0 && <Code>{aliases.map(productCode).join(", ")}</Code>],
+          [t("storage"), limitsText(t, info?.limits)],
+          [t("owner"), owner ? localName(owner, language) : t("recorded")],
+          [t("onHand"), typeof onHand === "number" && formatNumber(onHand)],
+        ]}
+      />
       <Batches product={product} hasStock={typeof onHand === "number"} />
       <LeafletList medicine={medicine} />
       <History history={medicine.history} />
@@ -71,48 +97,110 @@ function Content({ medicine }: { medicine: Medicine }): ReactNode {
 
 function Batches({ product, hasStock }: { product: string; hasStock: boolean }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const [query, pagination] = useNodePage(["medicine-batches", product], (page) => body(api.GET("/v1/lots", { params: { query: { product, ...page } } })));
+  const [query, pagination] = useNodePage(["medicine-batches", product], (page) =>
+    body(api.GET("/v1/lots", { params: { query: { product, ...page } } })),
+  );
   return (
     <Section title={t("batches")}>
-      <Loaded query={query}>{({ batches }) => (
-        <DataTable rows={batches} rowKey={({ lot }) => lot} empty={t("noBatches")} hasCard={false} hasFilter={false} tableProps={{ pagination }} columns={[
-          { title: common("batch"), render: ({ lot }) => <BatchLink product={product} lot={lot} /> },
-          { title: common("expiry"), render: ({ expiry }) => expiry },
-          { title: common("status"), render: (batch) => <StateTags states={batchStates(batch)} /> },
-          hasStock && { title: t("onHand"), align: "right", render: ({ packs }) => formatNumber(packs ?? 0) },
-        ]} />
-      )}</Loaded>
+      <Loaded query={query}>
+        {({ batches }) => (
+          <DataTable
+            rows={batches}
+            rowKey={({ lot }) => lot}
+            empty={t("noBatches")}
+            hasCard={false}
+            hasFilter={false}
+            tableProps={{ pagination }}
+            columns={[
+              { title: common("batch"), render: ({ lot }) => <BatchLink product={product} lot={lot} /> },
+              { title: common("expiry"), render: ({ expiry }) => expiry },
+              { title: common("status"), render: (batch) => <StateTags states={batchStates(batch)} /> },
+              hasStock && { title: t("onHand"), align: "right", render: ({ packs }) => formatNumber(packs ?? 0) },
+            ]}
+          />
+        )}
+      </Loaded>
     </Section>
   );
 }
 
-type Values = Omit<Schema<"MedicineInfo">, "limits"> & { hasLimits: boolean; min: number; max: number; minutes: number };
+type Values = Omit<Schema<"MedicineInfo">, "limits"> & {
+  hasLimits: boolean;
+  min: number;
+  max: number;
+  minutes: number;
+};
 
 /** Corrects a medicine's details, or takes the medicine over with them. */
-function DetailsDialog({ medicine: { product, info }, isTakeOver, onClose }: Edit & { onClose: () => void }): ReactNode {
+function DetailsDialog({
+  medicine: { product, info },
+  isTakeOver,
+  onClose,
+}: Edit & { onClose: () => void }): ReactNode {
   const [t, words] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES)];
   const [form] = Form.useForm<Values>();
   const isMonitored = Form.useWatch("hasLimits", form);
   const { limits, ...texts } = info ?? {};
-  const range = limits && { min: limits.min_decicelsius / 10, max: limits.max_decicelsius / 10, minutes: limits.cumulative_minutes };
+  const range = limits && {
+    min: limits.min_decicelsius / 10,
+    max: limits.max_decicelsius / 10,
+    minutes: limits.cumulative_minutes,
+  };
   const submit = ({ hasLimits, min, max, minutes, ...typed }: Values): Promise<unknown> => {
-    const storage = hasLimits ? { min_decicelsius: Math.round(min * 10), max_decicelsius: Math.round(max * 10), cumulative_minutes: minutes } : null;
-    return body(api.POST(isTakeOver ? "/v1/medicines/take-over" : "/v1/medicines/change", { body: { ...typed, product, limits: storage } }));
+    const storage = hasLimits
+      ? { min_decicelsius: Math.round(min * 10), max_decicelsius: Math.round(max * 10), cumulative_minutes: minutes }
+      : null;
+    return body(
+      api.POST(isTakeOver ? "/v1/medicines/take-over" : "/v1/medicines/change", {
+        body: { ...typed, product, limits: storage },
+      }),
+    );
   };
   return (
-    <FormDialog<Values> form={form} title={t(isTakeOver ? "takeOver" : "change")} width={680} success={t("done")} {...(isTakeOver && { submitLabel: t("takeOver") })}
-      initialValues={{ ...texts, ...range, hasLimits: Boolean(limits) }} onSubmit={submit} onClose={onClose}>
-      <Alert className="spaced" type={isTakeOver ? "warning" : "info"} showIcon title={t(isTakeOver ? "takeOverEffect" : "changeEffect")} />
+    <FormDialog<Values>
+      form={form}
+      title={t(isTakeOver ? "takeOver" : "change")}
+      width={680}
+      success={t("done")}
+      {...(isTakeOver && { submitLabel: t("takeOver") })}
+      initialValues={{ ...texts, ...range, hasLimits: Boolean(limits) }}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <Alert
+        className="spaced"
+        type={isTakeOver ? "warning" : "info"}
+        showIcon
+        title={t(isTakeOver ? "takeOverEffect" : "changeEffect")}
+      />
       <Row gutter={16}>
         {INFO_FIELDS.map(([field, label]) => (
-          <Col key={field} xs={24} sm={12}><Form.Item name={field} label={words(label)} rules={[{ required: field.startsWith("name") && Boolean(info?.[field]) }]}><Input /></Form.Item></Col>
+          <Col key={field} xs={24} sm={12}>
+            <Form.Item
+              name={field}
+              label={words(label)}
+              rules={[{ required: field.startsWith("name") && Boolean(info?.[field]) }]}
+            >
+              <Input />
+            </Form.Item>
+          </Col>
         ))}
       </Row>
-      <Form.Item name="hasLimits" valuePropName="checked"><Checkbox>{t("hasLimits")}</Checkbox></Form.Item>
+      <Form.Item name="hasLimits" valuePropName="checked">
+        <Checkbox>{t("hasLimits")}</Checkbox>
+      </Form.Item>
       {isMonitored && (
         <Row gutter={16}>
           {(["min", "max", "minutes"] as const).map((field) => (
-            <Col key={field} xs={24} sm={8}><Form.Item name={field} label={t(field)} rules={[{ required: true, type: field === "minutes" ? "integer" : "number" }]}><InputNumber /></Form.Item></Col>
+            <Col key={field} xs={24} sm={8}>
+              <Form.Item
+                name={field}
+                label={t(field)}
+                rules={[{ required: true, type: field === "minutes" ? "integer" : "number" }]}
+              >
+                <InputNumber />
+              </Form.Item>
+            </Col>
           ))}
         </Row>
       )}

@@ -21,7 +21,14 @@ export interface Proof {
 export async function createChecker(): Promise<Checker> {
   const [loaded, trusted] = await Promise.all([verifier(), anchor()]);
   // A shared computer must not keep a record of the packs that were checked.
-  return new Checker({ verifier: loaded, anchor: trusted, nodes: [location.origin], storage: new VolatileStorage(), fetch: fetchWithToken, timeoutMs: TIMEOUT_MS });
+  return new Checker({
+    verifier: loaded,
+    anchor: trusted,
+    nodes: [location.origin],
+    storage: new VolatileStorage(),
+    fetch: fetchWithToken,
+    timeoutMs: TIMEOUT_MS,
+  });
 }
 
 /** Fetches the proof for `code` from this node and verifies it. */
@@ -43,7 +50,8 @@ export function isSameHistory(timeline: Happening[], history: Schema<"HistoryEnt
 /** Sends the user's token, because a hospital's computers share one address and its small quota for guessable serials. */
 const fetchWithToken: typeof fetch = (input, init) => {
   const [request, token] = [new Request(input, init), tokenStore.get()];
-  if (token !== null && new URL(request.url).origin === location.origin) request.headers.set("authorization", `Bearer ${token}`);
+  if (token !== null && new URL(request.url).origin === location.origin)
+    request.headers.set("authorization", `Bearer ${token}`);
   return fetch(request);
 };
 

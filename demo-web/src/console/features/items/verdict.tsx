@@ -25,10 +25,23 @@ interface Finding {
 }
 
 /** States whether the item is safe to use. After a scan it also plays the matching sound, once. */
-export function VerdictAlert({ found, proof, isScanned }: { found: Found; proof: UseQueryResult<Proof>; isScanned: boolean }): ReactNode {
+export function VerdictAlert({
+  found,
+  proof,
+  isScanned,
+}: {
+  found: Found;
+  proof: UseQueryResult<Proof>;
+  isScanned: boolean;
+}): ReactNode {
   const [t, language, catalogue, user] = [useMessages(MESSAGES), useLanguage(), useCatalogue(), useUser()];
   const proved = proof.isSuccess && catalogue ? fromProof(found, proof.data, catalogue, language) : undefined;
-  const finding = fromNode(found, user.member, language) ?? proved ?? (found.refusal && !proof.isFetching ? { type: "error" as const, ...describeError(found.refusal, language) } : undefined);
+  const finding =
+    fromNode(found, user.member, language) ??
+    proved ??
+    (found.refusal && !proof.isFetching
+      ? { type: "error" as const, ...describeError(found.refusal, language) }
+      : undefined);
   const [isSettled, hasSounded] = [!proof.isFetching && catalogue !== undefined, useRef(!isScanned)];
   const isProved = proof.data?.timeline && found.item && isSameHistory(proof.data.timeline, found.item.history);
   const type = finding?.type ?? (isProved ? "success" : "warning");
@@ -39,8 +52,21 @@ export function VerdictAlert({ found, proof, isScanned }: { found: Found; proof:
   }, [isSettled, type, hasSounded]);
   if (!finding) return null;
   const batch = found.item?.batch;
-  const recall = batch && batch.state !== "active" && <LinkButton size="small" to={paths.recall(batch.product, batch.lot)}>{t("openRecall")}</LinkButton>;
-  return <Alert className="item-verdict" type={finding.type} showIcon title={finding.title} description={finding.detail} action={recall} />;
+  const recall = batch && batch.state !== "active" && (
+    <LinkButton size="small" to={paths.recall(batch.product, batch.lot)}>
+      {t("openRecall")}
+    </LinkButton>
+  );
+  return (
+    <Alert
+      className="item-verdict"
+      type={finding.type}
+      showIcon
+      title={finding.title}
+      description={finding.detail}
+      action={recall}
+    />
+  );
 }
 
 /** Returns the findings that a proof cannot show. */
@@ -49,23 +75,60 @@ function fromNode({ item, hasNotice }: Found, member: number, language: Language
   if (hasNotice) return { type: "error", title: t("noticed"), detail: t("noticedDetail") };
   if (!item) return undefined;
   if (item.mismatch) return { type: "error", title: t("mismatch"), detail: t("mismatchDetail") };
-  if (item.waiting) return { type: "warning", title: t("waiting", { action: translate(eventName(item.waiting), language) }), detail: t("waitingDetail") };
+  if (item.waiting)
+    return {
+      type: "warning",
+      title: t("waiting", { action: translate(eventName(item.waiting), language) }),
+      detail: t("waitingDetail"),
+    };
   const dispensing = item.history.findLast(({ kind }) => kind === "dispense");
   const isOwn = item.state === "dispensed" && item.batch?.state === "active" && dispensing?.member?.member === member;
-  return isOwn ? { type: "info", title: t("dispensedHere", { date: formatDate(dispensing.time_ms) }), detail: t("dispensedDetail") } : undefined;
+  return isOwn
+    ? {
+        type: "info",
+        title: t("dispensedHere", { date: formatDate(dispensing.time_ms) }),
+        detail: t("dispensedDetail"),
+      }
+    : undefined;
 }
 
-function fromProof({ item }: Found, { verdict, purpose, reading, timeline }: Proof, catalogue: Catalogue, language: Language): Finding | undefined {
+function fromProof(
+  { item }: Found,
+  { verdict, purpose, reading, timeline }: Proof,
+  catalogue: Catalogue,
+  language: Language,
+): Finding | undefined {
   const t = translator(MESSAGES, language);
-  const { overall, reasons: [reason = overall] } = explain(catalogue, verdict, { purpose, language, reading });
-  const isDispensable = timeline && item && isSameHistory(timeline, item.history) && item.actions.some(({ action }) => action === "dispense");
+  const {
+    overall,
+    reasons: [reason = overall],
+  } = explain(catalogue, verdict, { purpose, language, reading });
+  const isDispensable =
+    timeline &&
+    item &&
+    isSameHistory(timeline, item.history) &&
+    item.actions.some(({ action }) => action === "dispense");
   const okDetail = t(verdict.reasons.includes("issuer.recorded-by-hospital") ? "okRecorded" : "okDetail");
-  if (overall.severity === "ok") return isDispensable ? { type: "success", title: t("okToDispense"), detail: okDetail } : undefined;
+  if (overall.severity === "ok")
+    return isDispensable ? { type: "success", title: t("okToDispense"), detail: okDetail } : undefined;
   // The verifier warns about every opened pack, because it cannot know who opened it.
-  const isOpenedHere = isDispensable && item.state === "partly-dispensed" && verdict.reasons.every((code) => HARMLESS_REASONS.includes(code))
-    && item.history.every(({ kind, member }) => kind !== "dispense-partly" || member?.member === item.holder?.member);
-  if (isOpenedHere) return { type: "info", title: t("openedHere", { count: item.units_left ?? 0 }), detail: t("openedDetail") };
+  const isOpenedHere =
+    isDispensable &&
+    item.state === "partly-dispensed" &&
+    verdict.reasons.every((code) => HARMLESS_REASONS.includes(code)) &&
+    item.history.every(({ kind, member }) => kind !== "dispense-partly" || member?.member === item.holder?.member);
+  if (isOpenedHere)
+    return { type: "info", title: t("openedHere", { count: item.units_left ?? 0 }), detail: t("openedDetail") };
   const type = overall.severity === "bad" ? "error" : "warning";
   // The catalogue's advice addresses patients, so staff get the overall instruction in its place.
-  return { type, title: reason.title, detail: [reason.detail, purpose === "dispenser" && reason !== overall && (adviceFor(verdict.reasons, language) ?? overall.next)].filter(Boolean).join(" ") };
+  return {
+    type,
+    title: reason.title,
+    detail: [
+      reason.detail,
+      purpose === "dispenser" && reason !== overall && (adviceFor(verdict.reasons, language) ?? overall.next),
+    ]
+      .filter(Boolean)
+      .join(" "),
+  };
 }

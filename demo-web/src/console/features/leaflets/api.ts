@@ -5,7 +5,11 @@ export type LeafletSummary = Schema<"LeafletSummary">;
 
 /** Queries all versions of a medicine's leaflets. */
 export function useLeaflets(product: string): UseQueryResult<Schema<"LeafletHistory">> {
-  return useQuery({ queryKey: ["leaflets", product], queryFn: () => body(api.GET("/v1/leaflets", { params: { query: { product } } })), gcTime: 0 });
+  return useQuery({
+    queryKey: ["leaflets", product],
+    queryFn: () => body(api.GET("/v1/leaflets", { params: { query: { product } } })),
+    gcTime: 0,
+  });
 }
 
 /** Loads a medicine's batches, latest expiry date first. */

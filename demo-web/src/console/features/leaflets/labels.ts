@@ -15,18 +15,25 @@ interface Choice {
 
 /** Names a leaflet's language and market. */
 export function editionText(leaflet: LeafletSummary, language: Language): string {
-  const market = leaflet.market ? displayName(language, "region", leaflet.market) : translator(MESSAGES, language)("allMarkets");
+  const market = leaflet.market
+    ? displayName(language, "region", leaflet.market)
+    : translator(MESSAGES, language)("allMarkets");
   return `${displayName(language, "language", leaflet.language)} · ${market}`;
 }
 
 /** Names a leaflet's version, language, market and batches. */
 export function versionText(leaflet: LeafletSummary, language: Language): string {
   const t = translator(MESSAGES, language);
-  return [t("versionNumber", { version: leaflet.version }), editionText(leaflet, language), printable(leaflet.lots.join(", ")) || t("allBatches")].join(" · ");
+  return [
+    t("versionNumber", { version: leaflet.version }),
+    editionText(leaflet, language),
+    printable(leaflet.lots.join(", ")) || t("allBatches"),
+  ].join(" · ");
 }
 
 /** Names a leaflet's publisher. */
-export const publisherName = (leaflet: LeafletSummary, language: Language): string => localName({ name_en: leaflet.publisher_en, name_zh: leaflet.publisher_zh }, language);
+export const publisherName = (leaflet: LeafletSummary, language: Language): string =>
+  localName({ name_en: leaflet.publisher_en, name_zh: leaflet.publisher_zh }, language);
 
 /** Lists the languages, with Chinese and English first. */
 export function languageChoices(language: Language): Choice[] {
@@ -37,13 +44,19 @@ export function languageChoices(language: Language): Choice[] {
 /** Lists the countries and regions. */
 export function marketChoices(language: Language): Choice[] {
   const codes = LETTER_PAIRS.map((code) => code.toUpperCase());
-  return choices(language, "region", codes.filter((code) => isCanonical(`und-${code}`) && !NOT_MARKETS.includes(code)));
+  return choices(
+    language,
+    "region",
+    codes.filter((code) => isCanonical(`und-${code}`) && !NOT_MARKETS.includes(code)),
+  );
 }
 
 /** Returns the codes that the browser can name, sorted by name. */
 function choices(language: Language, type: "language" | "region", codes: string[]): Choice[] {
   const names = new Intl.DisplayNames(language, { type, fallback: "none" });
-  const named = codes.filter((code) => names.of(code)).map((value) => ({ value, label: `${names.of(value)} (${value})` }));
+  const named = codes
+    .filter((code) => names.of(code))
+    .map((value) => ({ value, label: `${names.of(value)} (${value})` }));
   return named.toSorted((a, b) => a.label.localeCompare(b.label, language));
 }
 

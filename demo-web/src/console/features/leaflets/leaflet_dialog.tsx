@@ -37,21 +37,42 @@ export function LeafletButton(subject: Subject): ReactNode {
 }
 
 /** Loads and verifies the current leaflet, and shows it below any recall. Without `onScan`, the page keeps its scans. */
-export function LeafletDialog({ onScan, onClose, ...subject }: Subject & { onScan?: () => void; onClose: () => void }): ReactNode {
+export function LeafletDialog({
+  onScan,
+  onClose,
+  ...subject
+}: Subject & { onScan?: () => void; onClose: () => void }): ReactNode {
   const [t, language, catalogue] = [useMessages(MESSAGES), useLanguage(), useCatalogueQuery()];
-  const { medicine: { product }, lot } = subject;
-  const recall = useQuery({ queryKey: ["leaflet-warning", product, lot, language], queryFn: () => loadWarning(product, lot, language), gcTime: 0 });
+  const {
+    medicine: { product },
+    lot,
+  } = subject;
+  const recall = useQuery({
+    queryKey: ["leaflet-warning", product, lot, language],
+    queryFn: () => loadWarning(product, lot, language),
+    gcTime: 0,
+  });
   useScanner(onScan, "dialog");
   return (
     <Modal open className="leaflet-dialog" title={t("leaflet")} width={820} footer={null} onCancel={onClose}>
-      <Loaded query={catalogue}>{(texts) => (
-        <Loaded query={recall}>{(warning) => <VerifiedLeaflet {...subject} catalogue={texts} warning={warning} />}</Loaded>
-      )}</Loaded>
+      <Loaded query={catalogue}>
+        {(texts) => (
+          <Loaded query={recall}>
+            {(warning) => <VerifiedLeaflet {...subject} catalogue={texts} warning={warning} />}
+          </Loaded>
+        )}
+      </Loaded>
     </Modal>
   );
 }
 
-function VerifiedLeaflet({ medicine, listed, lot = listed?.lots[0], catalogue, warning }: Subject & { catalogue: Catalogue; warning: Warning | null }): ReactNode {
+function VerifiedLeaflet({
+  medicine,
+  listed,
+  lot = listed?.lots[0],
+  catalogue,
+  warning,
+}: Subject & { catalogue: Catalogue; warning: Warning | null }): ReactNode {
   const language = useLanguage();
   const [{ product }, name] = [medicine, medicineName(medicine, language)];
   const create = useCallback(() => {

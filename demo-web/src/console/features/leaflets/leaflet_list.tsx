@@ -29,28 +29,84 @@ export function LeafletList({ medicine }: { medicine: Schema<"MedicineOverview">
   const [opened, setOpened] = useState<LeafletSummary>();
   const [toWithdraw, setToWithdraw] = useState<LeafletSummary>();
   const current = leaflets.filter(isCurrent);
-  const siblings = (leaflet: LeafletSummary): LeafletSummary[] => current.filter((other) => other.version !== leaflet.version && isSameEdition(leaflet, other));
-  const actions = (leaflet: LeafletSummary): ReactNode => isCurrent(leaflet) && (
-    <Flex gap="small" wrap>
-      <Button size="small" onClick={() => setOpened(leaflet)}>{t("read")}</Button>
-      {mayPublish && <Button size="small" danger onClick={() => setToWithdraw(leaflet)}>{t("withdraw")}</Button>}
-    </Flex>
-  );
+  const siblings = (leaflet: LeafletSummary): LeafletSummary[] =>
+    current.filter((other) => other.version !== leaflet.version && isSameEdition(leaflet, other));
+  const actions = (leaflet: LeafletSummary): ReactNode =>
+    isCurrent(leaflet) && (
+      <Flex gap="small" wrap>
+        <Button size="small" onClick={() => setOpened(leaflet)}>
+          {t("read")}
+        </Button>
+        {mayPublish && (
+          <Button size="small" danger onClick={() => setToWithdraw(leaflet)}>
+            {t("withdraw")}
+          </Button>
+        )}
+      </Flex>
+    );
   return (
-    <Section title={t("leaflets")} extra={mayPublish && <LinkButton size="small" to={paths.newLeaflet(product)}>{t("publishLeaflet")}</LinkButton>}>
-      <Loaded query={query}>{() => (leaflets.length === 0 ? <span className="secondary">{t("empty")}</span> : (
-        <DataTable rows={[...current, ...leaflets.filter((leaflet) => !isCurrent(leaflet))]} rowKey={({ version }) => version} empty="" hasCard={false} hasFilter={false} pageSize={10} tableProps={{ className: "leaflet-table" }} columns={[
-          { title: t("version"), width: 70, render: ({ version }) => version },
-          { title: common("status"), render: (leaflet) => <Status leaflet={leaflet} /> },
-          { title: t("edition"), render: (leaflet) => editionText(leaflet, language) },
-          { title: t("batches"), render: (leaflet) => <Batches lots={leaflet.lots} hasExceptions={isCurrent(leaflet) && siblings(leaflet).length > 0} /> },
-          { title: t("publisher"), render: (leaflet) => <>{publisherName(leaflet, language)}<div className="secondary leaflet-day">{leaflet.day}</div></> },
-          { title: t("files"), render: ({ originals, version }) => originals.map((name, index) => <Original key={index} {...{ product, version, index, name }} />) },
-          { title: common("actions"), render: actions },
-        ]} />
-      ))}</Loaded>
+    <Section
+      title={t("leaflets")}
+      extra={
+        mayPublish && (
+          <LinkButton size="small" to={paths.newLeaflet(product)}>
+            {t("publishLeaflet")}
+          </LinkButton>
+        )
+      }
+    >
+      <Loaded query={query}>
+        {() =>
+          leaflets.length === 0 ? (
+            <span className="secondary">{t("empty")}</span>
+          ) : (
+            <DataTable
+              rows={[...current, ...leaflets.filter((leaflet) => !isCurrent(leaflet))]}
+              rowKey={({ version }) => version}
+              empty=""
+              hasCard={false}
+              hasFilter={false}
+              pageSize={10}
+              tableProps={{ className: "leaflet-table" }}
+              columns={[
+                { title: t("version"), width: 70, render: ({ version }) => version },
+                { title: common("status"), render: (leaflet) => <Status leaflet={leaflet} /> },
+                { title: t("edition"), render: (leaflet) => editionText(leaflet, language) },
+                {
+                  title: t("batches"),
+                  render: (leaflet) => (
+                    <Batches lots={leaflet.lots} hasExceptions={isCurrent(leaflet) && siblings(leaflet).length > 0} />
+                  ),
+                },
+                {
+                  title: t("publisher"),
+                  render: (leaflet) => (
+                    <>
+                      {publisherName(leaflet, language)}
+                      <div className="secondary leaflet-day">{leaflet.day}</div>
+                    </>
+                  ),
+                },
+                {
+                  title: t("files"),
+                  render: ({ originals, version }) =>
+                    originals.map((name, index) => <Original key={index} {...{ product, version, index, name }} />),
+                },
+                { title: common("actions"), render: actions },
+              ]}
+            />
+          )
+        }
+      </Loaded>
       {opened && <LeafletDialog medicine={medicine} listed={opened} onClose={() => setOpened(undefined)} />}
-      {toWithdraw && <WithdrawDialog product={product} leaflet={toWithdraw} fallback={siblings(toWithdraw).find(({ lots }) => lots.length === 0)} onClose={() => setToWithdraw(undefined)} />}
+      {toWithdraw && (
+        <WithdrawDialog
+          product={product}
+          leaflet={toWithdraw}
+          fallback={siblings(toWithdraw).find(({ lots }) => lots.length === 0)}
+          onClose={() => setToWithdraw(undefined)}
+        />
+      )}
     </Section>
   );
 }
@@ -73,15 +129,40 @@ function Batches({ lots, hasExceptions }: { lots: string[]; hasExceptions: boole
   const t = useMessages(MESSAGES);
   if (lots.length === 0) return t(hasExceptions ? "otherBatches" : "allBatches");
   const list = <Code>{lots.join(", ")}</Code>;
-  return lots.length > MAX_LISTED_LOTS ? <details><summary>{t("batchCount", { count: lots.length })}</summary>{list}</details> : list;
+  return lots.length > MAX_LISTED_LOTS ? (
+    <details>
+      <summary>{t("batchCount", { count: lots.length })}</summary>
+      {list}
+    </details>
+  ) : (
+    list
+  );
 }
 
-function Original({ product, version, index, name }: { product: string; version: number; index: number; name: string }): ReactNode {
+function Original({
+  product,
+  version,
+  index,
+  name,
+}: {
+  product: string;
+  version: number;
+  index: number;
+  name: string;
+}): ReactNode {
   const path = `/v1/leaflets/original?product=${encodeURIComponent(product)}&version=${version}&index=${index}`;
   const download = useMutation({ mutationFn: () => downloadFile(printable(name), path), meta: { skipReload: true } });
   return (
     <div>
-      <Button type="link" className="leaflet-file" icon={<DownloadOutlined aria-hidden />} loading={download.isPending} onClick={() => download.mutate()}>{printable(name)}</Button>
+      <Button
+        type="link"
+        className="leaflet-file"
+        icon={<DownloadOutlined aria-hidden />}
+        loading={download.isPending}
+        onClick={() => download.mutate()}
+      >
+        {printable(name)}
+      </Button>
       <ErrorAlert error={download.error} />
     </div>
   );
@@ -97,10 +178,20 @@ interface WithdrawDialogProps {
 
 function WithdrawDialog({ product, leaflet, fallback, onClose }: WithdrawDialogProps): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
-  const submit = (): Promise<unknown> => body(api.POST("/v1/leaflets/withdraw", { body: { product, version: leaflet.version } }));
+  const submit = (): Promise<unknown> =>
+    body(api.POST("/v1/leaflets/withdraw", { body: { product, version: leaflet.version } }));
   return (
-    <FormDialog title={t("withdrawTitle")} submitLabel={t("withdraw")} success={t("withdrawDone")} isDangerous onSubmit={submit} onClose={onClose}>
-      <p><strong>{versionText(leaflet, language)}</strong></p>
+    <FormDialog
+      title={t("withdrawTitle")}
+      submitLabel={t("withdraw")}
+      success={t("withdrawDone")}
+      isDangerous
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <p>
+        <strong>{versionText(leaflet, language)}</strong>
+      </p>
       <Alert className="spaced" type="warning" showIcon title={t("withdrawEffect")} />
       {fallback && leaflet.lots.length > 0 && <p>{t("withdrawFallback", { version: fallback.version })}</p>}
     </FormDialog>

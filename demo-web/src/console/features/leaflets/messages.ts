@@ -7,7 +7,10 @@ export const MESSAGES = defineMessages({
   readLeaflet: ["Read the leaflet", "查看说明书"],
   read: ["Read", "查看"],
   publishLeaflet: ["Publish a leaflet", "发布说明书"],
-  empty: ["No leaflet is listed. The organisation that registered the medicine, or the regulator, can publish one.", "暂无说明书，可由登记该药品的单位或监管部门发布。"],
+  empty: [
+    "No leaflet is listed. The organisation that registered the medicine, or the regulator, can publish one.",
+    "暂无说明书，可由登记该药品的单位或监管部门发布。",
+  ],
   version: ["Version", "版本"],
   versionNumber: ["Version {version}", "第 {version} 版"],
   edition: ["Language and market", "语言和销售地区"],
@@ -24,17 +27,29 @@ export const MESSAGES = defineMessages({
   safetyChange: ["Safety change", "安全性信息变更"],
   withdraw: ["Withdraw", "撤回"],
   withdrawTitle: ["Withdraw this leaflet?", "撤回该说明书？"],
-  withdrawEffect: ["Patients will no longer get this text, and the version that it replaced does not come back. To correct a mistake, publish a new version instead.", "撤回后不再向患者提供此版本，被其替代的旧版也不会恢复。如需更正内容，请直接发布新版。"],
-  withdrawFallback: ["These batches will get version {version}, the leaflet for all batches.", "这些批次将改用适用于所有批次的第 {version} 版。"],
+  withdrawEffect: [
+    "Patients will no longer get this text, and the version that it replaced does not come back. To correct a mistake, publish a new version instead.",
+    "撤回后不再向患者提供此版本，被其替代的旧版也不会恢复。如需更正内容，请直接发布新版。",
+  ],
+  withdrawFallback: [
+    "These batches will get version {version}, the leaflet for all batches.",
+    "这些批次将改用适用于所有批次的第 {version} 版。",
+  ],
   withdrawDone: ["The leaflet is withdrawn", "说明书已撤回"],
-  recalledBatches: ["{count} batch is recalled or withdrawn|{count} batches are recalled or withdrawn", "有 {count} 个批次已召回或撤市"],
+  recalledBatches: [
+    "{count} batch is recalled or withdrawn|{count} batches are recalled or withdrawn",
+    "有 {count} 个批次已召回或撤市",
+  ],
   recallUnknown: ["Recalls could not be checked", "未能查询召回信息"],
   recallUnknownDetail: ["Scan the pack before you dispense it.", "发药前请扫码核验。"],
 });
 
 /** Texts for publishing a leaflet. */
 export const PUBLISH_MESSAGES = defineMessages({
-  notAllowed: ["Only the organisation that registered this medicine, or the regulator, can publish its leaflet.", "只有登记该药品的单位或监管部门可以发布其说明书。"],
+  notAllowed: [
+    "Only the organisation that registered this medicine, or the regulator, can publish its leaflet.",
+    "只有登记该药品的单位或监管部门可以发布其说明书。",
+  ],
   stepEnter: ["Text and scope", "填写内容"],
   stepReview: ["Preview and publish", "预览并发布"],
   content: ["Text and files", "正文和附件"],
@@ -42,16 +57,31 @@ export const PUBLISH_MESSAGES = defineMessages({
   fromFile: ["From a file", "上传文件"],
   fromText: ["Paste the text", "粘贴文字"],
   source: ["Source file", "正文文件"],
-  sourceHint: ["FHIR ePI (XML or JSON), SPL, or text with 【】 headings. At most 8 MB.", "支持 FHIR ePI（XML 或 JSON）、SPL，或带【】标题的文本，不超过 8 MB。"],
+  sourceHint: [
+    "FHIR ePI (XML or JSON), SPL, or text with 【】 headings. At most 8 MB.",
+    "支持 FHIR ePI（XML 或 JSON）、SPL，或带【】标题的文本，不超过 8 MB。",
+  ],
   sourceMissing: ["Choose the source file", "请选择正文文件"],
   text: ["Text", "正文"],
-  textHint: ["Start with the title. Put each heading in 【】, such as 【How to take it】.", "首行为标题，各项目名称用【】括起，如【用法用量】。"],
+  textHint: [
+    "Start with the title. Put each heading in 【】, such as 【How to take it】.",
+    "首行为标题，各项目名称用【】括起，如【用法用量】。",
+  ],
   pictures: ["Pictures", "插图"],
-  picturesHint: ["The files that the source names. At most 1 MB each.", "正文文件中引用的图片，文件名须一致，每张不超过 1 MB。"],
+  picturesHint: [
+    "The files that the source names. At most 1 MB each.",
+    "正文文件中引用的图片，文件名须一致，每张不超过 1 MB。",
+  ],
   photo: ["Photo of the pack", "包装照片"],
-  photoHint: ["Your browser scales it down and removes location and camera data.", "浏览器会自动压缩照片，并去除位置和相机信息。"],
+  photoHint: [
+    "Your browser scales it down and removes location and camera data.",
+    "浏览器会自动压缩照片，并去除位置和相机信息。",
+  ],
   original: ["Approved original", "核准的说明书原件"],
-  originalHint: ["Such as a PDF of at most 8 MB. Staff of all members can download it.", "如 PDF 文件，不超过 8 MB。各成员单位的工作人员均可下载。"],
+  originalHint: [
+    "Such as a PDF of at most 8 MB. Staff of all members can download it.",
+    "如 PDF 文件，不超过 8 MB。各成员单位的工作人员均可下载。",
+  ],
   chooseFile: ["Choose a file", "选择文件"],
   chooseFiles: ["Choose files", "选择文件"],
   language: ["Language", "语言"],
@@ -60,13 +90,28 @@ export const PUBLISH_MESSAGES = defineMessages({
   market: ["Market", "销售地区"],
   someBatches: ["Some batches", "指定批次"],
   lots: ["Batch numbers", "批号"],
-  lotsHint: ["Choose batches, or type their numbers with commas between them.", "可从列表中选择，或输入批号并用逗号分隔。"],
+  lotsHint: [
+    "Choose batches, or type their numbers with commas between them.",
+    "可从列表中选择，或输入批号并用逗号分隔。",
+  ],
   lotsMissing: ["Enter at least one batch number", "请至少填写一个批号"],
-  safetyHint: ["Only patients who saved the leaflet of this language and market are told. Publish the change for the others too.", "仅提醒保存了该语言和市场说明书的患者。其他语言和市场请分别发布。"],
+  safetyHint: [
+    "Only patients who saved the leaflet of this language and market are told. Publish the change for the others too.",
+    "仅提醒保存了该语言和市场说明书的患者。其他语言和市场请分别发布。",
+  ],
   tooLarge: ["{name} is larger than {most} MB. Choose a smaller file.", "{name} 超过 {most} MB，请选择较小的文件。"],
-  totalTooLarge: ["Together the files are larger than {most} MB. Use smaller pictures or a smaller original.", "文件合计超过 {most} MB，请压缩插图或原件。"],
-  unreadable: ["{name} could not be read. It may have changed or moved: choose it again.", "无法读取 {name}，文件可能已修改或移动，请重新选择。"],
-  badPhoto: ["{name} could not be read as a photo. Choose a JPEG, PNG or WebP file.", "无法将 {name} 识别为照片，请选择 JPEG、PNG 或 WebP 文件。"],
+  totalTooLarge: [
+    "Together the files are larger than {most} MB. Use smaller pictures or a smaller original.",
+    "文件合计超过 {most} MB，请压缩插图或原件。",
+  ],
+  unreadable: [
+    "{name} could not be read. It may have changed or moved: choose it again.",
+    "无法读取 {name}，文件可能已修改或移动，请重新选择。",
+  ],
+  badPhoto: [
+    "{name} could not be read as a photo. Choose a JPEG, PNG or WebP file.",
+    "无法将 {name} 识别为照片，请选择 JPEG、PNG 或 WebP 文件。",
+  ],
   preview: ["Preview", "预览"],
   previewAgain: ["Preview again", "重新预览"],
   patientView: ["As patients will see it", "患者看到的内容"],
@@ -77,7 +122,10 @@ export const PUBLISH_MESSAGES = defineMessages({
   nothing: ["Nothing", "无"],
   yes: ["Yes", "是"],
   no: ["No", "否"],
-  permanent: ["Patients get this text at once. You can replace or withdraw it, but the text and files stay on the ledger.", "发布后患者立即可见。此后可以替换或撤回，但正文和文件将永久保留在账本中。"],
+  permanent: [
+    "Patients get this text at once. You can replace or withdraw it, but the text and files stay on the ledger.",
+    "发布后患者立即可见。此后可以替换或撤回，但正文和文件将永久保留在账本中。",
+  ],
   compared: ["I have compared the preview with the original", "我已对照原件核对预览内容"],
   back: ["Back", "返回修改"],
   publish: ["Publish", "发布"],

@@ -23,7 +23,11 @@ export function PublishPage(): ReactNode {
   // The form is outside `Loaded`, so that a failed reload does not discard it.
   return (
     <Page title={words("publishLeaflet")} parent={{ path: paths.medicine(product), label: nameOf(product) }}>
-      {query.data?.may_publish ? <PublishSteps product={product} /> : <Loaded query={query}>{() => <Alert type="info" showIcon title={t("notAllowed")} />}</Loaded>}
+      {query.data?.may_publish ? (
+        <PublishSteps product={product} />
+      ) : (
+        <Loaded query={query}>{() => <Alert type="info" showIcon title={t("notAllowed")} />}</Loaded>
+      )}
     </Page>
   );
 }
@@ -49,15 +53,44 @@ function PublishSteps({ product }: { product: string }): ReactNode {
   return (
     <>
       {state === "edited" && <LeaveGuard />}
-      <Steps className="leaflet-steps" size="small" current={draft.data ? 1 : 0} items={[{ title: t("stepEnter") }, { title: t("stepReview") }]} />
-      <Form form={form} name="leaflet" layout="vertical" hidden={draft.isSuccess} initialValues={INITIAL_VALUES} scrollToFirstError onValuesChange={edit} onFinish={(values) => draft.mutate(values)}>
+      <Steps
+        className="leaflet-steps"
+        size="small"
+        current={draft.data ? 1 : 0}
+        items={[{ title: t("stepEnter") }, { title: t("stepReview") }]}
+      />
+      <Form
+        form={form}
+        name="leaflet"
+        layout="vertical"
+        hidden={draft.isSuccess}
+        initialValues={INITIAL_VALUES}
+        scrollToFirstError
+        onValuesChange={edit}
+        onFinish={(values) => draft.mutate(values)}
+      >
         <Flex vertical gap="middle">
-          <div className="leaflet-columns"><ContentFields /><ScopeFields product={product} /></div>
+          <div className="leaflet-columns">
+            <ContentFields />
+            <ScopeFields product={product} />
+          </div>
           <ErrorAlert error={draft.error} />
-          <div><Button type="primary" htmlType="submit" loading={draft.isPending}>{t("preview")}</Button></div>
+          <div>
+            <Button type="primary" htmlType="submit" loading={draft.isPending}>
+              {t("preview")}
+            </Button>
+          </div>
         </Flex>
       </Form>
-      {draft.data && <Review key={draft.submittedAt} {...draft.data} onBack={draft.reset} onRefresh={form.submit} onPublished={() => setState("published")} />}
+      {draft.data && (
+        <Review
+          key={draft.submittedAt}
+          {...draft.data}
+          onBack={draft.reset}
+          onRefresh={form.submit}
+          onPublished={() => setState("published")}
+        />
+      )}
     </>
   );
 }

@@ -11,7 +11,11 @@ import { loadBatches } from "./api.js";
 import { MESSAGES } from "./messages.js";
 
 /** Loads the restriction on a batch, or on a medicine and its batches. A failed request is a warning too. */
-export async function loadWarning(product: string, lot: string | undefined, language: Language): Promise<Warning | null> {
+export async function loadWarning(
+  product: string,
+  lot: string | undefined,
+  language: Language,
+): Promise<Warning | null> {
   const t = translator(MESSAGES, language);
   try {
     return (await restriction(product, lot, language)) ?? (lot ? null : await recalledBatches(product, language));
@@ -28,10 +32,22 @@ async function restriction(product: string, lot: string | undefined, language: L
   if (state === "active" && !notice) return null;
   const [name, tone] = stateOf(notice ? "recalled" : state);
   const lines = lot ? [t("batchNumber", { lot: printable(lot) })] : [];
-  return { tone: tone === "error" ? "bad" : "warn", title: t("restricted", { state: translate(name, language) }), lines };
+  return {
+    tone: tone === "error" ? "bad" : "warn",
+    title: t("restricted", { state: translate(name, language) }),
+    lines,
+  };
 }
 
 async function recalledBatches(product: string, language: Language): Promise<Warning | null> {
-  const lots = (await loadBatches(product)).filter(({ state }) => state === "recalled" || state === "withdrawn").map(({ lot }) => printable(lot));
-  return lots.length === 0 ? null : { tone: "warn", title: translator(MESSAGES, language)("recalledBatches", { count: lots.length }), lines: [lots.join(", ")] };
+  const lots = (await loadBatches(product))
+    .filter(({ state }) => state === "recalled" || state === "withdrawn")
+    .map(({ lot }) => printable(lot));
+  return lots.length === 0
+    ? null
+    : {
+        tone: "warn",
+        title: translator(MESSAGES, language)("recalledBatches", { count: lots.length }),
+        lines: [lots.join(", ")],
+      };
 }

@@ -29,7 +29,11 @@ type Words = Translate<keyof typeof PUBLISH_MESSAGES>;
 /** Reads the chosen files. Throws an `InputError` for one that is too large or unreadable. */
 export async function buildRequest(product: string, values: LeafletValues, t: Words): Promise<Schema<"NewLeaflet">> {
   const [source = new File([values.text ?? ""], "leaflet.txt")] = filesOf(values.source);
-  const [pictures, [original], [chosenPhoto]] = [filesOf(values.pictures), filesOf(values.original), filesOf(values.photo)];
+  const [pictures, [original], [chosenPhoto]] = [
+    filesOf(values.pictures),
+    filesOf(values.original),
+    filesOf(values.photo),
+  ];
   const photo = chosenPhoto && (await shrink(chosenPhoto, t));
   checkSizes([source, original], [...pictures, photo], t);
   return {
@@ -57,7 +61,10 @@ async function shrink(photo: File, t: Words): Promise<File> {
 
 /** Checks the limits before any upload, because a browser may report an oversized request as a lost connection. */
 function checkSizes(documents: (File | undefined)[], pictures: (File | undefined)[], t: Words): void {
-  for (const [files, most] of [[documents, MAX_DOCUMENT_MB], [pictures, MAX_PICTURE_MB]] as const) {
+  for (const [files, most] of [
+    [documents, MAX_DOCUMENT_MB],
+    [pictures, MAX_PICTURE_MB],
+  ] as const) {
     const large = files.find((file) => file && file.size > most * MB);
     if (large) throw new InputError(t("tooLarge", { name: printable(large.name), most }));
   }

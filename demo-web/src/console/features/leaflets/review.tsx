@@ -56,37 +56,83 @@ export function Review({ request, preview, onBack, onRefresh, onPublished }: Rev
       <Section title={t("summary")}>
         <Flex vertical gap="middle">
           <Summary preview={preview} />
-          {preview.warnings.length > 0 && <Alert type="warning" showIcon title={t("warnings")} description={<ul>{preview.warnings.map((warning) => <li key={warning}>{warning}</li>)}</ul>} />}
+          {preview.warnings.length > 0 && (
+            <Alert
+              type="warning"
+              showIcon
+              title={t("warnings")}
+              description={
+                <ul>
+                  {preview.warnings.map((warning) => (
+                    <li key={warning}>{warning}</li>
+                  ))}
+                </ul>
+              }
+            />
+          )}
           <span className="secondary">{t("permanent")}</span>
-          <Checkbox checked={isCompared} onChange={({ target }) => setCompared(target.checked)}>{t("compared")}</Checkbox>
+          <Checkbox checked={isCompared} onChange={({ target }) => setCompared(target.checked)}>
+            {t("compared")}
+          </Checkbox>
           <ErrorAlert error={publish.error} />
           <Flex gap="small" wrap>
-            {isOutdated
-              ? <Button type="primary" onClick={onRefresh}>{t("previewAgain")}</Button>
-              : <Button type="primary" disabled={!isCompared} loading={publish.isPending} onClick={send}>{t("publish")}</Button>}
-            <Button disabled={publish.isPending} onClick={onBack}>{t("back")}</Button>
+            {isOutdated ? (
+              <Button type="primary" onClick={onRefresh}>
+                {t("previewAgain")}
+              </Button>
+            ) : (
+              <Button type="primary" disabled={!isCompared} loading={publish.isPending} onClick={send}>
+                {t("publish")}
+              </Button>
+            )}
+            <Button disabled={publish.isPending} onClick={onBack}>
+              {t("back")}
+            </Button>
           </Flex>
         </Flex>
       </Section>
-      <Section title={t("patientView")}><PatientView preview={preview} /></Section>
+      <Section title={t("patientView")}>
+        <PatientView preview={preview} />
+      </Section>
     </div>
   );
 }
 
 function Summary({ preview: { medicine, leaflet, replaces } }: { preview: Preview }): ReactNode {
-  const [t, words, common, language] = [useMessages(PUBLISH_MESSAGES), useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
+  const [t, words, common, language] = [
+    useMessages(PUBLISH_MESSAGES),
+    useMessages(MESSAGES),
+    useMessages(COMMON),
+    useLanguage(),
+  ];
   const hasLots = leaflet.lots.length > 0;
-  const replaced = replaces.map((old) => <div key={old.version}>{versionText(old, language)}<div className="secondary">{publisherName(old, language)} · <span className="leaflet-day">{old.day}</span></div></div>);
+  const replaced = replaces.map((old) => (
+    <div key={old.version}>
+      {versionText(old, language)}
+      <div className="secondary">
+        {publisherName(old, language)} · <span className="leaflet-day">{old.day}</span>
+      </div>
+    </div>
+  ));
   return (
-    <Descriptions size="small" column={1} bordered styles={{ label: { width: "36%" } }} items={[
-      { label: common("medicine"), children: <strong>{printable(medicine)}</strong> },
-      { label: words("publisher"), children: publisherName(leaflet, language) },
-      { label: words("edition"), children: editionText(leaflet, language) },
-      { label: words("batches"), children: hasLots ? <Code>{leaflet.lots.join(", ")}</Code> : words("allBatches") },
-      { label: t(hasLots ? "replacesPartly" : "replaces"), children: replaced.length > 0 ? replaced : t("nothing") },
-      { label: words("safetyChange"), children: leaflet.safety_change ? <StatusTag tone="warning">{t("yes")}</StatusTag> : t("no") },
-      { label: words("files"), children: printable(leaflet.originals.join(", ")) },
-    ]} />
+    <Descriptions
+      size="small"
+      column={1}
+      bordered
+      styles={{ label: { width: "36%" } }}
+      items={[
+        { label: common("medicine"), children: <strong>{printable(medicine)}</strong> },
+        { label: words("publisher"), children: publisherName(leaflet, language) },
+        { label: words("edition"), children: editionText(leaflet, language) },
+        { label: words("batches"), children: hasLots ? <Code>{leaflet.lots.join(", ")}</Code> : words("allBatches") },
+        { label: t(hasLots ? "replacesPartly" : "replaces"), children: replaced.length > 0 ? replaced : t("nothing") },
+        {
+          label: words("safetyChange"),
+          children: leaflet.safety_change ? <StatusTag tone="warning">{t("yes")}</StatusTag> : t("no"),
+        },
+        { label: words("files"), children: printable(leaflet.originals.join(", ")) },
+      ]}
+    />
   );
 }
 
@@ -98,7 +144,13 @@ function PatientView({ preview }: { preview: Preview }): ReactNode {
       const file = pictures.find(({ name }) => name === hash);
       return file ? Uint8Array.from(atob(file.content), (letter) => letter.charCodeAt(0)) : null;
     };
-    return leafletPreview({ language, blocks: blocks as LeafletNode[], textLanguage: leaflet.language, photo: leaflet.photo ?? null, picture });
+    return leafletPreview({
+      language,
+      blocks: blocks as LeafletNode[],
+      textLanguage: leaflet.language,
+      photo: leaflet.photo ?? null,
+      picture,
+    });
   }, [language, preview]);
   return <ReaderHost create={create} />;
 }

@@ -8,7 +8,10 @@ import { useMessages } from "../../i18n/messages.js";
 import { parseCode } from "../../scanner/codes.js";
 import { MESSAGES } from "./messages.js";
 
-interface Values extends Pick<Schema<"NewMedicine">, "product" | "name_zh" | "name_en" | "holder" | "form" | "strength"> {
+interface Values extends Pick<
+  Schema<"NewMedicine">,
+  "product" | "name_zh" | "name_en" | "holder" | "form" | "strength"
+> {
   approval_number?: string;
   atc?: string;
   packSize: number;
@@ -17,39 +20,113 @@ interface Values extends Pick<Schema<"NewMedicine">, "product" | "name_zh" | "na
   limits?: { min: number; max: number; minutes: number };
 }
 
-const TEXT_FIELDS = [["name_zh", "nameZh"], ["name_en", "nameEn"], ["form", "form"], ["strength", "strength"], ["holder", "holder"]] as const;
+const TEXT_FIELDS = [
+  ["name_zh", "nameZh"],
+  ["name_en", "nameEn"],
+  ["form", "form"],
+  ["strength", "strength"],
+  ["holder", "holder"],
+] as const;
 
 /** Registers a medicine that the user's organisation makes. */
-export function NewMedicineDialog({ onRegistered, onClose }: { onRegistered: (product: string) => void; onClose: () => void }): ReactNode {
+export function NewMedicineDialog({
+  onRegistered,
+  onClose,
+}: {
+  onRegistered: (product: string) => void;
+  onClose: () => void;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const [user, memberName] = [useUser(), useMemberNames()];
   const [form] = Form.useForm<Values>();
   const hasLimits = Form.useWatch("hasLimits", form);
   const takeScan = async (scan: string): Promise<void> => {
     const product = (await parseCode(scan)).readings[0]?.products[0];
-    form.setFields([product ? { name: "product", value: product.replace(/^1:/, ""), errors: [] } : { name: "product", errors: [t("noProduct")] }]);
+    form.setFields([
+      product
+        ? { name: "product", value: product.replace(/^1:/, ""), errors: [] }
+        : { name: "product", errors: [t("noProduct")] },
+    ]);
   };
-  const initialValues = { holder: memberName(user.member), hasRandomSerials: true, hasLimits: false, limits: { min: 2, max: 8, minutes: 0 } };
+  const initialValues = {
+    holder: memberName(user.member),
+    hasRandomSerials: true,
+    hasLimits: false,
+    limits: { min: 2, max: 8, minutes: 0 },
+  };
   return (
-    <FormDialog<Values> form={form} title={t("register")} width={680} initialValues={initialValues} success={t("registered")}
-      onSubmit={async (values) => onRegistered(await register(values))} onScan={(scan) => void takeScan(scan)} onClose={onClose}>
-      {user.member_roles.includes("hospital") && <Alert className="spaced" type="info" showIcon title={t("registerHint")} />}
-      <Form.Item name="product" label={t("productCode")} extra={t("productCodeHint")} rules={[{ required: true, whitespace: true }]}><Input /></Form.Item>
+    <FormDialog<Values>
+      form={form}
+      title={t("register")}
+      width={680}
+      initialValues={initialValues}
+      success={t("registered")}
+      onSubmit={async (values) => onRegistered(await register(values))}
+      onScan={(scan) => void takeScan(scan)}
+      onClose={onClose}
+    >
+      {user.member_roles.includes("hospital") && (
+        <Alert className="spaced" type="info" showIcon title={t("registerHint")} />
+      )}
+      <Form.Item
+        name="product"
+        label={t("productCode")}
+        extra={t("productCodeHint")}
+        rules={[{ required: true, whitespace: true }]}
+      >
+        <Input />
+      </Form.Item>
       <Row gutter={16}>
         {TEXT_FIELDS.map(([name, label]) => (
-          <Col key={name} xs={24} sm={12}><Form.Item name={name} label={t(label)} rules={[{ required: true, whitespace: true }]}><Input /></Form.Item></Col>
+          <Col key={name} xs={24} sm={12}>
+            <Form.Item name={name} label={t(label)} rules={[{ required: true, whitespace: true }]}>
+              <Input />
+            </Form.Item>
+          </Col>
         ))}
-        <Col xs={24} sm={12}><Form.Item name="packSize" label={t("packSize")} rules={[{ required: true, type: "integer", min: 1 }]}><InputNumber /></Form.Item></Col>
-        <Col xs={24} sm={12}><Form.Item name="approval_number" label={t("approvalNumber")}><Input /></Form.Item></Col>
-        <Col xs={24} sm={12}><Form.Item name="atc" label={t("atc")} extra={t("atcHint")}><Input /></Form.Item></Col>
+        <Col xs={24} sm={12}>
+          <Form.Item name="packSize" label={t("packSize")} rules={[{ required: true, type: "integer", min: 1 }]}>
+            <InputNumber />
+          </Form.Item>
+        </Col>
+        <Col xs={24} sm={12}>
+          <Form.Item name="approval_number" label={t("approvalNumber")}>
+            <Input />
+          </Form.Item>
+        </Col>
+        <Col xs={24} sm={12}>
+          <Form.Item name="atc" label={t("atc")} extra={t("atcHint")}>
+            <Input />
+          </Form.Item>
+        </Col>
       </Row>
-      <Form.Item name="hasRandomSerials" valuePropName="checked"><Checkbox>{t("randomSerials")}</Checkbox></Form.Item>
-      <Form.Item name="hasLimits" valuePropName="checked"><Checkbox>{t("hasLimits")}</Checkbox></Form.Item>
+      <Form.Item name="hasRandomSerials" valuePropName="checked">
+        <Checkbox>{t("randomSerials")}</Checkbox>
+      </Form.Item>
+      <Form.Item name="hasLimits" valuePropName="checked">
+        <Checkbox>{t("hasLimits")}</Checkbox>
+      </Form.Item>
       {hasLimits && (
         <Row gutter={16}>
-          <Col xs={24} sm={8}><Form.Item name={["limits", "min"]} label={t("minTemperature")} rules={[{ required: true }]}><InputNumber /></Form.Item></Col>
-          <Col xs={24} sm={8}><Form.Item name={["limits", "max"]} label={t("maxTemperature")} rules={[{ required: true }]}><InputNumber /></Form.Item></Col>
-          <Col xs={24} sm={8}><Form.Item name={["limits", "minutes"]} label={t("excursion")} rules={[{ required: true, type: "integer", min: 0 }]}><InputNumber /></Form.Item></Col>
+          <Col xs={24} sm={8}>
+            <Form.Item name={["limits", "min"]} label={t("minTemperature")} rules={[{ required: true }]}>
+              <InputNumber />
+            </Form.Item>
+          </Col>
+          <Col xs={24} sm={8}>
+            <Form.Item name={["limits", "max"]} label={t("maxTemperature")} rules={[{ required: true }]}>
+              <InputNumber />
+            </Form.Item>
+          </Col>
+          <Col xs={24} sm={8}>
+            <Form.Item
+              name={["limits", "minutes"]}
+              label={t("excursion")}
+              rules={[{ required: true, type: "integer", min: 0 }]}
+            >
+              <InputNumber />
+            </Form.Item>
+          </Col>
         </Row>
       )}
     </FormDialog>
@@ -57,10 +134,28 @@ export function NewMedicineDialog({ onRegistered, onClose }: { onRegistered: (pr
 }
 
 /** Registers the medicine and returns its product code with the scheme. */
-async function register({ product: typed, packSize, hasRandomSerials, hasLimits, limits, ...texts }: Values): Promise<string> {
+async function register({
+  product: typed,
+  packSize,
+  hasRandomSerials,
+  hasLimits,
+  limits,
+  ...texts
+}: Values): Promise<string> {
   const code = typed.normalize("NFKC").replace(/\s/g, "");
   const product = /^(\d{8}|\d{12,14})$/.test(code) ? `1:${code.padStart(14, "0")}` : code;
-  const storage = hasLimits && limits ? { min_decicelsius: Math.round(limits.min * 10), max_decicelsius: Math.round(limits.max * 10), cumulative_minutes: limits.minutes } : null;
-  await body(api.POST("/v1/medicines", { body: { ...texts, product, pack_size: String(packSize), random_serials: hasRandomSerials, limits: storage } }));
+  const storage =
+    hasLimits && limits
+      ? {
+          min_decicelsius: Math.round(limits.min * 10),
+          max_decicelsius: Math.round(limits.max * 10),
+          cumulative_minutes: limits.minutes,
+        }
+      : null;
+  await body(
+    api.POST("/v1/medicines", {
+      body: { ...texts, product, pack_size: String(packSize), random_serials: hasRandomSerials, limits: storage },
+    }),
+  );
   return product;
 }

@@ -19,24 +19,58 @@ export function Approvals(): ReactNode {
   const [dialog, setDialog] = useState<"submit" | Parameter>();
   const [result, setResult] = useState<Schema<"Changed">>();
   const close = (): void => setDialog(undefined);
-  const propose = async (values: Schema<"NewParameters">): Promise<void> => setResult(await body(api.POST("/v1/parameters", { body: values })));
-  const setting = (value: number, parameter: Parameter, label: string): ReactNode => <>{value}<Button type="link" size="small" onClick={() => setDialog(parameter)}>{label}</Button></>;
+  const propose = async (values: Schema<"NewParameters">): Promise<void> =>
+    setResult(await body(api.POST("/v1/parameters", { body: values })));
+  const setting = (value: number, parameter: Parameter, label: string): ReactNode => (
+    <>
+      {value}
+      <Button type="link" size="small" onClick={() => setDialog(parameter)}>
+        {label}
+      </Button>
+    </>
+  );
   return (
-    <Page title={t("approvals")} parent={{ path: "/members", label: t("members") }} actions={<Button type="primary" onClick={() => setDialog("submit")}>{t("submitSigned")}</Button>}>
+    <Page
+      title={t("approvals")}
+      parent={{ path: "/members", label: t("members") }}
+      actions={
+        <Button type="primary" onClick={() => setDialog("submit")}>
+          {t("submitSigned")}
+        </Button>
+      }
+    >
       <span className="secondary">{t("approvalSteps")}</span>
       <ChangeResult result={result} />
-      <Loaded query={query}>{(current) => (
-        <Card size="small" title={<h2>{t("parameters")}</h2>}>
-          <Descriptions column={1} items={[
-            { label: t("undoDays"), children: setting(current.undo_days, "undo_days", t("proposeUndo")) },
-            { label: t("rulesVersion"), children: setting(current.rules_version, "rules_version", t("proposeRules")) },
-          ]} />
-        </Card>
-      )}</Loaded>
+      <Loaded query={query}>
+        {(current) => (
+          <Card size="small" title={<h2>{t("parameters")}</h2>}>
+            <Descriptions
+              column={1}
+              items={[
+                { label: t("undoDays"), children: setting(current.undo_days, "undo_days", t("proposeUndo")) },
+                {
+                  label: t("rulesVersion"),
+                  children: setting(current.rules_version, "rules_version", t("proposeRules")),
+                },
+              ]}
+            />
+          </Card>
+        )}
+      </Loaded>
       {dialog === "submit" && <SubmitDialog onResult={setResult} onClose={close} />}
       {dialog && dialog !== "submit" && (
-        <FormDialog title={t(dialog === "undo_days" ? "proposeUndo" : "proposeRules")} submitLabel={t("createRequest")} onSubmit={propose} onClose={close}>
-          <Form.Item name={dialog} label={t(dialog === "undo_days" ? "undoDays" : "rulesVersion")} extra={dialog === "rules_version" && t("rulesHint")} rules={[{ required: true, type: "integer", min: 0 }]}>
+        <FormDialog
+          title={t(dialog === "undo_days" ? "proposeUndo" : "proposeRules")}
+          submitLabel={t("createRequest")}
+          onSubmit={propose}
+          onClose={close}
+        >
+          <Form.Item
+            name={dialog}
+            label={t(dialog === "undo_days" ? "undoDays" : "rulesVersion")}
+            extra={dialog === "rules_version" && t("rulesHint")}
+            rules={[{ required: true, type: "integer", min: 0 }]}
+          >
             <InputNumber />
           </Form.Item>
         </FormDialog>

@@ -10,7 +10,9 @@ import { translate, useMessages } from "../../i18n/messages.js";
 import { MESSAGES } from "./messages.js";
 
 /** Sends a change. If the node says that it needs approval, asks for an approval request instead. */
-export async function sendChange(send: (query: { approval?: string }) => Promise<Schema<"Changed">>): Promise<Schema<"Changed">> {
+export async function sendChange(
+  send: (query: { approval?: string }) => Promise<Schema<"Changed">>,
+): Promise<Schema<"Changed">> {
   try {
     return await send({});
   } catch (error) {
@@ -27,11 +29,24 @@ export function ChangeResult({ result }: { result: Schema<"Changed"> | undefined
   if (!result) return null;
   if (!("signatures" in result)) return <Alert type="success" showIcon title={t("recorded")} />;
   const save = (): void => download("approval-request.json", "application/json", JSON.stringify(result, null, 2));
-  return <Alert type="warning" showIcon title={t("needsApproval")} description={t("approvalSteps")} action={<Button type="primary" onClick={save}>{t("downloadRequest")}</Button>} />;
+  return (
+    <Alert
+      type="warning"
+      showIcon
+      title={t("needsApproval")}
+      description={t("approvalSteps")}
+      action={
+        <Button type="primary" onClick={save}>
+          {t("downloadRequest")}
+        </Button>
+      }
+    />
+  );
 }
 
 /** Names a member's roles. */
-export const roleNames = (roles: string[], language: Language): string => roles.map((role) => translate(MEMBER_ROLES[role] ?? [role, role], language)).join(" · ");
+export const roleNames = (roles: string[], language: Language): string =>
+  roles.map((role) => translate(MEMBER_ROLES[role] ?? [role, role], language)).join(" · ");
 
 /** The values of `InfoFields`. */
 export interface InfoValues {
@@ -42,8 +57,18 @@ export interface InfoValues {
 }
 
 /** Converts the values of `InfoFields` for the node. */
-export function toInfo({ name_zh: chinese, name_en: english, gln = "", domains = "" }: InfoValues): Required<Pick<Schema<"NewMember">, "name_zh" | "name_en" | "gln" | "domains">> {
-  return { name_zh: chinese.trim(), name_en: english.trim(), gln: gln.trim(), domains: domains.split(/[\s,;，；]+/).filter(Boolean) };
+export function toInfo({
+  name_zh: chinese,
+  name_en: english,
+  gln = "",
+  domains = "",
+}: InfoValues): Required<Pick<Schema<"NewMember">, "name_zh" | "name_en" | "gln" | "domains">> {
+  return {
+    name_zh: chinese.trim(),
+    name_en: english.trim(),
+    gln: gln.trim(),
+    domains: domains.split(/[\s,;，；]+/).filter(Boolean),
+  };
 }
 
 /** A member's names, GLN and domains. */
@@ -51,10 +76,18 @@ export function InfoFields(): ReactNode {
   const t = useMessages(MESSAGES);
   return (
     <>
-      <Form.Item name="name_zh" label={t("nameZh")} rules={[{ required: true, whitespace: true }]}><Input /></Form.Item>
-      <Form.Item name="name_en" label={t("nameEn")} rules={[{ required: true, whitespace: true }]}><Input /></Form.Item>
-      <Form.Item name="gln" label={t("gln")}><Input /></Form.Item>
-      <Form.Item name="domains" label={t("domains")} extra={t("domainsHint")}><Input /></Form.Item>
+      <Form.Item name="name_zh" label={t("nameZh")} rules={[{ required: true, whitespace: true }]}>
+        <Input />
+      </Form.Item>
+      <Form.Item name="name_en" label={t("nameEn")} rules={[{ required: true, whitespace: true }]}>
+        <Input />
+      </Form.Item>
+      <Form.Item name="gln" label={t("gln")}>
+        <Input />
+      </Form.Item>
+      <Form.Item name="domains" label={t("domains")} extra={t("domainsHint")}>
+        <Input />
+      </Form.Item>
     </>
   );
 }
@@ -63,5 +96,9 @@ export function InfoFields(): ReactNode {
 export function RolesField(): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
   const options = Object.entries(MEMBER_ROLES).map(([value, label]) => ({ value, label: translate(label, language) }));
-  return <Form.Item name="roles" label={t("roles")} required rules={[{ required: true, type: "array" }]}><Checkbox.Group options={options} /></Form.Item>;
+  return (
+    <Form.Item name="roles" label={t("roles")} required rules={[{ required: true, type: "array" }]}>
+      <Checkbox.Group options={options} />
+    </Form.Item>
+  );
 }

@@ -16,7 +16,16 @@ function MemberFigure(): ReactNode {
   const t = useMessages(MESSAGES);
   const { data } = useMembers();
   const count = (wanted: string): number => data?.filter(({ state }) => state === wanted).length ?? 0;
-  return data && <Figure label={t("members")} value={count("admitted")} detail={t("suspendedCount", { count: count("suspended") })} to="/members" />;
+  return (
+    data && (
+      <Figure
+        label={t("members")}
+        value={count("admitted")}
+        detail={t("suspendedCount", { count: count("suspended") })}
+        to="/members"
+      />
+    )
+  );
 }
 
 export const feature: Feature = {

@@ -25,32 +25,56 @@ export function MemberList(): ReactNode {
   const actions = (
     <>
       {user.may("post /v1/approvals") && <LinkButton to="/approvals">{t("approvals")}</LinkButton>}
-      {user.may("post /v1/members") && user.member_roles.includes("regulator") && <Button type="primary" onClick={() => setAdmitting(true)}>{t("admit")}</Button>}
+      {user.may("post /v1/members") && user.member_roles.includes("regulator") && (
+        <Button type="primary" onClick={() => setAdmitting(true)}>
+          {t("admit")}
+        </Button>
+      )}
     </>
   );
   return (
     <Page title={t("members")} actions={actions}>
       <ChangeResult result={result} />
-      <Loaded query={query}>{(members) => (
-        <DataTable rows={members} rowKey={({ member }) => member} empty="" columns={[
-          { title: t("member"), value: (member) => `${localName(member, language)} ${member.name_zh} ${member.name_en}`, render: (member) => <Link to={paths.member(member.member)}>{localName(member, language)}</Link> },
-          { title: t("roles"), value: ({ roles }) => roleNames(roles, language) },
-          { title: t("number"), value: ({ member }) => String(member) },
-          { title: t("gln"), value: ({ gln }) => gln },
-          { title: common("status"), value: ({ state }) => t(stateKey(state)), render: ({ state }) => <MemberState state={state} /> },
-        ]} />
-      )}</Loaded>
+      <Loaded query={query}>
+        {(members) => (
+          <DataTable
+            rows={members}
+            rowKey={({ member }) => member}
+            empty=""
+            columns={[
+              {
+                title: t("member"),
+                value: (member) => `${localName(member, language)} ${member.name_zh} ${member.name_en}`,
+                render: (member) => <Link to={paths.member(member.member)}>{localName(member, language)}</Link>,
+              },
+              { title: t("roles"), value: ({ roles }) => roleNames(roles, language) },
+              { title: t("number"), value: ({ member }) => String(member) },
+              { title: t("gln"), value: ({ gln }) => gln },
+              {
+                title: common("status"),
+                value: ({ state }) => t(stateKey(state)),
+                render: ({ state }) => <MemberState state={state} />,
+              },
+            ]}
+          />
+        )}
+      </Loaded>
       {isAdmitting && <AdmitDialog onSent={setResult} onClose={() => setAdmitting(false)} />}
     </Page>
   );
 }
 
-const stateKey = (state: string): "admitted" | "suspended" | "excluded" => (state === "admitted" || state === "suspended" ? state : "excluded");
+const stateKey = (state: string): "admitted" | "suspended" | "excluded" =>
+  state === "admitted" || state === "suspended" ? state : "excluded";
 
 /** A member's standing. */
 export function MemberState({ state }: { state: string }): ReactNode {
   const key = stateKey(state);
-  return <StatusTag tone={({ admitted: "success", suspended: "warning", excluded: "error" } as const)[key]}>{useMessages(MESSAGES)(key)}</StatusTag>;
+  return (
+    <StatusTag tone={({ admitted: "success", suspended: "warning", excluded: "error" } as const)[key]}>
+      {useMessages(MESSAGES)(key)}
+    </StatusTag>
+  );
 }
 
 interface Application extends InfoValues {
@@ -61,7 +85,13 @@ interface Application extends InfoValues {
 
 const APPLICATION = /--key\s+([\da-f]{64})\b[^]*--signature\s+([\da-f]{128})\b/i;
 
-function AdmitDialog({ onSent, onClose }: { onSent: (result: Schema<"Changed">) => void; onClose: () => void }): ReactNode {
+function AdmitDialog({
+  onSent,
+  onClose,
+}: {
+  onSent: (result: Schema<"Changed">) => void;
+  onClose: () => void;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const admit = async (values: Application): Promise<void> => {
     const [, key = "", signature = ""] = APPLICATION.exec(values.application) ?? [];
@@ -70,10 +100,17 @@ function AdmitDialog({ onSent, onClose }: { onSent: (result: Schema<"Changed">) 
   };
   return (
     <FormDialog title={t("admit")} submitLabel={t("admit")} width={600} onSubmit={admit} onClose={onClose}>
-      <Form.Item name="member" label={t("number")} rules={[{ required: true, type: "integer", min: 1 }]}><InputNumber /></Form.Item>
+      <Form.Item name="member" label={t("number")} rules={[{ required: true, type: "integer", min: 1 }]}>
+        <InputNumber />
+      </Form.Item>
       <RolesField />
       <InfoFields />
-      <Form.Item name="application" label={t("application")} extra={t("applicationHint")} rules={[{ required: true, pattern: APPLICATION, message: t("applicationInvalid") }]}>
+      <Form.Item
+        name="application"
+        label={t("application")}
+        extra={t("applicationHint")}
+        rules={[{ required: true, pattern: APPLICATION, message: t("applicationInvalid") }]}
+      >
         <Input.TextArea rows={4} />
       </Form.Item>
     </FormDialog>

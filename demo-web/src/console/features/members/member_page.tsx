@@ -20,7 +20,13 @@ import { MESSAGES } from "./messages.js";
 
 type Change = Schema<"MemberUpdate">["change"];
 
-const LABELS = { info: "info", roles: "changeRoles", suspend: "suspend", resume: "resume", exclude: "exclude" } as const;
+const LABELS = {
+  info: "info",
+  roles: "changeRoles",
+  suspend: "suspend",
+  resume: "resume",
+  exclude: "exclude",
+} as const;
 
 /** One member with its keys, and the changes that the user may make. */
 export function MemberPage(): ReactNode {
@@ -29,49 +35,78 @@ export function MemberPage(): ReactNode {
   const member = query.data?.find((one) => String(one.member) === params["member"]);
   const [change, setChange] = useState<Change>();
   const [result, setResult] = useState<Schema<"Changed">>();
-  const actions = member && offeredChanges(user, member).map((offered) => (
-    <Button key={offered} danger={offered === "suspend" || offered === "exclude"} onClick={() => setChange(offered)}>{t(LABELS[offered])}</Button>
-  ));
+  const actions =
+    member &&
+    offeredChanges(user, member).map((offered) => (
+      <Button key={offered} danger={offered === "suspend" || offered === "exclude"} onClick={() => setChange(offered)}>
+        {t(LABELS[offered])}
+      </Button>
+    ));
   return (
-    <Page title={member ? localName(member, language) : t("member")} parent={{ path: "/members", label: t("members") }} actions={actions}>
+    <Page
+      title={member ? localName(member, language) : t("member")}
+      parent={{ path: "/members", label: t("members") }}
+      actions={actions}
+    >
       <ChangeResult result={result} />
       <Loaded query={query}>{() => (member ? <Details member={member} /> : <p>{t("unknown")}</p>)}</Loaded>
-      {member && change && <ChangeDialog member={member} change={change} onSent={setResult} onClose={() => setChange(undefined)} />}
+      {member && change && (
+        <ChangeDialog member={member} change={change} onSent={setResult} onClose={() => setChange(undefined)} />
+      )}
     </Page>
   );
 }
 
 function offeredChanges(user: User, { member, state }: Schema<"Member">): Change[] {
   if (!user.may("post /v1/members/{member}") || state === "excluded") return [];
-  if (user.member_roles.includes("regulator")) return ["info", "roles", state === "suspended" ? "resume" : "suspend", "exclude"];
+  if (user.member_roles.includes("regulator"))
+    return ["info", "roles", state === "suspended" ? "resume" : "suspend", "exclude"];
   return member === user.member ? ["info"] : [];
 }
 
 function Details({ member }: { member: Schema<"Member"> }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
   const keyStatus = ({ revoked_at_ms: revoked, compromised_since_ms: compromised }: Schema<"MemberKey">): ReactNode => {
-    if (compromised !== null) return <StatusTag tone="error">{t("compromised", { date: formatDate(compromised) })}</StatusTag>;
-    return revoked === null ? <StatusTag tone="success">{t("valid")}</StatusTag> : <StatusTag tone="neutral">{t("revoked", { date: formatDate(revoked) })}</StatusTag>;
+    if (compromised !== null)
+      return <StatusTag tone="error">{t("compromised", { date: formatDate(compromised) })}</StatusTag>;
+    return revoked === null ? (
+      <StatusTag tone="success">{t("valid")}</StatusTag>
+    ) : (
+      <StatusTag tone="neutral">{t("revoked", { date: formatDate(revoked) })}</StatusTag>
+    );
   };
   return (
     <>
       <Card size="small">
-        <Descriptions column={{ xs: 1, sm: 1, md: 2, lg: 2, xl: 3, xxl: 3 }} items={[
-          { label: common("status"), children: <MemberState state={member.state} /> },
-          { label: t("roles"), children: roleNames(member.roles, language) },
-          { label: t("number"), children: member.member },
-          { label: t(language === "en" ? "nameZh" : "nameEn"), children: printable(language === "en" ? member.name_zh : member.name_en) },
-          { label: t("gln"), children: printable(member.gln) || "—" },
-          { label: t("domains"), children: printable(member.domains.join(" ")) || "—" },
-        ]} />
+        <Descriptions
+          column={{ xs: 1, sm: 1, md: 2, lg: 2, xl: 3, xxl: 3 }}
+          items={[
+            { label: common("status"), children: <MemberState state={member.state} /> },
+            { label: t("roles"), children: roleNames(member.roles, language) },
+            { label: t("number"), children: member.member },
+            {
+              label: t(language === "en" ? "nameZh" : "nameEn"),
+              children: printable(language === "en" ? member.name_zh : member.name_en),
+            },
+            { label: t("gln"), children: printable(member.gln) || "—" },
+            { label: t("domains"), children: printable(member.domains.join(" ")) || "—" },
+          ]}
+        />
       </Card>
       <Card size="small" title={<h2>{t("keys")}</h2>}>
-        <DataTable rows={member.keys} rowKey={({ number }) => number} empty="" hasFilter={false} hasCard={false} columns={[
-          { title: t("keyNumber"), value: ({ number }) => number },
-          { title: t("publicKey"), render: (key) => <Code>{key.public}</Code> },
-          { title: t("validFrom"), value: (key) => formatDate(key.valid_from_ms) },
-          { title: common("status"), render: keyStatus },
-        ]} />
+        <DataTable
+          rows={member.keys}
+          rowKey={({ number }) => number}
+          empty=""
+          hasFilter={false}
+          hasCard={false}
+          columns={[
+            { title: t("keyNumber"), value: ({ number }) => number },
+            { title: t("publicKey"), render: (key) => <Code>{key.public}</Code> },
+            { title: t("validFrom"), value: (key) => formatDate(key.valid_from_ms) },
+            { title: common("status"), render: keyStatus },
+          ]}
+        />
       </Card>
     </>
   );
@@ -94,11 +129,26 @@ function ChangeDialog({ member, change, onSent, onClose }: ChangeDialogProps): R
     return change === "resume" ? { change } : { change, reason: values.reason };
   };
   const send = async (values: ChangeValues): Promise<void> =>
-    onSent(await sendChange((query) => body(api.POST("/v1/members/{member}", { params: { path: { member: String(member.member) }, query }, body: toUpdate(values) }))));
+    onSent(
+      await sendChange((query) =>
+        body(
+          api.POST("/v1/members/{member}", {
+            params: { path: { member: String(member.member) }, query },
+            body: toUpdate(values),
+          }),
+        ),
+      ),
+    );
   const isSanction = change === "suspend" || change === "exclude";
   return (
-    <FormDialog<ChangeValues> title={`${t(LABELS[change])} · ${localName(member, language)}`} submitLabel={change === "info" || change === "roles" ? common("save") : t(change)}
-      isDangerous={isSanction} initialValues={{ ...member, domains: member.domains.join(" ") }} onSubmit={send} onClose={onClose}>
+    <FormDialog<ChangeValues>
+      title={`${t(LABELS[change])} · ${localName(member, language)}`}
+      submitLabel={change === "info" || change === "roles" ? common("save") : t(change)}
+      isDangerous={isSanction}
+      initialValues={{ ...member, domains: member.domains.join(" ") }}
+      onSubmit={send}
+      onClose={onClose}
+    >
       {change === "info" && <InfoFields />}
       {change === "roles" && <RolesField />}
       {isSanction && (

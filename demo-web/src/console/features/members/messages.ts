@@ -17,12 +17,21 @@ export const MESSAGES = defineMessages({
   unknown: ["No member has this number", "没有该编号的成员单位"],
   admit: ["Admit a member", "准入成员"],
   application: ["Key and signature", "公钥与签名"],
-  applicationHint: ["Paste the two lines that the applicant got from “medproof keys new”.", "请粘贴申请单位执行 medproof keys new 后得到的两行内容。"],
-  applicationInvalid: ["The text must contain --key and --signature with their values", "内容须包含 --key 和 --signature 及其取值"],
+  applicationHint: [
+    "Paste the two lines that the applicant got from “medproof keys new”.",
+    "请粘贴申请单位执行 medproof keys new 后得到的两行内容。",
+  ],
+  applicationInvalid: [
+    "The text must contain --key and --signature with their values",
+    "内容须包含 --key 和 --signature 及其取值",
+  ],
   info: ["Correct the details", "修改单位信息"],
   changeRoles: ["Change roles", "变更单位类型"],
   suspend: ["Suspend", "暂停资格"],
-  suspendHint: ["A suspended member cannot record anything until it is reinstated.", "暂停期间，该单位不能在账本上登记任何业务。"],
+  suspendHint: [
+    "A suspended member cannot record anything until it is reinstated.",
+    "暂停期间，该单位不能在账本上登记任何业务。",
+  ],
   resume: ["Reinstate", "恢复资格"],
   exclude: ["Exclude", "除名"],
   excludeHint: ["Exclusion is permanent, and needs the validators’ approval.", "除名不可撤销，须经验证方审批。"],
@@ -47,7 +56,10 @@ export const MESSAGES = defineMessages({
   downloadRequest: ["Download the request", "下载申请文件"],
   submitSigned: ["Submit signed requests", "提交已签名的申请"],
   signedFiles: ["Signed request files", "已签名的申请文件"],
-  signedHint: ["The signatures of several copies add up. Validators with more than two thirds of the voting power must sign.", "多份副本的签名将合并计算，须有超过三分之二投票权的验证方签名。"],
+  signedHint: [
+    "The signatures of several copies add up. Validators with more than two thirds of the voting power must sign.",
+    "多份副本的签名将合并计算，须有超过三分之二投票权的验证方签名。",
+  ],
   notRequest: ["{name} is not an approval request", "{name} 不是审批申请文件"],
   differentRequests: ["The files are not copies of the same request", "所选文件不属于同一项申请"],
   change: ["Change", "申请事项"],
@@ -64,6 +76,9 @@ export const MESSAGES = defineMessages({
   undoDays: ["Days to undo an action", "可撤销天数"],
   proposeUndo: ["Change the undo period", "申请修改可撤销天数"],
   proposeRules: ["Upgrade the rules", "申请升级规则"],
-  rulesHint: ["Upgrade every node’s program first. A node that does not know the version stops.", "请先升级所有节点的程序，不支持该版本的节点将停止运行。"],
+  rulesHint: [
+    "Upgrade every node’s program first. A node that does not know the version stops.",
+    "请先升级所有节点的程序，不支持该版本的节点将停止运行。",
+  ],
   createRequest: ["Create the request", "生成申请"],
 });

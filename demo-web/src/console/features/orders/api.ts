@@ -14,7 +14,8 @@ type NamedLine = Pick<Schema<"NewOrderLine">, "product" | "name">;
 export const PRICE_PATTERN = /^\d{1,9}(\.\d{1,4})?$/;
 
 /** Loads an order by its number, its ID or the ID of one of its steps. */
-export const loadOrder = (order: string): Promise<Order> => body(api.GET("/v1/purchase-orders/{order}", { params: { path: { order } } }));
+export const loadOrder = (order: string): Promise<Order> =>
+  body(api.GET("/v1/purchase-orders/{order}", { params: { path: { order } } }));
 
 /** Queries an order, unless `id` is undefined. */
 export function useOrder(id: string | undefined): UseQueryResult<Order> {
@@ -22,7 +23,8 @@ export function useOrder(id: string | undefined): UseQueryResult<Order> {
 }
 
 /** Returns true if the node answered that there is no such order. */
-export const isUnknownOrder = (error: unknown): boolean => error instanceof Refusal && error.told.code === "request.order.unknown";
+export const isUnknownOrder = (error: unknown): boolean =>
+  error instanceof Refusal && error.told.code === "request.order.unknown";
 
 /** The `status` filter for orders with goods still to come. */
 export const OPEN = "open,partly-delivered";
@@ -31,13 +33,15 @@ export const OPEN = "open,partly-delivered";
 export const isOpen = ({ status }: Order): boolean => status === "open" || status === "partly-delivered";
 
 /** Returns the packs of a line that the seller has yet to ship. */
-export const unshipped = ({ outstanding, in_transit: inTransit }: Schema<"OrderLine">): number => Math.max(0, (outstanding ?? 0) - inTransit);
+export const unshipped = ({ outstanding, in_transit: inTransit }: Schema<"OrderLine">): number =>
+  Math.max(0, (outstanding ?? 0) - inTransit);
 
 /** Returns true if packs of the order have been shipped and not received. */
 export const hasGoodsInTransit = ({ lines }: Order): boolean => lines.some((line) => line.in_transit > 0);
 
 /** Returns the order's number, or the start of its ID while this node lacks the number. */
-export const orderNumber = ({ id, number }: Pick<Order, "id" | "number">): string => printable(number ?? `${id.slice(0, 8)}…`);
+export const orderNumber = ({ id, number }: Pick<Order, "id" | "number">): string =>
+  printable(number ?? `${id.slice(0, 8)}…`);
 
 /** Returns a function that names an order's supplier. */
 export function useSupplierNames(): (order: Order) => string {
@@ -52,11 +56,18 @@ export function useLineNames(lines: readonly NamedLine[]): (line: NamedLine) => 
 }
 
 /** Loads steps, newest first, until there are no more or `isEnough` returns true. */
-export async function loadSteps(filter: { awaited?: "true"; unsent?: "true" }, isEnough?: (steps: Step[]) => boolean): Promise<Step[]> {
+export async function loadSteps(
+  filter: { awaited?: "true"; unsent?: "true" },
+  isEnough?: (steps: Step[]) => boolean,
+): Promise<Step[]> {
   const steps: Step[] = [];
   let next: number | null | undefined;
   do {
-    const page: Schema<"Trades"> = await body(api.GET("/v1/orders", { params: { query: { ...filter, ...(typeof next === "number" && { before: String(next) }) } } }));
+    const page: Schema<"Trades"> = await body(
+      api.GET("/v1/orders", {
+        params: { query: { ...filter, ...(typeof next === "number" && { before: String(next) }) } },
+      }),
+    );
     steps.push(...page.steps);
     next = page.next;
   } while (next !== null && !isEnough?.(steps));
@@ -88,7 +99,13 @@ export async function loadTrade(id: string): Promise<Step[]> {
 
 /** Records a step. With the same `key`, a repeated call records it only once. */
 export function recordStep(step: Schema<"NewStep">, key?: string, override?: Override): Promise<Schema<"TakenStep">> {
-  return body(api.POST("/v1/orders", { body: step, headers: overrideHeaders(override), ...(key !== undefined && { params: { header: { "Idempotency-Key": key } } }) }));
+  return body(
+    api.POST("/v1/orders", {
+      body: step,
+      headers: overrideHeaders(override),
+      ...(key !== undefined && { params: { header: { "Idempotency-Key": key } } }),
+    }),
+  );
 }
 
 /** Loads the number of packs that `buyer` has ordered and not yet received, by product. */
@@ -96,8 +113,13 @@ export async function loadOutstanding(buyer: number): Promise<Map<string, number
   const totals = new Map<string, number>();
   let before: string | null | undefined;
   do {
-    const page = await body(api.GET("/v1/purchase-orders", { params: { query: { buyer: String(buyer), status: OPEN, most: "200", ...(before && { before }) } } }));
-    for (const { product, outstanding } of page.orders.flatMap(({ lines }) => lines)) totals.set(product, (totals.get(product) ?? 0) + (outstanding ?? 0));
+    const page = await body(
+      api.GET("/v1/purchase-orders", {
+        params: { query: { buyer: String(buyer), status: OPEN, most: "200", ...(before && { before }) } },
+      }),
+    );
+    for (const { product, outstanding } of page.orders.flatMap(({ lines }) => lines))
+      totals.set(product, (totals.get(product) ?? 0) + (outstanding ?? 0));
     before = page.next;
   } while (before);
   return totals;

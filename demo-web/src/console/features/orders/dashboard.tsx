@@ -29,16 +29,29 @@ interface Sale {
 async function loadSales(member: number): Promise<Sale[]> {
   const [unsent, { orders }] = await Promise.all([
     loadSteps({ unsent: "true" }),
-    body(api.GET("/v1/purchase-orders", { params: { query: { supplier: String(member), status: OPEN, most: "200" } } })),
+    body(
+      api.GET("/v1/purchase-orders", { params: { query: { supplier: String(member), status: OPEN, most: "200" } } }),
+    ),
   ]);
   const oldest = unsent.at(-1);
-  const trades = groupTrades(oldest ? await loadSteps({}, (steps) => steps.some(({ index }) => index <= oldest.index)) : []);
-  const isConfirmed = (id: string): boolean => trades.get(id)?.some((step) => step.step === "confirmation" && step.member === member) ?? false;
-  const remainders = orders.filter(({ id, lines }) => lines.some((line) => unshipped(line) > 0) && !unsent.some(({ trade }) => trade === id));
+  const trades = groupTrades(
+    oldest ? await loadSteps({}, (steps) => steps.some(({ index }) => index <= oldest.index)) : [],
+  );
+  const isConfirmed = (id: string): boolean =>
+    trades.get(id)?.some((step) => step.step === "confirmation" && step.member === member) ?? false;
+  const remainders = orders.filter(
+    ({ id, lines }) => lines.some((line) => unshipped(line) > 0) && !unsent.some(({ trade }) => trade === id),
+  );
   // Goods can be shipped under an order without a despatch advice.
-  const isShipped = (id: string): boolean => orders.some((order) => order.id === id && order.comparison !== "not-compared" && order.lines.every((line) => unshipped(line) === 0));
+  const isShipped = (id: string): boolean =>
+    orders.some(
+      (order) =>
+        order.id === id && order.comparison !== "not-compared" && order.lines.every((line) => unshipped(line) === 0),
+    );
   return [
-    ...unsent.filter(({ trade }) => !isShipped(trade)).map(({ trade, member: buyer, day }) => ({ id: trade, buyer, day, isConfirmed: isConfirmed(trade) })),
+    ...unsent
+      .filter(({ trade }) => !isShipped(trade))
+      .map(({ trade, member: buyer, day }) => ({ id: trade, buyer, day, isConfirmed: isConfirmed(trade) })),
     ...remainders.map(({ id, buyer, day }) => ({ id, buyer, day, isConfirmed: true })),
   ];
 }
@@ -60,13 +73,23 @@ export async function loadOrderTodos(user: User, language: Language): Promise<To
     loadSteps({}, (loaded) => loaded.some(({ day }) => day < since)),
     loadMemberNames(language),
   ]);
-  const reports = steps.filter((step) => step.step === "discrepancy" && step.counterparty === user.member && step.day >= since);
+  const reports = steps.filter(
+    (step) => step.step === "discrepancy" && step.counterparty === user.member && step.day >= since,
+  );
   return [
     ...reports.map((step): Todo => {
       const { isCancellation, withdrawn } = readDocument(step);
-      const task = t(isCancellation ? "todoCancelled" : withdrawn ? "todoWithdrawn" : "todoDiscrepancy", { name: memberName(step.member) });
+      const task = t(isCancellation ? "todoCancelled" : withdrawn ? "todoWithdrawn" : "todoDiscrepancy", {
+        name: memberName(step.member),
+      });
       const kind = t(isCancellation || withdrawn ? "status.cancelled" : "discrepancy");
-      return { severity: isCancellation ? "info" : "warning", kind, task, path: paths.order(step.follows ?? step.trade), sinceMs: dayjs(step.day).valueOf() };
+      return {
+        severity: isCancellation ? "info" : "warning",
+        kind,
+        task,
+        path: paths.order(step.follows ?? step.trade),
+        sinceMs: dayjs(step.day).valueOf(),
+      };
     }),
     ...sales.map(({ id, buyer, day, isConfirmed }): Todo => ({
       severity: "info",

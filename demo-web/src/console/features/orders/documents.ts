@@ -53,7 +53,12 @@ export function readDocument(step: Step): StepDocument {
 
 function reportedItem(value: unknown): ReportedItem {
   const item = fields(value);
-  return { product: productId(item["product"]), lot: text(item["lot"]), serial: text(item["serial"]), sscc: text(item["sscc"]) };
+  return {
+    product: productId(item["product"]),
+    lot: text(item["lot"]),
+    serial: text(item["serial"]),
+    sscc: text(item["sscc"]),
+  };
 }
 
 /** Adds GS1's scheme number, which some partners leave out. */
@@ -62,7 +67,8 @@ function productId(value: unknown): string | undefined {
   return code === undefined || code.includes(":") ? code : `1:${code}`;
 }
 
-const fields = (value: unknown): Record<string, unknown> => (typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {});
+const fields = (value: unknown): Record<string, unknown> =>
+  typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
 const list = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 const text = (value: unknown): string | undefined => (typeof value === "string" && value !== "" ? value : undefined);
 const count = (value: unknown): number | undefined => (typeof value === "number" ? value : undefined);

@@ -22,24 +22,72 @@ type Invoice = Schema<"OrderInvoice">;
 export function Invoices({ order }: { order: Order }): ReactNode {
   const [t, user] = [useMessages(MESSAGES), useUser()];
   const [isEntering, setEntering] = useState(false);
-  const query = useQuery({ queryKey: ["invoices", order.id], queryFn: async () => (await body(api.GET("/v1/orders/{order}/invoices", { params: { path: { order: order.id } } }))).invoices });
+  const query = useQuery({
+    queryKey: ["invoices", order.id],
+    queryFn: async () =>
+      (await body(api.GET("/v1/orders/{order}/invoices", { params: { path: { order: order.id } } }))).invoices,
+  });
   const lineName = useLineNames(query.data?.flatMap(({ lines }) => lines) ?? []);
-  const isVoid = order.comparison === "not-compared" || (order.status === "cancelled" && order.lines.every((line) => shipped(line) === 0));
-  const mayEnter = order.supplier.member === user.member && user.may("post /v1/orders/{order}/invoices") && query.isSuccess && !isVoid;
+  const isVoid =
+    order.comparison === "not-compared" ||
+    (order.status === "cancelled" && order.lines.every((line) => shipped(line) === 0));
+  const mayEnter =
+    order.supplier.member === user.member && user.may("post /v1/orders/{order}/invoices") && query.isSuccess && !isVoid;
   const differences = findDifferences(order, query.data ?? []);
   const showLines = ({ lines }: Invoice): ReactNode =>
-    lines.map((line, index) => <div key={index}>{t("linePacks", { name: lineName(line), count: line.quantity })}{line.price && ` × ${printable(line.price)}`}</div>);
+    lines.map((line, index) => (
+      <div key={index}>
+        {t("linePacks", { name: lineName(line), count: line.quantity })}
+        {line.price && ` × ${printable(line.price)}`}
+      </div>
+    ));
   return (
-    <Card size="small" title={<h2>{t("invoices")}</h2>} extra={mayEnter && <Button size="small" onClick={() => setEntering(true)}>{t("enterInvoice")}</Button>}>
-      <Loaded query={query}>{(invoices) => (invoices.length === 0 ? <span className="secondary">{t("noInvoices")}</span> : (
-        <DataTable rows={invoices} rowKey={({ id }) => id} empty="" hasCard={false} hasFilter={false} columns={[
-          { title: t("invoiceNumber"), value: ({ number }) => number, render: ({ number }) => <Code>{number}</Code> },
-          { title: t("invoiceDate"), value: ({ day }) => day },
-          { title: t("invoiceLines"), render: showLines },
-          { title: t("total"), align: "right", render: ({ total, currency }) => total !== null && printable(`${total} ${currency ?? ""}`) },
-          { title: t("invoiceMatch"), render: (invoice) => <InvoiceStatus order={order} invoice={invoice} differences={differences.get(invoice.id) ?? []} /> },
-        ]} />
-      ))}</Loaded>
+    <Card
+      size="small"
+      title={<h2>{t("invoices")}</h2>}
+      extra={
+        mayEnter && (
+          <Button size="small" onClick={() => setEntering(true)}>
+            {t("enterInvoice")}
+          </Button>
+        )
+      }
+    >
+      <Loaded query={query}>
+        {(invoices) =>
+          invoices.length === 0 ? (
+            <span className="secondary">{t("noInvoices")}</span>
+          ) : (
+            <DataTable
+              rows={invoices}
+              rowKey={({ id }) => id}
+              empty=""
+              hasCard={false}
+              hasFilter={false}
+              columns={[
+                {
+                  title: t("invoiceNumber"),
+                  value: ({ number }) => number,
+                  render: ({ number }) => <Code>{number}</Code>,
+                },
+                { title: t("invoiceDate"), value: ({ day }) => day },
+                { title: t("invoiceLines"), render: showLines },
+                {
+                  title: t("total"),
+                  align: "right",
+                  render: ({ total, currency }) => total !== null && printable(`${total} ${currency ?? ""}`),
+                },
+                {
+                  title: t("invoiceMatch"),
+                  render: (invoice) => (
+                    <InvoiceStatus order={order} invoice={invoice} differences={differences.get(invoice.id) ?? []} />
+                  ),
+                },
+              ]}
+            />
+          )
+        }
+      </Loaded>
       {isEntering && <InvoiceDialog order={order} earlier={query.data ?? []} onClose={() => setEntering(false)} />}
     </Card>
   );
@@ -53,30 +101,85 @@ interface Values {
 }
 
 /** Starts with the packs that were shipped and not yet invoiced, at the order's prices. */
-function InvoiceDialog({ order, earlier, onClose }: { order: Order; earlier: Invoice[]; onClose: () => void }): ReactNode {
+function InvoiceDialog({
+  order,
+  earlier,
+  onClose,
+}: {
+  order: Order;
+  earlier: Invoice[];
+  onClose: () => void;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   // The form's fields are in the order of these lines, which must not change while it is open.
   const [lines] = useState(order.lines);
   const lineName = useLineNames(lines);
-  const invoiced = (product: string): number => earlier.flatMap((invoice) => invoice.lines).reduce((sum, line) => sum + (line.product === product ? line.quantity : 0), 0);
-  const initialValues = { lines: lines.map((line) => ({ quantity: Math.max(0, shipped(line) - invoiced(line.product)), price: line.price ?? "" })) };
+  const invoiced = (product: string): number =>
+    earlier
+      .flatMap((invoice) => invoice.lines)
+      .reduce((sum, line) => sum + (line.product === product ? line.quantity : 0), 0);
+  const initialValues = {
+    lines: lines.map((line) => ({
+      quantity: Math.max(0, shipped(line) - invoiced(line.product)),
+      price: line.price ?? "",
+    })),
+  };
   const submit = (values: Values, override?: Override): Promise<unknown> => {
-    const billed = lines.map(({ product, name }, index) => ({ product, name, quantity: values.lines[index]?.quantity ?? 0, price: values.lines[index]?.price || null })).filter(({ quantity }) => quantity > 0);
+    const billed = lines
+      .map(({ product, name }, index) => ({
+        product,
+        name,
+        quantity: values.lines[index]?.quantity ?? 0,
+        price: values.lines[index]?.price || null,
+      }))
+      .filter(({ quantity }) => quantity > 0);
     if (billed.length === 0) throw new InputError(t("nothingBilled"));
-    return api.POST("/v1/orders/{order}/invoices", { params: { path: { order: order.id } }, headers: overrideHeaders(override), body: { number: values.number.trim(), lines: billed } });
+    return api.POST("/v1/orders/{order}/invoices", {
+      params: { path: { order: order.id } },
+      headers: overrideHeaders(override),
+      body: { number: values.number.trim(), lines: billed },
+    });
   };
   return (
-    <FormDialog<Values> title={t("invoiceTitle", { number: orderNumber(order) })} submitLabel={t("sendInvoice")} success={t("invoiceSent")} initialValues={initialValues} onSubmit={submit} onClose={onClose}>
-      <Form.Item name="number" label={t("invoiceNumber")} rules={[{ required: true, whitespace: true, message: t("invoiceNumberRequired") }]}><Input maxLength={40} autoComplete="off" /></Form.Item>
+    <FormDialog<Values>
+      title={t("invoiceTitle", { number: orderNumber(order) })}
+      submitLabel={t("sendInvoice")}
+      success={t("invoiceSent")}
+      initialValues={initialValues}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <Form.Item
+        name="number"
+        label={t("invoiceNumber")}
+        rules={[{ required: true, whitespace: true, message: t("invoiceNumberRequired") }]}
+      >
+        <Input maxLength={40} autoComplete="off" />
+      </Form.Item>
       {lines.map((line, index) => (
         <div key={line.product} role="group" aria-label={lineName(line)}>
-          <p><strong>{lineName(line)}</strong> <span className="secondary">{t("shippedAndBilled", { shipped: shipped(line), billed: invoiced(line.product) })}</span></p>
+          <p>
+            <strong>{lineName(line)}</strong>{" "}
+            <span className="secondary">
+              {t("shippedAndBilled", { shipped: shipped(line), billed: invoiced(line.product) })}
+            </span>
+          </p>
           <Row gutter={16}>
             <Col span={12}>
-              <Form.Item name={["lines", index, "quantity"]} label={t("packs")} rules={[{ required: true, type: "integer", min: 0, message: t("packsOrZero") }]}><InputNumber style={{ width: "100%" }} /></Form.Item>
+              <Form.Item
+                name={["lines", index, "quantity"]}
+                label={t("packs")}
+                rules={[{ required: true, type: "integer", min: 0, message: t("packsOrZero") }]}
+              >
+                <InputNumber style={{ width: "100%" }} />
+              </Form.Item>
             </Col>
             <Col span={12}>
-              <Form.Item name={["lines", index, "price"]} label={t("price")} rules={[{ required: line.price !== null, pattern: PRICE_PATTERN, message: t("priceFormat") }]}>
+              <Form.Item
+                name={["lines", index, "price"]}
+                label={t("price")}
+                rules={[{ required: line.price !== null, pattern: PRICE_PATTERN, message: t("priceFormat") }]}
+              >
                 <Input inputMode="decimal" suffix={printable(order.currency ?? "")} />
               </Form.Item>
             </Col>

@@ -16,16 +16,20 @@ interface LoadedPagesProps<T> {
 export function LoadedPages<T>({ query, labels, children }: LoadedPagesProps<T>): ReactNode {
   const t = useMessages(MESSAGES);
   return (
-    <Loaded query={query}>{({ pages }) => (
-      <>
-        {children(pages)}
-        {query.hasNextPage && (
-          <Flex justify="center" align="center" gap="small" wrap>
-            <span className="secondary">{labels?.hidden ?? t("olderHidden")}</span>
-            <Button loading={query.isFetchingNextPage} onClick={() => void query.fetchNextPage()}>{labels?.load ?? t("loadOlder")}</Button>
-          </Flex>
-        )}
-      </>
-    )}</Loaded>
+    <Loaded query={query}>
+      {({ pages }) => (
+        <>
+          {children(pages)}
+          {query.hasNextPage && (
+            <Flex justify="center" align="center" gap="small" wrap>
+              <span className="secondary">{labels?.hidden ?? t("olderHidden")}</span>
+              <Button loading={query.isFetchingNextPage} onClick={() => void query.fetchNextPage()}>
+                {labels?.load ?? t("loadOlder")}
+              </Button>
+            </Flex>
+          )}
+        </>
+      )}
+    </Loaded>
   );
 }

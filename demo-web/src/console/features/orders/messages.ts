@@ -44,7 +44,10 @@ export const MESSAGES = defineMessages({
   returned: ["Returned", "已退货"],
   outstanding: ["Outstanding", "未到货"],
   notOrdered: ["Not ordered", "未订购"],
-  notCompared: ["This node cannot read the order's lines, so goods are not compared with them. Check the goods by hand.", "本节点无法读取订单明细，不会自动核对货物，请人工核对。"],
+  notCompared: [
+    "This node cannot read the order's lines, so goods are not compared with them. Check the goods by hand.",
+    "本节点无法读取订单明细，不会自动核对货物，请人工核对。",
+  ],
   cancelledBy: ["Cancelled by {name} on {day}", "{name}已于 {day} 取消订单"],
   overridden: ["{name} accepted a difference from the order on {day}", "{name}于 {day} 确认接受与订单不符的货物"],
   print: ["Print", "打印"],
@@ -54,7 +57,10 @@ export const MESSAGES = defineMessages({
   supplierKind: ["Kind of supplier", "供应商类型"],
   memberSupplier: ["Member of the network", "网络成员"],
   outsideSupplier: ["Outside supplier", "网外供应商"],
-  outsideHint: ["The order is saved only here. Print it and send it to the supplier yourself.", "订单仅保存在本节点，请打印后自行发给供应商。"],
+  outsideHint: [
+    "The order is saved only here. Print it and send it to the supplier yourself.",
+    "订单仅保存在本节点，请打印后自行发给供应商。",
+  ],
   supplierRequired: ["Name the supplier", "请填写供应商"],
   generated: ["Generated if empty", "留空则自动生成"],
   currency: ["Currency", "币种"],
@@ -74,7 +80,10 @@ export const MESSAGES = defineMessages({
   place: ["Place order", "提交订单"],
   overrideScope: ["The order is placed as it is.", "将按当前内容提交订单。"],
   placed: ["Order {number} placed", "订单 {number} 已提交"],
-  noScanHere: ["The scan was ignored. Search for the medicine by name or code.", "本次扫码未处理，请按名称或编码查找药品。"],
+  noScanHere: [
+    "The scan was ignored. Search for the medicine by name or code.",
+    "本次扫码未处理，请按名称或编码查找药品。",
+  ],
 
   confirmOrder: ["Confirm order", "确认订单"],
   confirmTitle: ["Confirm order {number}", "确认订单 {number}"],
@@ -82,12 +91,18 @@ export const MESSAGES = defineMessages({
   atMostOrdered: ["Enter a whole number from 0 to {count}", "请输入 0 至 {count} 的整数"],
   cancelOrder: ["Cancel order", "取消订单"],
   cancelTitle: ["Cancel order {number}?", "取消订单 {number}？"],
-  cancelHint: ["Nothing more is expected for this order. Goods already received still count. This cannot be undone.", "取消后不再等待到货，已收货部分不受影响。此操作不可撤销。"],
+  cancelHint: [
+    "Nothing more is expected for this order. Goods already received still count. This cannot be undone.",
+    "取消后不再等待到货，已收货部分不受影响。此操作不可撤销。",
+  ],
   cancelInTransit: ["Some goods are already on their way.", "部分货物已在途。"],
   reasonRequired: ["Give a reason", "请填写原因"],
   report: ["Report discrepancy", "上报差异"],
   sendReport: ["Send report", "提交"],
-  reportHint: ["The supplier sees that you reported a discrepancy, and the report cannot be withdrawn. The details stay on your node, so give them to the supplier as well.", "供应商会看到差异上报，且不可撤回。详细内容保存在本节点，请另行告知供应商。"],
+  reportHint: [
+    "The supplier sees that you reported a discrepancy, and the report cannot be withdrawn. The details stay on your node, so give them to the supplier as well.",
+    "供应商会看到差异上报，且不可撤回。详细内容保存在本节点，请另行告知供应商。",
+  ],
   description: ["Description", "差异说明"],
   descriptionRequired: ["Describe what differs", "请说明差异情况"],
   cancelShipment: ["Cancel shipment", "撤销发货"],
@@ -109,7 +124,10 @@ export const MESSAGES = defineMessages({
   matchNotChecked: ["The ledger could not be checked.", "未能核验账本记录。"],
   billsTooMany: ["Bills more than was ordered", "开票数量超出订单"],
   billsOtherPrice: ["Price differs from the order", "单价与订单不符"],
-  invoiceFinal: ["The buyer sees the invoice at once. It cannot be changed afterwards.", "提交后采购方即可查看，且不能修改。"],
+  invoiceFinal: [
+    "The buyer sees the invoice at once. It cannot be changed afterwards.",
+    "提交后采购方即可查看，且不能修改。",
+  ],
   sendInvoice: ["Send invoice", "提交发票"],
   invoiceSent: ["Invoice sent", "发票已提交"],
 

@@ -47,7 +47,8 @@ export function NewOrder(): ReactNode {
   const [draft, setDraft] = useStored("order", EMPTY);
   const product = useSearchParams()[0].get("product");
   const [{ member: own }, members] = [useUser(), useMembers()];
-  const isSeller = ({ member, roles }: Schema<"Member">): boolean => member !== own && roles.some((role) => role !== "regulator");
+  const isSeller = ({ member, roles }: Schema<"Member">): boolean =>
+    member !== own && roles.some((role) => role !== "regulator");
   const isOutside = draft.isOutside ?? members.data?.some(isSeller) === false;
   const save = (): void => {
     setDraft(() => form.getFieldsValue(true) as OrderValues);
@@ -80,28 +81,77 @@ export function NewOrder(): ReactNode {
   const required = [{ required: true, message: t("supplierRequired") }];
   return (
     <Page title={t("newOrder")} parent={{ path: "/orders", label: t("orders") }}>
-      <Form form={form} name="order" layout="vertical" initialValues={{ ...draft, lines: initialLines(draft, product) }} onValuesChange={save} onFinish={(values) => send({ values })} scrollToFirstError>
+      <Form
+        form={form}
+        name="order"
+        layout="vertical"
+        initialValues={{ ...draft, lines: initialLines(draft, product) }}
+        onValuesChange={save}
+        onFinish={(values) => send({ values })}
+        scrollToFirstError
+      >
         <Flex vertical gap="middle">
           <Card size="small" title={<h2>{common("supplier")}</h2>}>
-            <Radio.Group className="spaced" aria-label={t("supplierKind")} value={isOutside} options={[{ value: false, label: t("memberSupplier") }, { value: true, label: t("outsideSupplier") }]}
-              onChange={({ target }) => (form.setFieldValue("isOutside", target.value), save())} />
+            <Radio.Group
+              className="spaced"
+              aria-label={t("supplierKind")}
+              value={isOutside}
+              options={[
+                { value: false, label: t("memberSupplier") },
+                { value: true, label: t("outsideSupplier") },
+              ]}
+              onChange={({ target }) => (form.setFieldValue("isOutside", target.value), save())}
+            />
             <Row gutter={16}>
               <Col xs={24} md={12}>
-                {isOutside
-                  ? <Form.Item key="name" name="supplier" label={common("supplier")} extra={t("outsideHint")} rules={required}><Input maxLength={100} /></Form.Item>
-                  : <Form.Item key="member" name="member" label={common("supplier")} rules={required}><MemberSelect filter={isSeller} /></Form.Item>}
+                {isOutside ? (
+                  <Form.Item
+                    key="name"
+                    name="supplier"
+                    label={common("supplier")}
+                    extra={t("outsideHint")}
+                    rules={required}
+                  >
+                    <Input maxLength={100} />
+                  </Form.Item>
+                ) : (
+                  <Form.Item key="member" name="member" label={common("supplier")} rules={required}>
+                    <MemberSelect filter={isSeller} />
+                  </Form.Item>
+                )}
               </Col>
-              <Col xs={16} md={8}><Form.Item name="number" label={t("number")}><Input maxLength={40} placeholder={t("generated")} /></Form.Item></Col>
-              <Col xs={8} md={4}><Form.Item name="currency" label={t("currency")}><Select options={CURRENCIES} /></Form.Item></Col>
+              <Col xs={16} md={8}>
+                <Form.Item name="number" label={t("number")}>
+                  <Input maxLength={40} placeholder={t("generated")} />
+                </Form.Item>
+              </Col>
+              <Col xs={8} md={4}>
+                <Form.Item name="currency" label={t("currency")}>
+                  <Select options={CURRENCIES} />
+                </Form.Item>
+              </Col>
             </Row>
           </Card>
-          <Card size="small" title={<h2>{t("lines")}</h2>}><LineFields isOutside={isOutside} onChange={save} /></Card>
-          {isRefused && sent
-            ? <OverrideOffer objections={objectionsOf(place.error, sent.override?.objections)} scope={t("overrideScope")} reason={sent.override?.reason} onOverride={(override) => send({ ...sent, override })} />
-            : <ErrorAlert error={place.error} />}
+          <Card size="small" title={<h2>{t("lines")}</h2>}>
+            <LineFields isOutside={isOutside} onChange={save} />
+          </Card>
+          {isRefused && sent ? (
+            <OverrideOffer
+              objections={objectionsOf(place.error, sent.override?.objections)}
+              scope={t("overrideScope")}
+              reason={sent.override?.reason}
+              onOverride={(override) => send({ ...sent, override })}
+            />
+          ) : (
+            <ErrorAlert error={place.error} />
+          )}
           <Flex justify="end" gap="small">
-            <Button disabled={place.isPending} onClick={() => leave("/orders")}>{t("discard")}</Button>
-            <Button type="primary" loading={place.isPending} onClick={() => form.submit()}>{t("place")}</Button>
+            <Button disabled={place.isPending} onClick={() => leave("/orders")}>
+              {t("discard")}
+            </Button>
+            <Button type="primary" loading={place.isPending} onClick={() => form.submit()}>
+              {t("place")}
+            </Button>
           </Flex>
         </Flex>
       </Form>
@@ -114,7 +164,9 @@ function LineFields({ isOutside, onChange }: { isOutside: boolean; onChange: () 
   const form = Form.useFormInstance<OrderValues>();
   const unique = (_: unknown, product: string | undefined): Promise<void> => {
     const lines = form.getFieldValue("lines") as LineValues[];
-    return product && lines.filter((line) => line.product === product).length > 1 ? Promise.reject(new Error(t("productTwice"))) : Promise.resolve();
+    return product && lines.filter((line) => line.product === product).length > 1
+      ? Promise.reject(new Error(t("productTwice")))
+      : Promise.resolve();
   };
   return (
     <Form.List name="lines">
@@ -123,23 +175,58 @@ function LineFields({ isOutside, onChange }: { isOutside: boolean; onChange: () 
           {fields.map(({ key, name }) => (
             <Row key={key} gutter={16}>
               <Col xs={24} md={isOutside ? 7 : 13}>
-                <Form.Item name={[name, "product"]} label={common("medicine")} rules={[{ required: true, message: t("productRequired") }, { validator: unique }]}>
-                  {isOutside ? <ProductSelect onName={(text) => (form.setFieldValue(["lines", name, "name"], text), onChange())} /> : <MedicineSelect />}
+                <Form.Item
+                  name={[name, "product"]}
+                  label={common("medicine")}
+                  rules={[{ required: true, message: t("productRequired") }, { validator: unique }]}
+                >
+                  {isOutside ? (
+                    <ProductSelect onName={(text) => (form.setFieldValue(["lines", name, "name"], text), onChange())} />
+                  ) : (
+                    <MedicineSelect />
+                  )}
                 </Form.Item>
               </Col>
-              {isOutside && <Col xs={24} md={6}><Form.Item name={[name, "name"]} label={t("productName")}><Input maxLength={100} /></Form.Item></Col>}
+              {isOutside && (
+                <Col xs={24} md={6}>
+                  <Form.Item name={[name, "name"]} label={t("productName")}>
+                    <Input maxLength={100} />
+                  </Form.Item>
+                </Col>
+              )}
               <Col xs={10} md={4}>
-                <Form.Item name={[name, "quantity"]} label={t("packs")} rules={[{ required: true, type: "integer", min: 1, message: t("wholePacks") }]}><InputNumber style={{ width: "100%" }} /></Form.Item>
+                <Form.Item
+                  name={[name, "quantity"]}
+                  label={t("packs")}
+                  rules={[{ required: true, type: "integer", min: 1, message: t("wholePacks") }]}
+                >
+                  <InputNumber style={{ width: "100%" }} />
+                </Form.Item>
               </Col>
               <Col xs={10} md={5}>
-                <Form.Item name={[name, "price"]} label={t("price")} rules={[{ pattern: PRICE_PATTERN, message: t("priceFormat") }]}><Input inputMode="decimal" placeholder={t("optional")} /></Form.Item>
+                <Form.Item
+                  name={[name, "price"]}
+                  label={t("price")}
+                  rules={[{ pattern: PRICE_PATTERN, message: t("priceFormat") }]}
+                >
+                  <Input inputMode="decimal" placeholder={t("optional")} />
+                </Form.Item>
               </Col>
               <Col xs={4} md={2}>
-                <Button style={{ marginTop: 30 }} type="text" icon={<DeleteOutlined />} aria-label={t("removeLine", { number: name + 1 })} disabled={fields.length === 1} onClick={() => remove(name)} />
+                <Button
+                  style={{ marginTop: 30 }}
+                  type="text"
+                  icon={<DeleteOutlined />}
+                  aria-label={t("removeLine", { number: name + 1 })}
+                  disabled={fields.length === 1}
+                  onClick={() => remove(name)}
+                />
               </Col>
             </Row>
           ))}
-          <Button icon={<PlusOutlined aria-hidden />} onClick={() => add({})}>{t("addLine")}</Button>
+          <Button icon={<PlusOutlined aria-hidden />} onClick={() => add({})}>
+            {t("addLine")}
+          </Button>
         </>
       )}
     </Form.List>
@@ -148,7 +235,8 @@ function LineFields({ isOutside, onChange }: { isOutside: boolean; onChange: () 
 
 /** Adds the product from the address to the unfinished order. */
 function initialLines({ lines }: OrderValues, product: string | null): LineValues[] {
-  if (product && !lines.some((line) => line.product === product)) return [...lines.filter((line) => line.product), { product }];
+  if (product && !lines.some((line) => line.product === product))
+    return [...lines.filter((line) => line.product), { product }];
   return lines.length > 0 ? lines : [{}];
 }
 
@@ -157,6 +245,11 @@ function toRequest({ member, supplier, number, currency, lines }: OrderValues, i
     supplier: isOutside ? { name: supplier?.trim() ?? "" } : { member: member ?? null },
     number: number?.trim() || null,
     currency: lines.some(({ price }) => price) ? currency : null,
-    lines: lines.map(({ product = "", quantity = 0, name, price }) => ({ product, quantity, name: name?.trim() || null, price: price || null })),
+    lines: lines.map(({ product = "", quantity = 0, name, price }) => ({
+      product,
+      quantity,
+      name: name?.trim() || null,
+      price: price || null,
+    })),
   };
 }

@@ -34,21 +34,45 @@ export function OrderList(): ReactNode {
   };
   const query = useInfiniteQuery({
     queryKey: ["orders", filter],
-    queryFn: ({ pageParam }) => body(api.GET("/v1/purchase-orders", { params: { query: { ...filter, ...(pageParam && { before: pageParam }) } } })),
+    queryFn: ({ pageParam }) =>
+      body(
+        api.GET("/v1/purchase-orders", { params: { query: { ...filter, ...(pageParam && { before: pageParam }) } } }),
+      ),
     initialPageParam: "",
     getNextPageParam: ({ next }) => next,
   });
   const toolbar = (
     <>
-      <Segmented aria-label={t("statusFilter")} value={status} onChange={(value) => setParams({ status: value, side })} options={TABS.map((value) => ({ value, label: t(`tab.${value}`) }))} />
+      <Segmented
+        aria-label={t("statusFilter")}
+        value={status}
+        onChange={(value) => setParams({ status: value, side })}
+        options={TABS.map((value) => ({ value, label: t(`tab.${value}`) }))}
+      />
       {user.member_roles.includes("wholesaler") && (
-        <Segmented aria-label={t("sideFilter")} value={side} onChange={(value) => setParams({ status, side: value })} options={SIDES.map((value) => ({ value, label: t(`side.${value}`) }))} />
+        <Segmented
+          aria-label={t("sideFilter")}
+          value={side}
+          onChange={(value) => setParams({ status, side: value })}
+          options={SIDES.map((value) => ({ value, label: t(`side.${value}`) }))}
+        />
       )}
     </>
   );
   return (
-    <Page title={t("orders")} actions={user.may("post /v1/purchase-orders") && <LinkButton type="primary" to="/orders/new">{t("newOrder")}</LinkButton>}>
-      <LoadedPages query={query}>{(pages) => <OrderTable orders={pages.flatMap(({ orders }) => orders)} toolbar={toolbar} />}</LoadedPages>
+    <Page
+      title={t("orders")}
+      actions={
+        user.may("post /v1/purchase-orders") && (
+          <LinkButton type="primary" to="/orders/new">
+            {t("newOrder")}
+          </LinkButton>
+        )
+      }
+    >
+      <LoadedPages query={query}>
+        {(pages) => <OrderTable orders={pages.flatMap(({ orders }) => orders)} toolbar={toolbar} />}
+      </LoadedPages>
     </Page>
   );
 }
@@ -62,16 +86,31 @@ function OrderTable({ orders, toolbar }: { orders: Order[]; toolbar: ReactNode }
     if (order.buyer !== member) return t("saleTo", { name: memberName(order.buyer) });
     return hasSales ? t("purchaseFrom", { name: supplierName(order) }) : supplierName(order);
   };
-  const medicines = ({ lines: [first, ...rest] }: Order): string => (first ? (rest.length > 0 ? t("andMore", { name: lineName(first), count: rest.length }) : lineName(first)) : "");
+  const medicines = ({ lines: [first, ...rest] }: Order): string =>
+    first ? (rest.length > 0 ? t("andMore", { name: lineName(first), count: rest.length }) : lineName(first)) : "";
   return (
-    <DataTable rows={orders} rowKey={({ id }) => id} empty={t("noOrders")} toolbar={toolbar} columns={[
-      { title: t("number"), value: orderNumber, render: (order) => <Link to={paths.order(order.id)}>{orderNumber(order)}</Link> },
-      { title: t("date"), width: 110, value: ({ day }) => day },
-      { title: hasSales ? t("partner") : common("supplier"), value: partner },
-      { title: common("medicine"), value: ({ lines }) => lines.map(lineName).join(" "), render: medicines },
-      { title: t("received"), width: 150, render: ({ lines }) => <Received lines={lines} /> },
-      { title: common("status"), value: (order) => t(`status.${statusOf(order)}`), render: (order) => <OrderStatus order={order} /> },
-    ]} />
+    <DataTable
+      rows={orders}
+      rowKey={({ id }) => id}
+      empty={t("noOrders")}
+      toolbar={toolbar}
+      columns={[
+        {
+          title: t("number"),
+          value: orderNumber,
+          render: (order) => <Link to={paths.order(order.id)}>{orderNumber(order)}</Link>,
+        },
+        { title: t("date"), width: 110, value: ({ day }) => day },
+        { title: hasSales ? t("partner") : common("supplier"), value: partner },
+        { title: common("medicine"), value: ({ lines }) => lines.map(lineName).join(" "), render: medicines },
+        { title: t("received"), width: 150, render: ({ lines }) => <Received lines={lines} /> },
+        {
+          title: common("status"),
+          value: (order) => t(`status.${statusOf(order)}`),
+          render: (order) => <OrderStatus order={order} />,
+        },
+      ]}
+    />
   );
 }
 
@@ -83,16 +122,33 @@ export function Received({ lines }: Pick<Order, "lines">): ReactNode {
   // A surplus of one product does not make up for another.
   const fulfilled = lines.reduce((sum, line) => sum + Math.min(line.received, line.ordered ?? 0), 0);
   if (ordered === 0) return formatNumber(received);
-  return <div>{formatNumber(received)} / {formatNumber(ordered)}<Progress aria-label={t("received")} size="small" showInfo={false} percent={(100 * fulfilled) / ordered} /></div>;
+  return (
+    <div>
+      {formatNumber(received)} / {formatNumber(ordered)}
+      <Progress aria-label={t("received")} size="small" showInfo={false} percent={(100 * fulfilled) / ordered} />
+    </div>
+  );
 }
 
-const statusOf = (order: Order): Order["status"] | "in-transit" => (isOpen(order) && hasGoodsInTransit(order) ? "in-transit" : order.status);
+const statusOf = (order: Order): Order["status"] | "in-transit" =>
+  isOpen(order) && hasGoodsInTransit(order) ? "in-transit" : order.status;
 
-const TONES: Record<ReturnType<typeof statusOf>, Tone> = { open: "info", "in-transit": "info", "partly-delivered": "warning", delivered: "success", cancelled: "neutral" };
+const TONES: Record<ReturnType<typeof statusOf>, Tone> = {
+  open: "info",
+  "in-transit": "info",
+  "partly-delivered": "warning",
+  delivered: "success",
+  cancelled: "neutral",
+};
 
 /** An order's status, and whether its goods differ from it. */
 export function OrderStatus({ order }: { order: Order }): ReactNode {
   const t = useMessages(MESSAGES);
   const status = statusOf(order);
-  return <><StatusTag tone={TONES[status]}>{t(`status.${status}`)}</StatusTag> {order.comparison === "differs" && <StatusTag tone="warning">{t("differs")}</StatusTag>}</>;
+  return (
+    <>
+      <StatusTag tone={TONES[status]}>{t(`status.${status}`)}</StatusTag>{" "}
+      {order.comparison === "differs" && <StatusTag tone="warning">{t("differs")}</StatusTag>}
+    </>
+  );
 }

@@ -12,7 +12,18 @@ import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { isOpen, isUnknownOrder, loadOrder, loadTrade, type Order, orderNumber, type Step, unshipped, useLineNames, useSupplierNames } from "./api.js";
+import {
+  isOpen,
+  isUnknownOrder,
+  loadOrder,
+  loadTrade,
+  type Order,
+  orderNumber,
+  type Step,
+  unshipped,
+  useLineNames,
+  useSupplierNames,
+} from "./api.js";
 import { CancelOrderDialog, ConfirmOrderDialog, DiscrepancyDialog } from "./dialogs.js";
 import { Invoices } from "./invoices.js";
 import { MESSAGES } from "./messages.js";
@@ -42,9 +53,15 @@ export function OrderPage(): ReactNode {
   const { id = "" } = useParams();
   const query = useQuery({ queryKey: ["trade", id], queryFn: () => loadPage(id) });
   const { order, steps = [] } = query.isSuccess ? query.data : {};
-  const title = order ? t("orderTitle", { number: orderNumber(order) }) : t(steps.length > 0 ? "shipmentTitle" : "order");
+  const title = order
+    ? t("orderTitle", { number: orderNumber(order) })
+    : t(steps.length > 0 ? "shipmentTitle" : "order");
   return (
-    <Page title={title} parent={{ path: "/orders", label: t("orders") }} actions={order && <Actions order={order} steps={steps} />}>
+    <Page
+      title={title}
+      parent={{ path: "/orders", label: t("orders") }}
+      actions={order && <Actions order={order} steps={steps} />}
+    >
       <Loaded query={query}>
         {() => (
           <>
@@ -65,21 +82,46 @@ function Actions({ order, steps }: Required<Trade>): ReactNode {
   const [dialog, setDialog] = useState<"confirm" | "cancel" | "report">();
   const close = (): void => setDialog(undefined);
   const [isBuyer, seller, isPending] = [order.buyer === user.member, order.supplier.member, isOpen(order)];
-  const isAnswered = steps.some(({ step, member }) => member === seller && (step === "confirmation" || step === "despatch-advice"));
+  const isAnswered = steps.some(
+    ({ step, member }) => member === seller && (step === "confirmation" || step === "despatch-advice"),
+  );
   const mayConfirm = !isBuyer && isPending && !isAnswered && user.may("post /v1/orders");
-  const mayShip = !isBuyer && isPending && user.may("post /v1/packs/ship") && (order.comparison === "not-compared" || order.lines.some((line) => unshipped(line) > 0));
-  const mayReport = isBuyer && order.lines.some((line) => line.received + line.in_transit > 0) && user.may("post /v1/orders");
+  const mayShip =
+    !isBuyer &&
+    isPending &&
+    user.may("post /v1/packs/ship") &&
+    (order.comparison === "not-compared" || order.lines.some((line) => unshipped(line) > 0));
+  const mayReport =
+    isBuyer && order.lines.some((line) => line.received + line.in_transit > 0) && user.may("post /v1/orders");
   return (
     <>
       <Button onClick={() => print()}>{t("print")}</Button>
-      {isPending && user.may("post /v1/purchase-orders/{order}/cancel") && <Button danger onClick={() => setDialog("cancel")}>{t("cancelOrder")}</Button>}
+      {isPending && user.may("post /v1/purchase-orders/{order}/cancel") && (
+        <Button danger onClick={() => setDialog("cancel")}>
+          {t("cancelOrder")}
+        </Button>
+      )}
       {mayReport && typeof seller === "number" && <Button onClick={() => setDialog("report")}>{t("report")}</Button>}
-      {mayShip && <LinkButton type={mayConfirm ? "default" : "primary"} to={`/ship?order=${order.id}`}>{t("pick")}</LinkButton>}
-      {mayConfirm && <Button type="primary" onClick={() => setDialog("confirm")}>{t("confirmOrder")}</Button>}
-      {isBuyer && isPending && user.may("post /v1/packs/receive") && <LinkButton type="primary" to={paths.receive(order.id)}>{t("receive")}</LinkButton>}
+      {mayShip && (
+        <LinkButton type={mayConfirm ? "default" : "primary"} to={`/ship?order=${order.id}`}>
+          {t("pick")}
+        </LinkButton>
+      )}
+      {mayConfirm && (
+        <Button type="primary" onClick={() => setDialog("confirm")}>
+          {t("confirmOrder")}
+        </Button>
+      )}
+      {isBuyer && isPending && user.may("post /v1/packs/receive") && (
+        <LinkButton type="primary" to={paths.receive(order.id)}>
+          {t("receive")}
+        </LinkButton>
+      )}
       {dialog === "confirm" && <ConfirmOrderDialog order={order} onClose={close} />}
       {dialog === "cancel" && <CancelOrderDialog order={order} onClose={close} />}
-      {dialog === "report" && typeof seller === "number" && <DiscrepancyDialog reports={[{ counterparty: seller, follows: order.id }]} onClose={close} />}
+      {dialog === "report" && typeof seller === "number" && (
+        <DiscrepancyDialog reports={[{ counterparty: seller, follows: order.id }]} onClose={close} />
+      )}
     </>
   );
 }
@@ -89,18 +131,55 @@ function Summary({ order }: { order: Order }): ReactNode {
   const [memberName, supplierName] = [useMemberNames(), useSupplierNames()];
   const { cancellation, overrides, total, currency, supplier } = order;
   const items: DescriptionsProps["items"] = [
-    { label: common("status"), children: <span><OrderStatus order={order} /></span> },
+    {
+      label: common("status"),
+      children: (
+        <span>
+          <OrderStatus order={order} />
+        </span>
+      ),
+    },
     { label: t("buyer"), children: memberName(order.buyer) },
-    { label: common("supplier"), children: <span>{supplierName(order)} {supplier.name && <StatusTag tone="neutral">{t("outside")}</StatusTag>}</span> },
+    {
+      label: common("supplier"),
+      children: (
+        <span>
+          {supplierName(order)} {supplier.name && <StatusTag tone="neutral">{t("outside")}</StatusTag>}
+        </span>
+      ),
+    },
     { label: t("date"), children: order.day },
     ...(total === null ? [] : [{ label: t("total"), children: `${total} ${printable(currency ?? "")}` }]),
   ];
   return (
     <>
-      {cancellation && <Alert type="warning" showIcon title={t("cancelledBy", { name: memberName(cancellation.member), day: cancellation.day })} description={printable(cancellation.reason ?? "") || undefined} />}
+      {cancellation && (
+        <Alert
+          type="warning"
+          showIcon
+          title={t("cancelledBy", { name: memberName(cancellation.member), day: cancellation.day })}
+          description={printable(cancellation.reason ?? "") || undefined}
+        />
+      )}
       {order.comparison === "not-compared" && <Alert type="warning" showIcon title={t("notCompared")} />}
-      {overrides.map(({ member, day, reason }, index) => <Alert key={index} type="info" showIcon title={t("overridden", { name: memberName(member), day })} description={printable(reason ?? "") || undefined} />)}
-      <Card size="small"><Descriptions layout="vertical" size="small" colon={false} column={{ xs: 2, sm: 2, md: 3, lg: 5, xl: 5, xxl: 5, xxxl: 5 }} items={items} /></Card>
+      {overrides.map(({ member, day, reason }, index) => (
+        <Alert
+          key={index}
+          type="info"
+          showIcon
+          title={t("overridden", { name: memberName(member), day })}
+          description={printable(reason ?? "") || undefined}
+        />
+      ))}
+      <Card size="small">
+        <Descriptions
+          layout="vertical"
+          size="small"
+          colon={false}
+          column={{ xs: 2, sm: 2, md: 3, lg: 5, xl: 5, xxl: 5, xxxl: 5 }}
+          items={items}
+        />
+      </Card>
     </>
   );
 }
@@ -111,17 +190,37 @@ function Lines({ order: { lines } }: { order: Order }): ReactNode {
   const hasPrices = lines.some(({ price }) => price !== null);
   return (
     <Card size="small" title={<h2>{t("lines")}</h2>}>
-      <DataTable rows={lines} rowKey={({ product }) => product} empty={t("noLines")} hasCard={false} hasFilter={lines.length > 20} pageSize={100} columns={[
-        { title: common("medicine"), value: lineName, render: (line) => <>{lineName(line)} {line.ordered === 0 && <StatusTag tone="warning">{t("notOrdered")}</StatusTag>}</> },
-        { title: t("productCode"), render: ({ product }) => <Code>{productCode(product)}</Code> },
-        hasPrices && { title: t("price"), align: "right", render: ({ price }) => price },
-        hasPrices && { title: t("amount"), align: "right", render: ({ amount }) => amount },
-        { title: t("ordered"), align: "right", value: ({ ordered }) => ordered },
-        { title: t("inTransit"), align: "right", value: (line) => line.in_transit },
-        lines.some(({ returned }) => returned > 0) && { title: t("returned"), align: "right", value: ({ returned }) => returned },
-        { title: t("outstanding"), align: "right", value: ({ outstanding }) => outstanding },
-        { title: t("received"), width: 150, render: (line) => <Received lines={[line]} /> },
-      ]} />
+      <DataTable
+        rows={lines}
+        rowKey={({ product }) => product}
+        empty={t("noLines")}
+        hasCard={false}
+        hasFilter={lines.length > 20}
+        pageSize={100}
+        columns={[
+          {
+            title: common("medicine"),
+            value: lineName,
+            render: (line) => (
+              <>
+                {lineName(line)} {line.ordered === 0 && <StatusTag tone="warning">{t("notOrdered")}</StatusTag>}
+              </>
+            ),
+          },
+          { title: t("productCode"), render: ({ product }) => <Code>{productCode(product)}</Code> },
+          hasPrices && { title: t("price"), align: "right", render: ({ price }) => price },
+          hasPrices && { title: t("amount"), align: "right", render: ({ amount }) => amount },
+          { title: t("ordered"), align: "right", value: ({ ordered }) => ordered },
+          { title: t("inTransit"), align: "right", value: (line) => line.in_transit },
+          lines.some(({ returned }) => returned > 0) && {
+            title: t("returned"),
+            align: "right",
+            value: ({ returned }) => returned,
+          },
+          { title: t("outstanding"), align: "right", value: ({ outstanding }) => outstanding },
+          { title: t("received"), width: 150, render: (line) => <Received lines={[line]} /> },
+        ]}
+      />
     </Card>
   );
 }

@@ -26,19 +26,34 @@ export function ProductSelect({ onChange, onName, ...props }: ProductSelectProps
   const names = new Map(found.data?.map((medicine) => [medicine.product, medicineName(medicine, language)]));
   const options = [...names].map(([value, name]) => ({ value, label: `${name} · ${productCode(value)}` }));
   const typed = /^\d{12,14}$/.test(text.trim()) ? `1:${text.trim().padStart(14, "0")}` : undefined;
-  if (typed && found.isSuccess && !names.has(typed)) options.unshift({ value: typed, label: t("useCode", { code: productCode(typed) }) });
+  if (typed && found.isSuccess && !names.has(typed))
+    options.unshift({ value: typed, label: t("useCode", { code: productCode(typed) }) });
   const choose = (product: string): void => {
     onChange?.(product);
     onName?.(names.get(product) ?? "");
   };
   return (
-    <Select<string> {...props} onChange={choose} showSearch={{ filterOption: false, onSearch: setText }} placeholder={t("searchProduct")} options={options} loading={found.isFetching}
-      labelRender={({ value }) => nameOf(String(value))} notFoundContent={found.error ? describeError(found.error, language).title : t("typeCode")} />
+    <Select<string>
+      {...props}
+      onChange={choose}
+      showSearch={{ filterOption: false, onSearch: setText }}
+      placeholder={t("searchProduct")}
+      options={options}
+      loading={found.isFetching}
+      labelRender={({ value }) => nameOf(String(value))}
+      notFoundContent={found.error ? describeError(found.error, language).title : t("typeCode")}
+    />
   );
 }
 
 async function findProducts(q: string): Promise<Pick<Schema<"Medicine">, "product" | "info">[]> {
   const params = { query: { q, most: "20" } };
-  const [{ medicines }, listed] = await Promise.all([body(api.GET("/v1/medicines", { params })), q ? body(api.GET("/v1/catalogues/entries", { params })) : undefined]);
-  return [...medicines, ...(listed?.entries ?? []).flatMap(({ codes: [product], info }) => (product ? [{ product, info }] : []))];
+  const [{ medicines }, listed] = await Promise.all([
+    body(api.GET("/v1/medicines", { params })),
+    q ? body(api.GET("/v1/catalogues/entries", { params })) : undefined,
+  ]);
+  return [
+    ...medicines,
+    ...(listed?.entries ?? []).flatMap(({ codes: [product], info }) => (product ? [{ product, info }] : [])),
+  ];
 }

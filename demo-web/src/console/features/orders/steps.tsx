@@ -18,23 +18,39 @@ export function Steps({ steps, order }: { steps: Step[]; order: Order | undefine
   const [user, memberName] = [useUser(), useMemberNames()];
   const [cancelling, setCancelling] = useState<Step>();
   const mayCancel = (advice: Step): boolean => {
-    if (advice.step !== "despatch-advice" || advice.member !== user.member || !user.may("post /v1/packs/ship-cancel")) return false;
+    if (advice.step !== "despatch-advice" || advice.member !== user.member || !user.may("post /v1/packs/ship-cancel"))
+      return false;
     if (order) return hasGoodsInTransit(order);
     // Goods that the buyer refused or missed are still in transit after the delivery.
     const last = steps.at(-1);
-    return last?.step !== "delivery" && (last === undefined || readDocument(last).withdrawn !== readDocument(advice).codes.length);
+    return (
+      last?.step !== "delivery" &&
+      (last === undefined || readDocument(last).withdrawn !== readDocument(advice).codes.length)
+    );
   };
   const items = steps.map((step) => {
     const document = readDocument(step);
-    const kind = document.isCancellation ? "cancellation" : document.withdrawn ? "withdrawal" : (KINDS.find((name) => name === step.step) ?? "other");
+    const kind = document.isCancellation
+      ? "cancellation"
+      : document.withdrawn
+        ? "withdrawal"
+        : (KINDS.find((name) => name === step.step) ?? "other");
     return {
       key: step.index,
       color: step.step === "discrepancy" ? "red" : "gray",
       content: (
         <>
-          <strong>{t(`step.${kind}`)}</strong> <span className="secondary">{step.day} · {memberName(step.member)}{!order && ` → ${memberName(step.counterparty)}`}</span>
+          <strong>{t(`step.${kind}`)}</strong>{" "}
+          <span className="secondary">
+            {step.day} · {memberName(step.member)}
+            {!order && ` → ${memberName(step.counterparty)}`}
+          </span>
           {kind !== "order" && <Details step={step} document={document} />}
-          {mayCancel(step) && <Button size="small" danger onClick={() => setCancelling(step)}>{t("cancelShipment")}</Button>}
+          {mayCancel(step) && (
+            <Button size="small" danger onClick={() => setCancelling(step)}>
+              {t("cancelShipment")}
+            </Button>
+          )}
         </>
       ),
     };
@@ -63,11 +79,18 @@ function Details({ step, document }: { step: Step; document: StepDocument }): Re
   const isUnderstood = facts.length + missing.length + over.length + misaligned.length > 0 || document.isCancellation;
   return (
     <div>
-      {facts.map((fact, index) => <div key={index}>{fact}</div>)}
+      {facts.map((fact, index) => (
+        <div key={index}>{fact}</div>
+      ))}
       <ItemList title={t("missingCount", { count: missing.length })} items={missing} />
       <ItemList title={t("overCount", { count: over.length })} items={over} />
       <ItemList title={t("misalignedCount", { count: misaligned.length })} items={misaligned} />
-      {!isUnderstood && <details><summary>{t("rawDocument")}</summary><Code>{JSON.stringify(raw)}</Code></details>}
+      {!isUnderstood && (
+        <details>
+          <summary>{t("rawDocument")}</summary>
+          <Code>{JSON.stringify(raw)}</Code>
+        </details>
+      )}
     </div>
   );
 }
@@ -78,7 +101,12 @@ export function ItemList({ title, items }: { title: string; items: readonly Repo
   const nameOf = useMedicineNames(items.flatMap(({ product }) => product ?? []));
   const groups = new Map<string, string[]>();
   for (const { product, lot, serial, sscc } of items) {
-    const name = [product === undefined ? t("case") : printable(nameOf(product)), lot && t("batchNamed", { lot: printable(lot) })].filter(Boolean).join(" · ");
+    const name = [
+      product === undefined ? t("case") : printable(nameOf(product)),
+      lot && t("batchNamed", { lot: printable(lot) }),
+    ]
+      .filter(Boolean)
+      .join(" · ");
     const serials = groups.get(name) ?? [];
     serials.push(serial ?? sscc ?? "");
     groups.set(name, serials);
@@ -87,7 +115,14 @@ export function ItemList({ title, items }: { title: string; items: readonly Repo
   return (
     <details open={items.length <= MAX_UNFOLDED}>
       <summary>{title}</summary>
-      {[...groups].map(([name, serials]) => <div key={name}>{serials.length} × {name}<div className="secondary"><Code>{serials.join(" ")}</Code></div></div>)}
+      {[...groups].map(([name, serials]) => (
+        <div key={name}>
+          {serials.length} × {name}
+          <div className="secondary">
+            <Code>{serials.join(" ")}</Code>
+          </div>
+        </div>
+      ))}
     </details>
   );
 }

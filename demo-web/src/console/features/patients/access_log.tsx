@@ -27,30 +27,45 @@ interface Access {
 export function AccessLog({ patientId }: { patientId: string }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
   const query = usePatientResources<AuditEvent>("AuditEvent", patientId);
-  const nameIn = (names: Record<string, Text>, code: string): string => translate(names[code] ?? [code, code], language);
+  const nameIn = (names: Record<string, Text>, code: string): string =>
+    translate(names[code] ?? [code, code], language);
   const userName = ({ user, purpose }: Access): string => {
     if (user === "cli") return t("commandLine");
     if (user.startsWith("key:")) return t("program", { name: user.slice("key:".length) });
     return purpose === "PATRQT" && PATIENT_ID.test(user) ? t("thePatient") : user;
   };
-  const dataOf = ({ references }: Access): string => Object.entries(ACCESSED_DATA).flatMap(([type, text]) => {
-    const count = [...references].filter((reference) => reference.startsWith(`${type}/`)).length;
-    return count > 0 ? translate(text, language, { count }) : [];
-  }).join(" · ");
+  const dataOf = ({ references }: Access): string =>
+    Object.entries(ACCESSED_DATA)
+      .flatMap(([type, text]) => {
+        const count = [...references].filter((reference) => reference.startsWith(`${type}/`)).length;
+        return count > 0 ? translate(text, language, { count }) : [];
+      })
+      .join(" · ");
   return (
     <Paged query={query}>
       {(events) => (
-        <DataTable rows={groupAccesses(events)} rowKey={({ key }) => key} empty={t("noRecords")} hasCard={false} columns={[
-          { title: common("time"), width: 160, value: ({ time }) => time },
-          { title: t("user"), value: userName },
-          { title: t("action"), value: ({ action }) => nameIn(ACCESS_ACTIONS, action) },
-          { title: t("data"), value: dataOf },
-          {
-            title: t("purpose"),
-            value: ({ purpose }) => nameIn(PURPOSES, purpose),
-            render: ({ purpose }) => (purpose === "ETREAT" ? <StatusTag tone="warning">{nameIn(PURPOSES, purpose)}</StatusTag> : nameIn(PURPOSES, purpose)),
-          },
-        ]} />
+        <DataTable
+          rows={groupAccesses(events)}
+          rowKey={({ key }) => key}
+          empty={t("noRecords")}
+          hasCard={false}
+          columns={[
+            { title: common("time"), width: 160, value: ({ time }) => time },
+            { title: t("user"), value: userName },
+            { title: t("action"), value: ({ action }) => nameIn(ACCESS_ACTIONS, action) },
+            { title: t("data"), value: dataOf },
+            {
+              title: t("purpose"),
+              value: ({ purpose }) => nameIn(PURPOSES, purpose),
+              render: ({ purpose }) =>
+                purpose === "ETREAT" ? (
+                  <StatusTag tone="warning">{nameIn(PURPOSES, purpose)}</StatusTag>
+                ) : (
+                  nameIn(PURPOSES, purpose)
+                ),
+            },
+          ]}
+        />
       )}
     </Paged>
   );

@@ -1,7 +1,13 @@
 // Finds and reads patients through the node's FHIR API. Search terms go into request bodies, never into addresses.
 
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { type Bundle, nameOf, numberOf, type Patient as FhirPatient, resources } from "../../../shared/hospital/fhir.js";
+import {
+  type Bundle,
+  nameOf,
+  numberOf,
+  type Patient as FhirPatient,
+  resources,
+} from "../../../shared/hospital/fhir.js";
 import { printable } from "../../../shared/printable.js";
 import { Refusal, request } from "../../api/client.js";
 import type { Operation } from "../../api/operations.js";
@@ -42,7 +48,10 @@ export const patientNumber = (patient: FhirPatient): string => printable(numberO
 
 /** Returns the ID of the patient that a duplicate was merged into. */
 export function mergedInto({ link }: Patient): string | undefined {
-  return link?.find(({ type }) => type === "replaced-by")?.other?.reference?.split("/").at(-1);
+  return link
+    ?.find(({ type }) => type === "replaced-by")
+    ?.other?.reference?.split("/")
+    .at(-1);
 }
 
 /** Reads a FHIR resource or a page of a search. */
@@ -60,14 +69,20 @@ export function usePatient(id: string): UseQueryResult<Patient> {
 
 /** Runs one FHIR search for patients. It is strict, because an ignored parameter would match the wrong patients. */
 export async function queryPatients(parameters: Record<string, string>): Promise<Bundle<Patient>> {
-  const response = await request("/fhir/Patient/_search", { method: "POST", body: new URLSearchParams(parameters), headers: { prefer: "handling=strict" } });
+  const response = await request("/fhir/Patient/_search", {
+    method: "POST",
+    body: new URLSearchParams(parameters),
+    headers: { prefer: "handling=strict" },
+  });
   return (await response.json()) as Bundle<Patient>;
 }
 
 /** Searches by name, pinyin, patient number, telephone number or date of birth, whichever `text` can be. */
 export async function searchPatients(text: string, offset = 0): Promise<PatientMatches> {
   const page = { _offset: String(offset), _count: String(PAGE_SIZE) };
-  const bundles = await Promise.all(interpretations(text.trim()).map((search) => queryPatients({ ...search, ...page }).catch(ignoreInvalidValue)));
+  const bundles = await Promise.all(
+    interpretations(text.trim()).map((search) => queryPatients({ ...search, ...page }).catch(ignoreInvalidValue)),
+  );
   const unique = new Map(bundles.flatMap((bundle) => resources(bundle)).map((patient) => [patient.id, patient]));
   const hasMore = bundles.some(({ total = 0 }) => total > offset + PAGE_SIZE);
   return { patients: [...unique.values()], nextOffset: hasMore ? offset + PAGE_SIZE : undefined };
@@ -93,7 +108,10 @@ export async function findIgnoringCase(number: string): Promise<Patient[]> {
 
 /** Returns the number on a wristband, without a symbology identifier or GS1's application identifier 8018. */
 export function wristbandNumber(scan: string): string {
-  return scan.replace(/^\][A-Za-z]\w/, "").replace(/^8018(?=\d{18}$)/, "").trim();
+  return scan
+    .replace(/^\][A-Za-z]\w/, "")
+    .replace(/^8018(?=\d{18}$)/, "")
+    .trim();
 }
 
 /** Returns true if `scan` identifies one pack or case. A bare product code does not, and may be a wristband's number. */
@@ -104,7 +122,10 @@ export async function isPackScan(scan: string): Promise<boolean> {
 /** Converts 1950/3/1, 1950.3.1, 19500301 and 1950年3月1日 to 1950-03-01. Returns other text unchanged. */
 export function normaliseDate(typed: string): string {
   const text = typed.normalize("NFKC").trim();
-  const [, year, month = "", day = ""] = /^(\d{4})\s*[-/.年]\s*(\d{1,2})\s*[-/.月]\s*(\d{1,2})\s*日?$/.exec(text) ?? /^((?:18|19|20)\d\d)(0[1-9]|1[0-2])([0-3]\d)$/.exec(text) ?? [];
+  const [, year, month = "", day = ""] =
+    /^(\d{4})\s*[-/.年]\s*(\d{1,2})\s*[-/.月]\s*(\d{1,2})\s*日?$/.exec(text) ??
+    /^((?:18|19|20)\d\d)(0[1-9]|1[0-2])([0-3]\d)$/.exec(text) ??
+    [];
   return year ? `${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}` : text;
 }
 

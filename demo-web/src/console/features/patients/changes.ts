@@ -27,12 +27,19 @@ export async function createPatient(details: FhirPatient): Promise<Patient> {
 /** Writes a new version of a resource. The node refuses it if somebody else has changed the version that was read. */
 export async function updateResource(resource: Versioned): Promise<void> {
   const headers = { ...JSON_HEADERS, "if-match": `W/"${resource.meta?.versionId}"` };
-  await request(`/fhir/${resource.resourceType}/${encodeURIComponent(resource.id)}`, { method: "PUT", headers, body: JSON.stringify(resource) });
+  await request(`/fhir/${resource.resourceType}/${encodeURIComponent(resource.id)}`, {
+    method: "PUT",
+    headers,
+    body: JSON.stringify(resource),
+  });
 }
 
 /** Merges `duplicate` into `kept`. */
 export async function mergePatients(duplicate: Patient, kept: Patient): Promise<void> {
-  const parameter = Object.entries({ "source-patient": duplicate, "target-patient": kept }).map(([name, { id }]) => ({ name, valueReference: { reference: `Patient/${id}` } }));
+  const parameter = Object.entries({ "source-patient": duplicate, "target-patient": kept }).map(([name, { id }]) => ({
+    name,
+    valueReference: { reference: `Patient/${id}` },
+  }));
   await post("/fhir/Patient/$merge", { resourceType: "Parameters", parameter });
 }
 
@@ -43,10 +50,13 @@ export const unmergePatient = (id: string): Promise<Response> => operate(id, "un
 export const erasePatient = (id: string): Promise<Response> => operate(id, "erase");
 
 /** Creates an invitation. */
-export const invitePatient = async (id: string): Promise<Invitation> => (await (await operate(id, "invite")).json()) as Invitation;
+export const invitePatient = async (id: string): Promise<Invitation> =>
+  (await (await operate(id, "invite")).json()) as Invitation;
 
-const operate = (id: string, operation: string): Promise<Response> => post(`/fhir/Patient/${encodeURIComponent(id)}/$${operation}`, {});
+const operate = (id: string, operation: string): Promise<Response> =>
+  post(`/fhir/Patient/${encodeURIComponent(id)}/$${operation}`, {});
 
-const post = (path: string, body: object): Promise<Response> => request(path, { method: "POST", headers: JSON_HEADERS, body: JSON.stringify(body) });
+const post = (path: string, body: object): Promise<Response> =>
+  request(path, { method: "POST", headers: JSON_HEADERS, body: JSON.stringify(body) });
 
 const JSON_HEADERS = { "content-type": "application/json" };

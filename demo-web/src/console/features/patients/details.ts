@@ -31,14 +31,24 @@ export function detailsOf(patient: FhirPatient): Details {
 
 /** Applies the form's fields. Keeps everything that the form does not show, such as addresses and further numbers. */
 export function withDetails<T extends FhirPatient>(patient: T, details: Details): T {
-  const [family, given, number, phone] = [details.family.trim(), details.given.trim(), details.number.trim(), details.phone.trim()];
+  const [family, given, number, phone] = [
+    details.family.trim(),
+    details.given.trim(),
+    details.number.trim(),
+    details.phone.trim(),
+  ];
   const before = detailsOf(patient);
   const [name] = patient.name ?? [];
   const [identifier = { system: PATIENT_NUMBERS }] = patient.identifier ?? [];
   const telecom = patient.telecom?.find(({ system }) => system === "phone");
   const isRenamed = family !== before.family || given !== before.given;
   // The name's `text` would still show the old name.
-  const newName = { ...name, text: undefined, family: family || undefined, given: given ? given.split(/\s+/) : undefined };
+  const newName = {
+    ...name,
+    text: undefined,
+    family: family || undefined,
+    given: given ? given.split(/\s+/) : undefined,
+  };
   return {
     ...patient,
     name: isRenamed ? replaced(patient.name, name, (family || given) && newName) : patient.name,
@@ -51,7 +61,8 @@ export function withDetails<T extends FhirPatient>(patient: T, details: Details)
 
 /** Replaces, adds or removes one element. FHIR does not allow an empty list. */
 function replaced(list: object[] | undefined, old: object | undefined, next: object | ""): object[] | undefined {
-  const changed = old && list?.includes(old) ? list.map((element) => (element === old ? next : element)) : [...(list ?? []), next];
+  const changed =
+    old && list?.includes(old) ? list.map((element) => (element === old ? next : element)) : [...(list ?? []), next];
   const kept = changed.filter((element) => element !== "");
   return kept.length > 0 ? kept : undefined;
 }

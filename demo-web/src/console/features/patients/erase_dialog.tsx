@@ -14,16 +14,32 @@ export function EraseDialog({ patient, onClose }: { patient: Patient; onClose: (
   const [navigate, history] = [useNavigate(), useHistory()];
   const name = patientName(patient) || t("unnamed");
   const identity = [name, patientNumber(patient), patient.birthDate].filter(Boolean).join(" · ");
-  const validator = (_: unknown, typed = ""): Promise<void> => (typed.trim() === name ? Promise.resolve() : Promise.reject(new Error(t("eraseMismatch"))));
+  const validator = (_: unknown, typed = ""): Promise<void> =>
+    typed.trim() === name ? Promise.resolve() : Promise.reject(new Error(t("eraseMismatch")));
   const submit = async (): Promise<void> => {
     await erasePatient(patient.id);
     history.clear();
     await navigate("/patients", { replace: true });
   };
   return (
-    <FormDialog title={t("erase")} submitLabel={t("erase")} success={t("erased")} isDangerous onSubmit={submit} onClose={onClose}>
-      <Alert className="spaced" type="warning" showIcon title={t("eraseWarning", { name: identity })} description={t("eraseHint")} />
-      <Form.Item name="name" label={t("eraseConfirm", { name })} validateTrigger="onSubmit" rules={[{ validator }]}><Input autoFocus autoComplete="off" /></Form.Item>
+    <FormDialog
+      title={t("erase")}
+      submitLabel={t("erase")}
+      success={t("erased")}
+      isDangerous
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <Alert
+        className="spaced"
+        type="warning"
+        showIcon
+        title={t("eraseWarning", { name: identity })}
+        description={t("eraseHint")}
+      />
+      <Form.Item name="name" label={t("eraseConfirm", { name })} validateTrigger="onSubmit" rules={[{ validator }]}>
+        <Input autoFocus autoComplete="off" />
+      </Form.Item>
     </FormDialog>
   );
 }

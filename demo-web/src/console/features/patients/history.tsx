@@ -16,11 +16,15 @@ const HistoryContext = createContext<History | undefined>(undefined);
 export function HistoryProvider({ children }: { children: ReactNode }): ReactNode {
   const [text, setText] = useState("");
   const [recent, setRecent] = useState<Patient[]>([]);
-  const actions = useMemo(() => ({
-    setText,
-    remember: (patient: Patient) => setRecent((before) => [patient, ...before.filter(({ id }) => id !== patient.id)].slice(0, MAX_RECENT)),
-    clear: () => (setText(""), setRecent([])),
-  }), []);
+  const actions = useMemo(
+    () => ({
+      setText,
+      remember: (patient: Patient) =>
+        setRecent((before) => [patient, ...before.filter(({ id }) => id !== patient.id)].slice(0, MAX_RECENT)),
+      clear: () => (setText(""), setRecent([])),
+    }),
+    [],
+  );
   const history = useMemo(() => ({ text, recent, ...actions }), [text, recent, actions]);
   return <HistoryContext value={history}>{children}</HistoryContext>;
 }

@@ -14,7 +14,11 @@ const keepsRecords = (user: User): boolean => user.may(READ_PATIENTS) && !user.m
 export const feature: Feature = {
   pages: [
     { path: "/patients", component: PatientList, requires: READ_PATIENTS },
-    { path: "/patients/:id", component: PatientPage, requires: (user) => user.may(READ_PATIENTS) || user.may("get /fhir/AuditEvent") },
+    {
+      path: "/patients/:id",
+      component: PatientPage,
+      requires: (user) => user.may(READ_PATIENTS) || user.may("get /fhir/AuditEvent"),
+    },
   ],
   menu: [{ path: "/patients", label: MESSAGES.patients, icon: <TeamOutlined />, order: 50 }],
   widgets: [

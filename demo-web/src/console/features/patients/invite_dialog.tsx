@@ -13,11 +13,20 @@ import { MESSAGES } from "./messages.js";
 /** Creates and shows a one-time code that opens the patient's records on their phone. */
 export function InviteDialog({ patient, onClose }: { patient: Patient; onClose: () => void }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const { mutate: invite, data, error, isPending } = useMutation({ mutationFn: () => invitePatient(patient.id), gcTime: 0, meta: { skipReload: true } });
+  const {
+    mutate: invite,
+    data,
+    error,
+    isPending,
+  } = useMutation({ mutationFn: () => invitePatient(patient.id), gcTime: 0, meta: { skipReload: true } });
   useEffect(() => invite(), [invite]);
   const footer = [
-    <Button key="again" disabled={isPending} onClick={() => invite()}>{t("inviteAgain")}</Button>,
-    <Button key="close" type="primary" onClick={onClose}>{common("close")}</Button>,
+    <Button key="again" disabled={isPending} onClick={() => invite()}>
+      {t("inviteAgain")}
+    </Button>,
+    <Button key="close" type="primary" onClick={onClose}>
+      {common("close")}
+    </Button>,
   ];
   return (
     <Modal open title={t("invite")} footer={footer} closable={false} onCancel={onClose}>
@@ -43,10 +52,21 @@ function InvitationCode({ invitation: { code, until_ms: untilMs } }: { invitatio
   const link = `${address}#code=${code}`;
   return (
     <Flex vertical align="center" gap="small">
-      <QRCode type="svg" size={240} marginSize={4} bgColor="#fff" color="#000" bordered={false} value={link} aria-label={t("inviteQr")} />
+      <QRCode
+        type="svg"
+        size={240}
+        marginSize={4}
+        bgColor="#fff"
+        color="#000"
+        bordered={false}
+        value={link}
+        aria-label={t("inviteQr")}
+      />
       <span>{t("inviteScan", { time: dayjs(untilMs).format("HH:mm") })}</span>
       <span className="secondary">{t("inviteType", { address })}</span>
-      <Typography.Text strong copyable={{ text: link, tooltips: [t("inviteCopy"), t("inviteCopied")] }}><Code>{code.replace(/(.{4})(?=.)/g, "$1 ")}</Code></Typography.Text>
+      <Typography.Text strong copyable={{ text: link, tooltips: [t("inviteCopy"), t("inviteCopied")] }}>
+        <Code>{code.replace(/(.{4})(?=.)/g, "$1 ")}</Code>
+      </Typography.Text>
     </Flex>
   );
 }

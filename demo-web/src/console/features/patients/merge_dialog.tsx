@@ -34,9 +34,18 @@ export function MergeDialog({ patient, onClose }: { patient: Patient; onClose: (
     history.clear();
     if (pair.kept.id !== patient.id) await navigate(paths.patient(pair.kept.id), { replace: true });
   };
-  const requireTick = (_: unknown, isTicked: boolean): Promise<void> => (isTicked ? Promise.resolve() : Promise.reject(new Error(t("confirmMissing"))));
+  const requireTick = (_: unknown, isTicked: boolean): Promise<void> =>
+    isTicked ? Promise.resolve() : Promise.reject(new Error(t("confirmMissing")));
   return (
-    <FormDialog title={t("merge")} submitLabel={t("mergeSubmit")} success={t("merged")} width={760} onSubmit={submit} onClose={onClose} {...(!pair && { onScan: choice.mutate })}>
+    <FormDialog
+      title={t("merge")}
+      submitLabel={t("mergeSubmit")}
+      success={t("merged")}
+      width={760}
+      onSubmit={submit}
+      onClose={onClose}
+      {...(!pair && { onScan: choice.mutate })}
+    >
       {pair ? (
         <Flex vertical gap="middle">
           <Comparison {...pair} />
@@ -45,7 +54,9 @@ export function MergeDialog({ patient, onClose }: { patient: Patient; onClose: (
             <Button onClick={() => setPair(undefined)}>{t("chooseAgain")}</Button>
           </Flex>
           <span>{t("mergeHint")}</span>
-          <Form.Item name="isSame" valuePropName="checked" preserve={false} rules={[{ validator: requireTick }]}><Checkbox>{t("samePerson")}</Checkbox></Form.Item>
+          <Form.Item name="isSame" valuePropName="checked" preserve={false} rules={[{ validator: requireTick }]}>
+            <Checkbox>{t("samePerson")}</Checkbox>
+          </Form.Item>
         </Flex>
       ) : (
         <Flex vertical gap="small" className="spaced">
@@ -60,13 +71,31 @@ export function MergeDialog({ patient, onClose }: { patient: Patient; onClose: (
 
 function Comparison({ kept, duplicate }: { kept: Patient; duplicate: Patient }): ReactNode {
   const t = useMessages(MESSAGES);
-  const rows = [{ title: t("name"), value: patientName }, ...useDetailColumns()].map(({ title, value }) => ({ title, first: value(kept), second: value(duplicate) }));
+  const rows = [{ title: t("name"), value: patientName }, ...useDetailColumns()].map(({ title, value }) => ({
+    title,
+    first: value(kept),
+    second: value(duplicate),
+  }));
   return (
-    <DataTable rows={rows} rowKey={({ title }) => title} empty="" hasFilter={false} hasCard={false} columns={[
-      { title: t("field"), render: ({ title }) => title },
-      { title: t("kept"), render: ({ first }) => first },
-      { title: t("duplicate"), render: ({ first, second }) => <>{second} {first && second && first !== second && <StatusTag tone="warning">{t("differs")}</StatusTag>}</> },
-    ]} />
+    <DataTable
+      rows={rows}
+      rowKey={({ title }) => title}
+      empty=""
+      hasFilter={false}
+      hasCard={false}
+      columns={[
+        { title: t("field"), render: ({ title }) => title },
+        { title: t("kept"), render: ({ first }) => first },
+        {
+          title: t("duplicate"),
+          render: ({ first, second }) => (
+            <>
+              {second} {first && second && first !== second && <StatusTag tone="warning">{t("differs")}</StatusTag>}
+            </>
+          ),
+        },
+      ]}
+    />
   );
 }
 
@@ -74,7 +103,13 @@ function Comparison({ kept, duplicate }: { kept: Patient; duplicate: Patient }):
 export function UnmergeDialog({ duplicate, onClose }: { duplicate: Patient; onClose: () => void }): ReactNode {
   const t = useMessages(MESSAGES);
   return (
-    <FormDialog title={t("unmerge")} submitLabel={t("unmerge")} success={t("unmerged")} onSubmit={() => unmergePatient(duplicate.id)} onClose={onClose}>
+    <FormDialog
+      title={t("unmerge")}
+      submitLabel={t("unmerge")}
+      success={t("unmerged")}
+      onSubmit={() => unmergePatient(duplicate.id)}
+      onClose={onClose}
+    >
       <p>{t("unmergeHint", { name: patientName(duplicate) })}</p>
     </FormDialog>
   );

@@ -4,7 +4,10 @@ export const MESSAGES = defineMessages({
   find: ["Find a patient", "查找患者"],
   findHint: ["Name, pinyin, patient number, telephone or date of birth", "姓名、拼音、患者编号、电话或出生日期"],
   noneFound: ["No patient found", "未找到患者"],
-  moreMatch: ["More patients match. Narrow the search, or load more.", "还有更多符合条件的患者，可缩小查找范围或继续加载。"],
+  moreMatch: [
+    "More patients match. Narrow the search, or load more.",
+    "还有更多符合条件的患者，可缩小查找范围或继续加载。",
+  ],
   loadMore: ["Load more", "加载更多"],
   name: ["Name", "姓名"],
   unnamed: ["Unnamed patient", "未登记姓名"],
@@ -14,7 +17,10 @@ export const MESSAGES = defineMessages({
   phone: ["Telephone", "联系电话"],
   inactive: ["Inactive", "已停用"],
   patients: ["Patients", "患者"],
-  listHint: ["Search, or scan a wristband. For privacy there is no list of all patients.", "请输入查找内容或扫描腕带。为保护隐私，不提供全部患者名单。"],
+  listHint: [
+    "Search, or scan a wristband. For privacy there is no list of all patients.",
+    "请输入查找内容或扫描腕带。为保护隐私，不提供全部患者名单。",
+  ],
   recent: ["Recently opened", "最近查看"],
   unknownWristband: ["Patient not found: wristband {number}", "未找到患者：腕带 {number}"],
   notFound: ["This patient does not exist, or has been erased", "该患者不存在或档案已删除"],
@@ -32,11 +38,17 @@ export const MESSAGES = defineMessages({
   capsLock: ["Caps Lock is on. Turn it off and scan the wristband again.", "大写锁定已开启，请关闭后重新扫描腕带。"],
   notWristband: ["That is a medicine’s code, not a wristband.", "扫描的是药品追溯码，不是腕带。"],
   numberTaken: ["Another patient already has this number", "该编号已被其他患者使用"],
-  maybeDuplicate: ["This patient may already be registered. Choose them above, or confirm that this is somebody else.", "该患者可能已建档。请选择上方的已有档案，或确认不是同一人。"],
+  maybeDuplicate: [
+    "This patient may already be registered. Choose them above, or confirm that this is somebody else.",
+    "该患者可能已建档。请选择上方的已有档案，或确认不是同一人。",
+  ],
   existing: ["Already registered", "已有档案"],
   differentPerson: ["This is a different person", "确认不是同一人"],
   edit: ["Correct details", "修改信息"],
-  editHint: ["The earlier version is kept, and the access log shows who changed it.", "原信息会保留，修改人记入访问记录。"],
+  editHint: [
+    "The earlier version is kept, and the access log shows who changed it.",
+    "原信息会保留，修改人记入访问记录。",
+  ],
   active: ["Active: medicines can be dispensed to this patient", "启用（可向该患者发药）"],
   saved: ["Details saved", "信息已保存"],
   inactiveNotice: ["This patient is inactive. No medicines can be dispensed to them.", "该患者档案已停用，不能发药。"],
@@ -56,8 +68,14 @@ export const MESSAGES = defineMessages({
   unfinished: ["Not completed", "未完成"],
   recalled: ["Recalled", "已召回"],
   withdrawn: ["Withdrawn", "已撤市"],
-  hasRecalled: ["This patient received a medicine that has been recalled or withdrawn", "该患者领用过已召回或已撤市的药品"],
-  recallsUnknown: ["Recalls could not be loaded, so recalled medicines are not marked below.", "召回信息加载失败，下方记录未标注召回情况。"],
+  hasRecalled: [
+    "This patient received a medicine that has been recalled or withdrawn",
+    "该患者领用过已召回或已撤市的药品",
+  ],
+  recallsUnknown: [
+    "Recalls could not be loaded, so recalled medicines are not marked below.",
+    "召回信息加载失败，下方记录未标注召回情况。",
+  ],
   markError: ["Mark as error", "作废"],
   markErrorTitle: ["Mark the record as entered in error", "作废记录"],
   markErrorHint: [
@@ -67,8 +85,14 @@ export const MESSAGES = defineMessages({
   markedError: ["Record marked as entered in error", "记录已作废"],
 
   invite: ["Invite to My medicines", "开通“我的药品”"],
-  inviteWho: ["This code opens all records of {name}. Check that this is the person in front of you.", "凭此码可查看{name}的全部记录，请先核对患者身份。"],
-  inviteScan: ["The patient scans it with their phone’s camera. It works once, until {time}.", "请患者用手机扫码。仅可使用一次，{time} 前有效。"],
+  inviteWho: [
+    "This code opens all records of {name}. Check that this is the person in front of you.",
+    "凭此码可查看{name}的全部记录，请先核对患者身份。",
+  ],
+  inviteScan: [
+    "The patient scans it with their phone’s camera. It works once, until {time}.",
+    "请患者用手机扫码。仅可使用一次，{time} 前有效。",
+  ],
   inviteType: ["Without a camera, open {address} and type this code:", "无法扫码时，可打开 {address} 并输入："],
   inviteQr: ["QR code of the invitation", "邀请二维码"],
   inviteExpired: ["The code has expired.", "邀请码已过期。"],
@@ -86,7 +110,10 @@ export const MESSAGES = defineMessages({
   differs: ["Differs", "不一致"],
   swap: ["Keep the other one", "改为保留另一份"],
   chooseAgain: ["Choose again", "重新选择"],
-  mergeHint: ["The kept record will show the medicines of both, and both wristbands will find it. You can undo a merge.", "合并后，两份档案的记录都显示在保留的档案中，两个腕带均指向该档案。合并可以撤销。"],
+  mergeHint: [
+    "The kept record will show the medicines of both, and both wristbands will find it. You can undo a merge.",
+    "合并后，两份档案的记录都显示在保留的档案中，两个腕带均指向该档案。合并可以撤销。",
+  ],
   samePerson: ["I have checked that both records are the same person", "已核实两份档案为同一人"],
   confirmMissing: ["Tick the box to confirm", "请勾选确认"],
   mergeSubmit: ["Merge", "合并"],
@@ -95,11 +122,17 @@ export const MESSAGES = defineMessages({
   openKept: ["Open the kept record", "查看保留的档案"],
   duplicates: ["Merged duplicates", "已合并的档案"],
   unmerge: ["Undo merge", "撤销合并"],
-  unmergeHint: ["{name} gets their own records back. Anything recorded since the merge stays with the kept patient, so check it.", "{name}将恢复原有记录。合并之后新增的记录仍留在保留的档案中，请逐条核对。"],
+  unmergeHint: [
+    "{name} gets their own records back. Anything recorded since the merge stays with the kept patient, so check it.",
+    "{name}将恢复原有记录。合并之后新增的记录仍留在保留的档案中，请逐条核对。",
+  ],
   unmerged: ["Merge undone", "已撤销合并"],
 
   erase: ["Erase patient", "删除档案"],
-  eraseWarning: ["Erase {name} with all records? This cannot be undone.", "确定删除{name}的档案及全部记录？此操作不可恢复。"],
+  eraseWarning: [
+    "Erase {name} with all records? This cannot be undone.",
+    "确定删除{name}的档案及全部记录？此操作不可恢复。",
+  ],
   eraseHint: [
     "Merged duplicates and the access log are erased too, and recalls will no longer find this patient. The node refuses while records are within their retention period.",
     "已合并的档案和访问记录将一并删除，召回时也无法再查到该患者。记录未满保存期限时不能删除。",

@@ -26,19 +26,29 @@ export function usePatientResources<T>(type: string, patientId: string): PagedQu
 }
 
 /** Renders the loaded resources, and offers the next page. */
-export function Paged<T>({ query, children }: { query: PagedQuery<T>; children: (loaded: T[]) => ReactNode }): ReactNode {
+export function Paged<T>({
+  query,
+  children,
+}: {
+  query: PagedQuery<T>;
+  children: (loaded: T[]) => ReactNode;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   return (
-    <Loaded query={query}>{(loaded) => (
-      <Flex vertical gap="small">
-        {children(loaded)}
-        {query.hasNextPage && (
-          <Flex gap="small" align="center" wrap>
-            <span className="secondary">{t("hasOlder")}</span>
-            <Button loading={query.isFetchingNextPage} onClick={() => void query.fetchNextPage()}>{t("loadOlder")}</Button>
-          </Flex>
-        )}
-      </Flex>
-    )}</Loaded>
+    <Loaded query={query}>
+      {(loaded) => (
+        <Flex vertical gap="small">
+          {children(loaded)}
+          {query.hasNextPage && (
+            <Flex gap="small" align="center" wrap>
+              <span className="secondary">{t("hasOlder")}</span>
+              <Button loading={query.isFetchingNextPage} onClick={() => void query.fetchNextPage()}>
+                {t("loadOlder")}
+              </Button>
+            </Flex>
+          )}
+        </Flex>
+      )}
+    </Loaded>
   );
 }

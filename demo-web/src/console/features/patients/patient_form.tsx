@@ -7,7 +7,15 @@ import { FormDialog } from "../../components/form_dialog.js";
 import { formatDate } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { playSound } from "../../scanner/sounds.js";
-import { escapeValue, findIgnoringCase, isPackScan, normaliseDate, type Patient, queryPatients, wristbandNumber } from "./api.js";
+import {
+  escapeValue,
+  findIgnoringCase,
+  isPackScan,
+  normaliseDate,
+  type Patient,
+  queryPatients,
+  wristbandNumber,
+} from "./api.js";
 import { createPatient, updateResource } from "./changes.js";
 import { BLANK_PATIENT, type Details, detailsOf, withDetails } from "./details.js";
 import { GENDERS, MESSAGES } from "./messages.js";
@@ -31,21 +39,37 @@ export function NewPatientDialog({ number = "", onDone, onClose }: NewPatientPro
     const owners = await findOwners(details.number);
     const patients = owners.length > 0 ? owners : await findSimilar(details);
     // The confirmation holds only for the patients that the user has seen.
-    const isConfirmed = isDifferent && owners.length === 0 && patients.every(({ id }) => similar?.patients.some((shown) => shown.id === id));
+    const isConfirmed =
+      isDifferent &&
+      owners.length === 0 &&
+      patients.every(({ id }) => similar?.patients.some((shown) => shown.id === id));
     if (patients.length === 0 || isConfirmed) return onDone(await createPatient(withDetails(BLANK_PATIENT, details)));
     setSimilar({ patients, hasNumber: owners.length > 0 });
     setDifferent(false);
     throw new InputError(t(owners.length > 0 ? "numberTaken" : "maybeDuplicate"));
   };
   return (
-    <FormDialog title={t("newPatient")} submitLabel={t("register")} success={t("registered")} width={720} form={form} initialValues={{ ...detailsOf(BLANK_PATIENT), number }}
-      onSubmit={submit} onScan={useWristbandField(form)} onClose={onClose}>
+    <FormDialog
+      title={t("newPatient")}
+      submitLabel={t("register")}
+      success={t("registered")}
+      width={720}
+      form={form}
+      initialValues={{ ...detailsOf(BLANK_PATIENT), number }}
+      onSubmit={submit}
+      onScan={useWristbandField(form)}
+      onClose={onClose}
+    >
       <DetailFields />
       {similar && (
         <Card size="small" className="spaced" title={t("existing")}>
           <Flex vertical gap="small">
             <PatientTable patients={similar.patients} onSelect={(patient) => (onDone(patient), onClose())} />
-            {!similar.hasNumber && <Checkbox checked={isDifferent} onChange={({ target }) => setDifferent(target.checked)}>{t("differentPerson")}</Checkbox>}
+            {!similar.hasNumber && (
+              <Checkbox checked={isDifferent} onChange={({ target }) => setDifferent(target.checked)}>
+                {t("differentPerson")}
+              </Checkbox>
+            )}
           </Flex>
         </Card>
       )}
@@ -66,10 +90,20 @@ export function EditPatientDialog({ patient, onClose }: { patient: Patient; onCl
     await updateResource({ ...withDetails(original, details), ...(active !== wasActive && { active }) });
   };
   return (
-    <FormDialog title={t("edit")} success={t("saved")} width={720} form={form} initialValues={{ ...detailsOf(original), active: wasActive }}
-      onSubmit={submit} onScan={useWristbandField(form)} onClose={onClose}>
+    <FormDialog
+      title={t("edit")}
+      success={t("saved")}
+      width={720}
+      form={form}
+      initialValues={{ ...detailsOf(original), active: wasActive }}
+      onSubmit={submit}
+      onScan={useWristbandField(form)}
+      onClose={onClose}
+    >
       <DetailFields />
-      <Form.Item name="active" valuePropName="checked"><Checkbox>{t("active")}</Checkbox></Form.Item>
+      <Form.Item name="active" valuePropName="checked">
+        <Checkbox>{t("active")}</Checkbox>
+      </Form.Item>
       <p className="secondary">{t("editHint")}</p>
     </FormDialog>
   );
@@ -87,16 +121,50 @@ function DetailFields(): ReactNode {
     return problem ? Promise.reject(new Error(t(problem))) : Promise.resolve();
   };
   const fields = [
-    <Form.Item key="family" name="family" label={t("family")} dependencies={["given", "number"]} rules={[{ validator: requireIdentity }]}><Input autoFocus autoComplete="off" /></Form.Item>,
-    <Form.Item key="given" name="given" label={t("given")}><Input autoComplete="off" /></Form.Item>,
-    <Form.Item key="number" name="number" label={t("number")} extra={t("numberHint")}><Input autoComplete="off" /></Form.Item>,
-    <Form.Item key="birthDate" name="birthDate" label={t("birthDate")} validateTrigger="onBlur" rules={[{ validator: checkDate }]}><Input autoComplete="off" placeholder="YYYY-MM-DD" /></Form.Item>,
-    <Form.Item key="phone" name="phone" label={t("phone")}><Input type="tel" autoComplete="off" /></Form.Item>,
+    <Form.Item
+      key="family"
+      name="family"
+      label={t("family")}
+      dependencies={["given", "number"]}
+      rules={[{ validator: requireIdentity }]}
+    >
+      <Input autoFocus autoComplete="off" />
+    </Form.Item>,
+    <Form.Item key="given" name="given" label={t("given")}>
+      <Input autoComplete="off" />
+    </Form.Item>,
+    <Form.Item key="number" name="number" label={t("number")} extra={t("numberHint")}>
+      <Input autoComplete="off" />
+    </Form.Item>,
+    <Form.Item
+      key="birthDate"
+      name="birthDate"
+      label={t("birthDate")}
+      validateTrigger="onBlur"
+      rules={[{ validator: checkDate }]}
+    >
+      <Input autoComplete="off" placeholder="YYYY-MM-DD" />
+    </Form.Item>,
+    <Form.Item key="phone" name="phone" label={t("phone")}>
+      <Input type="tel" autoComplete="off" />
+    </Form.Item>,
     <Form.Item key="gender" name="gender" label={t("gender")}>
-      <Radio.Group aria-label={t("gender")} optionType="button" options={(["female", "male", "other", "unknown"] as const).map((value) => ({ value, label: gender(value) }))} />
+      <Radio.Group
+        aria-label={t("gender")}
+        optionType="button"
+        options={(["female", "male", "other", "unknown"] as const).map((value) => ({ value, label: gender(value) }))}
+      />
     </Form.Item>,
   ];
-  return <Row gutter={16}>{fields.map((field) => <Col key={field.key} xs={24} sm={12}>{field}</Col>)}</Row>;
+  return (
+    <Row gutter={16}>
+      {fields.map((field) => (
+        <Col key={field.key} xs={24} sm={12}>
+          {field}
+        </Col>
+      ))}
+    </Row>
+  );
 }
 
 /** Returns a scan handler that fills in the patient number. */
@@ -133,6 +201,9 @@ async function findSimilar(details: Details): Promise<Patient[]> {
 async function findNamesakes({ family, given, birthDate }: Details): Promise<Patient[]> {
   const [name, birthdate] = [escapeValue(`${family} ${given}`.trim()), normaliseDate(birthDate)];
   if (!name) return [];
-  const [named, sameDay] = await Promise.all([queryPatients({ name }), birthdate ? queryPatients({ name, birthdate }) : {}]);
+  const [named, sameDay] = await Promise.all([
+    queryPatients({ name }),
+    birthdate ? queryPatients({ name, birthdate }) : {},
+  ]);
   return [...resources<Patient>(sameDay), ...resources(named).filter((patient) => !birthdate || !patient.birthDate)];
 }

@@ -32,14 +32,25 @@ export function PatientList(): ReactNode {
   return (
     <Page title={t("patients")} actions={<NewPatientButton />}>
       <ErrorAlert error={lookup.error} />
-      {unknown !== undefined && <Alert type="error" showIcon title={t("unknownWristband", { number: printable(unknown) })} action={<NewPatientButton number={unknown} />} />}
+      {unknown !== undefined && (
+        <Alert
+          type="error"
+          showIcon
+          title={t("unknownWristband", { number: printable(unknown) })}
+          action={<NewPatientButton number={unknown} />}
+        />
+      )}
       <Card>
         <Flex vertical gap="small">
           <PatientSearch autoFocus text={text} onTextChange={(typed) => (lookup.reset(), setText(typed))} />
           {!text.trim() && <span className="secondary">{t("listHint")}</span>}
         </Flex>
       </Card>
-      {!text.trim() && recent.length > 0 && <Card size="small" title={<h2>{t("recent")}</h2>}><PatientTable patients={recent} /></Card>}
+      {!text.trim() && recent.length > 0 && (
+        <Card size="small" title={<h2>{t("recent")}</h2>}>
+          <PatientTable patients={recent} />
+        </Card>
+      )}
     </Page>
   );
 }
@@ -52,17 +63,31 @@ export function NewPatientButton({ number }: { number?: string }): ReactNode {
   if (!user.may("post /fhir/{kind}")) return null;
   return (
     <>
-      {number === undefined
-        ? <Button type="primary" icon={<PlusOutlined aria-hidden />} onClick={() => setOpen(true)}>{t("newPatient")}</Button>
-        : <Button onClick={() => setOpen(true)}>{t("registerWristband")}</Button>}
-      {isOpen && <NewPatientDialog number={number ?? ""} onDone={({ id }) => void navigate(paths.patient(id))} onClose={() => setOpen(false)} />}
+      {number === undefined ? (
+        <Button type="primary" icon={<PlusOutlined aria-hidden />} onClick={() => setOpen(true)}>
+          {t("newPatient")}
+        </Button>
+      ) : (
+        <Button onClick={() => setOpen(true)}>{t("registerWristband")}</Button>
+      )}
+      {isOpen && (
+        <NewPatientDialog
+          number={number ?? ""}
+          onDone={({ id }) => void navigate(paths.patient(id))}
+          onClose={() => setOpen(false)}
+        />
+      )}
     </>
   );
 }
 
 /** The dashboard's patient search. */
 export function PatientSearchCard(): ReactNode {
-  return <Card size="small" title={<h2>{useMessages(MESSAGES)("patients")}</h2>}><PatientSearch /></Card>;
+  return (
+    <Card size="small" title={<h2>{useMessages(MESSAGES)("patients")}</h2>}>
+      <PatientSearch />
+    </Card>
+  );
 }
 
 /** Returns the address of the pack or patient that was scanned, or null for an unknown wristband. */

@@ -32,7 +32,13 @@ export function PatientPage(): ReactNode {
   const t = useMessages(MESSAGES);
   const { id = "" } = useParams();
   if (useUser().may(READ_PATIENTS)) return <PatientView id={id} />;
-  return <Page title={t("accessLog")}><Card size="small"><AccessLog patientId={id} /></Card></Page>;
+  return (
+    <Page title={t("accessLog")}>
+      <Card size="small">
+        <AccessLog patientId={id} />
+      </Card>
+    </Page>
+  );
 }
 
 function PatientView({ id }: { id: string }): ReactNode {
@@ -45,17 +51,36 @@ function PatientView({ id }: { id: string }): ReactNode {
     if (data && !mergedInto(data)) remember(data);
   }, [data, remember]);
   const parent = { path: "/patients", label: t("patients") };
-  if (query.error instanceof Refusal && [404, 410].includes(query.error.status)) return <Page title={common("patient")} parent={parent}><Alert type="warning" showIcon title={t("notFound")} /></Page>;
+  if (query.error instanceof Refusal && [404, 410].includes(query.error.status))
+    return (
+      <Page title={common("patient")} parent={parent}>
+        <Alert type="warning" showIcon title={t("notFound")} />
+      </Page>
+    );
   const heading = data && (patientName(data) || t("unnamed"));
   // The actions outlive a failed reload, so that an open dialog keeps its input.
   return (
-    <Page title={common("patient")} heading={heading} parent={parent} actions={data && !mergedInto(data) && <Actions patient={data} />}>
+    <Page
+      title={common("patient")}
+      heading={heading}
+      parent={parent}
+      actions={data && !mergedInto(data) && <Actions patient={data} />}
+    >
       <Loaded query={query}>
         {(patient) => (
           <>
             <Card size="small">
-              <Descriptions layout="vertical" size="small" colon={false} column={{ xs: 2, sm: 2, md: 4, lg: 4, xl: 4, xxl: 4 }}
-                items={columns.map(({ title, value }) => ({ key: title, label: title, children: value(patient) || "–" }))} />
+              <Descriptions
+                layout="vertical"
+                size="small"
+                colon={false}
+                column={{ xs: 2, sm: 2, md: 4, lg: 4, xl: 4, xxl: 4 }}
+                items={columns.map(({ title, value }) => ({
+                  key: title,
+                  label: title,
+                  children: value(patient) || "–",
+                }))}
+              />
             </Card>
             {mergedInto(patient) ? <MergedNotice duplicate={patient} /> : <Records patient={patient} />}
           </>
@@ -74,14 +99,29 @@ function Actions({ patient }: { patient: Patient }): ReactNode {
   const Dialog = open && DIALOGS[open];
   const items: MenuProps["items"] = [
     user.may("post /fhir/Patient/$merge") && { key: "merge", label: t("merge"), onClick: () => setOpen("merge") },
-    user.may("post /fhir/Patient/{id}/$erase") && { key: "erase", label: t("erase"), danger: true, onClick: () => setOpen("erase") },
+    user.may("post /fhir/Patient/{id}/$erase") && {
+      key: "erase",
+      label: t("erase"),
+      danger: true,
+      onClick: () => setOpen("erase"),
+    },
   ].filter((item) => item !== false);
   return (
     <>
       {user.may("put /fhir/{kind}/{id}") && <Button onClick={() => setOpen("edit")}>{t("edit")}</Button>}
       {user.may("post /fhir/Patient/{id}/$invite") && <Button onClick={() => setOpen("invite")}>{t("invite")}</Button>}
-      {items.length > 0 && <Dropdown menu={{ items }} trigger={["click"]} autoFocus><Button icon={<DownOutlined aria-hidden />} iconPlacement="end">{t("more")}</Button></Dropdown>}
-      {user.may("post /v1/dispensings") && patient.active !== false && <LinkButton type="primary" to={paths.dispense(patient.id)}>{t("dispense")}</LinkButton>}
+      {items.length > 0 && (
+        <Dropdown menu={{ items }} trigger={["click"]} autoFocus>
+          <Button icon={<DownOutlined aria-hidden />} iconPlacement="end">
+            {t("more")}
+          </Button>
+        </Dropdown>
+      )}
+      {user.may("post /v1/dispensings") && patient.active !== false && (
+        <LinkButton type="primary" to={paths.dispense(patient.id)}>
+          {t("dispense")}
+        </LinkButton>
+      )}
       {Dialog && <Dialog patient={patient} onClose={() => setOpen(undefined)} />}
     </>
   );
@@ -94,7 +134,9 @@ function MergedNotice({ duplicate }: { duplicate: Patient }): ReactNode {
   const action = (
     <Flex gap="small" wrap>
       {user.may("post /fhir/Patient/{id}/$unmerge") && <Button onClick={() => setUndoing(true)}>{t("unmerge")}</Button>}
-      <LinkButton type="primary" to={paths.patient(mergedInto(duplicate) ?? "")}>{t("openKept")}</LinkButton>
+      <LinkButton type="primary" to={paths.patient(mergedInto(duplicate) ?? "")}>
+        {t("openKept")}
+      </LinkButton>
     </Flex>
   );
   return (
@@ -111,14 +153,41 @@ function Records({ patient }: { patient: Patient }): ReactNode {
   const [search, setSearch] = useSearchParams();
   const dispensings = usePatientResources<PatientRecord>("MedicationDispense", patient.id);
   const vaccinations = usePatientResources<PatientRecord>("Immunization", patient.id);
-  const duplicates = useQuery({ queryKey: ["patient-duplicates", patient.id], queryFn: async () => resources(await queryPatients({ link: `Patient/${patient.id}` })) });
+  const duplicates = useQuery({
+    queryKey: ["patient-duplicates", patient.id],
+    queryFn: async () => resources(await queryPatients({ link: `Patient/${patient.id}` })),
+  });
   const recallQuery = useRecallsInForce();
   const recalls = recallQuery.data ?? [];
   const tabs = [
-    { key: "dispensings", label: t("dispensings"), children: <Paged query={dispensings}>{(records) => <RecordTable records={records} recalls={recalls} isVaccines={false} />}</Paged> },
-    { key: "vaccinations", label: t("vaccinations"), children: <Paged query={vaccinations}>{(records) => <RecordTable records={records} recalls={recalls} isVaccines />}</Paged> },
-    user.may("get /fhir/AuditEvent") && { key: "access", label: t("accessLog"), children: <AccessLog patientId={patient.id} /> },
-    Boolean(duplicates.data?.length) && { key: "duplicates", label: t("duplicates"), children: <PatientTable patients={duplicates.data ?? []} /> },
+    {
+      key: "dispensings",
+      label: t("dispensings"),
+      children: (
+        <Paged query={dispensings}>
+          {(records) => <RecordTable records={records} recalls={recalls} isVaccines={false} />}
+        </Paged>
+      ),
+    },
+    {
+      key: "vaccinations",
+      label: t("vaccinations"),
+      children: (
+        <Paged query={vaccinations}>
+          {(records) => <RecordTable records={records} recalls={recalls} isVaccines />}
+        </Paged>
+      ),
+    },
+    user.may("get /fhir/AuditEvent") && {
+      key: "access",
+      label: t("accessLog"),
+      children: <AccessLog patientId={patient.id} />,
+    },
+    Boolean(duplicates.data?.length) && {
+      key: "duplicates",
+      label: t("duplicates"),
+      children: <PatientTable patients={duplicates.data ?? []} />,
+    },
   ].filter((tab) => tab !== false);
   const activeKey = tabs.find(({ key }) => key === search.get("tab"))?.key ?? "dispensings";
   return (
@@ -127,7 +196,14 @@ function Records({ patient }: { patient: Patient }): ReactNode {
       {recallQuery.isError && <Alert type="warning" showIcon title={t("recallsUnknown")} />}
       <RecallNotice records={[...(dispensings.data ?? []), ...(vaccinations.data ?? [])]} recalls={recalls} />
       {!dispensings.isError && <ErrorAlert error={vaccinations.error ?? duplicates.error} />}
-      <Card size="small"><Tabs items={tabs} activeKey={activeKey} destroyOnHidden onChange={(tab) => setSearch({ tab }, { replace: true })} /></Card>
+      <Card size="small">
+        <Tabs
+          items={tabs}
+          activeKey={activeKey}
+          destroyOnHidden
+          onChange={(tab) => setSearch({ tab }, { replace: true })}
+        />
+      </Card>
     </>
   );
 }
@@ -138,7 +214,12 @@ function RecallNotice({ records, recalls }: { records: PatientRecord[]; recalls:
   const medicineName = useMedicineNames(affected.map(({ product }) => product));
   if (affected.length === 0) return null;
   const links = affected.map(({ product, lot }) => (
-    <div key={`${product} ${lot}`}><Link to={paths.recall(product, lot)}>{medicineName(product)}{lot && ` · ${printable(lot)}`}</Link></div>
+    <div key={`${product} ${lot}`}>
+      <Link to={paths.recall(product, lot)}>
+        {medicineName(product)}
+        {lot && ` · ${printable(lot)}`}
+      </Link>
+    </div>
   ));
   return <Alert type="error" showIcon title={t("hasRecalled")} description={links} />;
 }

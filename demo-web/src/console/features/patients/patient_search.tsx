@@ -39,8 +39,17 @@ export function PatientSearch({ onSelect, autoFocus = false, text, onTextChange 
   }, [typed]);
   return (
     <Flex vertical gap="small">
-      <Input size="large" autoFocus={autoFocus} autoComplete="off" prefix={<SearchOutlined aria-hidden />} aria-label={t("find")} placeholder={t("findHint")}
-        value={typed} onChange={({ target }) => setTyped(target.value)} onPressEnter={(event) => (event.preventDefault(), setQuery(typed.trim()))} />
+      <Input
+        size="large"
+        autoFocus={autoFocus}
+        autoComplete="off"
+        prefix={<SearchOutlined aria-hidden />}
+        aria-label={t("find")}
+        placeholder={t("findHint")}
+        value={typed}
+        onChange={({ target }) => setTyped(target.value)}
+        onPressEnter={(event) => (event.preventDefault(), setQuery(typed.trim()))}
+      />
       {query && typed.trim() && <PatientResults query={query} onSelect={onSelect} />}
     </Flex>
   );
@@ -57,7 +66,12 @@ export function PatientResults({ query, onSelect }: SelectProps & { query: strin
     gcTime: 0,
   });
   if (found.isError) return <ErrorAlert error={found.error} onRetry={() => void found.refetch()} />;
-  if (found.isPending) return <div role="status" aria-busy aria-label={common("loading")}><Skeleton title={false} /></div>;
+  if (found.isPending)
+    return (
+      <div role="status" aria-busy aria-label={common("loading")}>
+        <Skeleton title={false} />
+      </div>
+    );
   const unique = new Map(found.data.pages.flatMap(({ patients }) => patients).map((patient) => [patient.id, patient]));
   return (
     <>
@@ -65,7 +79,9 @@ export function PatientResults({ query, onSelect }: SelectProps & { query: strin
       {found.hasNextPage && (
         <Flex gap="small" align="center" wrap>
           <span className="secondary">{t("moreMatch")}</span>
-          <Button loading={found.isFetchingNextPage} onClick={() => void found.fetchNextPage()}>{t("loadMore")}</Button>
+          <Button loading={found.isFetchingNextPage} onClick={() => void found.fetchNextPage()}>
+            {t("loadMore")}
+          </Button>
         </Flex>
       )}
     </>
@@ -80,14 +96,27 @@ export function PatientTable({ patients, onSelect }: SelectProps & { patients: P
     const name = patientName(patient) || t("unnamed");
     return (
       <Flex gap="small" align="center">
-        {onSelect ? <Button type="link" size="small" onClick={() => onSelect(patient)}>{name}</Button> : <Link to={paths.patient(patient.id)}>{name}</Link>}
+        {onSelect ? (
+          <Button type="link" size="small" onClick={() => onSelect(patient)}>
+            {name}
+          </Button>
+        ) : (
+          <Link to={paths.patient(patient.id)}>{name}</Link>
+        )}
         {patient.active === false && <StatusTag tone="neutral">{t("inactive")}</StatusTag>}
       </Flex>
     );
   };
   return (
-    <DataTable rows={patients} rowKey={({ id }) => id} empty={t("noneFound")} hasFilter={false} hasCard={false} pageSize={10}
-      columns={[{ title: t("name"), value: patientName, render: renderName }, ...details]} />
+    <DataTable
+      rows={patients}
+      rowKey={({ id }) => id}
+      empty={t("noneFound")}
+      hasFilter={false}
+      hasCard={false}
+      pageSize={10}
+      columns={[{ title: t("name"), value: patientName, render: renderName }, ...details]}
+    />
   );
 }
 

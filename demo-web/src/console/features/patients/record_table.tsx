@@ -20,7 +20,15 @@ import { MESSAGES } from "./messages.js";
 import { findRecall, lotOf, packOf, type PatientRecord, productOf, type Recall } from "./records.js";
 
 /** A patient's dispensings or vaccinations. */
-export function RecordTable({ records, recalls, isVaccines }: { records: PatientRecord[]; recalls: Recall[]; isVaccines: boolean }): ReactNode {
+export function RecordTable({
+  records,
+  recalls,
+  isVaccines,
+}: {
+  records: PatientRecord[];
+  recalls: Recall[];
+  isVaccines: boolean;
+}): ReactNode {
   const [t, common, undo] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(UNDO_MESSAGES)];
   const user = useUser();
   const [mistake, setMistake] = useState<PatientRecord>();
@@ -33,49 +41,97 @@ export function RecordTable({ records, recalls, isVaccines }: { records: Patient
   };
   const rows = records.map((record) => {
     const product = registered(record);
-    return { record, product, name: product ? medicineName(product) : printable(whatIn(record)), lot: lotOf(record), pack: packOf(record), recall: findRecall(record, recalls) };
+    return {
+      record,
+      product,
+      name: product ? medicineName(product) : printable(whatIn(record)),
+      lot: lotOf(record),
+      pack: packOf(record),
+      recall: findRecall(record, recalls),
+    };
   });
   const mayOpenPacks = user.may("post /v1/packs/verify");
   // Staff who dispense undo the dispensing instead, which also corrects the stock.
   const mayMark = user.may("put /fhir/{kind}/{id}") && user.may("post /fhir/Patient/{id}/$erase");
   return (
     <>
-      <DataTable rows={rows} rowKey={({ record }) => record.id} empty={t("noRecords")} hasCard={false} hasFilter={rows.length > 0} tableProps={{ style: { minWidth: 720 } }} columns={[
-        { title: common("time"), width: 160, value: ({ record }) => timeOf(record) },
-        {
-          title: isVaccines ? t("vaccine") : common("medicine"),
-          value: ({ name, pack }) => `${name} ${pack}`,
-          render: ({ product, name, pack }) => (
-            <Flex vertical align="start">
-              {product ? <Link to={paths.medicine(product)}>{name}</Link> : name}
-              {pack && (mayOpenPacks ? <Link to={paths.item(pack)}><Code>{serialOf(pack)}</Code></Link> : <Code>{serialOf(pack)}</Code>)}
-            </Flex>
-          ),
-        },
-        { title: common("batch"), value: ({ lot }) => lot, render: ({ product, lot }) => (product && lot ? <BatchLink product={product} lot={lot} /> : <Code>{lot}</Code>) },
-        { title: common("quantity"), align: "right", value: ({ record }) => (record.quantity ?? record.doseQuantity)?.value },
-        {
-          title: common("status"),
-          value: ({ record, recall }) => [t(statusOf(record)), recall && t(recallStatus(recall))].filter(Boolean).join(" "),
-          render: ({ record, recall }) => (
-            <Flex gap="small">
-              <StatusTag tone={record.status === "completed" ? "info" : "neutral"}>{t(statusOf(record))}</StatusTag>
-              {recall && <StatusTag tone="error">{t(recallStatus(recall))}</StatusTag>}
-            </Flex>
-          ),
-        },
-        (mayMark || user.may(UNDO)) && {
-          title: common("actions"),
-          render: ({ record, name }) => wasGiven(record) && (
-            <>
-              {user.may(UNDO) && sourceOf(record) && <Button type="link" size="small" onClick={() => setUndone({ record, name })}>{undo("title")}</Button>}
-              {mayMark && <Button type="link" size="small" onClick={() => setMistake(record)}>{t("markError")}</Button>}
-            </>
-          ),
-        },
-      ]} />
+      <DataTable
+        rows={rows}
+        rowKey={({ record }) => record.id}
+        empty={t("noRecords")}
+        hasCard={false}
+        hasFilter={rows.length > 0}
+        tableProps={{ style: { minWidth: 720 } }}
+        columns={[
+          { title: common("time"), width: 160, value: ({ record }) => timeOf(record) },
+          {
+            title: isVaccines ? t("vaccine") : common("medicine"),
+            value: ({ name, pack }) => `${name} ${pack}`,
+            render: ({ product, name, pack }) => (
+              <Flex vertical align="start">
+                {product ? <Link to={paths.medicine(product)}>{name}</Link> : name}
+                {pack &&
+                  (mayOpenPacks ? (
+                    <Link to={paths.item(pack)}>
+                      <Code>{serialOf(pack)}</Code>
+                    </Link>
+                  ) : (
+                    <Code>{serialOf(pack)}</Code>
+                  ))}
+              </Flex>
+            ),
+          },
+          {
+            title: common("batch"),
+            value: ({ lot }) => lot,
+            render: ({ product, lot }) =>
+              product && lot ? <BatchLink product={product} lot={lot} /> : <Code>{lot}</Code>,
+          },
+          {
+            title: common("quantity"),
+            align: "right",
+            value: ({ record }) => (record.quantity ?? record.doseQuantity)?.value,
+          },
+          {
+            title: common("status"),
+            value: ({ record, recall }) =>
+              [t(statusOf(record)), recall && t(recallStatus(recall))].filter(Boolean).join(" "),
+            render: ({ record, recall }) => (
+              <Flex gap="small">
+                <StatusTag tone={record.status === "completed" ? "info" : "neutral"}>{t(statusOf(record))}</StatusTag>
+                {recall && <StatusTag tone="error">{t(recallStatus(recall))}</StatusTag>}
+              </Flex>
+            ),
+          },
+          (mayMark || user.may(UNDO)) && {
+            title: common("actions"),
+            render: ({ record, name }) =>
+              wasGiven(record) && (
+                <>
+                  {user.may(UNDO) && sourceOf(record) && (
+                    <Button type="link" size="small" onClick={() => setUndone({ record, name })}>
+                      {undo("title")}
+                    </Button>
+                  )}
+                  {mayMark && (
+                    <Button type="link" size="small" onClick={() => setMistake(record)}>
+                      {t("markError")}
+                    </Button>
+                  )}
+                </>
+              ),
+          },
+        ]}
+      />
       {mistake && <MarkErrorDialog record={mistake} onClose={() => setMistake(undefined)} />}
-      {source && <UndoDialog source={source} recordId={undone.record.id} medicine={undone.name} onClose={() => setUndone(undefined)} />}
+      {source && (
+        <UndoDialog
+          source={source}
+          recordId={undone.record.id}
+          medicine={undone.name}
+          onClose={() => setUndone(undefined)}
+        />
+      )}
     </>
   );
 }
@@ -83,14 +139,29 @@ export function RecordTable({ records, recalls, isVaccines }: { records: Patient
 function MarkErrorDialog({ record, onClose }: { record: PatientRecord; onClose: () => void }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const submit = ({ reason }: { reason: string }): Promise<void> => {
-    const corrected: PatientRecord = { ...record, status: "entered-in-error", note: [...(record.note ?? []), { text: reason.trim() }] };
+    const corrected: PatientRecord = {
+      ...record,
+      status: "entered-in-error",
+      note: [...(record.note ?? []), { text: reason.trim() }],
+    };
     return updateResource(corrected);
   };
   return (
-    <FormDialog title={t("markErrorTitle")} submitLabel={t("markError")} success={t("markedError")} isDangerous onSubmit={submit} onClose={onClose}>
-      <p><strong>{printable([timeOf(record), whatIn(record), lotOf(record)].filter(Boolean).join(" · "))}</strong></p>
+    <FormDialog
+      title={t("markErrorTitle")}
+      submitLabel={t("markError")}
+      success={t("markedError")}
+      isDangerous
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <p>
+        <strong>{printable([timeOf(record), whatIn(record), lotOf(record)].filter(Boolean).join(" · "))}</strong>
+      </p>
       <p>{t("markErrorHint")}</p>
-      <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true }]}><Input autoFocus autoComplete="off" /></Form.Item>
+      <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true }]}>
+        <Input autoFocus autoComplete="off" />
+      </Form.Item>
     </FormDialog>
   );
 }

@@ -32,7 +32,9 @@ export function useRecallsInForce(): UseQueryResult<Recall[]> {
 export function findRecall(record: PatientRecord, recalls: Recall[]): Recall | undefined {
   if (!wasGiven(record)) return undefined;
   const codes = codings(record).map(({ code = "" }) => withoutPadding(code));
-  return recalls.find(({ product, lot }) => codes.includes(withoutPadding(productCode(product))) && (!lot || lot === lotOf(record)));
+  return recalls.find(
+    ({ product, lot }) => codes.includes(withoutPadding(productCode(product))) && (!lot || lot === lotOf(record)),
+  );
 }
 
 /** Returns the product's code with its scheme, if the record names one that the ledger can know. */
@@ -45,12 +47,17 @@ export function productOf(record: PatientRecord): string | undefined {
 }
 
 /** Returns the batch number, or an empty string. */
-export const lotOf = ({ contained, lotNumber }: PatientRecord): string => contained?.[0]?.batch?.lotNumber ?? lotNumber ?? "";
+export const lotOf = ({ contained, lotNumber }: PatientRecord): string =>
+  contained?.[0]?.batch?.lotNumber ?? lotNumber ?? "";
 
 /** Returns the pack's code, or an empty string. */
 export const packOf = ({ contained }: PatientRecord): string => contained?.[0]?.identifier?.[0]?.value ?? "";
 
-function codings({ contained, medicationCodeableConcept, vaccineCode }: PatientRecord): { system?: string; code?: string }[] {
+function codings({
+  contained,
+  medicationCodeableConcept,
+  vaccineCode,
+}: PatientRecord): { system?: string; code?: string }[] {
   return [contained?.[0]?.code, medicationCodeableConcept, vaccineCode].flatMap((concept) => concept?.coding ?? []);
 }
 
@@ -59,6 +66,8 @@ const withoutPadding = (code: string): string => code.replace(/^0+/, "");
 
 async function loadNotices(before?: string): Promise<Recall[]> {
   const { notices, next } = await body(api.GET("/v1/recalls/notices", { params: { query: before ? { before } : {} } }));
-  const inForce = notices.filter(({ lifted }) => !lifted).map(({ product, lot }) => ({ product, lot, state: "recalled" }));
+  const inForce = notices
+    .filter(({ lifted }) => !lifted)
+    .map(({ product, lot }) => ({ product, lot, state: "recalled" }));
   return next ? [...inForce, ...(await loadNotices(next))] : inForce;
 }

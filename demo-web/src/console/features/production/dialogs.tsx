@@ -19,28 +19,88 @@ export interface Batch {
 }
 
 /** Releases a batch of one of `medicines`. */
-export function ReleaseDialog({ medicines, product, onClose }: { medicines: Schema<"Medicine">[]; product: string | undefined; onClose: () => void }): ReactNode {
+export function ReleaseDialog({
+  medicines,
+  product,
+  onClose,
+}: {
+  medicines: Schema<"Medicine">[];
+  product: string | undefined;
+  onClose: () => void;
+}): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
-  const options = medicines.map((medicine) => ({ value: medicine.product, label: `${medicineName(medicine, language)} · ${productCode(medicine.product)}` }));
+  const options = medicines.map((medicine) => ({
+    value: medicine.product,
+    label: `${medicineName(medicine, language)} · ${productCode(medicine.product)}`,
+  }));
   const release = (lot: Schema<"NewLot">, override?: Override): Promise<unknown> =>
-    api.POST("/v1/lots", { headers: overrideHeaders(override), body: { ...lot, lot: lot.lot.trim(), expiry: lot.expiry.trim() } });
+    api.POST("/v1/lots", {
+      headers: overrideHeaders(override),
+      body: { ...lot, lot: lot.lot.trim(), expiry: lot.expiry.trim() },
+    });
   return (
-    <FormDialog title={t("release")} initialValues={product ? { product } : {}} success={t("released")} onSubmit={release} onClose={onClose}>
-      <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}><Select showSearch={{ optionFilterProp: "label" }} options={options} /></Form.Item>
-      <Form.Item name="lot" label={common("batch")} rules={[{ required: true, whitespace: true }]}><Input /></Form.Item>
-      <Form.Item name="expiry" label={common("expiry")} extra={t("expiryHint")} rules={[{ required: true, pattern: /^\s*\d{4}-\d{2}-\d{2}\s*$/, message: t("expiryInvalid") }]}><Input /></Form.Item>
+    <FormDialog
+      title={t("release")}
+      initialValues={product ? { product } : {}}
+      success={t("released")}
+      onSubmit={release}
+      onClose={onClose}
+    >
+      <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}>
+        <Select showSearch={{ optionFilterProp: "label" }} options={options} />
+      </Form.Item>
+      <Form.Item name="lot" label={common("batch")} rules={[{ required: true, whitespace: true }]}>
+        <Input />
+      </Form.Item>
+      <Form.Item
+        name="expiry"
+        label={common("expiry")}
+        extra={t("expiryHint")}
+        rules={[{ required: true, pattern: /^\s*\d{4}-\d{2}-\d{2}\s*$/, message: t("expiryInvalid") }]}
+      >
+        <Input />
+      </Form.Item>
     </FormDialog>
   );
 }
 
 /** Generates and registers serials. */
-export function SerialsDialog({ batch, onGenerated, onClose }: { batch: Batch; onGenerated: (serials: string[]) => void; onClose: () => void }): ReactNode {
+export function SerialsDialog({
+  batch,
+  onGenerated,
+  onClose,
+}: {
+  batch: Batch;
+  onGenerated: (serials: string[]) => void;
+  onClose: () => void;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const generate = async ({ count }: { count: number }, override?: Override): Promise<void> =>
-    onGenerated((await body(api.POST("/v1/serials", { headers: overrideHeaders(override), body: { product: batch.product, lot: batch.lot, count } }))).serials);
+    onGenerated(
+      (
+        await body(
+          api.POST("/v1/serials", {
+            headers: overrideHeaders(override),
+            body: { product: batch.product, lot: batch.lot, count },
+          }),
+        )
+      ).serials,
+    );
   return (
-    <FormDialog title={t("generateFor", { lot: batch.lot })} submitLabel={t("generate")} onSubmit={generate} onClose={onClose}>
-      <Form.Item name="count" label={t("count")} extra={t("generateHint")} rules={[{ required: true, type: "integer", min: 1, max: MAX_PACKS }]}><InputNumber autoFocus /></Form.Item>
+    <FormDialog
+      title={t("generateFor", { lot: batch.lot })}
+      submitLabel={t("generate")}
+      onSubmit={generate}
+      onClose={onClose}
+    >
+      <Form.Item
+        name="count"
+        label={t("count")}
+        extra={t("generateHint")}
+        rules={[{ required: true, type: "integer", min: 1, max: MAX_PACKS }]}
+      >
+        <InputNumber autoFocus />
+      </Form.Item>
     </FormDialog>
   );
 }

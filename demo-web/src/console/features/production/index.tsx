@@ -21,7 +21,20 @@ export const feature: Feature = {
   ],
   menu: [
     { path: "/production", label: MESSAGES.production, icon: <BuildOutlined />, order: 15, requires: isProducer },
-    { path: "/packing", label: MESSAGES.packing, icon: <GroupOutlined />, order: 44, requires: ({ member_roles: roles }) => roles.includes("manufacturer") || roles.includes("wholesaler") },
+    {
+      path: "/packing",
+      label: MESSAGES.packing,
+      icon: <GroupOutlined />,
+      order: 44,
+      requires: ({ member_roles: roles }) => roles.includes("manufacturer") || roles.includes("wholesaler"),
+    },
   ],
-  widgets: [{ slot: "action", order: 15, requires: (user) => isProducer(user) && !user.member_roles.includes("hospital"), component: ProductionButton }],
+  widgets: [
+    {
+      slot: "action",
+      order: 15,
+      requires: (user) => isProducer(user) && !user.member_roles.includes("hospital"),
+      component: ProductionButton,
+    },
+  ],
 };

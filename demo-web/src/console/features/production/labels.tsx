@@ -24,16 +24,30 @@ export function LabelDialog({ title, name, load, warning, onClose }: LabelDialog
   const download = async ({ printer }: { printer: "pdf" | number }): Promise<void> => {
     const format = printer === "pdf" ? { format: "pdf" } : { format: "zpl", dpi: printer };
     const request = JSON.stringify({ ...(await load()), ...format });
-    await downloadFile(`${name}.${format.format}`, "/v1/labels", { method: "POST", body: request, headers: { "content-type": "application/json" } });
+    await downloadFile(`${name}.${format.format}`, "/v1/labels", {
+      method: "POST",
+      body: request,
+      headers: { "content-type": "application/json" },
+    });
   };
   return (
-    <FormDialog title={title} submitLabel={t("download")} initialValues={{ printer: "pdf" }} onSubmit={download} onClose={onClose}>
+    <FormDialog
+      title={title}
+      submitLabel={t("download")}
+      initialValues={{ printer: "pdf" }}
+      onSubmit={download}
+      onClose={onClose}
+    >
       {warning && <Alert className="spaced" type="warning" showIcon title={warning} />}
       <Form.Item name="printer" label={t("format")}>
         <Radio.Group>
           <Flex vertical gap="small">
             <Radio value="pdf">{t("pdf")}</Radio>
-            {[203, 300, 600].map((dpi) => <Radio key={dpi} value={dpi}>{t("zpl", { dpi })}</Radio>)}
+            {[203, 300, 600].map((dpi) => (
+              <Radio key={dpi} value={dpi}>
+                {t("zpl", { dpi })}
+              </Radio>
+            ))}
           </Flex>
         </Radio.Group>
       </Form.Item>

@@ -2,7 +2,10 @@ import { defineMessages } from "../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
   production: ["Production", "生产赋码"],
-  steps: ["Register a medicine, release a batch, generate its serial numbers, then print the labels.", "依次登记药品、放行批次、生成序列号，再打印标签。"],
+  steps: [
+    "Register a medicine, release a batch, generate its serial numbers, then print the labels.",
+    "依次登记药品、放行批次、生成序列号，再打印标签。",
+  ],
   none: ["Your organisation has not registered a medicine yet", "本单位尚未登记药品"],
   noBatch: ["No batch yet", "暂无批次"],
   onHand: ["Packs on hand", "在库数量"],
@@ -12,22 +15,37 @@ export const MESSAGES = defineMessages({
   expiryInvalid: ["Enter the date as year, month and day, for example 2029-06-30", "请按年、月、日输入，如 2029-06-30"],
   generate: ["Generate serials", "生成序列号"],
   generateFor: ["Generate serials for batch {lot}", "为批号 {lot} 生成序列号"],
-  generateHint: ["Each serial number is random, and is registered on the ledger as a pack.", "序列号随机生成，每个序列号在账本上登记为一个最小包装。"],
+  generateHint: [
+    "Each serial number is random, and is registered on the ledger as a pack.",
+    "序列号随机生成，每个序列号在账本上登记为一个最小包装。",
+  ],
   count: ["Number of packs", "包装数量"],
-  generated: ["{count} pack of batch {lot} registered|{count} packs of batch {lot} registered", "批号 {lot} 已登记 {count} 个最小包装"],
+  generated: [
+    "{count} pack of batch {lot} registered|{count} packs of batch {lot} registered",
+    "批号 {lot} 已登记 {count} 个最小包装",
+  ],
   labels: ["Labels", "标签"],
   printLabels: ["Print labels", "打印标签"],
   labelsFor: ["Labels for {count} pack|Labels for {count} packs", "{count} 个最小包装的标签"],
   labelsOnHand: ["Labels for all packs of batch {lot} on hand", "批号 {lot} 全部在库包装的标签"],
-  reprintWarning: ["Destroy the labels that these replace. Two packs with one code both look suspect.", "请销毁被替换的旧标签。两个包装使用同一追溯码，均会被判为可疑。"],
-  tooMany: ["This batch has more than 10,000 packs on hand. Print labels when you generate the serials.", "该批次在库包装超过 10,000 个，请在生成序列号时打印标签。"],
+  reprintWarning: [
+    "Destroy the labels that these replace. Two packs with one code both look suspect.",
+    "请销毁被替换的旧标签。两个包装使用同一追溯码，均会被判为可疑。",
+  ],
+  tooMany: [
+    "This batch has more than 10,000 packs on hand. Print labels when you generate the serials.",
+    "该批次在库包装超过 10,000 个，请在生成序列号时打印标签。",
+  ],
   format: ["Format", "格式"],
   pdf: ["PDF, one label per page", "PDF（每页一张标签）"],
   zpl: ["ZPL for a {dpi} dpi label printer", "ZPL（{dpi} dpi 标签打印机）"],
   download: ["Download", "下载"],
   serialList: ["Download the serials", "下载序列号"],
   packing: ["Packing", "装箱"],
-  packingHint: ["Scan the packs of one case, or the cases of one pallet.", "请扫描同一箱内的药品，或同一托盘上的各箱。"],
+  packingHint: [
+    "Scan the packs of one case, or the cases of one pallet.",
+    "请扫描同一箱内的药品，或同一托盘上的各箱。",
+  ],
   pack: ["Close the case", "封箱"],
   packTitle: ["Pack {count} item|Pack {count} items", "将 {count} 项装箱"],
   newSscc: ["Generate a case code", "生成箱码"],
@@ -38,7 +56,10 @@ export const MESSAGES = defineMessages({
   noSscc: ["This is not the code of a case", "该条码不是箱码"],
   prefix: ["GS1 company prefix", "GS1 厂商识别代码"],
   prefixInvalid: ["Enter 4 to 12 digits", "请输入 4 至 12 位数字"],
-  packed: ["Case {sscc} is packed with {count} item|Case {sscc} is packed with {count} items", "已装箱 {count} 项，箱码 {sscc}"],
+  packed: [
+    "Case {sscc} is packed with {count} item|Case {sscc} is packed with {count} items",
+    "已装箱 {count} 项，箱码 {sscc}",
+  ],
   caseLabel: ["Label for case {sscc}", "箱码 {sscc} 的标签"],
   openCase: ["Show the case", "查看该箱"],
 });

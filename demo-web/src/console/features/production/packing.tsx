@@ -24,20 +24,41 @@ export function Packing(): ReactNode {
     list.remove(list.codes);
   };
   return (
-    <Page title={t("packing")} actions={<Button type="primary" disabled={list.codes.length === 0} onClick={() => setDialog("pack")}>{t("pack")}</Button>}>
+    <Page
+      title={t("packing")}
+      actions={
+        <Button type="primary" disabled={list.codes.length === 0} onClick={() => setDialog("pack")}>
+          {t("pack")}
+        </Button>
+      }
+    >
       <span className="secondary">{t("packingHint")}</span>
       {packed && (
-        <Alert type="success" showIcon title={t("packed", packed)} action={
-          <Flex gap="small" wrap>
-            <LinkButton to={paths.item(`(00)${packed.sscc}`)}>{t("openCase")}</LinkButton>
-            <Button type="primary" onClick={() => setDialog("label")}>{t("printLabels")}</Button>
-          </Flex>
-        } />
+        <Alert
+          type="success"
+          showIcon
+          title={t("packed", packed)}
+          action={
+            <Flex gap="small" wrap>
+              <LinkButton to={paths.item(`(00)${packed.sscc}`)}>{t("openCase")}</LinkButton>
+              <Button type="primary" onClick={() => setDialog("label")}>
+                {t("printLabels")}
+              </Button>
+            </Flex>
+          }
+        />
       )}
-      <Card size="small"><ScanList list={list} /></Card>
+      <Card size="small">
+        <ScanList list={list} />
+      </Card>
       {dialog === "pack" && <CaseDialog count={list.codes.length} pack={pack} onClose={close} />}
       {dialog === "label" && packed && (
-        <LabelDialog title={t("caseLabel", packed)} name={`case-${packed.sscc}`} load={() => Promise.resolve({ items: [`(00)${packed.sscc}`] })} onClose={close} />
+        <LabelDialog
+          title={t("caseLabel", packed)}
+          name={`case-${packed.sscc}`}
+          load={() => Promise.resolve({ items: [`(00)${packed.sscc}`] })}
+          onClose={close}
+        />
       )}
     </Page>
   );
@@ -49,7 +70,15 @@ interface CaseValues {
   sscc?: string;
 }
 
-function CaseDialog({ count, pack, onClose }: { count: number; pack: (sscc: string) => Promise<void>; onClose: () => void }): ReactNode {
+function CaseDialog({
+  count,
+  pack,
+  onClose,
+}: {
+  count: number;
+  pack: (sscc: string) => Promise<void>;
+  onClose: () => void;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const [form] = Form.useForm<CaseValues>();
   const source = Form.useWatch("source", form);
@@ -57,22 +86,53 @@ function CaseDialog({ count, pack, onClose }: { count: number; pack: (sscc: stri
   const generated = useRef(new Map<string, string>());
   const submit = async ({ source: chosen, prefix = "", sscc = "" }: CaseValues): Promise<void> => {
     if (chosen === "printed") return pack(sscc.trim());
-    const code = generated.current.get(prefix) ?? (await body(api.POST("/v1/ssccs", { body: { company_prefix: prefix, count: 1 } }))).ssccs[0] ?? "";
+    const code =
+      generated.current.get(prefix) ??
+      (await body(api.POST("/v1/ssccs", { body: { company_prefix: prefix, count: 1 } }))).ssccs[0] ??
+      "";
     generated.current.set(prefix, code);
     localStorage.setItem(PREFIX_KEY, prefix);
     return pack(code);
   };
   const takeScan = async (scan: string): Promise<void> => {
     const sscc = (await parseCode(await normaliseCode(scan))).readings[0]?.sscc;
-    form.setFields([{ name: "source", value: "printed" }, { name: "sscc", value: sscc ?? "", errors: sscc ? [] : [t("noSscc")] }]);
+    form.setFields([
+      { name: "source", value: "printed" },
+      { name: "sscc", value: sscc ?? "", errors: sscc ? [] : [t("noSscc")] },
+    ]);
   };
   return (
-    <FormDialog<CaseValues> form={form} title={t("packTitle", { count })} submitLabel={t("pack")} initialValues={{ source: "new", prefix: localStorage.getItem(PREFIX_KEY) ?? "" }}
-      onSubmit={submit} onScan={(scan) => void takeScan(scan)} onClose={onClose}>
-      <Form.Item name="source" label={t("caseCode")}><Radio.Group options={[{ value: "new", label: t("newSscc") }, { value: "printed", label: t("ownSscc") }]} /></Form.Item>
-      {source === "printed"
-        ? <Form.Item key="sscc" name="sscc" label={t("sscc")} extra={t("ssccHint")} rules={[{ required: true }]}><Input /></Form.Item>
-        : <Form.Item key="prefix" name="prefix" label={t("prefix")} rules={[{ required: true, pattern: /^\d{4,12}$/, message: t("prefixInvalid") }]}><Input /></Form.Item>}
+    <FormDialog<CaseValues>
+      form={form}
+      title={t("packTitle", { count })}
+      submitLabel={t("pack")}
+      initialValues={{ source: "new", prefix: localStorage.getItem(PREFIX_KEY) ?? "" }}
+      onSubmit={submit}
+      onScan={(scan) => void takeScan(scan)}
+      onClose={onClose}
+    >
+      <Form.Item name="source" label={t("caseCode")}>
+        <Radio.Group
+          options={[
+            { value: "new", label: t("newSscc") },
+            { value: "printed", label: t("ownSscc") },
+          ]}
+        />
+      </Form.Item>
+      {source === "printed" ? (
+        <Form.Item key="sscc" name="sscc" label={t("sscc")} extra={t("ssccHint")} rules={[{ required: true }]}>
+          <Input />
+        </Form.Item>
+      ) : (
+        <Form.Item
+          key="prefix"
+          name="prefix"
+          label={t("prefix")}
+          rules={[{ required: true, pattern: /^\d{4,12}$/, message: t("prefixInvalid") }]}
+        >
+          <Input />
+        </Form.Item>
+      )}
     </FormDialog>
   );
 }

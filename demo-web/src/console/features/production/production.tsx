@@ -21,7 +21,8 @@ import { type Batch, MAX_PACKS, ReleaseDialog, SerialsDialog } from "./dialogs.j
 import { LabelDialog, type LabelItems } from "./labels.js";
 import { MESSAGES } from "./messages.js";
 
-type Dialog = { kind: "medicine" } | { kind: "release"; product?: string } | { kind: "serials" | "reprint"; batch: Batch };
+type Dialog =
+  { kind: "medicine" } | { kind: "release"; product?: string } | { kind: "serials" | "reprint"; batch: Batch };
 
 /** A batch, or a medicine that has none yet. */
 interface Row {
@@ -39,14 +40,22 @@ export function Production(): ReactNode {
   const own = [...new Set(query.data?.map(({ medicine }) => medicine))];
   const close = (): void => setDialog(undefined);
   const loadOnHand = async ({ product, lot }: Batch): Promise<LabelItems> => {
-    const { packs, total } = await body(api.GET("/v1/lots/packs", { params: { query: { product, lot, most: String(MAX_PACKS) } } }));
+    const { packs, total } = await body(
+      api.GET("/v1/lots/packs", { params: { query: { product, lot, most: String(MAX_PACKS) } } }),
+    );
     if (total > packs.length) throw new InputError(t("tooMany"));
     return { items: packs.flatMap(({ code }) => code ?? []) };
   };
   const actions = (
     <>
-      {user.may("post /v1/medicines") && <Button onClick={() => setDialog({ kind: "medicine" })}>{medicines("register")}</Button>}
-      {user.may("post /v1/lots") && own.length > 0 && <Button type="primary" onClick={() => setDialog({ kind: "release" })}>{t("release")}</Button>}
+      {user.may("post /v1/medicines") && (
+        <Button onClick={() => setDialog({ kind: "medicine" })}>{medicines("register")}</Button>
+      )}
+      {user.may("post /v1/lots") && own.length > 0 && (
+        <Button type="primary" onClick={() => setDialog({ kind: "release" })}>
+          {t("release")}
+        </Button>
+      )}
     </>
   );
   return (
@@ -56,9 +65,21 @@ export function Production(): ReactNode {
       <Loaded query={query}>{(rows) => <BatchTable rows={rows} open={setDialog} />}</Loaded>
       {dialog?.kind === "medicine" && <NewMedicineDialog onRegistered={close} onClose={close} />}
       {dialog?.kind === "release" && <ReleaseDialog medicines={own} product={dialog.product} onClose={close} />}
-      {dialog?.kind === "serials" && <SerialsDialog batch={dialog.batch} onGenerated={(serials) => setGenerated({ ...dialog.batch, serials })} onClose={close} />}
+      {dialog?.kind === "serials" && (
+        <SerialsDialog
+          batch={dialog.batch}
+          onGenerated={(serials) => setGenerated({ ...dialog.batch, serials })}
+          onClose={close}
+        />
+      )}
       {dialog?.kind === "reprint" && (
-        <LabelDialog title={t("labelsOnHand", { lot: dialog.batch.lot })} name={`labels-${dialog.batch.lot}`} warning={t("reprintWarning")} load={() => loadOnHand(dialog.batch)} onClose={close} />
+        <LabelDialog
+          title={t("labelsOnHand", { lot: dialog.batch.lot })}
+          name={`labels-${dialog.batch.lot}`}
+          warning={t("reprintWarning")}
+          load={() => loadOnHand(dialog.batch)}
+          onClose={close}
+        />
       )}
     </Page>
   );
@@ -67,24 +88,60 @@ export function Production(): ReactNode {
 function BatchTable({ rows, open }: { rows: Row[]; open: (dialog: Dialog) => void }): ReactNode {
   const [t, common, language, user] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage(), useUser()];
   const actions = ({ medicine: { product, state }, lot, onHand }: Row): ReactNode => {
-    if (!lot) return user.may("post /v1/lots") && <Button type="link" size="small" onClick={() => open({ kind: "release", product })}>{t("release")}</Button>;
+    if (!lot)
+      return (
+        user.may("post /v1/lots") && (
+          <Button type="link" size="small" onClick={() => open({ kind: "release", product })}>
+            {t("release")}
+          </Button>
+        )
+      );
     const batch = { product, lot: lot.lot };
-    return state === "active" && lot.state === "active" && (
-      <>
-        <Button type="link" size="small" onClick={() => open({ kind: "serials", batch })}>{t("generate")}</Button>
-        {onHand > 0 && <Button type="link" size="small" onClick={() => open({ kind: "reprint", batch })}>{t("labels")}</Button>}
-      </>
+    return (
+      state === "active" &&
+      lot.state === "active" && (
+        <>
+          <Button type="link" size="small" onClick={() => open({ kind: "serials", batch })}>
+            {t("generate")}
+          </Button>
+          {onHand > 0 && (
+            <Button type="link" size="small" onClick={() => open({ kind: "reprint", batch })}>
+              {t("labels")}
+            </Button>
+          )}
+        </>
+      )
     );
   };
   return (
-    <DataTable rows={rows} rowKey={({ medicine, lot }) => `${medicine.product} ${lot?.lot ?? ""}`} empty={t("none")} columns={[
-      { title: common("medicine"), value: ({ medicine }) => medicineName(medicine, language), render: ({ medicine }) => <Link to={paths.medicine(medicine.product)}>{medicineName(medicine, language)}</Link> },
-      { title: common("batch"), value: ({ lot }) => lot?.lot, render: ({ medicine, lot }) => (lot ? <BatchLink product={medicine.product} lot={lot.lot} /> : t("noBatch")) },
-      { title: common("expiry"), value: ({ lot }) => lot?.expiry },
-      { title: t("onHand"), align: "right", value: ({ onHand }) => onHand },
-      { title: common("status"), render: ({ medicine, lot }) => <StateTag state={medicine.state === "active" && lot ? lot.state : medicine.state} /> },
-      { title: common("actions"), render: actions },
-    ]} />
+    <DataTable
+      rows={rows}
+      rowKey={({ medicine, lot }) => `${medicine.product} ${lot?.lot ?? ""}`}
+      empty={t("none")}
+      columns={[
+        {
+          title: common("medicine"),
+          value: ({ medicine }) => medicineName(medicine, language),
+          render: ({ medicine }) => (
+            <Link to={paths.medicine(medicine.product)}>{medicineName(medicine, language)}</Link>
+          ),
+        },
+        {
+          title: common("batch"),
+          value: ({ lot }) => lot?.lot,
+          render: ({ medicine, lot }) => (lot ? <BatchLink product={medicine.product} lot={lot.lot} /> : t("noBatch")),
+        },
+        { title: common("expiry"), value: ({ lot }) => lot?.expiry },
+        { title: t("onHand"), align: "right", value: ({ onHand }) => onHand },
+        {
+          title: common("status"),
+          render: ({ medicine, lot }) => (
+            <StateTag state={medicine.state === "active" && lot ? lot.state : medicine.state} />
+          ),
+        },
+        { title: common("actions"), render: actions },
+      ]}
+    />
   );
 }
 
@@ -93,14 +150,25 @@ function Generated({ product, lot, serials }: Batch & { serials: string[] }): Re
   const [isPrinting, setPrinting] = useState(false);
   const buttons = (
     <Flex gap="small" wrap>
-      <Button onClick={() => download(`serials-${lot}.txt`, "text/plain", `${serials.join("\n")}\n`)}>{t("serialList")}</Button>
-      <Button type="primary" onClick={() => setPrinting(true)}>{t("printLabels")}</Button>
+      <Button onClick={() => download(`serials-${lot}.txt`, "text/plain", `${serials.join("\n")}\n`)}>
+        {t("serialList")}
+      </Button>
+      <Button type="primary" onClick={() => setPrinting(true)}>
+        {t("printLabels")}
+      </Button>
     </Flex>
   );
   return (
     <>
       <Alert type="success" showIcon title={t("generated", { count: serials.length, lot })} action={buttons} />
-      {isPrinting && <LabelDialog title={t("labelsFor", { count: serials.length })} name={`labels-${lot}`} load={() => Promise.resolve({ product, serials })} onClose={() => setPrinting(false)} />}
+      {isPrinting && (
+        <LabelDialog
+          title={t("labelsFor", { count: serials.length })}
+          name={`labels-${lot}`}
+          load={() => Promise.resolve({ product, serials })}
+          onClose={() => setPrinting(false)}
+        />
+      )}
     </>
   );
 }
@@ -108,14 +176,19 @@ function Generated({ product, lot, serials }: Batch & { serials: string[] }): Re
 /** Loads the batches of the medicines that `member` issued: medicines without a batch first, then the latest expiry date. */
 async function loadRows(member: number): Promise<Row[]> {
   const { stock } = await body(api.GET("/v1/stock"));
-  const held = new Map(stock.filter(({ standing }) => standing === "held").map(({ product, lot, packs }) => [`${product} ${lot}`, packs]));
+  const held = new Map(
+    stock.filter(({ standing }) => standing === "held").map(({ product, lot, packs }) => [`${product} ${lot}`, packs]),
+  );
   const rows: Row[] = [];
   for (let from = 0, total = 1; from < total; from += MEDICINES_PER_REQUEST) {
-    const page = await body(api.GET("/v1/medicines", { params: { query: { from: String(from), most: String(MEDICINES_PER_REQUEST) } } }));
+    const page = await body(
+      api.GET("/v1/medicines", { params: { query: { from: String(from), most: String(MEDICINES_PER_REQUEST) } } }),
+    );
     total = page.total;
     for (const medicine of page.medicines.filter(({ issuer }) => issuer === member)) {
       if (medicine.lots.length === 0) rows.push({ medicine, onHand: 0 });
-      for (const lot of medicine.lots) rows.push({ medicine, lot, onHand: held.get(`${medicine.product} ${lot.lot}`) ?? 0 });
+      for (const lot of medicine.lots)
+        rows.push({ medicine, lot, onHand: held.get(`${medicine.product} ${lot.lot}`) ?? 0 });
     }
   }
   return rows.toSorted((a, b) => (b.lot?.expiry ?? "9999").localeCompare(a.lot?.expiry ?? "9999"));

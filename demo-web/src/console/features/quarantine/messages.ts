@@ -19,19 +19,31 @@ export const MESSAGES = defineMessages({
   release: ["Release", "放行"],
   releaseSelected: ["Release selected ({count})", "放行所选（{count}）"],
   releaseTitle: ["Release from quarantine", "解除隔离"],
-  releaseCount: ["{count} pack goes back into usable stock, unless its batch is recalled or expired.|{count} packs go back into usable stock, unless their batch is recalled or expired.", "{count} 盒药品将恢复为可用库存（批次已召回或过期的除外）。"],
+  releaseCount: [
+    "{count} pack goes back into usable stock, unless its batch is recalled or expired.|{count} packs go back into usable stock, unless their batch is recalled or expired.",
+    "{count} 盒药品将恢复为可用库存（批次已召回或过期的除外）。",
+  ],
   heldFor: ["Held for: {reasons}", "隔离原因：{reasons}"],
   checked: ["I have examined these packs, and they are fit for use", "已核查，确认上述药品可以使用"],
   releaseReason: ["Reason for the release", "放行理由"],
   releaseReasonHint: ["Only your organisation sees it. Do not name a patient.", "仅本单位可见，请勿填写患者信息。"],
   confirmFirst: ["Confirm that you have examined the packs", "请确认已核查"],
   allowance: ["Further minutes allowed outside the limits", "此后允许超温的分钟数"],
-  allowanceHint: ["The excursion so far is accepted. With 0, the next one quarantines the packs again.", "已发生的超温视为可接受。填 0 表示再次超温即重新隔离。"],
+  allowanceHint: [
+    "The excursion so far is accepted. With 0, the next one quarantines the packs again.",
+    "已发生的超温视为可接受。填 0 表示再次超温即重新隔离。",
+  ],
   released: ["{count} item released|{count} items released", "已放行 {count} 项"],
   notReleased: ["{count} item was not released|{count} items were not released", "{count} 项未放行"],
   noAnswer: ["The node did not confirm the release.", "节点未确认放行。"],
-  todoDecide: ["Release, return or destroy {count} pack|Release, return or destroy {count} packs", "{count} 盒隔离药品待放行、退回或销毁"],
-  todoExcursion: ["{name}: assess the temperature of {count} pack|{name}: assess the temperature of {count} packs", "{name}：{count} 盒超温待评估"],
+  todoDecide: [
+    "Release, return or destroy {count} pack|Release, return or destroy {count} packs",
+    "{count} 盒隔离药品待放行、退回或销毁",
+  ],
+  todoExcursion: [
+    "{name}: assess the temperature of {count} pack|{name}: assess the temperature of {count} packs",
+    "{name}：{count} 盒超温待评估",
+  ],
   coldChain: ["Cold chain", "冷链"],
 });
 

@@ -11,14 +11,23 @@ import { useMessages } from "../../i18n/messages.js";
 import { MESSAGES, REASONS } from "./messages.js";
 
 /** The reasons for a hold, in the order in which docs/events.md numbers them from 1. */
-const NUMBERED_REASONS = ["quality", "suspected-falsification", "damaged", "documents", "recall-expected", "temperature", "inspection"] as const;
+const NUMBERED_REASONS = [
+  "quality",
+  "suspected-falsification",
+  "damaged",
+  "documents",
+  "recall-expected",
+  "temperature",
+  "inspection",
+] as const;
 
 /** Puts scanned packs and cases into quarantine, with a reason. */
 export function NewQuarantine(): ReactNode {
   const [t, common, reasonOf] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(REASONS)];
   const list = useScanList("quarantine", { isLookup: true });
   const quarantine = useMutation({
-    mutationFn: (query: { reason: string }) => actOnItems(list.ordered, (codes) => body(api.POST("/v1/packs/quarantine", { params: { query }, body: codes }))),
+    mutationFn: (query: { reason: string }) =>
+      actOnItems(list.ordered, (codes) => body(api.POST("/v1/packs/quarantine", { params: { query }, body: codes }))),
     onSuccess: (outcomes) => list.remove(acceptedCodes(outcomes)),
   });
   return (
@@ -30,14 +39,31 @@ export function NewQuarantine(): ReactNode {
           <Form name="quarantine" onFinish={quarantine.mutate}>
             <Flex justify="end" gap="small" wrap>
               <Form.Item name="reason" label={common("reason")} rules={[{ required: true }]}>
-                <Select style={{ width: 220 }} options={NUMBERED_REASONS.map((reason, index) => ({ value: String(index + 1), label: reasonOf(reason) }))} />
+                <Select
+                  style={{ width: 220 }}
+                  options={NUMBERED_REASONS.map((reason, index) => ({
+                    value: String(index + 1),
+                    label: reasonOf(reason),
+                  }))}
+                />
               </Form.Item>
-              <Button type="primary" htmlType="submit" disabled={list.items.length === 0} loading={quarantine.isPending}>{t("quarantineCount", { count: list.items.length })}</Button>
+              <Button
+                type="primary"
+                htmlType="submit"
+                disabled={list.items.length === 0}
+                loading={quarantine.isPending}
+              >
+                {t("quarantineCount", { count: list.items.length })}
+              </Button>
             </Flex>
           </Form>
         </Flex>
       </Card>
-      {quarantine.data && <Card size="small"><ItemOutcomes outcomes={quarantine.data} title={t("quarantinePacks")} /></Card>}
+      {quarantine.data && (
+        <Card size="small">
+          <ItemOutcomes outcomes={quarantine.data} title={t("quarantinePacks")} />
+        </Card>
+      )}
     </Page>
   );
 }

@@ -21,9 +21,16 @@ export function QuarantineList(): ReactNode {
   const [releasing, setReleasing] = useState<HeldItem[]>();
   const [failures, setFailures] = useState<Failure[]>([]);
   return (
-    <Page title={t("quarantine")} actions={user.may("post /v1/packs/quarantine") && <LinkButton to="/quarantine/new">{t("quarantinePacks")}</LinkButton>}>
+    <Page
+      title={t("quarantine")}
+      actions={
+        user.may("post /v1/packs/quarantine") && <LinkButton to="/quarantine/new">{t("quarantinePacks")}</LinkButton>
+      }
+    >
       <ReleaseFailures failures={failures} />
-      <Loaded query={query}>{(items) => <HeldTable items={items} onRelease={(chosen) => setReleasing(withWholeCases(chosen, items))} />}</Loaded>
+      <Loaded query={query}>
+        {(items) => <HeldTable items={items} onRelease={(chosen) => setReleasing(withWholeCases(chosen, items))} />}
+      </Loaded>
       {releasing && <ReleaseDialog items={releasing} onResult={setFailures} onClose={() => setReleasing(undefined)} />}
     </Page>
   );
@@ -33,12 +40,18 @@ export function QuarantineList(): ReactNode {
 export function ReleaseFailures({ failures }: { failures: Failure[] }): ReactNode {
   const t = useMessages(MESSAGES);
   if (failures.length === 0) return null;
-  const lines = failures.map(({ item, answer }) => <div key={item.key}><Code>{serialOf(item)}</Code> · {printable([answer.title ?? t("noAnswer"), answer.next].filter(Boolean).join(" · "))}</div>);
+  const lines = failures.map(({ item, answer }) => (
+    <div key={item.key}>
+      <Code>{serialOf(item)}</Code> ·{" "}
+      {printable([answer.title ?? t("noAnswer"), answer.next].filter(Boolean).join(" · "))}
+    </div>
+  ));
   return <Alert type="error" showIcon title={t("notReleased", { count: failures.length })} description={lines} />;
 }
 
 /** Releasing a case releases all batches in it, so the dialog must name them all. */
-const withWholeCases = (chosen: HeldItem[], all: HeldItem[]): HeldItem[] => all.filter((item) => chosen.some(({ code }) => code === item.code));
+const withWholeCases = (chosen: HeldItem[], all: HeldItem[]): HeldItem[] =>
+  all.filter((item) => chosen.some(({ code }) => code === item.code));
 
 const serialOf = ({ sscc, serial }: HeldItem): string => sscc ?? serial;
 
@@ -55,24 +68,61 @@ function HeldTable({ items, onRelease }: { items: HeldItem[]; onRelease: (items:
   const selected = rows.filter((item) => keys.includes(item.key) && isReleasable(item));
   const toolbar = (
     <>
-      <Select<string> aria-label={common("reason")} style={{ width: 210 }} value={reason ?? ""} onChange={(value) => setParams(value ? { reason: value } : {})}
-        options={[{ value: "", label: t("allReasons") }, ...reasons.map((value) => ({ value, label: reasonOf(value) }))]} />
-      {mayRelease && <Button disabled={selected.length === 0} onClick={() => onRelease(selected)}>{t("releaseSelected", { count: selected.length })}</Button>}
+      <Select<string>
+        aria-label={common("reason")}
+        style={{ width: 210 }}
+        value={reason ?? ""}
+        onChange={(value) => setParams(value ? { reason: value } : {})}
+        options={[
+          { value: "", label: t("allReasons") },
+          ...reasons.map((value) => ({ value, label: reasonOf(value) })),
+        ]}
+      />
+      {mayRelease && (
+        <Button disabled={selected.length === 0} onClick={() => onRelease(selected)}>
+          {t("releaseSelected", { count: selected.length })}
+        </Button>
+      )}
     </>
   );
   const rowSelection = {
     selectedRowKeys: selected.map(({ key }) => key),
     onChange: setKeys,
-    getCheckboxProps: (item: HeldItem) => ({ disabled: !isReleasable(item), "aria-label": t("select", { name: printable(serialOf(item)) }) }),
+    getCheckboxProps: (item: HeldItem) => ({
+      disabled: !isReleasable(item),
+      "aria-label": t("select", { name: printable(serialOf(item)) }),
+    }),
   };
   return (
-    <DataTable rows={rows} rowKey={({ key }) => key} empty={t(reason ? "noneForReason" : "none")} toolbar={toolbar} tableProps={mayRelease && rows.length > 0 ? { rowSelection } : {}}
-      columns={[...columns, mayRelease && { title: common("actions"), render: (item) => isReleasable(item) && <Button size="small" onClick={() => onRelease([item])}>{t("release")}</Button> }]} />
+    <DataTable
+      rows={rows}
+      rowKey={({ key }) => key}
+      empty={t(reason ? "noneForReason" : "none")}
+      toolbar={toolbar}
+      tableProps={mayRelease && rows.length > 0 ? { rowSelection } : {}}
+      columns={[
+        ...columns,
+        mayRelease && {
+          title: common("actions"),
+          render: (item) =>
+            isReleasable(item) && (
+              <Button size="small" onClick={() => onRelease([item])}>
+                {t("release")}
+              </Button>
+            ),
+        },
+      ]}
+    />
   );
 }
 
 function useColumns(items: HeldItem[]): Column<HeldItem>[] {
-  const [t, common, reasonOf, stepOf] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(REASONS), useMessages(NEXT_STEPS)];
+  const [t, common, reasonOf, stepOf] = [
+    useMessages(MESSAGES),
+    useMessages(COMMON),
+    useMessages(REASONS),
+    useMessages(NEXT_STEPS),
+  ];
   const [nameOf, wards, user] = [useMedicineNames(items.map(({ product }) => product)), useWards(), useUser()];
   const location = ({ standing, ward }: HeldItem): string => {
     if (standing === "in-transit") return t("inTransit");
@@ -80,21 +130,56 @@ function useColumns(items: HeldItem[]): Column<HeldItem>[] {
   };
   const item = (row: HeldItem): ReactNode => (
     <>
-      {row.code ? <Link to={paths.item(row.code)}><Code>{serialOf(row)}</Code></Link> : <Code>{serialOf(row)}</Code>}
-      <div className="secondary">{printable(location(row))}{row.sscc && ` · ${t("case", { count: row.packs })}`}</div>
+      {row.code ? (
+        <Link to={paths.item(row.code)}>
+          <Code>{serialOf(row)}</Code>
+        </Link>
+      ) : (
+        <Code>{serialOf(row)}</Code>
+      )}
+      <div className="secondary">
+        {printable(location(row))}
+        {row.sscc && ` · ${t("case", { count: row.packs })}`}
+      </div>
     </>
   );
   const reason = ({ reasons, since }: HeldItem): ReactNode => (
     <>
-      <Flex gap={4} wrap>{reasons.map((known) => <StatusTag key={known} tone="warning">{reasonOf(known)}</StatusTag>)}</Flex>
+      <Flex gap={4} wrap>
+        {reasons.map((known) => (
+          <StatusTag key={known} tone="warning">
+            {reasonOf(known)}
+          </StatusTag>
+        ))}
+      </Flex>
       <div className="secondary">{since}</div>
     </>
   );
-  const step = ({ next, code }: HeldItem): ReactNode => (next === "assess-excursion" && code && user.may("get /v1/readings") ? <Link to={paths.temperature(code)}>{stepOf(next)}</Link> : stepOf(next));
+  const step = ({ next, code }: HeldItem): ReactNode =>
+    next === "assess-excursion" && code && user.may("get /v1/readings") ? (
+      <Link to={paths.temperature(code)}>{stepOf(next)}</Link>
+    ) : (
+      stepOf(next)
+    );
   return [
-    { title: common("medicine"), value: ({ product, lot }) => `${nameOf(product)} ${lot}`, render: ({ product, lot }) => <>{nameOf(product)}<div><BatchLink product={product} lot={lot} /></div></> },
+    {
+      title: common("medicine"),
+      value: ({ product, lot }) => `${nameOf(product)} ${lot}`,
+      render: ({ product, lot }) => (
+        <>
+          {nameOf(product)}
+          <div>
+            <BatchLink product={product} lot={lot} />
+          </div>
+        </>
+      ),
+    },
     { title: t("item"), value: (row) => `${location(row)} ${serialOf(row)}`, render: item },
-    { title: common("reason"), value: ({ since, reasons }) => [since, ...reasons.map((known) => reasonOf(known))].join(" "), render: reason },
+    {
+      title: common("reason"),
+      value: ({ since, reasons }) => [since, ...reasons.map((known) => reasonOf(known))].join(" "),
+      render: reason,
+    },
     { title: t("nextStep"), value: ({ next }) => stepOf(next), render: step },
   ];
 }

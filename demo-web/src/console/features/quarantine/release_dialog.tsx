@@ -24,18 +24,46 @@ export function ReleaseDialog({ items, onResult, onClose }: ReleaseDialogProps):
   const submit = async ({ allowance, note }: { allowance?: number | null; note: string }): Promise<void> => {
     const failures = await release(items, allowance ?? 0, note);
     const count = items.length - failures.length;
-    if (count > 0) void message.open({ type: failures.length === 0 ? "success" : "warning", content: t("released", { count }) });
+    if (count > 0)
+      void message.open({ type: failures.length === 0 ? "success" : "warning", content: t("released", { count }) });
     onResult(failures);
   };
   return (
-    <FormDialog title={t("releaseTitle")} submitLabel={t("release")} initialValues={{ allowance: 0 }} onSubmit={submit} onClose={onClose}>
-      <p>{[...batches].map(([key, { product, lot }]) => <span key={key}><strong>{nameOf(product)}</strong> <Code>{lot}</Code><br /></span>)}</p>
-      <Alert className="spaced" type="warning" showIcon title={t("heldFor", { reasons: reasons.map((reason) => reasonOf(reason)).join(" · ") })} description={t("releaseCount", { count: countPacks(items) })} />
+    <FormDialog
+      title={t("releaseTitle")}
+      submitLabel={t("release")}
+      initialValues={{ allowance: 0 }}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <p>
+        {[...batches].map(([key, { product, lot }]) => (
+          <span key={key}>
+            <strong>{nameOf(product)}</strong> <Code>{lot}</Code>
+            <br />
+          </span>
+        ))}
+      </p>
+      <Alert
+        className="spaced"
+        type="warning"
+        showIcon
+        title={t("heldFor", { reasons: reasons.map((reason) => reasonOf(reason)).join(" · ") })}
+        description={t("releaseCount", { count: countPacks(items) })}
+      />
       {items.some(({ next }) => next === "assess-excursion") && (
-        <Form.Item name="allowance" label={t("allowance")} extra={t("allowanceHint")}><InputNumber min={0} max={MAX_ALLOWANCE_MINUTES} precision={0} /></Form.Item>
+        <Form.Item name="allowance" label={t("allowance")} extra={t("allowanceHint")}>
+          <InputNumber min={0} max={MAX_ALLOWANCE_MINUTES} precision={0} />
+        </Form.Item>
       )}
       <ReleaseReasonField />
-      <Form.Item name="isChecked" valuePropName="checked" rules={[{ required: true, type: "enum", enum: [true], message: t("confirmFirst") }]}><Checkbox>{t("checked")}</Checkbox></Form.Item>
+      <Form.Item
+        name="isChecked"
+        valuePropName="checked"
+        rules={[{ required: true, type: "enum", enum: [true], message: t("confirmFirst") }]}
+      >
+        <Checkbox>{t("checked")}</Checkbox>
+      </Form.Item>
     </FormDialog>
   );
 }
@@ -43,7 +71,16 @@ export function ReleaseDialog({ items, onResult, onClose }: ReleaseDialogProps):
 /** The field `note`: the reason for a release, which the pack's history shows. */
 export function ReleaseReasonField(): ReactNode {
   const t = useMessages(MESSAGES);
-  return <Form.Item name="note" label={t("releaseReason")} extra={t("releaseReasonHint")} rules={[{ required: true, whitespace: true, max: MAX_NOTE_LENGTH }]}><Input /></Form.Item>;
+  return (
+    <Form.Item
+      name="note"
+      label={t("releaseReason")}
+      extra={t("releaseReasonHint")}
+      rules={[{ required: true, whitespace: true, max: MAX_NOTE_LENGTH }]}
+    >
+      <Input />
+    </Form.Item>
+  );
 }
 
 const MAX_NOTE_LENGTH = 200;

@@ -52,7 +52,8 @@ export const scopeOf = (product: string, lot: string | null | undefined): Scope 
 export const isRecalled = (state: string): boolean => state === "recalled" || state === "withdrawn";
 
 /** Returns true if the state blocks dispensing. */
-export const isRestricted = (state: string): boolean => isRecalled(state) || state === "locked" || state === "quarantined";
+export const isRestricted = (state: string): boolean =>
+  isRecalled(state) || state === "locked" || state === "quarantined";
 
 /** Loads a batch or medicine with its restriction. */
 export async function loadRecall({ product, lot }: Scope): Promise<Recall> {
@@ -63,31 +64,57 @@ export async function loadRecall({ product, lot }: Scope): Promise<Recall> {
   const { notice: noticeId, measures, state } = batch ?? medicine;
   const notice = noticeId ? (await loadNotices()).find(({ id }) => id === noticeId) : undefined;
   const order = findOrder(medicine, batch, notice);
-  return { scope: scopeOf(medicine.product, batch?.lot), state: noticeId ? "recalled" : state, medicine, batch, order, notice, measures };
+  return {
+    scope: scopeOf(medicine.product, batch?.lot),
+    state: noticeId ? "recalled" : state,
+    medicine,
+    batch,
+    order,
+    notice,
+    measures,
+  };
 }
 
 /** Finds the decision that caused the current state. A recall on the ledger comes before the member's own notice. */
 function findOrder(medicine: Recall["medicine"], batch: Recall["batch"], notice: Recall["notice"]): Order | undefined {
   const state = notice ? "recalled" : (batch ?? medicine).state;
   if (!isRestricted(state)) return undefined;
-  const latest = [batch?.history, medicine.history].map((history) => history?.findLast((event) => stateAfter(event) !== undefined));
+  const latest = [batch?.history, medicine.history].map((history) =>
+    history?.findLast((event) => stateAfter(event) !== undefined),
+  );
   const entry = latest.find((event) => event && stateAfter(event) === state);
   if (entry) {
     const reason = entry.reason ?? 0;
     const [cause, holdReason] = isRecalled(state) ? [reason, 0] : [0, reason];
-    return { severity: entry.severity ?? 0, cause, reason: holdReason, issuer: entry.member ?? undefined, timeMs: entry.time_ms };
+    return {
+      severity: entry.severity ?? 0,
+      cause,
+      reason: holdReason,
+      issuer: entry.member ?? undefined,
+      timeMs: entry.time_ms,
+    };
   }
-  return notice && { severity: notice.severity, cause: notice.cause, reason: 0, issuer: { name_en: notice.issuer, name_zh: notice.issuer }, timeMs: notice.time_ms };
+  return (
+    notice && {
+      severity: notice.severity,
+      cause: notice.cause,
+      reason: 0,
+      issuer: { name_en: notice.issuer, name_zh: notice.issuer },
+      timeMs: notice.time_ms,
+    }
+  );
 }
 
-const stateAfter = ({ kind }: Schema<"HistoryEntry">): string | undefined => STATE_AFTER[kind.replace(/^(lot|product)-/, "")];
+const stateAfter = ({ kind }: Schema<"HistoryEntry">): string | undefined =>
+  STATE_AFTER[kind.replace(/^(lot|product)-/, "")];
 
 /** Queries a batch or medicine with its restriction. */
 export function useRecall(scope: Scope): UseQueryResult<Recall> {
   return useQuery({ queryKey: ["recall", scope], queryFn: () => loadRecall(scope) });
 }
 
-const loadProgress = (scope: Scope): Promise<Schema<"RecallProgress">> => body(api.GET("/v1/recalls/progress", { params: { query: scope } }));
+const loadProgress = (scope: Scope): Promise<Schema<"RecallProgress">> =>
+  body(api.GET("/v1/recalls/progress", { params: { query: scope } }));
 
 /** Queries where the packs are, if the user may see that. */
 export function useProgress(scope: Scope): UseQueryResult<Schema<"RecallProgress">> {
@@ -96,17 +123,22 @@ export function useProgress(scope: Scope): UseQueryResult<Schema<"RecallProgress
 }
 
 /** Loads the restrictions in force for which `isWanted` is true, newest first. One failed row does not hide the others. */
-export async function loadRecallRows(user: User, isWanted: (progress: Schema<"RecallProgress">) => boolean = () => true): Promise<RecallRow[]> {
+export async function loadRecallRows(
+  user: User,
+  isWanted: (progress: Schema<"RecallProgress">) => boolean = () => true,
+): Promise<RecallRow[]> {
   const { products, lots } = await body(api.GET("/v1/recalls"));
   const listed = [...products.map((entry) => ({ ...entry, lot: undefined })), ...lots];
-  const rows = await Promise.all(listed.map(async ({ product, lot, state, names }): Promise<RecallRow[]> => {
-    const row: RecallRow = { scope: scopeOf(product, lot), state, names, isIncomplete: false };
-    const fail = (): undefined => void (row.isIncomplete = true);
-    if (user.may(READ_PROGRESS)) row.progress = await loadProgress(row.scope).catch(fail);
-    if (row.progress && !isWanted(row.progress)) return [];
-    row.recall = await loadRecall(row.scope).catch(fail);
-    return [row];
-  }));
+  const rows = await Promise.all(
+    listed.map(async ({ product, lot, state, names }): Promise<RecallRow[]> => {
+      const row: RecallRow = { scope: scopeOf(product, lot), state, names, isIncomplete: false };
+      const fail = (): undefined => void (row.isIncomplete = true);
+      if (user.may(READ_PROGRESS)) row.progress = await loadProgress(row.scope).catch(fail);
+      if (row.progress && !isWanted(row.progress)) return [];
+      row.recall = await loadRecall(row.scope).catch(fail);
+      return [row];
+    }),
+  );
   return rows.flat().toSorted((a, b) => (b.recall?.order?.timeMs ?? 0) - (a.recall?.order?.timeMs ?? 0));
 }
 
@@ -118,7 +150,9 @@ export async function loadNotices(before?: string): Promise<Schema<"StockNotice"
 
 /** Loads all batch numbers of a medicine. */
 export async function loadLots(product: string, offset = 0): Promise<string[]> {
-  const { batches, total } = await body(api.GET("/v1/lots", { params: { query: { product, offset: String(offset) } } }));
+  const { batches, total } = await body(
+    api.GET("/v1/lots", { params: { query: { product, offset: String(offset) } } }),
+  );
   const [lots, end] = [batches.map(({ lot }) => lot), offset + batches.length];
   return lots.length > 0 && end < total ? [...lots, ...(await loadLots(product, end))] : lots;
 }

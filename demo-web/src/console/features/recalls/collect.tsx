@@ -47,26 +47,50 @@ function Collect({ task }: { task: "quarantine" | "return" }): ReactNode {
     list.remove(acceptedCodes(results));
     setOutcomes(results);
   };
-  const quarantine = useMutation({ mutationFn: () => act((codes) => body(api.POST("/v1/packs/quarantine", { params: { query: { reason: RECALL_EXPECTED } }, body: codes }))) });
+  const quarantine = useMutation({
+    mutationFn: () =>
+      act((codes) =>
+        body(api.POST("/v1/packs/quarantine", { params: { query: { reason: RECALL_EXPECTED } }, body: codes })),
+      ),
+  });
   const title = t(`${task}Packs`);
   return (
     <Page title={title} parent={{ path, label: scopeName(t, nameOf(scope.product), scope) }}>
       <ErrorAlert error={recall.error} onRetry={() => void recall.refetch()} />
       <Card size="small">
         <Flex vertical gap="middle">
-          <ScanList list={list} columns={[{ title: t("inRecall"), render: (item) => <StatusTag tone={TONES[matchOf(item)]}>{t(matchOf(item))}</StatusTag> }]} />
+          <ScanList
+            list={list}
+            columns={[
+              {
+                title: t("inRecall"),
+                render: (item) => <StatusTag tone={TONES[matchOf(item)]}>{t(matchOf(item))}</StatusTag>,
+              },
+            ]}
+          />
           {others.length > 0 && <Alert type="warning" showIcon title={t("leftOut", { count: others.length })} />}
           {withMatch("mixed").length > 0 && <Alert type="warning" showIcon title={t("caseWarning")} />}
           <ErrorAlert error={quarantine.error} />
           <Flex justify="end">
-            <Button type="primary" disabled={items.length === 0} loading={quarantine.isPending} onClick={() => (task === "return" ? setIsReturning(true) : quarantine.mutate())}>
+            <Button
+              type="primary"
+              disabled={items.length === 0}
+              loading={quarantine.isPending}
+              onClick={() => (task === "return" ? setIsReturning(true) : quarantine.mutate())}
+            >
               {t(`${task}Count`, { count: items.length })}
             </Button>
           </Flex>
         </Flex>
       </Card>
-      {outcomes.length > 0 && <Card size="small"><ItemOutcomes outcomes={outcomes} title={title} /></Card>}
-      {isReturning && recall.data && <ReturnDialog recall={recall.data} count={items.length} act={act} onClose={() => setIsReturning(false)} />}
+      {outcomes.length > 0 && (
+        <Card size="small">
+          <ItemOutcomes outcomes={outcomes} title={title} />
+        </Card>
+      )}
+      {isReturning && recall.data && (
+        <ReturnDialog recall={recall.data} count={items.length} act={act} onClose={() => setIsReturning(false)} />
+      )}
     </Page>
   );
 }
@@ -74,10 +98,17 @@ function Collect({ task }: { task: "quarantine" | "return" }): ReactNode {
 /** Returns a function that compares a scanned item with the recall. */
 function useMatches(recall: Recall | undefined, items: readonly ScannedItem[]): (item: ScannedItem) => Match {
   const cases = items.filter(({ reading }) => reading.sscc !== null);
-  const results = useQueries({ queries: cases.map(({ code }) => ({ queryKey: ["case-contents", code], queryFn: () => body(api.GET("/v1/items", { params: { query: { code } } })) })) });
+  const results = useQueries({
+    queries: cases.map(({ code }) => ({
+      queryKey: ["case-contents", code],
+      queryFn: () => body(api.GET("/v1/items", { params: { query: { code } } })),
+    })),
+  });
   return (item) => {
     if (!recall) return "unchecked";
-    return item.reading.sscc === null ? comparePack(recall, item) : compareCase(recall.scope, results[cases.indexOf(item)]?.data?.contents?.batches);
+    return item.reading.sscc === null
+      ? comparePack(recall, item)
+      : compareCase(recall.scope, results[cases.indexOf(item)]?.data?.contents?.batches);
   };
 }
 
@@ -101,21 +132,54 @@ interface ReturnValues {
   isOutside?: boolean;
 }
 
-function ReturnDialog({ recall, count, act, onClose }: { recall: Recall; count: number; act: (send: Send) => Promise<void>; onClose: () => void }): ReactNode {
+function ReturnDialog({
+  recall,
+  count,
+  act,
+  onClose,
+}: {
+  recall: Recall;
+  count: number;
+  act: (send: Send) => Promise<void>;
+  onClose: () => void;
+}): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
   const [form] = Form.useForm<ReturnValues>();
   const hasNoMember = Form.useWatch("isOutside", form);
   const isRecorded = (recall.batch ? recall.batch.issuer : recall.medicine.owner) === null;
-  const submit = ({ supplier, isOutside }: ReturnValues): Promise<void> => act((codes) => body(isOutside
-    ? api.POST("/v1/packs/return-outside", { params: { query: { reason: RETURN_FOR_RECALL } }, body: codes })
-    : api.POST("/v1/packs/return", { params: { query: { reason: RETURN_FOR_RECALL, consignee: String(supplier) } }, body: codes })));
-  const isSupplier = ({ member, roles }: Schema<"Member">): boolean => member !== user.member && (roles.includes("manufacturer") || roles.includes("wholesaler"));
+  const submit = ({ supplier, isOutside }: ReturnValues): Promise<void> =>
+    act((codes) =>
+      body(
+        isOutside
+          ? api.POST("/v1/packs/return-outside", { params: { query: { reason: RETURN_FOR_RECALL } }, body: codes })
+          : api.POST("/v1/packs/return", {
+              params: { query: { reason: RETURN_FOR_RECALL, consignee: String(supplier) } },
+              body: codes,
+            }),
+      ),
+    );
+  const isSupplier = ({ member, roles }: Schema<"Member">): boolean =>
+    member !== user.member && (roles.includes("manufacturer") || roles.includes("wholesaler"));
   return (
-    <FormDialog form={form} title={t("returnPacks")} submitLabel={t("returnCount", { count })} onSubmit={submit} onClose={onClose}>
+    <FormDialog
+      form={form}
+      title={t("returnPacks")}
+      submitLabel={t("returnCount", { count })}
+      onSubmit={submit}
+      onClose={onClose}
+    >
       <p>{t("returnDetail")}</p>
-      {isRecorded && <Form.Item name="isOutside" valuePropName="checked"><Checkbox>{t("isOutside")}</Checkbox></Form.Item>}
-      {!hasNoMember && <Form.Item name="supplier" label={common("supplier")} rules={[{ required: true }]}><MemberSelect filter={isSupplier} /></Form.Item>}
+      {isRecorded && (
+        <Form.Item name="isOutside" valuePropName="checked">
+          <Checkbox>{t("isOutside")}</Checkbox>
+        </Form.Item>
+      )}
+      {!hasNoMember && (
+        <Form.Item name="supplier" label={common("supplier")} rules={[{ required: true }]}>
+          <MemberSelect filter={isSupplier} />
+        </Form.Item>
+      )}
     </FormDialog>
   );
 }

@@ -13,7 +13,13 @@ import { sum } from "./counts.js";
 import { className, scopeName, useCauseNames } from "./labels.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
 
-export const CHOICE_LABELS = { recall: "recall", withdraw: "withdraw", lock: "hold", quarantine: "hold", notice: "notice" } as const;
+export const CHOICE_LABELS = {
+  recall: "recall",
+  withdraw: "withdraw",
+  lock: "hold",
+  quarantine: "hold",
+  notice: "notice",
+} as const;
 
 /** A measure on the ledger, or a notice for the member's own stock. */
 export type Choice = keyof typeof CHOICE_LABELS;
@@ -31,17 +37,31 @@ export interface Draft {
 }
 
 /** Shows the effect of a measure and sends it. `onDone` gets the address of the result. */
-export function ConfirmMeasure({ draft, onDone, onClose }: { draft: Draft; onDone: (path: string) => void; onClose: () => void }): ReactNode {
+export function ConfirmMeasure({
+  draft,
+  onDone,
+  onClose,
+}: {
+  draft: Draft;
+  onDone: (path: string) => void;
+  onClose: () => void;
+}): ReactNode {
   const [t, words] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES)];
   const { message } = App.useApp();
   const { scope, isOnLedger, choice, severity = 0, cause = 0, reason = 0, issuer = "", reference } = draft;
   const [nameOf, causeOf] = [useMedicineNames([scope.product]), useCauseNames()];
   const submit = async (): Promise<void> => {
     if (choice === "notice") {
-      await body(api.POST("/v1/recalls/notices", { body: { ...scope, severity, cause, issuer, reference: reference?.trim() || null } }));
+      await body(
+        api.POST("/v1/recalls/notices", {
+          body: { ...scope, severity, cause, issuer, reference: reference?.trim() || null },
+        }),
+      );
       void message.success(t("noticeEntered"));
     } else {
-      const result = await body(api.POST("/v1/recalls", { body: { ...scope, measure: choice, severity, cause, reason } }));
+      const result = await body(
+        api.POST("/v1/recalls", { body: { ...scope, measure: choice, severity, cause, reason } }),
+      );
       void (result.cause_recorded === false ? message.warning(t("causeLost")) : message.success(t("recorded")));
     }
     onDone(isOnLedger ? paths.recall(scope.product, scope.lot) : "/recalls?tab=notices");
@@ -49,7 +69,9 @@ export function ConfirmMeasure({ draft, onDone, onClose }: { draft: Draft; onDon
   const kind = CHOICE_LABELS[choice];
   return (
     <FormDialog title={t(kind)} submitLabel={t(kind)} isDangerous onSubmit={submit} onClose={onClose}>
-      <p><strong>{scopeName(words, nameOf(scope.product), scope)}</strong></p>
+      <p>
+        <strong>{scopeName(words, nameOf(scope.product), scope)}</strong>
+      </p>
       <p>{[severity > 0 && className(words, severity), causeOf({ cause, reason })].filter(Boolean).join(" · ")}</p>
       {isOnLedger ? choice !== "notice" && <Impact scope={scope} /> : <p>{t("notOnLedger")}</p>}
       <Alert className="spaced" type="warning" showIcon title={t(`${kind === "withdraw" ? "recall" : kind}Effect`)} />
@@ -59,10 +81,20 @@ export function ConfirmMeasure({ draft, onDone, onClose }: { draft: Draft; onDon
 
 function Impact({ scope }: { scope: Scope }): ReactNode {
   const t = useMessages(FORM_MESSAGES);
-  const query = useQuery({ queryKey: ["recall-impact", scope], queryFn: () => body(api.GET("/v1/recalls/impact", { params: { query: scope } })), gcTime: 0 });
+  const query = useQuery({
+    queryKey: ["recall-impact", scope],
+    queryFn: () => body(api.GET("/v1/recalls/impact", { params: { query: scope } })),
+    gcTime: 0,
+  });
   const describe = ({ stock }: Schema<"Impact">): string => {
-    const count = (standing: string): string => formatNumber(sum(stock.filter((row) => row.standing === standing).map(({ packs }) => packs)));
-    return t("impact", { holders: new Set(stock.map(({ member }) => member)).size, held: count("held"), transit: count("in-transit"), dispensed: count("dispensed") });
+    const count = (standing: string): string =>
+      formatNumber(sum(stock.filter((row) => row.standing === standing).map(({ packs }) => packs)));
+    return t("impact", {
+      holders: new Set(stock.map(({ member }) => member)).size,
+      held: count("held"),
+      transit: count("in-transit"),
+      dispensed: count("dispensed"),
+    });
   };
   return <Loaded query={query}>{(impact) => <p>{describe(impact)}</p>}</Loaded>;
 }

@@ -26,7 +26,8 @@ export const sum = (values: readonly number[]): number => values.reduce((total, 
 
 /** Adds up the holders' packs, with and without serials. */
 export function addCounts(holders: readonly Schema<"HolderProgress">[]): Counts {
-  const total = (stage: Stage): number => sum(holders.map(({ packs, without_serials: counted }) => packs[stage] + (counted?.[stage] ?? 0)));
+  const total = (stage: Stage): number =>
+    sum(holders.map(({ packs, without_serials: counted }) => packs[stage] + (counted?.[stage] ?? 0)));
   return Object.fromEntries(STAGES.map((stage) => [stage, total(stage)])) as Counts;
 }
 
@@ -34,7 +35,10 @@ export function addCounts(holders: readonly Schema<"HolderProgress">[]): Counts 
 export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary {
   const counts = addCounts(holders);
   const reports = holders.flatMap(({ patients }) => patients ?? []);
-  const patients = { affected: sum(reports.map(({ affected }) => affected)), reached: sum(reports.map(({ reached }) => reached)) };
+  const patients = {
+    affected: sum(reports.map(({ affected }) => affected)),
+    reached: sum(reports.map(({ reached }) => reached)),
+  };
   return {
     counts,
     open: counts.on_hand + counts.in_transit,
@@ -45,7 +49,9 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
 }
 
 /** Summarises one member's own stock and patients. */
-export const summariseOwn = ({ holders }: Schema<"RecallProgress">, member: number): Summary => summarise(holders.filter((holder) => holder.member === member));
+export const summariseOwn = ({ holders }: Schema<"RecallProgress">, member: number): Summary =>
+  summarise(holders.filter((holder) => holder.member === member));
 
 /** Returns true if any of the counts is not zero. */
-export const isAffected = ({ counts, patients }: Summary): boolean => STAGES.some((stage) => counts[stage] > 0) || Boolean(patients?.affected);
+export const isAffected = ({ counts, patients }: Summary): boolean =>
+  STAGES.some((stage) => counts[stage] > 0) || Boolean(patients?.affected);

@@ -27,21 +27,26 @@ function isUnfinished({ holders }: Schema<"RecallProgress">): boolean {
   return open + unreached + counts.quarantined > 0;
 }
 
-const unfinishedQuery = (user: User) => queryOptions({ queryKey: ["recalls-unfinished"], queryFn: () => loadRecallRows(user, isUnfinished) });
+const unfinishedQuery = (user: User) =>
+  queryOptions({ queryKey: ["recalls-unfinished"], queryFn: () => loadRecallRows(user, isUnfinished) });
 
 /** Returns the unfinished recalls, the most serious first. The to-do list reports a failure to load them. */
 function useUnfinished(): LoadedRow[] {
   const user = useUser();
   const { data = [] } = useQuery({ ...unfinishedQuery(user), refetchInterval: REFRESH_MS });
   const rank = ({ recall }: RecallRow): number => recall?.order?.severity || 4;
-  return data.filter((row): row is LoadedRow => row.progress !== undefined && isRecalled(row.state)).toSorted((a, b) => rank(a) - rank(b));
+  return data
+    .filter((row): row is LoadedRow => row.progress !== undefined && isRecalled(row.state))
+    .toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** The most serious recall that still has packs on the member's shelves, or patients to contact. */
 export function RecallBanner(): ReactNode {
   const t = useMessages(MESSAGES);
   const [user, language, causeOf] = [useUser(), useLanguage(), useCauseNames()];
-  const [row, ...more] = useUnfinished().map((found) => ({ ...found, own: summariseOwn(found.progress, user.member) })).filter(({ own }) => own.open + own.unreached > 0);
+  const [row, ...more] = useUnfinished()
+    .map((found) => ({ ...found, own: summariseOwn(found.progress, user.member) }))
+    .filter(({ own }) => own.open + own.unreached > 0);
   if (!row) return null;
   const { scope, state, recall, own } = row;
   const order = recall?.order;
@@ -52,17 +57,42 @@ export function RecallBanner(): ReactNode {
     own.unreached > 0 && t("patientsOpen", { count: own.unreached }),
   ];
   return (
-    <Alert type="error" showIcon
-      title={<strong>{t("title", { kind: kindName(t, state, order?.severity), name: scopeName(t, rowMedicine(row, language), scope) })}</strong>}
-      description={<>{sentences.filter(Boolean).join(language === "en" ? " " : "")}{more.length > 0 && <div><Link to="/recalls?tab=own">{t("moreRecalls", { count: more.length })}</Link></div>}</>}
-      action={<LinkButton type="primary" danger to={paths.recall(scope.product, scope.lot)}>{t("openRecall")}</LinkButton>} />
+    <Alert
+      type="error"
+      showIcon
+      title={
+        <strong>
+          {t("title", {
+            kind: kindName(t, state, order?.severity),
+            name: scopeName(t, rowMedicine(row, language), scope),
+          })}
+        </strong>
+      }
+      description={
+        <>
+          {sentences.filter(Boolean).join(language === "en" ? " " : "")}
+          {more.length > 0 && (
+            <div>
+              <Link to="/recalls?tab=own">{t("moreRecalls", { count: more.length })}</Link>
+            </div>
+          )}
+        </>
+      }
+      action={
+        <LinkButton type="primary" danger to={paths.recall(scope.product, scope.lot)}>
+          {t("openRecall")}
+        </LinkButton>
+      }
+    />
   );
 }
 
 /** The progress of the most serious recalls that are not complete. */
 export function RecallProgressCard(): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
-  const rows = useUnfinished().map((row) => ({ ...row, summary: summarise(row.progress.holders) })).filter(({ summary }) => summary.open + summary.unreached > 0);
+  const rows = useUnfinished()
+    .map((row) => ({ ...row, summary: summarise(row.progress.holders) }))
+    .filter(({ summary }) => summary.open + summary.unreached > 0);
   if (rows.length === 0) return null;
   return (
     <Card size="small" title={<h2>{t("progress")}</h2>}>
@@ -87,10 +117,25 @@ export async function loadRecallTodos(user: User, language: Language): Promise<T
   const t = translator(MESSAGES, language);
   return (await queryClient.fetchQuery(unfinishedQuery(user))).flatMap((row) => {
     const { scope, state, progress, recall } = row;
-    const [name, path, sinceMs] = [scopeName(t, rowMedicine(row, language), scope), paths.recall(scope.product, scope.lot), recall?.order?.timeMs];
+    const [name, path, sinceMs] = [
+      scopeName(t, rowMedicine(row, language), scope),
+      paths.recall(scope.product, scope.lot),
+      recall?.order?.timeMs,
+    ];
     const todo = (severity: Todo["severity"], task: keyof typeof MESSAGES, count = 1, to = path): Todo[] =>
-      (count > 0 ? [{ severity, kind: kindName(t, state), task: t(task, { name, count }), path: to, ...(sinceMs !== undefined && { sinceMs }) }] : []);
-    if (!user.may(READ_PROGRESS)) return sinceMs === undefined || Date.now() - sinceMs < RECENT_MS ? todo("warning", "todoRecent") : [];
+      count > 0
+        ? [
+            {
+              severity,
+              kind: kindName(t, state),
+              task: t(task, { name, count }),
+              path: to,
+              ...(sinceMs !== undefined && { sinceMs }),
+            },
+          ]
+        : [];
+    if (!user.may(READ_PROGRESS))
+      return sinceMs === undefined || Date.now() - sinceMs < RECENT_MS ? todo("warning", "todoRecent") : [];
     if (!progress) return todo("warning", "todoUnknown");
     const own = summariseOwn(progress, user.member);
     if (!isRecalled(state)) return own.open > 0 ? todo("warning", "todoRecent") : [];

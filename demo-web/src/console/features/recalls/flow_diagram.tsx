@@ -36,20 +36,63 @@ export function FlowDiagram({ holders }: { holders: Schema<"HolderProgress">[] }
   const { bands, height } = layOut(sources);
   const overall = addCounts(holders);
   return (
-    <svg role="img" aria-label={t("flowLabel")} viewBox={`0 ${-GAP} ${WIDTH} ${height + GAP}`} width="100%" style={{ maxWidth: WIDTH }} fontSize={14}>
+    <svg
+      role="img"
+      aria-label={t("flowLabel")}
+      viewBox={`0 ${-GAP} ${WIDTH} ${height + GAP}`}
+      width="100%"
+      style={{ maxWidth: WIDTH }}
+      fontSize={14}
+    >
       {bands.map(({ source, stage, thickness, left, right }, index) => (
-        <path key={index} d={`M${LEFT},${left + thickness / 2} C${MIDDLE},${left + thickness / 2} ${MIDDLE},${right + thickness / 2} ${RIGHT},${right + thickness / 2}`}
-          fill="none" stroke={COLOURS[stage]} strokeOpacity={0.35} strokeWidth={thickness}>
+        <path
+          key={index}
+          d={`M${LEFT},${left + thickness / 2} C${MIDDLE},${left + thickness / 2} ${MIDDLE},${right + thickness / 2} ${RIGHT},${right + thickness / 2}`}
+          fill="none"
+          stroke={COLOURS[stage]}
+          strokeOpacity={0.35}
+          strokeWidth={thickness}
+        >
           <title>{`${source.name} → ${t(stage)}: ${formatNumber(source.counts[stage])}`}</title>
         </path>
       ))}
-      {sources.map((source, index) => <Bar key={index} side="left" colour="#0b3d3a" label={shorten(source.name)} count={total(source.counts)} bands={bands.filter((band) => band.source === source)} />)}
-      {STAGES.map((stage) => <Bar key={stage} side="right" colour={COLOURS[stage]} label={t(stage)} count={overall[stage]} bands={bands.filter((band) => band.stage === stage)} />)}
+      {sources.map((source, index) => (
+        <Bar
+          key={index}
+          side="left"
+          colour="#0b3d3a"
+          label={shorten(source.name)}
+          count={total(source.counts)}
+          bands={bands.filter((band) => band.source === source)}
+        />
+      ))}
+      {STAGES.map((stage) => (
+        <Bar
+          key={stage}
+          side="right"
+          colour={COLOURS[stage]}
+          label={t(stage)}
+          count={overall[stage]}
+          bands={bands.filter((band) => band.stage === stage)}
+        />
+      ))}
     </svg>
   );
 }
 
-function Bar({ side, colour, label, count, bands }: { side: "left" | "right"; colour: string; label: string; count: number; bands: Band[] }): ReactNode {
+function Bar({
+  side,
+  colour,
+  label,
+  count,
+  bands,
+}: {
+  side: "left" | "right";
+  colour: string;
+  label: string;
+  count: number;
+  bands: Band[];
+}): ReactNode {
   const top = bands[0]?.[side];
   if (top === undefined) return null;
   const height = sum(bands.map(({ thickness }) => thickness));
@@ -57,7 +100,12 @@ function Bar({ side, colour, label, count, bands }: { side: "left" | "right"; co
   return (
     <g>
       <rect x={isLeft ? LEFT - BAR : RIGHT} y={top} width={BAR} height={height} fill={colour} />
-      <text x={isLeft ? LEFT - 2 * BAR : RIGHT + 2 * BAR} y={top + height / 2} textAnchor={isLeft ? "end" : "start"} dominantBaseline="central">
+      <text
+        x={isLeft ? LEFT - 2 * BAR : RIGHT + 2 * BAR}
+        y={top + height / 2}
+        textAnchor={isLeft ? "end" : "start"}
+        dominantBaseline="central"
+      >
         {label} <tspan fontWeight={600}>{formatNumber(count)}</tspan>
       </text>
     </g>
@@ -67,8 +115,15 @@ function Bar({ side, colour, label, count, bands }: { side: "left" | "right"; co
 /** Stacks the bands by holder on the left, and by stage on the right. */
 function layOut(sources: Source[]): { bands: Band[]; height: number } {
   const scale = BANDS_HEIGHT / sum(sources.map(({ counts }) => total(counts)));
-  const bands = sources.flatMap((source) => STAGES.filter((stage) => source.counts[stage] > 0)
-    .map((stage): Band => ({ source, stage, thickness: Math.max(MIN_THICKNESS, source.counts[stage] * scale), left: 0, right: 0 })));
+  const bands = sources.flatMap((source) =>
+    STAGES.filter((stage) => source.counts[stage] > 0).map((stage): Band => ({
+      source,
+      stage,
+      thickness: Math.max(MIN_THICKNESS, source.counts[stage] * scale),
+      left: 0,
+      right: 0,
+    })),
+  );
   const stack = (side: "left" | "right", groups: Band[][]): number => {
     let y = 0;
     for (const group of groups.filter(({ length }) => length > 0)) {
@@ -80,8 +135,14 @@ function layOut(sources: Source[]): { bands: Band[]; height: number } {
     }
     return y;
   };
-  const left = stack("left", sources.map((source) => bands.filter((band) => band.source === source)));
-  const right = stack("right", STAGES.map((stage) => bands.filter((band) => band.stage === stage)));
+  const left = stack(
+    "left",
+    sources.map((source) => bands.filter((band) => band.source === source)),
+  );
+  const right = stack(
+    "right",
+    STAGES.map((stage) => bands.filter((band) => band.stage === stage)),
+  );
   return { bands, height: Math.max(left, right) };
 }
 

@@ -15,12 +15,24 @@ const handlesRecalls = (user: User): boolean => user.may("post /v1/packs/quarant
 export const feature: Feature = {
   pages: [
     { path: "/recalls", component: RecallList, requires: "get /v1/recalls" },
-    { path: "/recalls/new", component: NewRecall, requires: (user) => user.may("post /v1/recalls") || user.may("post /v1/recalls/notices") },
+    {
+      path: "/recalls/new",
+      component: NewRecall,
+      requires: (user) => user.may("post /v1/recalls") || user.may("post /v1/recalls/notices"),
+    },
     { path: "/recalls/quarantine", component: QuarantineRecalled, requires: "post /v1/packs/quarantine" },
     { path: "/recalls/return", component: ReturnRecalled, requires: "post /v1/packs/return" },
     { path: "/recalls/:product/:lot?", component: RecallPage, requires: "get /v1/recalls" },
   ],
-  menu: [{ path: "/recalls", label: MESSAGES.recalls, icon: <WarningOutlined />, order: 70, requires: (user) => handlesRecalls(user) || user.may(READ_PATIENTS) }],
+  menu: [
+    {
+      path: "/recalls",
+      label: MESSAGES.recalls,
+      icon: <WarningOutlined />,
+      order: 70,
+      requires: (user) => handlesRecalls(user) || user.may(READ_PATIENTS),
+    },
+  ],
   todos: [{ name: "recalls", requires: handlesRecalls, menuPath: "/recalls", load: loadRecallTodos }],
   widgets: [
     { slot: "banner", order: 10, requires: READ_PROGRESS, component: RecallBanner },

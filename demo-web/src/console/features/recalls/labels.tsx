@@ -27,14 +27,20 @@ export const scopeName = (t: Translate, name: string, { lot }: Scope): string =>
   lot === undefined ? t("nameWithAllBatches", { name }) : t("nameWithBatch", { name, lot: printable(lot) });
 
 /** Names the medicine and batch of a recall. */
-export const recallName = ({ medicine, scope }: Recall, language: Language): string => scopeName(translator(MESSAGES, language), medicineName(medicine, language), scope);
+export const recallName = ({ medicine, scope }: Recall, language: Language): string =>
+  scopeName(translator(MESSAGES, language), medicineName(medicine, language), scope);
 
 /** Names the medicine of a row, even if its details did not load. */
-export const rowMedicine = ({ recall, names }: RecallRow, language: Language): string => (recall ? medicineName(recall.medicine, language) : localName(names, language));
+export const rowMedicine = ({ recall, names }: RecallRow, language: Language): string =>
+  recall ? medicineName(recall.medicine, language) : localName(names, language);
 
 /** The kind of a restriction, in words and colour. */
 export function KindTag({ state, severity }: { state: string; severity?: number | undefined }): ReactNode {
-  return <StatusTag tone={isRecalled(state) ? "error" : isRestricted(state) ? "warning" : "neutral"}>{kindName(useMessages(MESSAGES), state, severity)}</StatusTag>;
+  return (
+    <StatusTag tone={isRecalled(state) ? "error" : isRestricted(state) ? "warning" : "neutral"}>
+      {kindName(useMessages(MESSAGES), state, severity)}
+    </StatusTag>
+  );
 }
 
 /** Returns a function that names a recall's cause or a hold's reason. It returns an empty string if none is stated. */

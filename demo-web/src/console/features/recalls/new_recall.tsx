@@ -38,32 +38,79 @@ export function NewRecall(): ReactNode {
   const [donePath, setDonePath] = useState<string>();
   const values: Partial<Values> = Form.useWatch([], form) ?? {};
   const scope = chosenScope(values);
-  const target = useQuery({ queryKey: ["recall-target", scope], queryFn: () => (scope ? loadRecall(scope).catch(nullIfAbsent) : null), enabled: scope !== undefined });
+  const target = useQuery({
+    queryKey: ["recall-target", scope],
+    queryFn: () => (scope ? loadRecall(scope).catch(nullIfAbsent) : null),
+    enabled: scope !== undefined,
+  });
   const choices = target.isSuccess ? choicesFor(target.data, user.may("post /v1/recalls/notices")) : [];
-  const fill = useMutation({ mutationFn: (code: string) => readScope(code, t), meta: { skipReload: true }, onSuccess: ({ product, lot = "" }) => form.setFieldsValue({ product, lot, isWhole: false }) });
+  const fill = useMutation({
+    mutationFn: (code: string) => readScope(code, t),
+    meta: { skipReload: true },
+    onSuccess: ({ product, lot = "" }) => form.setFieldsValue({ product, lot, isWhole: false }),
+  });
   useScanner(fill.mutate);
   if (donePath) return <Navigate to={donePath} replace />;
   const choice = choices.find((allowed) => allowed === values.choice);
-  const review = (filled: Values): void => setDraft(scope && { ...filled, scope: target.data?.scope ?? scope, isOnLedger: target.data !== null });
+  const review = (filled: Values): void =>
+    setDraft(scope && { ...filled, scope: target.data?.scope ?? scope, isOnLedger: target.data !== null });
   return (
-    <Page title={words(user.may("post /v1/recalls") ? "newRecall" : "enterNotice")} parent={{ path: "/recalls", label: words("recalls") }}>
+    <Page
+      title={words(user.may("post /v1/recalls") ? "newRecall" : "enterNotice")}
+      parent={{ path: "/recalls", label: words("recalls") }}
+    >
       <Card style={{ maxWidth: 720 }}>
-        <Flex vertical gap="small" className="spaced"><CodeInput label={t("scanToFill")} submitLabel={t("fillIn")} onCode={fill.mutate} /><ErrorAlert error={fill.error} /></Flex>
-        <Form form={form} name="recall" layout="vertical" onFinish={review} initialValues={{ product: params.get("product") ?? undefined, lot: params.get("lot") ?? "", isWhole: params.has("product") && !params.has("lot") }}>
+        <Flex vertical gap="small" className="spaced">
+          <CodeInput label={t("scanToFill")} submitLabel={t("fillIn")} onCode={fill.mutate} />
+          <ErrorAlert error={fill.error} />
+        </Flex>
+        <Form
+          form={form}
+          name="recall"
+          layout="vertical"
+          onFinish={review}
+          initialValues={{
+            product: params.get("product") ?? undefined,
+            lot: params.get("lot") ?? "",
+            isWhole: params.has("product") && !params.has("lot"),
+          }}
+        >
           <ScopeFields product={values.product} isWhole={values.isWhole ?? false} />
           <Flex vertical gap="small" className="spaced">
             {!scope && <span className="secondary">{t("chooseFirst")}</span>}
             <ErrorAlert error={target.error} onRetry={() => void target.refetch()} />
-            {target.data === null && <Alert type="warning" showIcon title={t("notOnLedger")} description={choices.length > 0 ? t("noticeAnyway") : undefined} />}
-            {target.isSuccess && target.data && choices.length === 0 && <Alert type="info" showIcon title={t("nothingAllowed")} />}
+            {target.data === null && (
+              <Alert
+                type="warning"
+                showIcon
+                title={t("notOnLedger")}
+                description={choices.length > 0 ? t("noticeAnyway") : undefined}
+              />
+            )}
+            {target.isSuccess && target.data && choices.length === 0 && (
+              <Alert type="info" showIcon title={t("nothingAllowed")} />
+            )}
           </Flex>
           {choices.length > 0 && (
             <Form.Item name="choice" label={t("measure")} rules={REQUIRED}>
-              <Radio.Group vertical aria-label={t("measure")} options={choices.map((value) => ({ value, label: <>{t(CHOICE_LABELS[value])} <span className="secondary">· {t(`${CHOICE_LABELS[value]}Hint`)}</span></> }))} />
+              <Radio.Group
+                vertical
+                aria-label={t("measure")}
+                options={choices.map((value) => ({
+                  value,
+                  label: (
+                    <>
+                      {t(CHOICE_LABELS[value])} <span className="secondary">· {t(`${CHOICE_LABELS[value]}Hint`)}</span>
+                    </>
+                  ),
+                }))}
+              />
             </Form.Item>
           )}
           {choice && <MeasureFields choice={choice} />}
-          <Button type="primary" htmlType="submit" disabled={!choice}>{t("review")}</Button>
+          <Button type="primary" htmlType="submit" disabled={!choice}>
+            {t("review")}
+          </Button>
         </Form>
       </Card>
       {choice && <LeaveGuard />}
@@ -111,16 +158,31 @@ async function findBatch(text: string, t: Translate<keyof typeof FORM_MESSAGES>)
 
 function ScopeFields({ product, isWhole }: { product: string | undefined; isWhole: boolean }): ReactNode {
   const [t, words, common] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES), useMessages(COMMON)];
-  const batches = useQuery({ queryKey: ["batch-options", product], queryFn: () => loadLots(product ?? ""), enabled: Boolean(product) });
+  const batches = useQuery({
+    queryKey: ["batch-options", product],
+    queryFn: () => loadLots(product ?? ""),
+    enabled: Boolean(product),
+  });
   return (
     <>
-      <Form.Item name="product" label={common("medicine")} rules={REQUIRED}><MedicineSelect /></Form.Item>
+      <Form.Item name="product" label={common("medicine")} rules={REQUIRED}>
+        <MedicineSelect />
+      </Form.Item>
       <Form.Item name="isWhole" label={t("scope")}>
-        <Radio.Group aria-label={t("scope")} options={[{ value: false, label: t("oneBatch") }, { value: true, label: words("allBatches") }]} />
+        <Radio.Group
+          aria-label={t("scope")}
+          options={[
+            { value: false, label: t("oneBatch") },
+            { value: true, label: words("allBatches") },
+          ]}
+        />
       </Form.Item>
       {!isWhole && (
         <Form.Item name="lot" label={common("batch")} rules={REQUIRED}>
-          <AutoComplete options={batches.data?.map((lot) => ({ value: lot })) ?? []} showSearch={{ filterOption: true }} />
+          <AutoComplete
+            options={batches.data?.map((lot) => ({ value: lot })) ?? []}
+            showSearch={{ filterOption: true }}
+          />
         </Form.Item>
       )}
     </>
@@ -132,18 +194,39 @@ function MeasureFields({ choice }: { choice: Choice }): ReactNode {
   const [catalogue, causeOf] = [useCatalogue(), useCauseNames()];
   if (choice === "lock" || choice === "quarantine") {
     const options = [1, 2, 3, 4].map((reason) => ({ value: reason, label: causeOf({ cause: 0, reason }) }));
-    return <Form.Item name="reason" label={common("reason")} rules={REQUIRED}><Select options={options} /></Form.Item>;
+    return (
+      <Form.Item name="reason" label={common("reason")} rules={REQUIRED}>
+        <Select options={options} />
+      </Form.Item>
+    );
   }
-  const classes = [1, 2, 3].map((value) => ({ value, label: `${className(words, value)} · ${catalogue ? sentence(catalogue, `recall.severity.${value}`).title : ""}` }));
+  const classes = [1, 2, 3].map((value) => ({
+    value,
+    label: `${className(words, value)} · ${catalogue ? sentence(catalogue, `recall.severity.${value}`).title : ""}`,
+  }));
   const causes = [1, 2, 3, 4, 5, 6, 7, 8].map((cause) => ({ value: cause, label: causeOf({ cause }) }));
   // A letter does not always state a class or a cause.
   const rules = [{ required: choice !== "notice" }];
   return (
     <>
-      <Form.Item name="severity" label={words("class")} rules={rules}><Radio.Group vertical aria-label={words("class")} options={classes} /></Form.Item>
-      {choice !== "withdraw" && <Form.Item name="cause" label={words("cause")} rules={rules}><Select options={causes} /></Form.Item>}
-      {choice === "notice" && <Form.Item name="issuer" label={words("issuer")} rules={[{ required: true, whitespace: true }]}><Input maxLength={200} /></Form.Item>}
-      {choice === "notice" && <Form.Item name="reference" label={t("reference")}><Input maxLength={200} /></Form.Item>}
+      <Form.Item name="severity" label={words("class")} rules={rules}>
+        <Radio.Group vertical aria-label={words("class")} options={classes} />
+      </Form.Item>
+      {choice !== "withdraw" && (
+        <Form.Item name="cause" label={words("cause")} rules={rules}>
+          <Select options={causes} />
+        </Form.Item>
+      )}
+      {choice === "notice" && (
+        <Form.Item name="issuer" label={words("issuer")} rules={[{ required: true, whitespace: true }]}>
+          <Input maxLength={200} />
+        </Form.Item>
+      )}
+      {choice === "notice" && (
+        <Form.Item name="reference" label={t("reference")}>
+          <Input maxLength={200} />
+        </Form.Item>
+      )}
     </>
   );
 }

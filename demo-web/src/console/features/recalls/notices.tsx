@@ -32,39 +32,77 @@ export function NoticeList(): ReactNode {
   const status = ({ lifted }: Notice): ReactNode => (
     <>
       <StatusTag tone={lifted ? "neutral" : "error"}>{form(lifted ? "lifted" : "inForce")}</StatusTag>
-      {lifted && <div className="secondary">{printable(`${formatDate(lifted.time_ms)} · ${lifted.by} · ${lifted.reason}`)}</div>}
+      {lifted && (
+        <div className="secondary">{printable(`${formatDate(lifted.time_ms)} · ${lifted.by} · ${lifted.reason}`)}</div>
+      )}
     </>
   );
   return (
     <>
-      <Loaded query={query}>{(notices) => (
-        <DataTable rows={notices} rowKey={({ id }) => id} empty={form("noNotices")} columns={[
-          { title: common("medicine"), value: ({ product }) => nameOf(product) },
-          { title: common("batch"), value: ({ lot }) => lot, render: ({ lot }) => (lot === null ? t("allBatches") : <Code>{lot}</Code>) },
-          { title: t("class"), value: ({ severity }) => className(t, severity) },
-          { title: t("cause"), value: causeOf },
-          { title: t("issuer"), value: ({ issuer }) => issuer },
-          { title: form("reference"), value: ({ reference }) => reference },
-          { title: form("entered"), width: 116, value: ({ time_ms: time }) => formatDate(time) },
-          { title: common("status"), value: ({ lifted }) => form(lifted ? "lifted" : "inForce"), render: status },
-          user.may(LIFT_NOTICE) && { title: common("actions"), render: (notice) => !notice.lifted && <Button size="small" onClick={() => setLifting(notice)}>{form("lift")}</Button> },
-        ]} />
-      )}</Loaded>
+      <Loaded query={query}>
+        {(notices) => (
+          <DataTable
+            rows={notices}
+            rowKey={({ id }) => id}
+            empty={form("noNotices")}
+            columns={[
+              { title: common("medicine"), value: ({ product }) => nameOf(product) },
+              {
+                title: common("batch"),
+                value: ({ lot }) => lot,
+                render: ({ lot }) => (lot === null ? t("allBatches") : <Code>{lot}</Code>),
+              },
+              { title: t("class"), value: ({ severity }) => className(t, severity) },
+              { title: t("cause"), value: causeOf },
+              { title: t("issuer"), value: ({ issuer }) => issuer },
+              { title: form("reference"), value: ({ reference }) => reference },
+              { title: form("entered"), width: 116, value: ({ time_ms: time }) => formatDate(time) },
+              { title: common("status"), value: ({ lifted }) => form(lifted ? "lifted" : "inForce"), render: status },
+              user.may(LIFT_NOTICE) && {
+                title: common("actions"),
+                render: (notice) =>
+                  !notice.lifted && (
+                    <Button size="small" onClick={() => setLifting(notice)}>
+                      {form("lift")}
+                    </Button>
+                  ),
+              },
+            ]}
+          />
+        )}
+      </Loaded>
       {lifting && <LiftNoticeDialog notice={lifting} onClose={() => setLifting(undefined)} />}
     </>
   );
 }
 
 /** Asks for the reason, and lifts a notice. */
-export function LiftNoticeDialog({ notice: { id, product, lot }, onClose }: { notice: Notice; onClose: () => void }): ReactNode {
+export function LiftNoticeDialog({
+  notice: { id, product, lot },
+  onClose,
+}: {
+  notice: Notice;
+  onClose: () => void;
+}): ReactNode {
   const [t, form, common] = [useMessages(MESSAGES), useMessages(FORM_MESSAGES), useMessages(COMMON)];
   const nameOf = useMedicineNames([product]);
-  const lift = (values: { reason: string }): Promise<unknown> => body(api.POST("/v1/recalls/notices/{id}/lift", { params: { path: { id } }, body: values }));
+  const lift = (values: { reason: string }): Promise<unknown> =>
+    body(api.POST("/v1/recalls/notices/{id}/lift", { params: { path: { id } }, body: values }));
   return (
-    <FormDialog title={form("liftNotice")} submitLabel={form("liftNotice")} success={form("noticeLifted")} onSubmit={lift} onClose={onClose}>
-      <p><strong>{scopeName(t, nameOf(product), scopeOf(product, lot))}</strong></p>
+    <FormDialog
+      title={form("liftNotice")}
+      submitLabel={form("liftNotice")}
+      success={form("noticeLifted")}
+      onSubmit={lift}
+      onClose={onClose}
+    >
+      <p>
+        <strong>{scopeName(t, nameOf(product), scopeOf(product, lot))}</strong>
+      </p>
       <p>{form("liftNoticeDetail")}</p>
-      <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true }]}><Input maxLength={200} /></Form.Item>
+      <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true }]}>
+        <Input maxLength={200} />
+      </Form.Item>
     </FormDialog>
   );
 }

@@ -23,34 +23,69 @@ const RECIPIENTS = "recall-recipients";
 /** The patients to contact. `dispensed` is the number of packs that the stock records as dispensed. */
 export function PatientList({ recall, dispensed }: { recall: Recall; dispensed: number }): ReactNode {
   const query = useQuery({ queryKey: [RECIPIENTS, recall.scope], queryFn: () => loadRecipients(recall), gcTime: 0 });
-  return <Loaded query={query}>{(rows) => <RecipientTable scope={recall.scope} rows={rows} dispensed={dispensed} />}</Loaded>;
+  return (
+    <Loaded query={query}>{(rows) => <RecipientTable scope={recall.scope} rows={rows} dispensed={dispensed} />}</Loaded>
+  );
 }
 
 function RecipientTable({ scope, rows, dispensed }: { scope: Scope; rows: Recipient[]; dispensed: number }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
   const unrecorded = dispensed - sum(rows.map(({ dispensings }) => dispensings.length));
-  const status = ({ call }: Recipient): string => (call ? t(call.isReached ? "reachedOn" : "triedOn", { date: call.sent && formatDate(call.sent) }) : t("notCalled"));
+  const status = ({ call }: Recipient): string =>
+    call ? t(call.isReached ? "reachedOn" : "triedOn", { date: call.sent && formatDate(call.sent) }) : t("notCalled");
   return (
     <Flex vertical gap="middle">
       {unrecorded > 0 && <Alert type="warning" showIcon title={t("withoutRecord", { count: unrecorded })} />}
-      <DataTable rows={rows} rowKey={({ patient }) => patient.id} empty={t("noPatients")}
-        toolbar={rows.length > 0 && <strong role="status">{t("stillToReach", { count: rows.filter(({ call }) => !call?.isReached).length })}</strong>}
+      <DataTable
+        rows={rows}
+        rowKey={({ patient }) => patient.id}
+        empty={t("noPatients")}
+        toolbar={
+          rows.length > 0 && (
+            <strong role="status">
+              {t("stillToReach", { count: rows.filter(({ call }) => !call?.isReached).length })}
+            </strong>
+          )
+        }
         columns={[
-          { title: common("patient"), value: ({ patient }) => patientName(patient), render: ({ patient }) => <Link to={paths.patient(patient.id)}>{patientName(patient)}</Link> },
+          {
+            title: common("patient"),
+            value: ({ patient }) => patientName(patient),
+            render: ({ patient }) => <Link to={paths.patient(patient.id)}>{patientName(patient)}</Link>,
+          },
           { title: t("patientNumber"), value: ({ patient }) => patientNumber(patient) },
           { title: t("phone"), value: ({ patient }) => phoneOf(patient) || t("noPhone") },
           { title: t("lastDispensed"), value: lastDispensed },
-          { title: common("quantity"), align: "right", value: ({ dispensings }) => sum(dispensings.map(({ quantity }) => quantity)) || undefined },
-          { title: common("status"), value: status, render: (row) => <StatusTag tone={row.call?.isReached ? "success" : row.call ? "warning" : "neutral"}>{status(row)}</StatusTag> },
-          user.may("post /fhir/{kind}") && { title: common("actions"), render: ({ patient }) => <CallButtons scope={scope} patientId={patient.id} /> },
-        ]} />
+          {
+            title: common("quantity"),
+            align: "right",
+            value: ({ dispensings }) => sum(dispensings.map(({ quantity }) => quantity)) || undefined,
+          },
+          {
+            title: common("status"),
+            value: status,
+            render: (row) => (
+              <StatusTag tone={row.call?.isReached ? "success" : row.call ? "warning" : "neutral"}>
+                {status(row)}
+              </StatusTag>
+            ),
+          },
+          user.may("post /fhir/{kind}") && {
+            title: common("actions"),
+            render: ({ patient }) => <CallButtons scope={scope} patientId={patient.id} />,
+          },
+        ]}
+      />
     </Flex>
   );
 }
 
 function lastDispensed({ dispensings }: Recipient): string | undefined {
-  return dispensings.flatMap(({ time }) => (time ? formatDate(time) : [])).toSorted().at(-1);
+  return dispensings
+    .flatMap(({ time }) => (time ? formatDate(time) : []))
+    .toSorted()
+    .at(-1);
 }
 
 function CallButtons({ scope, patientId }: { scope: Scope; patientId: string }): ReactNode {
@@ -60,14 +95,20 @@ function CallButtons({ scope, patientId }: { scope: Scope; patientId: string }):
     // Reloading the list would add an entry to the access log of every patient in it.
     meta: { skipReload: true },
     onSuccess: (call) => {
-      queryClient.setQueryData<Recipient[]>([RECIPIENTS, scope], (rows) => rows?.map((row) => (row.patient.id === patientId ? { ...row, call } : row)));
+      queryClient.setQueryData<Recipient[]>([RECIPIENTS, scope], (rows) =>
+        rows?.map((row) => (row.patient.id === patientId ? { ...row, call } : row)),
+      );
       void queryClient.invalidateQueries({ predicate: ({ queryKey }) => queryKey[0] !== RECIPIENTS });
     },
   });
   return (
     <Flex gap="small" wrap>
-      <Button size="small" disabled={record.isPending} onClick={() => record.mutate(true)}>{t("reached")}</Button>
-      <Button size="small" disabled={record.isPending} onClick={() => record.mutate(false)}>{t("noAnswer")}</Button>
+      <Button size="small" disabled={record.isPending} onClick={() => record.mutate(true)}>
+        {t("reached")}
+      </Button>
+      <Button size="small" disabled={record.isPending} onClick={() => record.mutate(false)}>
+        {t("noAnswer")}
+      </Button>
       <ErrorAlert error={record.error} />
     </Flex>
   );

@@ -27,58 +27,127 @@ export function RecallList(): ReactNode {
   const [params, setParams] = useSearchParams();
   const tabs = [
     { key: "all", label: t("tabAll") },
-    ...(user.may(READ_PROGRESS) && user.member_roles.some((role) => role !== "regulator") ? [{ key: "own", label: t("tabOwn") }] : []),
+    ...(user.may(READ_PROGRESS) && user.member_roles.some((role) => role !== "regulator")
+      ? [{ key: "own", label: t("tabOwn") }]
+      : []),
     ...(isCareProvider(user) ? [{ key: "notices", label: t("tabNotices") }] : []),
   ];
   const tab = tabs.find(({ key }) => key === params.get("tab"))?.key ?? "all";
   const action = user.may("post /v1/recalls") ? "newRecall" : user.may("post /v1/recalls/notices") && "enterNotice";
   const content = tab === "notices" ? <NoticeList /> : <InForce isOwn={tab === "own"} />;
   return (
-    <Page title={t("recalls")} actions={action && <LinkButton type="primary" to="/recalls/new">{t(action)}</LinkButton>}>
-      {tabs.length === 1 ? content : <Tabs activeKey={tab} onChange={(key) => setParams({ tab: key })} items={tabs.map((item) => ({ ...item, children: item.key === tab && content }))} />}
+    <Page
+      title={t("recalls")}
+      actions={
+        action && (
+          <LinkButton type="primary" to="/recalls/new">
+            {t(action)}
+          </LinkButton>
+        )
+      }
+    >
+      {tabs.length === 1 ? (
+        content
+      ) : (
+        <Tabs
+          activeKey={tab}
+          onChange={(key) => setParams({ tab: key })}
+          items={tabs.map((item) => ({ ...item, children: item.key === tab && content }))}
+        />
+      )}
     </Page>
   );
 }
 
-const isCareProvider = ({ member_roles: roles }: User): boolean => roles.includes("hospital") || roles.includes("pharmacy");
+const isCareProvider = ({ member_roles: roles }: User): boolean =>
+  roles.includes("hospital") || roles.includes("pharmacy");
 
 function InForce({ isOwn }: { isOwn: boolean }): ReactNode {
   const t = useMessages(MESSAGES);
   const user = useUser();
   const query = useQuery({ queryKey: ["recall-rows"], queryFn: () => loadRecallRows(user) });
-  const isShown = ({ progress }: RecallRow): boolean => !isOwn || !progress || isAffected(summariseOwn(progress, user.member));
+  const isShown = ({ progress }: RecallRow): boolean =>
+    !isOwn || !progress || isAffected(summariseOwn(progress, user.member));
   return (
-    <Loaded query={query}>{(rows) => (
-      <>
-        {rows.some(({ isIncomplete }) => isIncomplete) && <Alert className="spaced" type="warning" showIcon title={t("incomplete")} />}
-        <RecallTable rows={rows.filter(isShown)} isOwn={isOwn} />
-      </>
-    )}</Loaded>
+    <Loaded query={query}>
+      {(rows) => (
+        <>
+          {rows.some(({ isIncomplete }) => isIncomplete) && (
+            <Alert className="spaced" type="warning" showIcon title={t("incomplete")} />
+          )}
+          <RecallTable rows={rows.filter(isShown)} isOwn={isOwn} />
+        </>
+      )}
+    </Loaded>
   );
 }
 
 function RecallTable({ rows, isOwn }: { rows: RecallRow[]; isOwn: boolean }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const [user, language, causeOf] = [useUser(), useLanguage(), useCauseNames()];
-  const summaryOf = ({ progress }: RecallRow): Summary | undefined => progress && (isOwn ? summariseOwn(progress, user.member) : summarise(progress.holders));
+  const summaryOf = ({ progress }: RecallRow): Summary | undefined =>
+    progress && (isOwn ? summariseOwn(progress, user.member) : summarise(progress.holders));
   const share = (row: RecallRow): ReactNode => {
     const { secured = 0, open = 0 } = summaryOf(row) ?? {};
-    return secured + open > 0 && <><Share label={t("progress")} done={secured} total={secured + open} /><div className="secondary">{t("toSecure", { count: open })}</div></>;
+    return (
+      secured + open > 0 && (
+        <>
+          <Share label={t("progress")} done={secured} total={secured + open} />
+          <div className="secondary">{t("toSecure", { count: open })}</div>
+        </>
+      )
+    );
   };
-  const issuer = ({ recall }: RecallRow): string | undefined => recall?.order?.issuer && localName(recall.order.issuer, language);
+  const issuer = ({ recall }: RecallRow): string | undefined =>
+    recall?.order?.issuer && localName(recall.order.issuer, language);
   const date = ({ recall }: RecallRow): string | undefined => recall?.order && formatDate(recall.order.timeMs);
   return (
-    <DataTable rows={rows} rowKey={({ scope }) => paths.recall(scope.product, scope.lot)} empty={t(isOwn ? "noOwnRecalls" : "noRecalls")} columns={[
-      { title: common("medicine"), value: (row) => rowMedicine(row, language), render: (row) => <Link to={paths.recall(row.scope.product, row.scope.lot)}>{rowMedicine(row, language)}</Link> },
-      { title: common("batch"), value: ({ scope }) => scope.lot, render: ({ scope: { product, lot } }) => (lot === undefined ? t("allBatches") : <BatchLink product={product} lot={lot} />) },
-      {
-        title: t("kind"),
-        value: ({ state, recall }) => kindName(t, state, recall?.order?.severity),
-        render: ({ state, recall, isIncomplete }) => <><KindTag state={state} severity={recall?.order?.severity} /> {isIncomplete && <StatusTag tone="warning">{t("notLoaded")}</StatusTag>}</>,
-      },
-      { title: t("cause"), value: ({ recall }) => causeOf(recall?.order) },
-      { title: t("issuedColumn"), value: (row) => [date(row), issuer(row)].join(" "), render: (row) => <>{date(row)}<div className="secondary">{issuer(row)}</div></> },
-      user.may(READ_PROGRESS) && { title: t("progressColumn"), width: 180, value: (row) => summaryOf(row)?.open, render: share },
-    ]} />
+    <DataTable
+      rows={rows}
+      rowKey={({ scope }) => paths.recall(scope.product, scope.lot)}
+      empty={t(isOwn ? "noOwnRecalls" : "noRecalls")}
+      columns={[
+        {
+          title: common("medicine"),
+          value: (row) => rowMedicine(row, language),
+          render: (row) => (
+            <Link to={paths.recall(row.scope.product, row.scope.lot)}>{rowMedicine(row, language)}</Link>
+          ),
+        },
+        {
+          title: common("batch"),
+          value: ({ scope }) => scope.lot,
+          render: ({ scope: { product, lot } }) =>
+            lot === undefined ? t("allBatches") : <BatchLink product={product} lot={lot} />,
+        },
+        {
+          title: t("kind"),
+          value: ({ state, recall }) => kindName(t, state, recall?.order?.severity),
+          render: ({ state, recall, isIncomplete }) => (
+            <>
+              <KindTag state={state} severity={recall?.order?.severity} />{" "}
+              {isIncomplete && <StatusTag tone="warning">{t("notLoaded")}</StatusTag>}
+            </>
+          ),
+        },
+        { title: t("cause"), value: ({ recall }) => causeOf(recall?.order) },
+        {
+          title: t("issuedColumn"),
+          value: (row) => [date(row), issuer(row)].join(" "),
+          render: (row) => (
+            <>
+              {date(row)}
+              <div className="secondary">{issuer(row)}</div>
+            </>
+          ),
+        },
+        user.may(READ_PROGRESS) && {
+          title: t("progressColumn"),
+          width: 180,
+          value: (row) => summaryOf(row)?.open,
+          render: share,
+        },
+      ]}
+    />
   );
 }

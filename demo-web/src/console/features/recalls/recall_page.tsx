@@ -29,9 +29,15 @@ export function RecallPage(): ReactNode {
   const { product = "", lot } = useParams();
   const query = useRecall(scopeOf(product, lot));
   const recall = query.isSuccess ? query.data : undefined;
-  const title = recall ? t("title", { kind: kindName(t, recall.state, recall.order?.severity), name: recallName(recall, language) }) : t("recalled");
+  const title = recall
+    ? t("title", { kind: kindName(t, recall.state, recall.order?.severity), name: recallName(recall, language) })
+    : t("recalled");
   return (
-    <Page title={title} parent={{ path: "/recalls", label: t("recalls") }} actions={recall && <Actions recall={recall} />}>
+    <Page
+      title={title}
+      parent={{ path: "/recalls", label: t("recalls") }}
+      actions={recall && <Actions recall={recall} />}
+    >
       <Loaded query={query}>{(loaded) => <Content recall={loaded} />}</Loaded>
     </Page>
   );
@@ -43,22 +49,43 @@ function Content({ recall }: { recall: Recall }): ReactNode {
   const [params, setParams] = useSearchParams();
   const progress = useProgress(recall.scope);
   const own = progress.data && summariseOwn(progress.data, user.member);
-  const hasSteps = isRestricted(recall.state) && user.may("post /v1/packs/quarantine") && (!own || own.open + own.unreached > 0);
+  const hasSteps =
+    isRestricted(recall.state) && user.may("post /v1/packs/quarantine") && (!own || own.open + own.unreached > 0);
   const overview = (
     <Flex vertical gap="middle">
       <Facts recall={recall} />
-      {user.may(READ_PROGRESS) && <Loaded query={progress}>{(loaded) => <ProgressCards recall={recall} progress={loaded} />}</Loaded>}
+      {user.may(READ_PROGRESS) && (
+        <Loaded query={progress}>{(loaded) => <ProgressCards recall={recall} progress={loaded} />}</Loaded>
+      )}
     </Flex>
   );
-  const hasPatients = user.may(READ_PATIENTS) && user.member_roles.some((role) => role === "hospital" || role === "pharmacy");
+  const hasPatients =
+    user.may(READ_PATIENTS) && user.member_roles.some((role) => role === "hospital" || role === "pharmacy");
   return (
     <>
-      {hasSteps && <Alert type={isRecalled(recall.state) ? "error" : "warning"} showIcon title={t(isRecalled(recall.state) ? "stepsRecall" : "stepsHold")} />}
-      {!hasPatients ? overview : (
-        <Tabs activeKey={params.get("tab") === "patients" ? "patients" : "overview"} onChange={(tab) => setParams({ tab })} destroyOnHidden items={[
-          { key: "overview", label: t("overview"), children: overview },
-          { key: "patients", label: t("patients"), children: <PatientList recall={recall} dispensed={own?.counts.dispensed ?? 0} /> },
-        ]} />
+      {hasSteps && (
+        <Alert
+          type={isRecalled(recall.state) ? "error" : "warning"}
+          showIcon
+          title={t(isRecalled(recall.state) ? "stepsRecall" : "stepsHold")}
+        />
+      )}
+      {!hasPatients ? (
+        overview
+      ) : (
+        <Tabs
+          activeKey={params.get("tab") === "patients" ? "patients" : "overview"}
+          onChange={(tab) => setParams({ tab })}
+          destroyOnHidden
+          items={[
+            { key: "overview", label: t("overview"), children: overview },
+            {
+              key: "patients",
+              label: t("patients"),
+              children: <PatientList recall={recall} dispensed={own?.counts.dispensed ?? 0} />,
+            },
+          ]}
+        />
       )}
     </>
   );
@@ -68,7 +95,12 @@ function Facts({ recall: { scope, state, medicine, batch, order, notice } }: { r
   const [t, form, common] = [useMessages(MESSAGES), useMessages(FORM_MESSAGES), useMessages(COMMON)];
   const [language, causeOf] = [useLanguage(), useCauseNames()];
   const facts: [string, ReactNode][] = [
-    [common("medicine"), <Link key="medicine" to={paths.medicine(scope.product)}>{medicineName(medicine, language)}</Link>],
+    [
+      common("medicine"),
+      <Link key="medicine" to={paths.medicine(scope.product)}>
+        {medicineName(medicine, language)}
+      </Link>,
+    ],
     [common("batch"), batch ? <BatchLink product={scope.product} lot={batch.lot} /> : t("allBatches")],
     [common("expiry"), batch?.expiry],
     [t("kind"), <KindTag key="kind" state={state} />],
@@ -80,8 +112,23 @@ function Facts({ recall: { scope, state, medicine, batch, order, notice } }: { r
   ];
   return (
     <Card size="small">
-      <Descriptions size="small" layout="vertical" colon={false} column={{ xs: 2, sm: 2, md: 4, lg: 4, xl: 4, xxl: 4 }} items={facts.filter(([, value]) => Boolean(value)).map(([label, children]) => ({ label, children }))} />
-      {notice && <Alert type="info" showIcon title={t("noticeInForce")} description={printable(t("noticeDetail", { issuer: notice.issuer, user: notice.entered_by, date: formatDate(notice.time_ms) }))} />}
+      <Descriptions
+        size="small"
+        layout="vertical"
+        colon={false}
+        column={{ xs: 2, sm: 2, md: 4, lg: 4, xl: 4, xxl: 4 }}
+        items={facts.filter(([, value]) => Boolean(value)).map(([label, children]) => ({ label, children }))}
+      />
+      {notice && (
+        <Alert
+          type="info"
+          showIcon
+          title={t("noticeInForce")}
+          description={printable(
+            t("noticeDetail", { issuer: notice.issuer, user: notice.entered_by, date: formatDate(notice.time_ms) }),
+          )}
+        />
+      )}
     </Card>
   );
 }
@@ -97,12 +144,28 @@ function Actions({ recall }: { recall: Recall }): ReactNode {
   const close = (): void => setDialog(undefined);
   return (
     <>
-      {measures.includes("recall") && <LinkButton to={paths.newRecall(scope.product, scope.lot)}>{isRestricted(state) ? form("escalate") : t("newRecall")}</LinkButton>}
-      {ENDINGS.filter((ending) => measures.includes(ending)).map((ending) => <Button key={ending} onClick={() => setDialog(ending)}>{form(endingLabel(ending, state))}</Button>)}
+      {measures.includes("recall") && (
+        <LinkButton to={paths.newRecall(scope.product, scope.lot)}>
+          {isRestricted(state) ? form("escalate") : t("newRecall")}
+        </LinkButton>
+      )}
+      {ENDINGS.filter((ending) => measures.includes(ending)).map((ending) => (
+        <Button key={ending} onClick={() => setDialog(ending)}>
+          {form(endingLabel(ending, state))}
+        </Button>
+      ))}
       {notice && user.may(LIFT_NOTICE) && <Button onClick={() => setDialog("notice")}>{form("liftNotice")}</Button>}
-      {hasWork && user.may("post /v1/packs/return") && <LinkButton to={`/recalls/return?${query}`}>{t("returnPacks")}</LinkButton>}
-      {hasWork && user.may("post /v1/packs/quarantine") && <LinkButton type="primary" to={`/recalls/quarantine?${query}`}>{t("quarantinePacks")}</LinkButton>}
-      {dialog === "notice" ? notice && <LiftNoticeDialog notice={notice} onClose={close} /> : dialog && <EndDialog recall={recall} ending={dialog} onClose={close} />}
+      {hasWork && user.may("post /v1/packs/return") && (
+        <LinkButton to={`/recalls/return?${query}`}>{t("returnPacks")}</LinkButton>
+      )}
+      {hasWork && user.may("post /v1/packs/quarantine") && (
+        <LinkButton type="primary" to={`/recalls/quarantine?${query}`}>
+          {t("quarantinePacks")}
+        </LinkButton>
+      )}
+      {dialog === "notice"
+        ? notice && <LiftNoticeDialog notice={notice} onClose={close} />
+        : dialog && <EndDialog recall={recall} ending={dialog} onClose={close} />}
     </>
   );
 }
@@ -119,13 +182,21 @@ function endingLabel(ending: Ending, state: string): keyof typeof FORM_MESSAGES 
 function EndDialog({ recall, ending, onClose }: { recall: Recall; ending: Ending; onClose: () => void }): ReactNode {
   const [t, common, language] = [useMessages(FORM_MESSAGES), useMessages(COMMON), useLanguage()];
   const label = t(endingLabel(ending, recall.state));
-  const end = ({ reason }: { reason: number }): Promise<unknown> => body(api.POST("/v1/recalls", { body: { ...recall.scope, measure: ending, reason } }));
+  const end = ({ reason }: { reason: number }): Promise<unknown> =>
+    body(api.POST("/v1/recalls", { body: { ...recall.scope, measure: ending, reason } }));
   return (
     <FormDialog title={label} submitLabel={label} success={t("recorded")} onSubmit={end} onClose={onClose}>
-      <p><strong>{recallName(recall, language)}</strong></p>
+      <p>
+        <strong>{recallName(recall, language)}</strong>
+      </p>
       <p>{t(ending !== "release-quarantine" && recall.batch ? "toQuarantine" : "toUse")}</p>
       <Form.Item name="reason" label={common("reason")} rules={[{ required: true }]}>
-        <Select options={[{ value: 5, label: t("reason5") }, { value: 6, label: t("reason6") }]} />
+        <Select
+          options={[
+            { value: 5, label: t("reason5") },
+            { value: 6, label: t("reason6") },
+          ]}
+        />
       </Form.Item>
     </FormDialog>
   );

@@ -46,7 +46,10 @@ export async function loadRecipients({ scope, medicine }: Recall): Promise<Recip
     recipients.set(patient.id, { patient, dispensings: [...(recipients.get(patient.id)?.dispensings ?? []), ...own] });
   }
   const codes = [scope.product, ...medicine.aliases].map(productCode);
-  return mapInBatches([...recipients.values()], async (recipient) => ({ ...recipient, call: await loadCall(recipient, codes) }));
+  return mapInBatches([...recipients.values()], async (recipient) => ({
+    ...recipient,
+    call: await loadCall(recipient, codes),
+  }));
 }
 
 /** Returns the IDs of the patients whose records name this pack. */
@@ -63,8 +66,18 @@ export async function findPackRecipients(product: string, lot: string, serial: s
 export async function recordCall(patientId: string, { product, lot }: Scope, isReached: boolean): Promise<Call> {
   const sent = new Date().toISOString();
   const topic = { text: ["recall", product, lot].filter(Boolean).join(" ") };
-  const call = { resourceType: "Communication", status: isReached ? "completed" : "not-done", subject: { reference: `Patient/${patientId}` }, topic, sent };
-  await request("/fhir/Communication", { method: "POST", body: JSON.stringify(call), headers: { "content-type": "application/json" } });
+  const call = {
+    resourceType: "Communication",
+    status: isReached ? "completed" : "not-done",
+    subject: { reference: `Patient/${patientId}` },
+    topic,
+    sent,
+  };
+  await request("/fhir/Communication", {
+    method: "POST",
+    body: JSON.stringify(call),
+    headers: { "content-type": "application/json" },
+  });
   return { isReached, sent };
 }
 
@@ -77,7 +90,8 @@ async function loadKeptPatient(id: string): Promise<Patient> {
 /** Finds the call that decides the patient's status. As at the node, the last call about each batch must have reached them. */
 async function loadCall({ patient, dispensings }: Omit<Recipient, "call">, codes: string[]): Promise<Call | undefined> {
   const calls = (await searchAll<Communication>(`/fhir/Communication?patient=${encodeURIComponent(patient.id)}`))
-    .filter(wasRecorded).toSorted((a, b) => (b.sent ?? "").localeCompare(a.sent ?? ""));
+    .filter(wasRecorded)
+    .toSorted((a, b) => (b.sent ?? "").localeCompare(a.sent ?? ""));
   const isAbout = ({ topic }: Communication, lot: string): boolean => {
     const [word, product = "", named = lot] = topic?.text?.split(" ") ?? [];
     return word === "recall" && codes.includes(productCode(product)) && named.toUpperCase() === lot.toUpperCase();
@@ -91,17 +105,22 @@ async function loadCall({ patient, dispensings }: Omit<Recipient, "call">, codes
 const wasRecorded = ({ status }: Communication): boolean => status !== "entered-in-error";
 
 async function loadDispensings(product: string, lot: string): Promise<Dispensing[]> {
-  const entries = await Promise.all(SEARCHES.map((search) => {
-    const query = new URLSearchParams({ [search.lot]: escapeValue(lot), [search.code]: productCode(product) });
-    return searchAll<Entry>(`/fhir/${search.kind}?${query.toString()}`);
-  }));
-  return entries.flat().filter(wasGiven).map((entry) => ({
-    patientId: (entry.subject ?? entry.patient)?.reference?.split("/").at(-1) ?? "",
-    lot,
-    time: entry.whenHandedOver ?? entry.occurrenceDateTime ?? "",
-    quantity: (entry.quantity ?? entry.doseQuantity)?.value ?? NaN,
-    codes: (entry.contained ?? []).flatMap(({ identifier = [] }) => identifier.flatMap(({ value }) => value ?? [])),
-  }));
+  const entries = await Promise.all(
+    SEARCHES.map((search) => {
+      const query = new URLSearchParams({ [search.lot]: escapeValue(lot), [search.code]: productCode(product) });
+      return searchAll<Entry>(`/fhir/${search.kind}?${query.toString()}`);
+    }),
+  );
+  return entries
+    .flat()
+    .filter(wasGiven)
+    .map((entry) => ({
+      patientId: (entry.subject ?? entry.patient)?.reference?.split("/").at(-1) ?? "",
+      lot,
+      time: entry.whenHandedOver ?? entry.occurrenceDateTime ?? "",
+      quantity: (entry.quantity ?? entry.doseQuantity)?.value ?? NaN,
+      codes: (entry.contained ?? []).flatMap(({ identifier = [] }) => identifier.flatMap(({ value }) => value ?? [])),
+    }));
 }
 
 async function searchAll<T>(path: string): Promise<T[]> {
@@ -113,7 +132,8 @@ async function searchAll<T>(path: string): Promise<T[]> {
 /** Limits the requests in flight, because a request's timeout also runs while it waits in the browser's queue. */
 async function mapInBatches<In, Out>(inputs: In[], load: (input: In) => Promise<Out>): Promise<Out[]> {
   const results: Out[] = [];
-  for (let start = 0; start < inputs.length; start += MAX_IN_FLIGHT) results.push(...(await Promise.all(inputs.slice(start, start + MAX_IN_FLIGHT).map(load))));
+  for (let start = 0; start < inputs.length; start += MAX_IN_FLIGHT)
+    results.push(...(await Promise.all(inputs.slice(start, start + MAX_IN_FLIGHT).map(load))));
   return results;
 }
 

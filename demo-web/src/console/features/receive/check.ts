@@ -51,24 +51,46 @@ export interface Check {
 }
 
 /** Returns the lines whose finding has this effect. */
-export const withEffect = (lines: readonly CheckedLine[], effect: (typeof FINDINGS)[Finding]["effect"]): CheckedLine[] => lines.filter(({ finding }) => FINDINGS[finding].effect === effect);
+export const withEffect = (
+  lines: readonly CheckedLine[],
+  effect: (typeof FINDINGS)[Finding]["effect"],
+): CheckedLine[] => lines.filter(({ finding }) => FINDINGS[finding].effect === effect);
 
 /** Returns the order's name for a request, unless the node cannot compare goods with it. */
 export const orderReference = (order: Pick<Order, "id" | "number" | "comparison"> | null | undefined): string | null =>
   order && order.comparison !== "not-compared" ? (order.number ?? order.id) : null;
 
-async function checkDelivery({ lines, medicines }: Pick<Draft, "lines" | "medicines">, order: Order | undefined, hasGoodsIn: boolean): Promise<Check> {
+async function checkDelivery(
+  { lines, medicines }: Pick<Draft, "lines" | "medicines">,
+  order: Order | undefined,
+  hasGoodsIn: boolean,
+): Promise<Check> {
   const request = { order: orderReference(order), lines: toDeliveryLines(lines, medicines) };
-  const previews = hasGoodsIn && lines.length > 0 ? (await body(api.POST("/v1/goods-in/preview", { body: request }))).lines : [];
-  const mayBeShipped = (line: Line, index: number): boolean => !isCounted(line) && previews[index]?.action !== "record" && !previews[index]?.missing.length;
-  const [{ despatches, matches }, known] = await Promise.all([matchDespatches(lines.filter(mayBeShipped)), loadMedicines(previews.flatMap(({ product }) => product ?? []))]);
+  const previews =
+    hasGoodsIn && lines.length > 0 ? (await body(api.POST("/v1/goods-in/preview", { body: request }))).lines : [];
+  const mayBeShipped = (line: Line, index: number): boolean =>
+    !isCounted(line) && previews[index]?.action !== "record" && !previews[index]?.missing.length;
+  const [{ despatches, matches }, known] = await Promise.all([
+    matchDespatches(lines.filter(mayBeShipped)),
+    loadMedicines(previews.flatMap(({ product }) => product ?? [])),
+  ]);
   const cases = new Set(lines.map((line) => line.case));
   const checked = lines.map((line, index): CheckedLine => {
     const [preview, { advice, difference } = {}] = [previews[index], matches.get(line.id)];
-    const [previewed, differing] = [(preview?.problem ?? undefined) as Answered | undefined, relevant(difference, advice, hasGoodsIn)];
+    const [previewed, differing] = [
+      (preview?.problem ?? undefined) as Answered | undefined,
+      relevant(difference, advice, hasGoodsIn),
+    ];
     // A contract's refusal can be overridden, so it must not hide another problem.
     const problem = isObjection(previewed) ? (differing ?? previewed) : (previewed ?? differing);
-    const facts = { line, preview, advice, difference, problem, isNewMedicine: typeof preview?.product === "string" && !known.has(preview.product) };
+    const facts = {
+      line,
+      preview,
+      advice,
+      difference,
+      problem,
+      isNewMedicine: typeof preview?.product === "string" && !known.has(preview.product),
+    };
     const shippedUnder = despatches.find((despatch) => despatch.advice === advice)?.order;
     if (order && shippedUnder && shippedUnder.id !== order.id) return { ...facts, finding: "otherOrder" };
     return { ...facts, finding: !problem && cases.has(line.reading.sscc ?? "") ? "outsideCase" : classify(facts) };
@@ -77,7 +99,11 @@ async function checkDelivery({ lines, medicines }: Pick<Draft, "lines" | "medici
 }
 
 /** Returns a difference if it prevents receiving. Goods can be on their way without a despatch advice. */
-function relevant(difference: Difference | undefined, advice: string | undefined, hasPreview: boolean): Answered | undefined {
+function relevant(
+  difference: Difference | undefined,
+  advice: string | undefined,
+  hasPreview: boolean,
+): Answered | undefined {
   if (difference?.type?.startsWith("node.item.")) return undefined;
   return advice !== undefined || !hasPreview ? difference : undefined;
 }
@@ -86,7 +112,12 @@ function classify({ preview, problem, advice, difference, isNewMedicine }: Omit<
   const type = problem?.type ?? "";
   if (advice && difference?.type === "node.item.twice" && (!problem || type === "request.scan-case")) return "covered";
   // Without a pack size, the node would record each pack as a single dose.
-  if (isNewMedicine && !preview?.medicine?.pack_size && (!problem || isObjection(problem) || type.startsWith("request.order."))) return "incomplete";
+  if (
+    isNewMedicine &&
+    !preview?.medicine?.pack_size &&
+    (!problem || isObjection(problem) || type.startsWith("request.order."))
+  )
+    return "incomplete";
   if (isObjection(problem)) return "contract";
   if (problem && "is_confirmable" in problem) return "doubtful";
   if (problem) return PROBLEMS.find(([pattern]) => pattern.test(type))?.[1] ?? "refused";
@@ -129,7 +160,13 @@ export function useCheck({ lines, medicines, order: orderId }: Draft): LiveCheck
   const error = order.error ?? query.error;
   const isCurrent = query.isSuccess && !query.isPlaceholderData && !error;
   useSounds(lines, isCurrent ? query.data : undefined);
-  return { check: query.data, order: order.data, isCurrent, error, retry: () => void (order.isError ? order : query).refetch() };
+  return {
+    check: query.data,
+    order: order.data,
+    isCurrent,
+    error,
+    retry: () => void (order.isError ? order : query).refetch(),
+  };
 }
 
 function useDebounced(value: string): string {
@@ -145,9 +182,12 @@ function useSounds(lines: readonly Line[], check: Check | undefined): void {
   const heard = useRef(new Set(lines.map(({ code }) => code)));
   useEffect(() => {
     if (!check) return;
-    const tones: Tone[] = check.lines.filter(({ line }) => !heard.current.has(line.code)).map(({ finding }) => FINDINGS[finding].tone);
+    const tones: Tone[] = check.lines
+      .filter(({ line }) => !heard.current.has(line.code))
+      .map(({ finding }) => FINDINGS[finding].tone);
     heard.current = new Set(check.lines.map(({ line }) => line.code));
-    if (tones.length > 0) playSound(tones.includes("error") ? "refusal" : tones.includes("warning") ? "warning" : "success");
+    if (tones.length > 0)
+      playSound(tones.includes("error") ? "refusal" : tones.includes("warning") ? "warning" : "success");
   }, [check]);
 }
 

@@ -13,20 +13,41 @@ import { isCounted } from "./draft.js";
 import { MESSAGES } from "./messages.js";
 
 /** The comparison with each despatch advice. It is green only if all its packs are here and acceptable. */
-export function DespatchComparison({ check: { despatches, lines }, isCurrent }: { check: Check; isCurrent: boolean }): ReactNode {
+export function DespatchComparison({
+  check: { despatches, lines },
+  isCurrent,
+}: {
+  check: Check;
+  isCurrent: boolean;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const memberName = useMemberNames();
   return despatches.map(({ advice, sender, advised, arrived, missing, order }) => {
-    const hasProblem = lines.some((line) => (line.advice ?? advice) === advice && ["block", "reject"].includes(FINDINGS[line.finding].effect));
+    const hasProblem = lines.some(
+      (line) => (line.advice ?? advice) === advice && ["block", "reject"].includes(FINDINGS[line.finding].effect),
+    );
     const verdict = hasProblem ? "despatchDiffers" : missing.length > 0 ? "despatchIncomplete" : "despatchComplete";
     const isFine = isCurrent && !lines.some((line) => line.advice === advice && line.finding === "quarantine");
     const description = (
       <Flex vertical gap={4}>
-        <span>{[memberName(sender), order && orderNumber(order), t("scannedOf", { arrived, advised })].filter(Boolean).join(" · ")}</span>
+        <span>
+          {[memberName(sender), order && orderNumber(order), t("scannedOf", { arrived, advised })]
+            .filter(Boolean)
+            .join(" · ")}
+        </span>
         <ItemList title={t("missing", { count: missing.length })} items={missing} />
       </Flex>
     );
-    return <Alert key={advice} role="status" showIcon type={verdict !== "despatchComplete" ? "warning" : isFine ? "success" : "info"} title={t(verdict)} description={description} />;
+    return (
+      <Alert
+        key={advice}
+        role="status"
+        showIcon
+        type={verdict !== "despatchComplete" ? "warning" : isFine ? "success" : "info"}
+        title={t(verdict)}
+        description={description}
+      />
+    );
   });
 }
 
@@ -40,16 +61,32 @@ export function OrderComparison({ order, check }: { order: Order; check: Check |
   const difference = (line: Schema<"OrderLine">): ReactNode => {
     const left = (line.outstanding ?? 0) - scanned(line);
     if (left === 0) return <StatusTag tone="info">{t("complete")}</StatusTag>;
-    return <StatusTag tone={left < 0 ? "error" : "neutral"}>{t(left < 0 ? "tooMany" : "short", { count: Math.abs(left) })}</StatusTag>;
+    return (
+      <StatusTag tone={left < 0 ? "error" : "neutral"}>
+        {t(left < 0 ? "tooMany" : "short", { count: Math.abs(left) })}
+      </StatusTag>
+    );
   };
   return (
     <Card size="small" title={<h2>{t("orderNamed", { number: orderNumber(order) })}</h2>}>
       {order.status === "cancelled" && <Alert className="spaced" type="warning" showIcon title={t("orderCancelled")} />}
-      <DataTable rows={lines} rowKey={({ product }) => product} empty={t("orderUnread")} hasCard={false} hasFilter={false} pageSize={8} columns={[
-        { title: common("medicine"), render: lineName },
-        { title: t("scannedOfExpected"), align: "right", render: (line) => `${scanned(line)} / ${line.outstanding ?? 0}` },
-        { title: common("status"), render: difference },
-      ]} />
+      <DataTable
+        rows={lines}
+        rowKey={({ product }) => product}
+        empty={t("orderUnread")}
+        hasCard={false}
+        hasFilter={false}
+        pageSize={8}
+        columns={[
+          { title: common("medicine"), render: lineName },
+          {
+            title: t("scannedOfExpected"),
+            align: "right",
+            render: (line) => `${scanned(line)} / ${line.outstanding ?? 0}`,
+          },
+          { title: common("status"), render: difference },
+        ]}
+      />
     </Card>
   );
 }
@@ -58,9 +95,11 @@ export function OrderComparison({ order, check }: { order: Order; check: Check |
 function countPacks(check: Check | undefined): Map<string, number> {
   const counts = new Map<string, number>();
   const add = (product: string, packs: number): unknown => counts.set(product, (counts.get(product) ?? 0) + packs);
-  for (const [product, packs] of check?.despatches.flatMap((despatch) => Object.entries(despatch.packs)) ?? []) add(product, packs);
+  for (const [product, packs] of check?.despatches.flatMap((despatch) => Object.entries(despatch.packs)) ?? [])
+    add(product, packs);
   for (const { line, preview, advice, finding } of check?.lines ?? []) {
-    if (advice === undefined && finding !== "inStock") add(preview?.product ?? line.reading.products[0] ?? "", isCounted(line) ? (line.quantity ?? 0) : 1);
+    if (advice === undefined && finding !== "inStock")
+      add(preview?.product ?? line.reading.products[0] ?? "", isCounted(line) ? (line.quantity ?? 0) : 1);
   }
   return counts;
 }

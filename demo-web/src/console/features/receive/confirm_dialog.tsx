@@ -32,14 +32,27 @@ interface ConfirmDialogProps {
 }
 
 /** Says what will and will not be received, and asks for the delivery's papers. */
-export function ConfirmDialog({ check: { lines, despatches }, order, differsFromOrder, onConfirm, onClose }: ConfirmDialogProps): ReactNode {
+export function ConfirmDialog({
+  check: { lines, despatches },
+  order,
+  differsFromOrder,
+  onConfirm,
+  onClose,
+}: ConfirmDialogProps): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const [[draft, update], [form], memberName, supplierName] = [useDraft(), Form.useForm<Values>(), useMemberNames(), useSupplierNames()];
+  const [[draft, update], [form], memberName, supplierName] = [
+    useDraft(),
+    Form.useForm<Values>(),
+    useMemberNames(),
+    useSupplierNames(),
+  ];
   const overrides = Form.useWatch("overrides", form) === true;
   const isCompared = Form.useWatch("isCompared", form) === true;
   const isOverriding = Form.useWatch("isOverriding", form) === true;
-  const isExcepted = ({ finding }: CheckedLine): boolean => (overrides && finding === "surplus") || (isCompared && finding === "doubtful");
-  const isOverridden = (line: CheckedLine): boolean => isExcepted(line) || (isOverriding && line.finding === "contract");
+  const isExcepted = ({ finding }: CheckedLine): boolean =>
+    (overrides && finding === "surplus") || (isCompared && finding === "doubtful");
+  const isOverridden = (line: CheckedLine): boolean =>
+    isExcepted(line) || (isOverriding && line.finding === "contract");
   const objected = lines.filter(({ finding }) => finding === "contract");
   const objections = objectionsIn(objected.map(({ problem }) => problem));
   const quarantined = lines.filter(({ finding }) => finding === "quarantine").length;
@@ -54,31 +67,85 @@ export function ConfirmDialog({ check: { lines, despatches }, order, differsFrom
     const override = toOverride(values, objections);
     const seen = override && lines.some(isExcepted) ? { ...override, objections: [] } : override;
     update((current) => ({ ...current, supplier, deliveryNote }));
-    const papers = { supplier: supplier.trim() || null, delivery_note: deliveryNote.trim() || null, order: orderReference(order ?? only?.order), override_reason: reason?.trim() ?? null, confirmed: isCompared };
+    const papers = {
+      supplier: supplier.trim() || null,
+      delivery_note: deliveryNote.trim() || null,
+      order: orderReference(order ?? only?.order),
+      override_reason: reason?.trim() ?? null,
+      confirmed: isCompared,
+    };
     return Promise.resolve(onConfirm({ key: randomKey(), papers, accepted, rejected, despatches, override: seen }));
   };
   const close = (): void => {
-    const typed = (["supplier", "deliveryNote"] as const).filter((name) => form.isFieldTouched(name)).map((name) => [name, String(form.getFieldValue(name) ?? "")] as const);
+    const typed = (["supplier", "deliveryNote"] as const)
+      .filter((name) => form.isFieldTouched(name))
+      .map((name) => [name, String(form.getFieldValue(name) ?? "")] as const);
     if (typed.length > 0) update((current) => ({ ...current, ...Object.fromEntries(typed) }));
     onClose();
   };
-  const initialValues = { supplier: order ? supplierName(order) : only ? memberName(only.sender) : draft.supplier, deliveryNote: draft.deliveryNote };
+  const initialValues = {
+    supplier: order ? supplierName(order) : only ? memberName(only.sender) : draft.supplier,
+    deliveryNote: draft.deliveryNote,
+  };
   return (
-    <FormDialog<Values> form={form} title={t("confirmTitle")} submitLabel={t(accepted.length > 0 ? "confirm" : "confirmNothing")} initialValues={initialValues} onSubmit={confirm} onClose={close}>
-      <p><strong>{describeAmount(accepted, t)}</strong></p>
-      {rejected.length > 0 && <Alert className="spaced" type="warning" showIcon title={t("willSetAside", { count: rejected.length })} />}
-      {quarantined > 0 && <Alert className="spaced" type="warning" showIcon title={t("willQuarantine", { count: quarantined })} />}
+    <FormDialog<Values>
+      form={form}
+      title={t("confirmTitle")}
+      submitLabel={t(accepted.length > 0 ? "confirm" : "confirmNothing")}
+      initialValues={initialValues}
+      onSubmit={confirm}
+      onClose={close}
+    >
+      <p>
+        <strong>{describeAmount(accepted, t)}</strong>
+      </p>
+      {rejected.length > 0 && (
+        <Alert className="spaced" type="warning" showIcon title={t("willSetAside", { count: rejected.length })} />
+      )}
+      {quarantined > 0 && (
+        <Alert className="spaced" type="warning" showIcon title={t("willQuarantine", { count: quarantined })} />
+      )}
       {missing > 0 && <Alert className="spaced" type="warning" showIcon title={t("willMiss", { count: missing })} />}
-      {objections.length > 0 && <OverrideFields objections={objections} label={t("overrideLines", { count: objected.length })} hint={t("overrideHint")} />}
+      {objections.length > 0 && (
+        <OverrideFields
+          objections={objections}
+          label={t("overrideLines", { count: objected.length })}
+          hint={t("overrideHint")}
+        />
+      )}
       {hasPapers && (
         <>
-          <Form.Item name="supplier" label={common("supplier")} rules={[{ required: true, whitespace: true, message: t("supplierRequired") }]}><Input maxLength={100} /></Form.Item>
-          <Form.Item name="deliveryNote" label={t("deliveryNote")} extra={t("deliveryNoteHint")}><Input maxLength={40} autoComplete="off" /></Form.Item>
+          <Form.Item
+            name="supplier"
+            label={common("supplier")}
+            rules={[{ required: true, whitespace: true, message: t("supplierRequired") }]}
+          >
+            <Input maxLength={100} />
+          </Form.Item>
+          <Form.Item name="deliveryNote" label={t("deliveryNote")} extra={t("deliveryNoteHint")}>
+            <Input maxLength={40} autoComplete="off" />
+          </Form.Item>
         </>
       )}
-      {(differsFromOrder || lines.some(({ finding }) => finding === "surplus")) && <Form.Item name="overrides" valuePropName="checked"><Checkbox>{t("override")}</Checkbox></Form.Item>}
-      {lines.some(({ finding }) => finding === "doubtful") && <Form.Item name="isCompared" valuePropName="checked"><Checkbox>{t("compared")}</Checkbox></Form.Item>}
-      {overrides && <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true, message: t("reasonRequired") }]}><Input maxLength={200} /></Form.Item>}
+      {(differsFromOrder || lines.some(({ finding }) => finding === "surplus")) && (
+        <Form.Item name="overrides" valuePropName="checked">
+          <Checkbox>{t("override")}</Checkbox>
+        </Form.Item>
+      )}
+      {lines.some(({ finding }) => finding === "doubtful") && (
+        <Form.Item name="isCompared" valuePropName="checked">
+          <Checkbox>{t("compared")}</Checkbox>
+        </Form.Item>
+      )}
+      {overrides && (
+        <Form.Item
+          name="reason"
+          label={common("reason")}
+          rules={[{ required: true, whitespace: true, message: t("reasonRequired") }]}
+        >
+          <Input maxLength={200} />
+        </Form.Item>
+      )}
     </FormDialog>
   );
 }
@@ -86,6 +153,8 @@ export function ConfirmDialog({ check: { lines, despatches }, order, differsFrom
 function describeAmount(accepted: CheckedLine[], t: Translate<keyof typeof MESSAGES>): string {
   const cases = accepted.filter(({ line }) => line.reading.sscc !== null).length;
   const packs = accepted.reduce((sum, { line }) => sum + (line.quantity ?? 1), 0) - cases;
-  const parts = [cases > 0 && t("caseCount", { count: cases }), packs > 0 && t("packCount", { count: packs })].filter(Boolean);
+  const parts = [cases > 0 && t("caseCount", { count: cases }), packs > 0 && t("packCount", { count: packs })].filter(
+    Boolean,
+  );
   return parts.length > 0 ? t("willReceive", { amount: parts.join(" + ") }) : t("willReceiveNothing");
 }

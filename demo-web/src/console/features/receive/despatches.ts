@@ -7,9 +7,14 @@ import type { ReportedItem } from "../orders/documents.js";
 import type { Line } from "./draft.js";
 
 /** A scan that differs from the despatch. `item` is its position in the request. */
-export type Difference = Answered & ReportedItem & { item: number; lot_printed?: string | null; expiry_printed?: string | null };
+export type Difference = Answered &
+  ReportedItem & { item: number; lot_printed?: string | null; expiry_printed?: string | null };
 
-type Comparison = Pick<Schema<"CheckedDelivery">, "advised" | "arrived" | "order"> & { missing: ReportedItem[]; over: Difference[]; misaligned: Difference[] };
+type Comparison = Pick<Schema<"CheckedDelivery">, "advised" | "arrived" | "order"> & {
+  missing: ReportedItem[];
+  over: Difference[];
+  misaligned: Difference[];
+};
 
 /** A despatch of which at least one pack was scanned. */
 export interface Despatch extends Pick<Comparison, "advised" | "arrived" | "order" | "missing"> {
@@ -26,11 +31,15 @@ export interface Match {
 }
 
 async function compare(advice: string, lines: readonly Line[]): Promise<Comparison> {
-  return (await body(api.POST("/v1/deliveries/check", { params: { query: { advice } }, body: lines.map(({ code }) => code) }))) as Comparison;
+  return (await body(
+    api.POST("/v1/deliveries/check", { params: { query: { advice } }, body: lines.map(({ code }) => code) }),
+  )) as Comparison;
 }
 
 /** Finds the despatches to which the lines belong. The matches are keyed by line ID. */
-export async function matchDespatches(lines: readonly Line[]): Promise<{ despatches: Despatch[]; matches: Map<number, Match> }> {
+export async function matchDespatches(
+  lines: readonly Line[],
+): Promise<{ despatches: Despatch[]; matches: Map<number, Match> }> {
   const [despatches, matches] = [[] as Despatch[], new Map<number, Match>()];
   // With cases first, the node reports a pack inside a scanned case as a repeat.
   let left = lines.toSorted((a, b) => Number(a.reading.sscc === null) - Number(b.reading.sscc === null));
@@ -42,7 +51,16 @@ export async function matchDespatches(lines: readonly Line[]): Promise<{ despatc
       const isSent = !difference?.type || /^(agreement\.|request\.order\.|node\.item\.twice)/.test(difference.type);
       matches.set(id, { advice: isSent && arrived > 0 ? advice : undefined, difference });
     }
-    if (arrived > 0) despatches.push({ advice, sender, advised, arrived, order, missing, packs: countArrived((await compare(advice, [])).missing, missing) });
+    if (arrived > 0)
+      despatches.push({
+        advice,
+        sender,
+        advised,
+        arrived,
+        order,
+        missing,
+        packs: countArrived((await compare(advice, [])).missing, missing),
+      });
     left = left.filter(({ id }) => matches.get(id)?.advice === undefined);
     if (left.length === 0) break;
   }
@@ -63,12 +81,23 @@ export interface Incoming extends Pick<Despatch, "advice" | "sender" | "advised"
 }
 
 async function loadIncoming(): Promise<Incoming[]> {
-  const found = await Promise.all((await loadSteps({ awaited: "true" })).map(async ({ trade: advice, member: sender, day }) => {
-    const { advised, order = null, missing } = await compare(advice, []);
-    // An advice stays awaited after its shipment is cancelled, or if a program receives the goods and records no delivery step.
-    if (advised === 0 || (order && !hasGoodsInTransit(await loadOrder(order.id)))) return [];
-    return [{ advice, sender, day, advised, order, products: [...new Set(missing.flatMap(({ product }) => product ?? []))] }];
-  }));
+  const found = await Promise.all(
+    (await loadSteps({ awaited: "true" })).map(async ({ trade: advice, member: sender, day }) => {
+      const { advised, order = null, missing } = await compare(advice, []);
+      // An advice stays awaited after its shipment is cancelled, or if a program receives the goods and records no delivery step.
+      if (advised === 0 || (order && !hasGoodsInTransit(await loadOrder(order.id)))) return [];
+      return [
+        {
+          advice,
+          sender,
+          day,
+          advised,
+          order,
+          products: [...new Set(missing.flatMap(({ product }) => product ?? []))],
+        },
+      ];
+    }),
+  );
   return found.flat();
 }
 

@@ -25,37 +25,122 @@ const MEDICINE_FIELDS = ["name_zh", "name_en", "strength", "pack_size", "form", 
 
 /** Returns true if the user can enter anything for the line. */
 export function hasDetails({ line, preview, isNewMedicine }: CheckedLine): boolean {
-  return preview !== undefined && (isNewMedicine || isCounted(line) || preview.missing.length > 0 || (line.lot ?? line.expiry ?? line.units) !== undefined);
+  return (
+    preview !== undefined &&
+    (isNewMedicine ||
+      isCounted(line) ||
+      preview.missing.length > 0 ||
+      (line.lot ?? line.expiry ?? line.units) !== undefined)
+  );
 }
 
 /** Asks for what a code does not say. `lines` are all lines of the delivery. */
-export function DetailsDialog({ checked, lines, onClose }: { checked: CheckedLine; lines: CheckedLine[]; onClose: () => void }): ReactNode {
+export function DetailsDialog({
+  checked,
+  lines,
+  onClose,
+}: {
+  checked: CheckedLine;
+  lines: CheckedLine[];
+  onClose: () => void;
+}): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const [language, [, update]] = [useLanguage(), useDraft()];
   const { line, preview, isNewMedicine } = checked;
-  const [product = "", asksLot, asksExpiry] = [line.reading.products[0], line.reading.lot === null, line.reading.expiry_day === null];
+  const [product = "", asksLot, asksExpiry] = [
+    line.reading.products[0],
+    line.reading.lot === null,
+    line.reading.expiry_day === null,
+  ];
   // A trace code has no batch. Packs that are scanned later may be of another batch, so they never inherit one.
-  const isSibling = (other: CheckedLine): boolean => other.line.reading.products[0] === product && !isCounted(other.line) && other.line.reading.lot === line.reading.lot
-    && other.line.reading.expiry_day === line.reading.expiry_day && other.line.lot === line.lot && other.line.expiry === line.expiry && hasDetails(other);
+  const isSibling = (other: CheckedLine): boolean =>
+    other.line.reading.products[0] === product &&
+    !isCounted(other.line) &&
+    other.line.reading.lot === line.reading.lot &&
+    other.line.reading.expiry_day === line.reading.expiry_day &&
+    other.line.lot === line.lot &&
+    other.line.expiry === line.expiry &&
+    hasDetails(other);
   // A new medicine's pack size normally gives the units.
-  const asksUnits = line.units !== undefined || (preview?.missing.includes("units_per_pack") === true && (!isNewMedicine || Boolean(preview.medicine?.pack_size)));
-  const siblings = isCounted(line) || !(asksLot || asksExpiry || asksUnits) ? [] : lines.filter(isSibling).map((other) => other.line);
-  const save = (values: Values): Promise<void> => Promise.resolve(update((draft) => withDetails(draft, values.appliesToAll ? siblings : [line], values)));
-  const initialValues = { medicine: preview?.medicine ?? {}, lot: line.lot ?? "", expiry: line.expiry ?? preview?.expiry ?? "", quantity: line.quantity, units: line.units, appliesToAll: true };
-  const checkExpiry = (_: unknown, text = ""): Promise<void> => (parseExpiry(text) ? Promise.resolve() : Promise.reject(new Error(t("expiryFormat"))));
+  const asksUnits =
+    line.units !== undefined ||
+    (preview?.missing.includes("units_per_pack") === true && (!isNewMedicine || Boolean(preview.medicine?.pack_size)));
+  const siblings =
+    isCounted(line) || !(asksLot || asksExpiry || asksUnits) ? [] : lines.filter(isSibling).map((other) => other.line);
+  const save = (values: Values): Promise<void> =>
+    Promise.resolve(update((draft) => withDetails(draft, values.appliesToAll ? siblings : [line], values)));
+  const initialValues = {
+    medicine: preview?.medicine ?? {},
+    lot: line.lot ?? "",
+    expiry: line.expiry ?? preview?.expiry ?? "",
+    quantity: line.quantity,
+    units: line.units,
+    appliesToAll: true,
+  };
+  const checkExpiry = (_: unknown, text = ""): Promise<void> =>
+    parseExpiry(text) ? Promise.resolve() : Promise.reject(new Error(t("expiryFormat")));
   return (
-    <FormDialog<Values> title={t("detailsTitle")} width={640} initialValues={initialValues} onSubmit={save} onClose={onClose}>
-      <p>{preview?.medicine && <strong>{medicineName({ product, info: preview.medicine }, language)} </strong>}<Code>{productCode(product)}</Code></p>
+    <FormDialog<Values>
+      title={t("detailsTitle")}
+      width={640}
+      initialValues={initialValues}
+      onSubmit={save}
+      onClose={onClose}
+    >
+      <p>
+        {preview?.medicine && <strong>{medicineName({ product, info: preview.medicine }, language)} </strong>}
+        <Code>{productCode(product)}</Code>
+      </p>
       {isNewMedicine && <MedicineFields info={preview?.medicine} />}
       <Row gutter={16}>
-        {asksLot && <Col xs={24} sm={12}><Form.Item name="lot" label={common("batch")} rules={[{ required: true, whitespace: true, message: t("lotRequired") }]}><Input maxLength={20} autoComplete="off" /></Form.Item></Col>}
-        {asksExpiry && <Col xs={24} sm={12}><Form.Item name="expiry" label={common("expiry")} required extra={t("expiryHint")} rules={[{ validator: checkExpiry }]}><Input placeholder="2030-06-30" autoComplete="off" /></Form.Item></Col>}
-        {asksUnits && <Col xs={24} sm={12}><Form.Item name="units" label={t("unitsPerPack")} rules={[{ required: true, type: "integer", min: 1 }]}><InputNumber /></Form.Item></Col>}
+        {asksLot && (
+          <Col xs={24} sm={12}>
+            <Form.Item
+              name="lot"
+              label={common("batch")}
+              rules={[{ required: true, whitespace: true, message: t("lotRequired") }]}
+            >
+              <Input maxLength={20} autoComplete="off" />
+            </Form.Item>
+          </Col>
+        )}
+        {asksExpiry && (
+          <Col xs={24} sm={12}>
+            <Form.Item
+              name="expiry"
+              label={common("expiry")}
+              required
+              extra={t("expiryHint")}
+              rules={[{ validator: checkExpiry }]}
+            >
+              <Input placeholder="2030-06-30" autoComplete="off" />
+            </Form.Item>
+          </Col>
+        )}
+        {asksUnits && (
+          <Col xs={24} sm={12}>
+            <Form.Item name="units" label={t("unitsPerPack")} rules={[{ required: true, type: "integer", min: 1 }]}>
+              <InputNumber />
+            </Form.Item>
+          </Col>
+        )}
         {isCounted(line) && (
-          <Col xs={24} sm={12}><Form.Item name="quantity" label={t("packs")} rules={[{ required: true, type: "integer", min: 1, max: MAX_PACKS, message: t("wholePacks") }]}><InputNumber style={{ width: "100%" }} /></Form.Item></Col>
+          <Col xs={24} sm={12}>
+            <Form.Item
+              name="quantity"
+              label={t("packs")}
+              rules={[{ required: true, type: "integer", min: 1, max: MAX_PACKS, message: t("wholePacks") }]}
+            >
+              <InputNumber style={{ width: "100%" }} />
+            </Form.Item>
+          </Col>
         )}
       </Row>
-      {siblings.length > 1 && <Form.Item name="appliesToAll" valuePropName="checked"><Checkbox>{t("appliesToAll", { count: siblings.length })}</Checkbox></Form.Item>}
+      {siblings.length > 1 && (
+        <Form.Item name="appliesToAll" valuePropName="checked">
+          <Checkbox>{t("appliesToAll", { count: siblings.length })}</Checkbox>
+        </Form.Item>
+      )}
     </FormDialog>
   );
 }
@@ -63,7 +148,8 @@ export function DetailsDialog({ checked, lines, onClose }: { checked: CheckedLin
 function MedicineFields({ info }: { info: Schema<"MedicineInfo"> | null | undefined }): ReactNode {
   const t = useMessages(MESSAGES);
   const [form, language] = [Form.useFormInstance<Values>(), useLanguage()];
-  const [ownName, otherName] = language === "en" ? (["name_en", "name_zh"] as const) : (["name_zh", "name_en"] as const);
+  const [ownName, otherName] =
+    language === "en" ? (["name_en", "name_zh"] as const) : (["name_zh", "name_en"] as const);
   const hasOtherName = Boolean(Form.useWatch(["medicine", otherName], form)?.trim());
   const isRequired = (name: string): boolean => name === "pack_size" || (name === ownName && !hasOtherName);
   return (
@@ -72,8 +158,22 @@ function MedicineFields({ info }: { info: Schema<"MedicineInfo"> | null | undefi
       <Row gutter={16}>
         {MEDICINE_FIELDS.map((name) => (
           <Col key={name} xs={24} sm={12}>
-            <Form.Item name={["medicine", name]} label={t(`field.${name}`)} extra={name === "pack_size" && t("packSizeHint")}
-              rules={isRequired(name) ? [{ required: true, whitespace: true, message: t(name === "pack_size" ? "packSizeRequired" : "nameRequired") }] : []}>
+            <Form.Item
+              name={["medicine", name]}
+              label={t(`field.${name}`)}
+              extra={name === "pack_size" && t("packSizeHint")}
+              rules={
+                isRequired(name)
+                  ? [
+                      {
+                        required: true,
+                        whitespace: true,
+                        message: t(name === "pack_size" ? "packSizeRequired" : "nameRequired"),
+                      },
+                    ]
+                  : []
+              }
+            >
               <Input maxLength={66} autoComplete="off" />
             </Form.Item>
           </Col>
@@ -85,15 +185,22 @@ function MedicineFields({ info }: { info: Schema<"MedicineInfo"> | null | undefi
 
 function withDetails(draft: Draft, targets: Line[], { medicine, lot, expiry, quantity, units }: Values): Draft {
   const ids = new Set(targets.map(({ id }) => id));
-  const lines = draft.lines.map((line) => (ids.has(line.id) ? { ...line, lot: lot?.trim(), expiry: expiry && parseExpiry(expiry), quantity, units } : line));
+  const lines = draft.lines.map((line) =>
+    ids.has(line.id) ? { ...line, lot: lot?.trim(), expiry: expiry && parseExpiry(expiry), quantity, units } : line,
+  );
   const details = medicine && Object.fromEntries(MEDICINE_FIELDS.map((name) => [name, medicine[name]?.trim() ?? ""]));
-  return { ...draft, lines, medicines: { ...draft.medicines, ...(details && { [targets[0]?.reading.products[0] ?? ""]: details }) } };
+  return {
+    ...draft,
+    lines,
+    medicines: { ...draft.medicines, ...(details && { [targets[0]?.reading.products[0] ?? ""]: details }) },
+  };
 }
 
 /** Parses a date as packs print it, year first. A month alone means its last day. */
 function parseExpiry(input: string): string | undefined {
   const text = input.normalize("NFKC").trim();
-  const [, year, month, day] = /^(\d{4})(\d{2})(\d{2})?$/.exec(text) ?? /^(\d{4})\D(\d{1,2})(?:\D(\d{1,2}))?\D?$/.exec(text) ?? [];
+  const [, year, month, day] =
+    /^(\d{4})(\d{2})(\d{2})?$/.exec(text) ?? /^(\d{4})\D(\d{1,2})(?:\D(\d{1,2}))?\D?$/.exec(text) ?? [];
   if (!year || !month) return undefined;
   const date = dayjs(new Date(Number(year), Number(month) - 1, Number(day ?? 1)));
   return date.month() + 1 === Number(month) ? (day ? date : date.endOf("month")).format("YYYY-MM-DD") : undefined;

@@ -25,11 +25,23 @@ import { MESSAGES } from "./messages.js";
 /** Chooses the delivery's order among the open ones, which load when the list is first opened. */
 export function OrderSelect({ order }: { order: Order | undefined }): ReactNode {
   const t = useMessages(MESSAGES);
-  const [[draft, update], { member }, language, supplierName] = [useDraft(), useUser(), useLanguage(), useSupplierNames()];
+  const [[draft, update], { member }, language, supplierName] = [
+    useDraft(),
+    useUser(),
+    useLanguage(),
+    useSupplierNames(),
+  ];
   const [isWanted, setWanted] = useState(false);
   const { data, error, isFetching, hasNextPage, fetchNextPage } = useInfiniteQuery({
     queryKey: ["open-purchases"],
-    queryFn: ({ pageParam }) => body(api.GET("/v1/purchase-orders", { params: { query: { buyer: String(member), status: OPEN, most: "200", ...(pageParam && { before: pageParam }) } } })),
+    queryFn: ({ pageParam }) =>
+      body(
+        api.GET("/v1/purchase-orders", {
+          params: {
+            query: { buyer: String(member), status: OPEN, most: "200", ...(pageParam && { before: pageParam }) },
+          },
+        }),
+      ),
     initialPageParam: "",
     getNextPageParam: ({ next }) => next,
     enabled: isWanted,
@@ -39,10 +51,27 @@ export function OrderSelect({ order }: { order: Order | undefined }): ReactNode 
   }, [isWanted, hasNextPage, isFetching, error, fetchNextPage]);
   const label = (listed: Order): string => `${orderNumber(listed)} · ${supplierName(listed)} · ${listed.day}`;
   return (
-    <Select<string | undefined> aria-label={t("order")} prefix={draft.order && <span className="secondary">{t("order")}</span>} style={{ width: "100%", maxWidth: 560 }} placeholder={t("chooseOrder")} allowClear showSearch={{ optionFilterProp: "label" }}
-      value={draft.order} onChange={(id) => update((current) => ({ ...current, order: id }))} onOpenChange={() => setWanted(true)} loading={isFetching} labelRender={() => (order ? label(order) : "…")}
-      options={error ? [] : (data?.pages.flatMap(({ orders }) => orders).map((listed) => ({ value: listed.id, label: label(listed) })) ?? [])}
-      notFoundContent={error ? describeError(error, language).title : isFetching ? "…" : t("noOpenOrders")} />
+    <Select<string | undefined>
+      aria-label={t("order")}
+      prefix={draft.order && <span className="secondary">{t("order")}</span>}
+      style={{ width: "100%", maxWidth: 560 }}
+      placeholder={t("chooseOrder")}
+      allowClear
+      showSearch={{ optionFilterProp: "label" }}
+      value={draft.order}
+      onChange={(id) => update((current) => ({ ...current, order: id }))}
+      onOpenChange={() => setWanted(true)}
+      loading={isFetching}
+      labelRender={() => (order ? label(order) : "…")}
+      options={
+        error
+          ? []
+          : (data?.pages
+              .flatMap(({ orders }) => orders)
+              .map((listed) => ({ value: listed.id, label: label(listed) })) ?? [])
+      }
+      notFoundContent={error ? describeError(error, language).title : isFetching ? "…" : t("noOpenOrders")}
+    />
   );
 }
 
@@ -56,14 +85,37 @@ export function IncomingList(): ReactNode {
     <Card size="small" title={<h2>{t("incoming")}</h2>}>
       <Loaded query={query}>
         {(rows) => (
-          <DataTable rows={rows} rowKey={({ advice }) => advice} empty={t("noIncoming")} hasCard={false} hasFilter={rows.length > 10} pageSize={10} columns={[
-            { title: common("supplier"), value: ({ sender }) => memberName(sender) },
-            { title: common("medicine"), value: ({ products }) => products.map(nameOf).join(", ") },
-            { title: t("packs"), align: "right", value: ({ advised }) => advised },
-            isWide && { title: t("despatched"), width: 120, value: ({ day }) => day },
-            isWide && { title: t("order"), value: ({ order }) => order?.number, render: ({ advice, order }) => <Link to={paths.order(order?.id ?? advice)}>{order ? orderNumber(order) : t("noOrder")}</Link> },
-            isWide && { title: common("actions"), render: ({ order }) => order && order.id !== draft.order && <Button size="small" onClick={() => update((current) => ({ ...current, order: order.id }))}>{t("useOrder")}</Button> },
-          ]} />
+          <DataTable
+            rows={rows}
+            rowKey={({ advice }) => advice}
+            empty={t("noIncoming")}
+            hasCard={false}
+            hasFilter={rows.length > 10}
+            pageSize={10}
+            columns={[
+              { title: common("supplier"), value: ({ sender }) => memberName(sender) },
+              { title: common("medicine"), value: ({ products }) => products.map(nameOf).join(", ") },
+              { title: t("packs"), align: "right", value: ({ advised }) => advised },
+              isWide && { title: t("despatched"), width: 120, value: ({ day }) => day },
+              isWide && {
+                title: t("order"),
+                value: ({ order }) => order?.number,
+                render: ({ advice, order }) => (
+                  <Link to={paths.order(order?.id ?? advice)}>{order ? orderNumber(order) : t("noOrder")}</Link>
+                ),
+              },
+              isWide && {
+                title: common("actions"),
+                render: ({ order }) =>
+                  order &&
+                  order.id !== draft.order && (
+                    <Button size="small" onClick={() => update((current) => ({ ...current, order: order.id }))}>
+                      {t("useOrder")}
+                    </Button>
+                  ),
+              },
+            ]}
+          />
         )}
       </Loaded>
     </Card>
@@ -75,7 +127,14 @@ export function IncomingFigure(): ReactNode {
   const t = useMessages(MESSAGES);
   return (
     <Loaded query={useQuery(INCOMING)}>
-      {(rows) => <Figure label={t("incoming")} value={rows.length} detail={t("packCount", { count: rows.reduce((sum, { advised }) => sum + advised, 0) })} to="/receive" />}
+      {(rows) => (
+        <Figure
+          label={t("incoming")}
+          value={rows.length}
+          detail={t("packCount", { count: rows.reduce((sum, { advised }) => sum + advised, 0) })}
+          to="/receive"
+        />
+      )}
     </Loaded>
   );
 }

@@ -15,8 +15,14 @@ export const feature: Feature = {
   menu: [
     { path: "/receive", label: MESSAGES.receiving, icon: <InboxOutlined />, order: 20 },
     {
-      path: "/receive/history", label: MESSAGES.receipts, icon: <InboxOutlined />, order: 20,
-      requires: (user) => !user.may(requires) && user.member_roles.includes("hospital") && user.roles.some((role) => role === "qa" || role === "auditor"),
+      path: "/receive/history",
+      label: MESSAGES.receipts,
+      icon: <InboxOutlined />,
+      order: 20,
+      requires: (user) =>
+        !user.may(requires) &&
+        user.member_roles.includes("hospital") &&
+        user.roles.some((role) => role === "qa" || role === "auditor"),
     },
   ],
   todos: [{ name: "deliveries", requires, load: loadIncomingTodos }],

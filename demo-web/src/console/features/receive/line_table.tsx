@@ -15,17 +15,32 @@ import { MESSAGES } from "./messages.js";
 export type Row = Pick<CheckedLine, "line"> & Partial<CheckedLine>;
 
 /** The lines of a delivery with their findings. A phone shows each line in one cell. */
-export function LineTable({ rows, toolbar, actions }: { rows: Row[]; toolbar?: ReactNode; actions?: (row: Row) => ReactNode }): ReactNode {
+export function LineTable({
+  rows,
+  toolbar,
+  actions,
+}: {
+  rows: Row[];
+  toolbar?: ReactNode;
+  actions?: (row: Row) => ReactNode;
+}): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const [language, { md: isWide }] = [useLanguage(), Grid.useBreakpoint()];
   const nameOf = useMedicineNames(rows.flatMap(({ line }) => line.reading.products.slice(0, 1)));
   const name = ({ line: { reading }, preview }: Row): string => {
     if (reading.sscc !== null) return t("case");
-    return preview?.medicine ? medicineName({ product: "", info: preview.medicine }, language) : nameOf(reading.products[0] ?? "");
+    return preview?.medicine
+      ? medicineName({ product: "", info: preview.medicine }, language)
+      : nameOf(reading.products[0] ?? "");
   };
   const lot = ({ line, preview }: Row): string => line.reading.lot ?? line.lot ?? preview?.lot ?? "";
   const expiry = ({ line, preview }: Row): string => preview?.expiry ?? line.expiry ?? dayText(line.reading.expiry_day);
-  const serial = ({ line }: Row): string => (isCounted(line) ? (line.quantity ? t("packCount", { count: line.quantity }) : t("noSerial")) : (line.reading.serial ?? line.reading.sscc ?? ""));
+  const serial = ({ line }: Row): string =>
+    isCounted(line)
+      ? line.quantity
+        ? t("packCount", { count: line.quantity })
+        : t("noSerial")
+      : (line.reading.serial ?? line.reading.sscc ?? "");
   const showSerial = (row: Row): ReactNode => (
     <>
       {isCounted(row.line) ? serial(row) : <Code>{serial(row)}</Code>}
@@ -37,7 +52,12 @@ export function LineTable({ rows, toolbar, actions }: { rows: Row[]; toolbar?: R
     { title: common("batch"), value: lot, render: (row) => <Code>{lot(row)}</Code> },
     { title: common("expiry"), width: 128, value: expiry },
     { title: t("serialOrQuantity"), value: serial, render: showSerial },
-    { title: t("check"), width: 260, value: ({ finding }) => finding && t(`finding.${finding}`), render: (row) => <FindingCell row={row} /> },
+    {
+      title: t("check"),
+      width: 260,
+      value: ({ finding }) => finding && t(`finding.${finding}`),
+      render: (row) => <FindingCell row={row} />,
+    },
     actions !== undefined && { title: common("actions"), render: actions },
   ];
   const narrow: Column<Row> = {
@@ -46,33 +66,64 @@ export function LineTable({ rows, toolbar, actions }: { rows: Row[]; toolbar?: R
     render: (row) => (
       <Flex vertical gap={4}>
         <strong>{name(row)}</strong>
-        <div className="secondary">{[printable(lot(row)), expiry(row)].filter(Boolean).map((text) => `${text} · `)}{showSerial(row)}</div>
-        <Flex justify="space-between" gap={4} wrap><FindingCell row={row} />{actions?.(row)}</Flex>
+        <div className="secondary">
+          {[printable(lot(row)), expiry(row)].filter(Boolean).map((text) => `${text} · `)}
+          {showSerial(row)}
+        </div>
+        <Flex justify="space-between" gap={4} wrap>
+          <FindingCell row={row} />
+          {actions?.(row)}
+        </Flex>
       </Flex>
     ),
   };
-  return <DataTable rows={rows} rowKey={({ line }) => line.id} empty={t("nothingScanned")} toolbar={toolbar} hasCard={false} hasFilter={rows.length > PAGE_SIZE} pageSize={PAGE_SIZE} columns={isWide ? wide : [narrow]} tableProps={{ showHeader: isWide === true }} />;
+  return (
+    <DataTable
+      rows={rows}
+      rowKey={({ line }) => line.id}
+      empty={t("nothingScanned")}
+      toolbar={toolbar}
+      hasCard={false}
+      hasFilter={rows.length > PAGE_SIZE}
+      pageSize={PAGE_SIZE}
+      columns={isWide ? wide : [narrow]}
+      tableProps={{ showHeader: isWide === true }}
+    />
+  );
 }
 
 function FindingCell({ row: { finding, problem, difference, preview } }: { row: Row }): ReactNode {
   const t = useMessages(MESSAGES);
   if (!finding) return <span className="secondary">{t("notChecked")}</span>;
   const { tone, effect } = FINDINGS[finding];
-  const hint = finding === "needsCase" || finding === "emptyCase" || finding === "otherOrder" || finding === "unannounced" ? t(`hint.${finding}`) : undefined;
+  const hint =
+    finding === "needsCase" || finding === "emptyCase" || finding === "otherOrder" || finding === "unannounced"
+      ? t(`hint.${finding}`)
+      : undefined;
   // The comparison with a despatch gives the printed and the registered values beside its text, not in it.
-  const printed = difference && problem === difference ? [difference.lot_printed, difference.expiry_printed].filter(Boolean).join(" · ") : undefined;
-  const detail = printed || (finding === "suspect" ? t("hint.suspect") : problem?.detail?.includes("{") ? "" : problem?.detail);
+  const printed =
+    difference && problem === difference
+      ? [difference.lot_printed, difference.expiry_printed].filter(Boolean).join(" · ")
+      : undefined;
+  const detail =
+    printed || (finding === "suspect" ? t("hint.suspect") : problem?.detail?.includes("{") ? "" : problem?.detail);
   return (
     <div>
       <StatusTag tone={tone}>{t(`finding.${finding}`)}</StatusTag>
       {hint && <div className="secondary">{hint}</div>}
       {finding === "quarantine" && <div>{printable(preview?.quarantine ?? "")}</div>}
-      {effect === "reject" && <><div>{printable(problem?.title ?? "")}</div><div className="secondary">{printable(detail ?? "")}</div></>}
+      {effect === "reject" && (
+        <>
+          <div>{printable(problem?.title ?? "")}</div>
+          <div className="secondary">{printable(detail ?? "")}</div>
+        </>
+      )}
     </div>
   );
 }
 
 /** Formats days since 1970. */
-const dayText = (day: number | null): string => (day === null ? "" : new Date(day * 86_400_000).toISOString().slice(0, 10));
+const dayText = (day: number | null): string =>
+  day === null ? "" : new Date(day * 86_400_000).toISOString().slice(0, 10);
 
 const PAGE_SIZE = 10;

@@ -22,7 +22,15 @@ import { EMPTY, useDraft } from "./draft.js";
 import { LineTable } from "./line_table.js";
 import { MESSAGES } from "./messages.js";
 import { ReceiptLines } from "./receipts.js";
-import { hasOpenTasks, type Receiving, refusedPart, type Submission, toItems, toQuarantine, toReports } from "./submission.js";
+import {
+  hasOpenTasks,
+  type Receiving,
+  refusedPart,
+  type Submission,
+  toItems,
+  toQuarantine,
+  toReports,
+} from "./submission.js";
 
 /** Shows what became of a confirmed delivery, and what is left to do about it. */
 export function Outcome({ submission, receiving }: { submission: Submission; receiving: Receiving }): ReactNode {
@@ -30,10 +38,14 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
   const [[, update], { message }] = [useDraft(), App.useApp()];
   const [dialog, setDialog] = useState<"report" | "finish">();
   const { isReceived, isReported } = submission;
-  const mark = (progress: Partial<Submission>): void => update((draft) => ({ ...draft, submission: draft.submission && { ...draft.submission, ...progress } }));
+  const mark = (progress: Partial<Submission>): void =>
+    update((draft) => ({ ...draft, submission: draft.submission && { ...draft.submission, ...progress } }));
   const misprinted = toQuarantine(submission);
   const quarantine = useMutation({
-    mutationFn: async () => actOnItems(await toItems(misprinted), (codes) => body(api.POST("/v1/packs/quarantine", { params: { query: { reason: DOCUMENTS_DIFFER } }, body: codes }))),
+    mutationFn: async () =>
+      actOnItems(await toItems(misprinted), (codes) =>
+        body(api.POST("/v1/packs/quarantine", { params: { query: { reason: DOCUMENTS_DIFFER } }, body: codes })),
+      ),
     onSuccess: (outcomes) => mark({ isQuarantined: acceptedCodes(outcomes).length === outcomes.length }),
   });
   const mayQuarantine = useUser().may("post /v1/packs/quarantine") && misprinted.length > 0;
@@ -46,29 +58,79 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
     playSound("refusal");
     void message.warning(t(isReceived && !hasTasks ? "pressNext" : "finishFirst"));
   });
-  if (receiving.isSending && !isReceived) return <div aria-busy><Alert type="info" showIcon title={t("receivingNow")} /></div>;
+  if (receiving.isSending && !isReceived)
+    return (
+      <div aria-busy>
+        <Alert type="info" showIcon title={t("receivingNow")} />
+      </div>
+    );
   return (
     <>
       {isReceived && <Result submission={submission} />}
       {!receiving.isSending && <Obstacle submission={submission} receiving={receiving} />}
       <ErrorAlert error={quarantine.error} />
-      {quarantine.data && <Card size="small"><ItemOutcomes title={t("quarantine")} outcomes={quarantine.data} /></Card>}
+      {quarantine.data && (
+        <Card size="small">
+          <ItemOutcomes title={t("quarantine")} outcomes={quarantine.data} />
+        </Card>
+      )}
       {isReported && <Alert type="info" showIcon title={t("reported")} />}
       <Flex justify="end" gap="small" wrap>
-        {isReceived && <Button size="large" onClick={() => print()}>{t("print")}</Button>}
-        {mayQuarantine && <Button size="large" loading={quarantine.isPending} onClick={() => quarantine.mutate()}>{t("quarantineMismatched")}</Button>}
-        {reports.length > 0 && <Button size="large" type="primary" onClick={() => setDialog("report")}>{t("report")}</Button>}
-        {mayGoBack
-          ? <Button size="large" type="primary" onClick={goBack}>{t("backToList")}</Button>
-          : <Button size="large" type={hasTasks ? "default" : "primary"} disabled={receiving.isSending} onClick={() => (hasTasks ? setDialog("finish") : void finish())}>{t(isReceived ? "nextDelivery" : "discard")}</Button>}
+        {isReceived && (
+          <Button size="large" onClick={() => print()}>
+            {t("print")}
+          </Button>
+        )}
+        {mayQuarantine && (
+          <Button size="large" loading={quarantine.isPending} onClick={() => quarantine.mutate()}>
+            {t("quarantineMismatched")}
+          </Button>
+        )}
+        {reports.length > 0 && (
+          <Button size="large" type="primary" onClick={() => setDialog("report")}>
+            {t("report")}
+          </Button>
+        )}
+        {mayGoBack ? (
+          <Button size="large" type="primary" onClick={goBack}>
+            {t("backToList")}
+          </Button>
+        ) : (
+          <Button
+            size="large"
+            type={hasTasks ? "default" : "primary"}
+            disabled={receiving.isSending}
+            onClick={() => (hasTasks ? setDialog("finish") : void finish())}
+          >
+            {t(isReceived ? "nextDelivery" : "discard")}
+          </Button>
+        )}
       </Flex>
       {dialog === "report" && (
-        <DiscrepancyDialog reports={reports} onSent={() => mark({ isReported: true })} onClose={() => setDialog(undefined)}>
-          {reports.map(({ follows, findings: { missing, over, misaligned } }) => <p key={follows}><strong>{t("reportSummary", { missing: missing.length, over: over.length, misaligned: misaligned.length })}</strong></p>)}
+        <DiscrepancyDialog
+          reports={reports}
+          onSent={() => mark({ isReported: true })}
+          onClose={() => setDialog(undefined)}
+        >
+          {reports.map(({ follows, findings: { missing, over, misaligned } }) => (
+            <p key={follows}>
+              <strong>
+                {t("reportSummary", { missing: missing.length, over: over.length, misaligned: misaligned.length })}
+              </strong>
+            </p>
+          ))}
         </DiscrepancyDialog>
       )}
       {dialog === "finish" && (
-        <FormDialog title={t("unfinishedTitle")} submitLabel={t("finishAnyway")} isDangerous onSubmit={finish} onClose={() => setDialog(undefined)}><p>{t(isReceived ? "unfinishedDetail" : "unconfirmedDetail")}</p></FormDialog>
+        <FormDialog
+          title={t("unfinishedTitle")}
+          submitLabel={t("finishAnyway")}
+          isDangerous
+          onSubmit={finish}
+          onClose={() => setDialog(undefined)}
+        >
+          <p>{t(isReceived ? "unfinishedDetail" : "unconfirmedDetail")}</p>
+        </FormDialog>
       )}
     </>
   );
@@ -78,44 +140,115 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
 function Obstacle({ submission, receiving }: { submission: Submission; receiving: Receiving }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const { isReceived, isAcknowledged, overridden } = submission;
-  const [isRefused, { objections, lines }] = [objectionsOf(receiving.error).length > 0, refusedPart(submission, receiving.error)];
+  const [isRefused, { objections, lines }] = [
+    objectionsOf(receiving.error).length > 0,
+    refusedPart(submission, receiving.error),
+  ];
   // The node remembers its refusal under the old key.
-  const resend = (override: Override): void => receiving.send({ ...submission, key: randomKey(), override, overridden: lines });
+  const resend = (override: Override): void =>
+    receiving.send({ ...submission, key: randomKey(), override, overridden: lines });
   const isUnconfirmed = !isReceived || overridden !== undefined;
   return (
     <>
       <ErrorAlert error={!isRefused && receiving.error} />
       {(isUnconfirmed || !isAcknowledged) && (
-        <Alert type="warning" showIcon title={t(!isUnconfirmed ? "notAcknowledged" : isRefused ? "stoppedByContract" : "unconfirmed")} description={isRefused ? undefined : t("retrySafe")}
-          action={!isRefused && <Button type="primary" onClick={() => receiving.send(submission)}>{common("retry")}</Button>} />
+        <Alert
+          type="warning"
+          showIcon
+          title={t(!isUnconfirmed ? "notAcknowledged" : isRefused ? "stoppedByContract" : "unconfirmed")}
+          description={isRefused ? undefined : t("retrySafe")}
+          action={
+            !isRefused && (
+              <Button type="primary" onClick={() => receiving.send(submission)}>
+                {common("retry")}
+              </Button>
+            )
+          }
+        />
       )}
-      <OverrideOffer objections={objections} scope={lines ? t("overrideRefused", { count: lines.length }) : t("overrideDelivery")} reason={submission.override?.reason} hint={t("overrideHint")} onOverride={resend} />
+      <OverrideOffer
+        objections={objections}
+        scope={lines ? t("overrideRefused", { count: lines.length }) : t("overrideDelivery")}
+        reason={submission.override?.reason}
+        hint={t("overrideHint")}
+        onOverride={resend}
+      />
     </>
   );
 }
 
-function Result({ submission: { accepted, rejected, despatches, receipt, override, hasContractQuarantine } }: { submission: Submission }): ReactNode {
+function Result({
+  submission: { accepted, rejected, despatches, receipt, override, hasContractQuarantine },
+}: {
+  submission: Submission;
+}): ReactNode {
   const [t, shared] = [useMessages(MESSAGES), useMessages(SHARED)];
   const missing = despatches.flatMap((despatch) => despatch.missing);
   // The answer to a repeated request has no warning, so the preview counts too.
   const quarantined = accepted.filter(({ preview }) => preview?.quarantine);
   const hasQuarantine = hasContractQuarantine === true || quarantined.length > 0;
   // Goods-in accepts or refuses the whole delivery. Other members' overridden lines can be refused again.
-  const isOverridden = Boolean(override?.objections.length) && accepted.some(({ finding }) => receipt !== undefined || finding === "contract");
-  const title = accepted.length === 0 ? "receivedNothing" : hasQuarantine ? "receivedQuarantined" : rejected.length + missing.length > 0 ? "receivedPartly" : "received";
-  const papers = receipt && [t("receiptNamed", { number: receipt.number }), receipt.supplier, receipt.delivery_note, receipt.order].filter(Boolean).join(" · ");
+  const isOverridden =
+    Boolean(override?.objections.length) &&
+    accepted.some(({ finding }) => receipt !== undefined || finding === "contract");
+  const title =
+    accepted.length === 0
+      ? "receivedNothing"
+      : hasQuarantine
+        ? "receivedQuarantined"
+        : rejected.length + missing.length > 0
+          ? "receivedPartly"
+          : "received";
+  const papers =
+    receipt &&
+    [t("receiptNamed", { number: receipt.number }), receipt.supplier, receipt.delivery_note, receipt.order]
+      .filter(Boolean)
+      .join(" · ");
   return (
     <>
-      <Alert type={title === "received" && !isOverridden ? "success" : "warning"} showIcon title={<strong>{t(title)}</strong>}
-        description={(papers || hasQuarantine || isOverridden) && <>{printable(papers ?? "")}{isOverridden && <div>{t("contractOverridden")}</div>}{hasQuarantine && <div>{shared("contractQuarantineDetail")}</div>}</>} />
-      {quarantined.length > 0 && <Card size="small" title={<h2>{t("inQuarantine", { count: quarantined.length })}</h2>}><LineTable rows={quarantined} /></Card>}
-      {rejected.length > 0 && (
-        <Card size="small" title={<h2>{t("setAside", { count: rejected.length })}</h2>}>
-          <LineTable rows={rejected} actions={({ line }) => line.reading.serial !== null && <LinkButton size="small" type="link" to={paths.item(line.code)}>{t("view")}</LinkButton>} />
+      <Alert
+        type={title === "received" && !isOverridden ? "success" : "warning"}
+        showIcon
+        title={<strong>{t(title)}</strong>}
+        description={
+          (papers || hasQuarantine || isOverridden) && (
+            <>
+              {printable(papers ?? "")}
+              {isOverridden && <div>{t("contractOverridden")}</div>}
+              {hasQuarantine && <div>{shared("contractQuarantineDetail")}</div>}
+            </>
+          )
+        }
+      />
+      {quarantined.length > 0 && (
+        <Card size="small" title={<h2>{t("inQuarantine", { count: quarantined.length })}</h2>}>
+          <LineTable rows={quarantined} />
         </Card>
       )}
-      {missing.length > 0 && <Card size="small"><ItemList title={t("missing", { count: missing.length })} items={missing} /></Card>}
-      {receipt && receipt.lines.length > 0 && <Card size="small" title={<h2>{t("receivedGoods")}</h2>}><ReceiptLines receipt={receipt} /></Card>}
+      {rejected.length > 0 && (
+        <Card size="small" title={<h2>{t("setAside", { count: rejected.length })}</h2>}>
+          <LineTable
+            rows={rejected}
+            actions={({ line }) =>
+              line.reading.serial !== null && (
+                <LinkButton size="small" type="link" to={paths.item(line.code)}>
+                  {t("view")}
+                </LinkButton>
+              )
+            }
+          />
+        </Card>
+      )}
+      {missing.length > 0 && (
+        <Card size="small">
+          <ItemList title={t("missing", { count: missing.length })} items={missing} />
+        </Card>
+      )}
+      {receipt && receipt.lines.length > 0 && (
+        <Card size="small" title={<h2>{t("receivedGoods")}</h2>}>
+          <ReceiptLines receipt={receipt} />
+        </Card>
+      )}
     </>
   );
 }

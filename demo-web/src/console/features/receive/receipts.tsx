@@ -23,26 +23,60 @@ export function Receipts(): ReactNode {
   const user = useUser();
   const query = useInfiniteQuery({
     queryKey: ["receipts"],
-    queryFn: ({ pageParam }) => body(api.GET("/v1/goods-in", { params: { query: { most: "200", ...(pageParam && { before: pageParam }) } } })),
+    queryFn: ({ pageParam }) =>
+      body(api.GET("/v1/goods-in", { params: { query: { most: "200", ...(pageParam && { before: pageParam }) } } })),
     initialPageParam: "",
     getNextPageParam: ({ next }) => next?.toString(),
   });
   const receipts = query.data?.pages.flatMap((page) => page.receipts) ?? [];
-  const showOrder = ({ order }: Receipt): ReactNode => order && (user.may("get /v1/purchase-orders/{order}") ? <Link to={paths.order(order)}>{printable(order)}</Link> : printable(order));
+  const showOrder = ({ order }: Receipt): ReactNode =>
+    order &&
+    (user.may("get /v1/purchase-orders/{order}") ? (
+      <Link to={paths.order(order)}>{printable(order)}</Link>
+    ) : (
+      printable(order)
+    ));
   return (
-    <Page title={t("receipts")} {...(user.may("post /v1/packs/receive") && { parent: { path: "/receive", label: t("receiving") } })}>
+    <Page
+      title={t("receipts")}
+      {...(user.may("post /v1/packs/receive") && { parent: { path: "/receive", label: t("receiving") } })}
+    >
       <LoadedPages query={query}>
         {() => (
-          <DataTable rows={receipts} rowKey={({ number }) => number} empty={t("noReceipts")} tableProps={{ expandable: { columnTitle: t("details"), columnWidth: 72, expandedRowRender: (receipt) => <ReceiptLines receipt={receipt} /> } }} columns={[
-            { title: t("receiptNumber"), value: ({ number }) => number },
-            { title: common("time"), value: (receipt) => formatTime(receipt.time_ms) },
-            { title: common("supplier"), value: ({ supplier }) => supplier },
-            { title: t("deliveryNote"), value: (receipt) => receipt.delivery_note },
-            { title: t("order"), value: ({ order }) => order, render: showOrder },
-            { title: t("packs"), align: "right", value: ({ lines }) => lines.reduce((sum, { action, packs }) => sum + (action === "in-stock" ? 0 : packs), 0) },
-            { title: t("receivedBy"), value: ({ staff }) => staff },
-            { title: common("status"), render: (receipt) => <StatusTag tone={receipt.is_complete ? "success" : "warning"}>{t(receipt.is_complete ? "receiptComplete" : "interrupted")}</StatusTag> },
-          ]} />
+          <DataTable
+            rows={receipts}
+            rowKey={({ number }) => number}
+            empty={t("noReceipts")}
+            tableProps={{
+              expandable: {
+                columnTitle: t("details"),
+                columnWidth: 72,
+                expandedRowRender: (receipt) => <ReceiptLines receipt={receipt} />,
+              },
+            }}
+            columns={[
+              { title: t("receiptNumber"), value: ({ number }) => number },
+              { title: common("time"), value: (receipt) => formatTime(receipt.time_ms) },
+              { title: common("supplier"), value: ({ supplier }) => supplier },
+              { title: t("deliveryNote"), value: (receipt) => receipt.delivery_note },
+              { title: t("order"), value: ({ order }) => order, render: showOrder },
+              {
+                title: t("packs"),
+                align: "right",
+                value: ({ lines }) =>
+                  lines.reduce((sum, { action, packs }) => sum + (action === "in-stock" ? 0 : packs), 0),
+              },
+              { title: t("receivedBy"), value: ({ staff }) => staff },
+              {
+                title: common("status"),
+                render: (receipt) => (
+                  <StatusTag tone={receipt.is_complete ? "success" : "warning"}>
+                    {t(receipt.is_complete ? "receiptComplete" : "interrupted")}
+                  </StatusTag>
+                ),
+              },
+            ]}
+          />
         )}
       </LoadedPages>
     </Page>
@@ -56,12 +90,20 @@ export function ReceiptLines({ receipt }: { receipt: Receipt }): ReactNode {
   return (
     <>
       {!receipt.is_complete && <p>{t("interruptedHint")}</p>}
-      <DataTable rows={receipt.lines} rowKey={({ product, lot, action }) => `${product} ${lot} ${action}`} empty="" hasCard={false} hasFilter={false} pageSize={100} columns={[
-        { title: common("medicine"), render: ({ product }) => nameOf(product) },
-        { title: common("batch"), render: ({ product, lot }) => <BatchLink product={product} lot={lot} /> },
-        { title: t("packs"), align: "right", value: ({ packs }) => packs },
-        { title: t("source"), render: ({ action }) => t(`action.${action}`) },
-      ]} />
+      <DataTable
+        rows={receipt.lines}
+        rowKey={({ product, lot, action }) => `${product} ${lot} ${action}`}
+        empty=""
+        hasCard={false}
+        hasFilter={false}
+        pageSize={100}
+        columns={[
+          { title: common("medicine"), render: ({ product }) => nameOf(product) },
+          { title: common("batch"), render: ({ product, lot }) => <BatchLink product={product} lot={lot} /> },
+          { title: t("packs"), align: "right", value: ({ packs }) => packs },
+          { title: t("source"), render: ({ action }) => t(`action.${action}`) },
+        ]}
+      />
     </>
   );
 }

@@ -24,9 +24,18 @@ export function ReceivePage(): ReactNode {
     setParams({}, { replace: true });
   }, [wanted, isBusy, draft.order]);
   return (
-    <Page title={t("receiving")} actions={user.may("post /v1/goods-in") && <LinkButton to="/receive/history">{t("receipts")}</LinkButton>}>
-      {wanted !== null && isBusy && wanted !== draft.order && <Alert type="warning" showIcon title={t("otherDelivery")} />}
-      {draft.submission ? <Outcome submission={draft.submission} receiving={receiving} /> : <Scanning receiving={receiving} />}
+    <Page
+      title={t("receiving")}
+      actions={user.may("post /v1/goods-in") && <LinkButton to="/receive/history">{t("receipts")}</LinkButton>}
+    >
+      {wanted !== null && isBusy && wanted !== draft.order && (
+        <Alert type="warning" showIcon title={t("otherDelivery")} />
+      )}
+      {draft.submission ? (
+        <Outcome submission={draft.submission} receiving={receiving} />
+      ) : (
+        <Scanning receiving={receiving} />
+      )}
     </Page>
   );
 }
@@ -43,7 +52,19 @@ export function DeliveryNotice(): ReactNode {
     return () => removeEventListener("beforeunload", warn);
   }, [isBusy]);
   if (!isBusy || pathname === "/receive") return null;
-  return <Alert type="info" showIcon title={t("deliveryOpen", { count: draft.lines.length })} action={<LinkButton size="small" to="/receive">{t("continue")}</LinkButton>} />;
+  return (
+    <Alert
+      type="info"
+      showIcon
+      title={t("deliveryOpen", { count: draft.lines.length })}
+      action={
+        <LinkButton size="small" to="/receive">
+          {t("continue")}
+        </LinkButton>
+      }
+    />
+  );
 }
 
-const isUnfinished = ({ lines, submission }: Draft): boolean => (submission ? hasOpenTasks(submission) : lines.length > 0);
+const isUnfinished = ({ lines, submission }: Draft): boolean =>
+  submission ? hasOpenTasks(submission) : lines.length > 0;

@@ -45,13 +45,30 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
           <ErrorAlert error={error} onRetry={retry} />
           {isBegun && check && <DespatchComparison check={check} isCurrent={isCurrent} />}
           <div aria-busy={isBegun && !isCurrent && !error}>
-            {isBegun ? <LineTable rows={toRows(draft, check)} toolbar={<Counts total={draft.lines.length} check={check} />} actions={(row) => <LineActions row={row} onEdit={setEditing} />} /> : <p className="secondary">{t("nothingScanned")}</p>}
+            {isBegun ? (
+              <LineTable
+                rows={toRows(draft, check)}
+                toolbar={<Counts total={draft.lines.length} check={check} />}
+                actions={(row) => <LineActions row={row} onEdit={setEditing} />}
+              />
+            ) : (
+              <p className="secondary">{t("nothingScanned")}</p>
+            )}
           </div>
           {isBegun && (
             <Flex justify="end" align="center" gap="small" wrap>
               {blocked > 0 && <span className="secondary">{t("completeFirst", { count: blocked })}</span>}
-              <Button size="large" onClick={() => setDiscarding(true)}>{t("discard")}</Button>
-              <Button size="large" type="primary" disabled={!isCurrent || blocked > 0} onClick={() => setConfirming(check)}>{t("receive")}</Button>
+              <Button size="large" onClick={() => setDiscarding(true)}>
+                {t("discard")}
+              </Button>
+              <Button
+                size="large"
+                type="primary"
+                disabled={!isCurrent || blocked > 0}
+                onClick={() => setConfirming(check)}
+              >
+                {t("receive")}
+              </Button>
             </Flex>
           )}
         </Flex>
@@ -59,8 +76,26 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
       {order && <OrderComparison order={order} check={check} />}
       {!isBegun && <IncomingList />}
       {editing && <DetailsDialog checked={editing} lines={check?.lines ?? []} onClose={() => setEditing(undefined)} />}
-      {confirming && <ConfirmDialog check={confirming} order={order} differsFromOrder={differsFromOrder} onConfirm={receiving.send} onClose={() => setConfirming(undefined)} />}
-      {isDiscarding && <FormDialog title={t("discardTitle")} submitLabel={t("discard")} isDangerous onSubmit={discard} onClose={() => setDiscarding(false)}><p>{t("discardDetail", { count: draft.lines.length })}</p></FormDialog>}
+      {confirming && (
+        <ConfirmDialog
+          check={confirming}
+          order={order}
+          differsFromOrder={differsFromOrder}
+          onConfirm={receiving.send}
+          onClose={() => setConfirming(undefined)}
+        />
+      )}
+      {isDiscarding && (
+        <FormDialog
+          title={t("discardTitle")}
+          submitLabel={t("discard")}
+          isDangerous
+          onSubmit={discard}
+          onClose={() => setDiscarding(false)}
+        >
+          <p>{t("discardDetail", { count: draft.lines.length })}</p>
+        </FormDialog>
+      )}
     </>
   );
 }
@@ -69,7 +104,8 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
 function toRows({ lines }: Draft, check: Check | undefined): Row[] {
   const checked = new Map(check?.lines.map((row) => [JSON.stringify(row.line), row]));
   const [newest, ...rest] = lines.toReversed().map((line): Row => checked.get(JSON.stringify(line)) ?? { line });
-  const isFine = ({ finding }: Row): number => Number(finding !== undefined && ["receive", "none"].includes(FINDINGS[finding].effect));
+  const isFine = ({ finding }: Row): number =>
+    Number(finding !== undefined && ["receive", "none"].includes(FINDINGS[finding].effect));
   return newest ? [newest, ...rest.toSorted((a, b) => isFine(a) - isFine(b))] : [];
 }
 
@@ -84,33 +120,73 @@ function ScanField(): ReactNode {
     playSound(problem.startsWith("duplicate") ? "warning" : "refusal");
     setNotice({ problem, name });
   };
-  const add = (code: string, reading: Line["reading"]): void => update((draft) => {
-    if (hasCode(draft, reading)) return (refuse(isCounted({ reading }) ? "duplicateCounted" : "duplicate", reading.serial ?? reading.sscc ?? ""), draft);
-    setNotice({});
-    return addLine(draft, code, reading);
-  });
+  const add = (code: string, reading: Line["reading"]): void =>
+    update((draft) => {
+      if (hasCode(draft, reading))
+        return (
+          refuse(isCounted({ reading }) ? "duplicateCounted" : "duplicate", reading.serial ?? reading.sscc ?? ""),
+          draft
+        );
+      setNotice({});
+      return addLine(draft, code, reading);
+    });
   const read = async (input: string): Promise<void> => {
     const code = await normaliseCode(input);
     const [reading, another] = (await parseCode(code)).readings;
     if (!reading || another) return refuse(reading ? "ambiguous" : "unreadable");
     return isCounted({ reading }) && !hasGoodsIn ? refuse("noSerial") : add(code, reading);
   };
-  const onCode = (input: string): void => void read(input).catch((error: unknown) => (playSound("refusal"), setNotice({ error })));
-  const addProduct = ({ product }: { product: string }): Promise<void> => Promise.resolve(add(product, { products: [product], serial: null, sscc: null, lot: null, expiry_day: null }));
+  const onCode = (input: string): void =>
+    void read(input).catch((error: unknown) => (playSound("refusal"), setNotice({ error })));
+  const addProduct = ({ product }: { product: string }): Promise<void> =>
+    Promise.resolve(add(product, { products: [product], serial: null, sscc: null, lot: null, expiry_day: null }));
   useScanner(onCode);
   const { problem, name = "", error } = notice;
   return (
     <>
       <Flex gap="small" wrap>
-        <div style={{ flex: "1 1 280px" }}><CodeInput onCode={onCode} /></div>
-        {hasGoodsIn && <Button size="large" onClick={() => setChoosing(true)}>{t("addWithoutCode")}</Button>}
+        <div style={{ flex: "1 1 280px" }}>
+          <CodeInput onCode={onCode} />
+        </div>
+        {hasGoodsIn && (
+          <Button size="large" onClick={() => setChoosing(true)}>
+            {t("addWithoutCode")}
+          </Button>
+        )}
       </Flex>
       <ErrorAlert error={error} />
-      {problem && <Alert showIcon type={problem.startsWith("duplicate") ? "warning" : "error"} title={problem === "duplicateCounted" ? t(problem) : scanText(problem, { name })} />}
-      {openCase && <Alert showIcon type="info" title={t("caseOpen", { sscc: openCase })} action={<Button onClick={() => update((draft) => ({ ...draft, openCase: undefined }))}>{t("closeCase")}</Button>} />}
+      {problem && (
+        <Alert
+          showIcon
+          type={problem.startsWith("duplicate") ? "warning" : "error"}
+          title={problem === "duplicateCounted" ? t(problem) : scanText(problem, { name })}
+        />
+      )}
+      {openCase && (
+        <Alert
+          showIcon
+          type="info"
+          title={t("caseOpen", { sscc: openCase })}
+          action={
+            <Button onClick={() => update((draft) => ({ ...draft, openCase: undefined }))}>{t("closeCase")}</Button>
+          }
+        />
+      )}
       {isChoosing && (
-        <FormDialog title={t("addWithoutCode")} submitLabel={t("add")} onSubmit={addProduct} onClose={() => setChoosing(false)}>
-          <Form.Item name="product" label={common("medicine")} extra={t("withoutCodeHint")} rules={[{ required: true, message: t("productRequired") }]}><ProductSelect /></Form.Item>
+        <FormDialog
+          title={t("addWithoutCode")}
+          submitLabel={t("add")}
+          onSubmit={addProduct}
+          onClose={() => setChoosing(false)}
+        >
+          <Form.Item
+            name="product"
+            label={common("medicine")}
+            extra={t("withoutCodeHint")}
+            rules={[{ required: true, message: t("productRequired") }]}
+          >
+            <ProductSelect />
+          </Form.Item>
         </FormDialog>
       )}
     </>
@@ -120,7 +196,12 @@ function ScanField(): ReactNode {
 function Counts({ total, check }: { total: number; check: Check | undefined }): ReactNode {
   const [t, scanText] = [useMessages(MESSAGES), useMessages(SCAN_MESSAGES)];
   const rejected = withEffect(check?.lines ?? [], "reject").length;
-  return <><strong>{scanText("scanned", { count: total })}</strong>{rejected > 0 && <StatusTag tone="error">{t("toSetAside", { count: rejected })}</StatusTag>}</>;
+  return (
+    <>
+      <strong>{scanText("scanned", { count: total })}</strong>
+      {rejected > 0 && <StatusTag tone="error">{t("toSetAside", { count: rejected })}</StatusTag>}
+    </>
+  );
 }
 
 function LineActions({ row, onEdit }: { row: Row; onEdit: (line: CheckedLine) => void }): ReactNode {
@@ -132,9 +213,23 @@ function LineActions({ row, onEdit }: { row: Row; onEdit: (line: CheckedLine) =>
   const mayOpen = (finding === "emptyCase" || finding === "outsideCase") && sscc !== null && sscc !== openCase;
   return (
     <Flex gap={4} wrap>
-      {checked && hasDetails(checked) && <Button size="small" type={finding === "incomplete" ? "primary" : "link"} onClick={() => onEdit(checked)}>{t(finding === "incomplete" ? "enterDetails" : "edit")}</Button>}
-      {mayOpen && <Button size="small" type={finding === "emptyCase" ? "primary" : "link"} onClick={() => update((draft) => ({ ...draft, openCase: sscc }))}>{t("openCase")}</Button>}
-      <Button size="small" type="link" onClick={() => update((draft) => removeLine(draft, line))}>{common("remove")}</Button>
+      {checked && hasDetails(checked) && (
+        <Button size="small" type={finding === "incomplete" ? "primary" : "link"} onClick={() => onEdit(checked)}>
+          {t(finding === "incomplete" ? "enterDetails" : "edit")}
+        </Button>
+      )}
+      {mayOpen && (
+        <Button
+          size="small"
+          type={finding === "emptyCase" ? "primary" : "link"}
+          onClick={() => update((draft) => ({ ...draft, openCase: sscc }))}
+        >
+          {t("openCase")}
+        </Button>
+      )}
+      <Button size="small" type="link" onClick={() => update((draft) => removeLine(draft, line))}>
+        {common("remove")}
+      </Button>
     </Flex>
   );
 }

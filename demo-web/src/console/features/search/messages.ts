@@ -14,8 +14,14 @@ export const MESSAGES = defineMessages({
   orders: ["Orders", "订单"],
   members: ["Organisations", "单位"],
   patients: ["Patients", "患者"],
-  similar: ["No name matches exactly. Check that one of these is the medicine you mean.", "没有完全匹配的名称，请核对以下相近药品。"],
-  truncated: ["Only the first {count} matches are shown. Type more to narrow them down.", "仅显示前 {count} 条，请输入更多内容以缩小范围。"],
+  similar: [
+    "No name matches exactly. Check that one of these is the medicine you mean.",
+    "没有完全匹配的名称，请核对以下相近药品。",
+  ],
+  truncated: [
+    "Only the first {count} matches are shown. Type more to narrow them down.",
+    "仅显示前 {count} 条，请输入更多内容以缩小范围。",
+  ],
   orderNumber: ["Order number", "订单号"],
   date: ["Date", "日期"],
   buyer: ["Buyer", "采购方"],

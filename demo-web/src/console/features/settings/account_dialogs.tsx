@@ -15,7 +15,10 @@ type Key = keyof typeof MESSAGES;
 /** A change to an account. */
 export type AccountAction = "editRoles" | "resetPassword" | "newBadge" | "close" | "reopen" | "unlink";
 
-const ACTIONS: Record<AccountAction, { update?: Schema<"AccountUpdate">; hint?: Key; success?: Key; logsOut?: boolean }> = {
+const ACTIONS: Record<
+  AccountAction,
+  { update?: Schema<"AccountUpdate">; hint?: Key; success?: Key; logsOut?: boolean }
+> = {
   editRoles: { success: "rolesSaved", logsOut: true },
   resetPassword: { update: { new_password: true }, hint: "resetPasswordHint", logsOut: true },
   newBadge: { update: { new_badge: true }, hint: "newBadgeHint", logsOut: true },
@@ -32,14 +35,29 @@ export function NewAccountDialog({ onClose }: { onClose: () => void }): ReactNod
     revealSecret(await body(api.POST("/v1/accounts", { body: { name: name.trim(), staff } })), showSecret);
   return (
     <FormDialog title={t("addAccount")} submitLabel={t("addAccount")} onSubmit={submit} onClose={onClose}>
-      <Form.Item name="name" label={t("userName")} extra={t("userNameHint")} rules={[{ required: true, whitespace: true }]}><Input autoFocus autoComplete="off" /></Form.Item>
+      <Form.Item
+        name="name"
+        label={t("userName")}
+        extra={t("userNameHint")}
+        rules={[{ required: true, whitespace: true }]}
+      >
+        <Input autoFocus autoComplete="off" />
+      </Form.Item>
       <RolesField without="machine" />
     </FormDialog>
   );
 }
 
 /** Confirms and makes a change to an account. */
-export function AccountDialog({ account, action, onClose }: { account: Schema<"Account">; action: AccountAction; onClose: () => void }): ReactNode {
+export function AccountDialog({
+  account,
+  action,
+  onClose,
+}: {
+  account: Schema<"Account">;
+  action: AccountAction;
+  onClose: () => void;
+}): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const showSecret = useShowSecret();
   const isOwn = account.name === useUser().subject;
@@ -51,11 +69,24 @@ export function AccountDialog({ account, action, onClose }: { account: Schema<"A
     else revealSecret(await body(api.POST("/v1/accounts/{name}", { params, body: update ?? { staff } })), showSecret);
   };
   return (
-    <FormDialog title={`${t(action)} · ${name}`} submitLabel={action === "editRoles" ? common("save") : t(action)} {...(success && { success: t(success) })}
-      isDangerous={action === "close"} initialValues={{ staff: account.staff }} onSubmit={submit} onClose={onClose}>
-      {action === "editRoles" && <RolesField without="machine" current={account.staff} fixed={isOwn ? "admin" : undefined} />}
+    <FormDialog
+      title={`${t(action)} · ${name}`}
+      submitLabel={action === "editRoles" ? common("save") : t(action)}
+      {...(success && { success: t(success) })}
+      isDangerous={action === "close"}
+      initialValues={{ staff: account.staff }}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      {action === "editRoles" && (
+        <RolesField without="machine" current={account.staff} fixed={isOwn ? "admin" : undefined} />
+      )}
       {hint && <p>{t(hint)}</p>}
-      {logsOut && <p>{t("logsOut", { name })} {isOwn && action === "newBadge" && t("ownBadgeHint")}</p>}
+      {logsOut && (
+        <p>
+          {t("logsOut", { name })} {isOwn && action === "newBadge" && t("ownBadgeHint")}
+        </p>
+      )}
     </FormDialog>
   );
 }

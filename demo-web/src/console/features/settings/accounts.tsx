@@ -27,18 +27,41 @@ export function Accounts(): ReactNode {
   const [open, setOpen] = useState<{ account: Account; action: AccountAction }>();
   const statusOf = ({ is_closed: isClosed }: Account): string => t(isClosed ? "closed" : "active");
   const renderActions = (account: Account): ReactNode => {
-    const button = (action: AccountAction): ReactNode => <Button type="link" size="small" onClick={() => setOpen({ account, action })}>{t(action)}</Button>;
+    const button = (action: AccountAction): ReactNode => (
+      <Button type="link" size="small" onClick={() => setOpen({ account, action })}>
+        {t(action)}
+      </Button>
+    );
     if (account.is_closed) return button("reopen");
     // Administrators must not lock themselves out.
     const isOther = account.name !== user.subject;
-    const offered = { resetPassword: isOther, newBadge: true, unlink: isOther && loginWays.data?.openid, close: isOther };
-    const items = (["resetPassword", "newBadge", "unlink", "close"] as const).filter((action) => offered[action])
-      .map((action) => ({ key: action, label: t(action), danger: action === "close", onClick: () => setOpen({ account, action }) }));
+    const offered = {
+      resetPassword: isOther,
+      newBadge: true,
+      unlink: isOther && loginWays.data?.openid,
+      close: isOther,
+    };
+    const items = (["resetPassword", "newBadge", "unlink", "close"] as const)
+      .filter((action) => offered[action])
+      .map((action) => ({
+        key: action,
+        label: t(action),
+        danger: action === "close",
+        onClick: () => setOpen({ account, action }),
+      }));
     return (
       <Flex gap="small">
         {button("editRoles")}
         <Dropdown menu={{ items }} trigger={["click"]} autoFocus destroyOnHidden>
-          <Button type="link" size="small" aria-label={t("moreFor", { name: printable(account.name) })} icon={<DownOutlined aria-hidden />} iconPlacement="end">{t("more")}</Button>
+          <Button
+            type="link"
+            size="small"
+            aria-label={t("moreFor", { name: printable(account.name) })}
+            icon={<DownOutlined aria-hidden />}
+            iconPlacement="end"
+          >
+            {t("more")}
+          </Button>
         </Dropdown>
       </Flex>
     );
@@ -47,13 +70,32 @@ export function Accounts(): ReactNode {
     <>
       <Loaded query={accounts}>
         {(rows) => (
-          <DataTable rows={rows} rowKey={({ name }) => name} empty={t("noAccounts")} columns={[
-            { title: t("userName"), value: ({ name }) => name, render: ({ name }) => <>{printable(name)} {name === user.subject && <StatusTag tone="info">{t("you")}</StatusTag>}</> },
-            { title: t("roles"), value: ({ staff }) => roleNames(staff, language) },
-            { title: t("badge"), value: (account) => (account.has_badge ? t("badgeIssued") : "–") },
-            { title: common("status"), value: statusOf, render: (account) => <StatusTag tone={account.is_closed ? "neutral" : "success"}>{statusOf(account)}</StatusTag> },
-            { title: common("actions"), width: 220, render: renderActions },
-          ]} />
+          <DataTable
+            rows={rows}
+            rowKey={({ name }) => name}
+            empty={t("noAccounts")}
+            columns={[
+              {
+                title: t("userName"),
+                value: ({ name }) => name,
+                render: ({ name }) => (
+                  <>
+                    {printable(name)} {name === user.subject && <StatusTag tone="info">{t("you")}</StatusTag>}
+                  </>
+                ),
+              },
+              { title: t("roles"), value: ({ staff }) => roleNames(staff, language) },
+              { title: t("badge"), value: (account) => (account.has_badge ? t("badgeIssued") : "–") },
+              {
+                title: common("status"),
+                value: statusOf,
+                render: (account) => (
+                  <StatusTag tone={account.is_closed ? "neutral" : "success"}>{statusOf(account)}</StatusTag>
+                ),
+              },
+              { title: common("actions"), width: 220, render: renderActions },
+            ]}
+          />
         )}
       </Loaded>
       {open && <AccountDialog {...open} onClose={() => setOpen(undefined)} />}
@@ -67,7 +109,9 @@ export function AddAccountButton(): ReactNode {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <Button type="primary" icon={<PlusOutlined aria-hidden />} onClick={() => setOpen(true)}>{t("addAccount")}</Button>
+      <Button type="primary" icon={<PlusOutlined aria-hidden />} onClick={() => setOpen(true)}>
+        {t("addAccount")}
+      </Button>
       {isOpen && <NewAccountDialog onClose={() => setOpen(false)} />}
     </>
   );

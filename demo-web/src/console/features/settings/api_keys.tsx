@@ -28,23 +28,50 @@ export function ApiKeys(): ReactNode {
     <>
       <Loaded query={keys}>
         {(rows) => (
-          <DataTable rows={rows} rowKey={({ name, created }) => `${name} ${created.time_ms}`} empty={t("noKeys")} toolbar={<span className="secondary">{t("keysHint")}</span>} columns={[
-            { title: t("program"), value: ({ name }) => name },
-            { title: t("roles"), value: ({ staff }) => roleNames(staff, language) },
-            hasPatients(user) && { title: t("patientAccess"), value: ({ purpose }) => t(accessOf(purpose)) },
-            { title: t("created"), value: ({ created }) => describeChange(created) },
-            {
-              title: common("status"),
-              value: ({ revoked }) => t(revoked ? "revoked" : "valid"),
-              render: ({ revoked }) => (revoked ? <><StatusTag tone="neutral">{t("revoked")}</StatusTag> {describeChange(revoked)}</> : <StatusTag tone="success">{t("valid")}</StatusTag>),
-            },
-            { title: common("actions"), render: ({ name, revoked }) => !revoked && <Button type="link" size="small" danger onClick={() => setRevoking(name)}>{t("revoke")}</Button> },
-          ]} />
+          <DataTable
+            rows={rows}
+            rowKey={({ name, created }) => `${name} ${created.time_ms}`}
+            empty={t("noKeys")}
+            toolbar={<span className="secondary">{t("keysHint")}</span>}
+            columns={[
+              { title: t("program"), value: ({ name }) => name },
+              { title: t("roles"), value: ({ staff }) => roleNames(staff, language) },
+              hasPatients(user) && { title: t("patientAccess"), value: ({ purpose }) => t(accessOf(purpose)) },
+              { title: t("created"), value: ({ created }) => describeChange(created) },
+              {
+                title: common("status"),
+                value: ({ revoked }) => t(revoked ? "revoked" : "valid"),
+                render: ({ revoked }) =>
+                  revoked ? (
+                    <>
+                      <StatusTag tone="neutral">{t("revoked")}</StatusTag> {describeChange(revoked)}
+                    </>
+                  ) : (
+                    <StatusTag tone="success">{t("valid")}</StatusTag>
+                  ),
+              },
+              {
+                title: common("actions"),
+                render: ({ name, revoked }) =>
+                  !revoked && (
+                    <Button type="link" size="small" danger onClick={() => setRevoking(name)}>
+                      {t("revoke")}
+                    </Button>
+                  ),
+              },
+            ]}
+          />
         )}
       </Loaded>
       {revoking !== undefined && (
-        <FormDialog title={t("revokeTitle", { name: printable(revoking) })} submitLabel={t("revoke")} success={t("revokeDone")} isDangerous onClose={() => setRevoking(undefined)}
-          onSubmit={() => api.POST("/v1/api-keys/{name}/revoke", { params: { path: { name: revoking } }, body: {} })}>
+        <FormDialog
+          title={t("revokeTitle", { name: printable(revoking) })}
+          submitLabel={t("revoke")}
+          success={t("revokeDone")}
+          isDangerous
+          onClose={() => setRevoking(undefined)}
+          onSubmit={() => api.POST("/v1/api-keys/{name}/revoke", { params: { path: { name: revoking } }, body: {} })}
+        >
           <p>{t("revokeHint")}</p>
         </FormDialog>
       )}
@@ -58,19 +85,39 @@ export function AddKeyButton(): ReactNode {
   const [user, showSecret] = [useUser(), useShowSecret()];
   const [isOpen, setOpen] = useState(false);
   const submit = async ({ name, staff, purpose }: Schema<"NewApiKey">): Promise<void> => {
-    const created = await body(api.POST("/v1/api-keys", { body: { name: name.trim(), staff, purpose: purpose || null } }));
+    const created = await body(
+      api.POST("/v1/api-keys", { body: { name: name.trim(), staff, purpose: purpose || null } }),
+    );
     showSecret({ kind: "key", name: created.name, value: created.secret });
   };
   return (
     <>
-      <Button type="primary" icon={<PlusOutlined aria-hidden />} onClick={() => setOpen(true)}>{t("addKey")}</Button>
+      <Button type="primary" icon={<PlusOutlined aria-hidden />} onClick={() => setOpen(true)}>
+        {t("addKey")}
+      </Button>
       {isOpen && (
-        <FormDialog title={t("addKey")} submitLabel={t("addKey")} initialValues={{ staff: ["machine"], purpose: "" }} onSubmit={submit} onClose={() => setOpen(false)}>
-          <Form.Item name="name" label={t("program")} extra={t("programHint")} rules={[{ required: true, whitespace: true }]}><Input autoFocus autoComplete="off" /></Form.Item>
+        <FormDialog
+          title={t("addKey")}
+          submitLabel={t("addKey")}
+          initialValues={{ staff: ["machine"], purpose: "" }}
+          onSubmit={submit}
+          onClose={() => setOpen(false)}
+        >
+          <Form.Item
+            name="name"
+            label={t("program")}
+            extra={t("programHint")}
+            rules={[{ required: true, whitespace: true }]}
+          >
+            <Input autoFocus autoComplete="off" />
+          </Form.Item>
           <RolesField without="admin" />
           {hasPatients(user) && (
             <Form.Item name="purpose" label={t("patientAccess")}>
-              <Radio.Group aria-label={t("patientAccess")} options={["", "HOPERAT", "TREAT"].map((value) => ({ value, label: t(accessOf(value)) }))} />
+              <Radio.Group
+                aria-label={t("patientAccess")}
+                options={["", "HOPERAT", "TREAT"].map((value) => ({ value, label: t(accessOf(value)) }))}
+              />
             </Form.Item>
           )}
         </FormDialog>
@@ -84,4 +131,5 @@ function accessOf(purpose: string | null): keyof typeof MESSAGES {
   return purpose === "TREAT" || purpose === "ETREAT" ? "dispenses" : "keepsRecords";
 }
 
-const describeChange = ({ by, time_ms: timeMs }: Schema<"ApiKeyChange">): string => `${formatTime(timeMs)} · ${printable(by)}`;
+const describeChange = ({ by, time_ms: timeMs }: Schema<"ApiKeyChange">): string =>
+  `${formatTime(timeMs)} · ${printable(by)}`;

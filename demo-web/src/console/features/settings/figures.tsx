@@ -17,8 +17,21 @@ export function AccessFigures(): ReactNode {
   const closed = accounts.data?.filter((account) => account.is_closed).length ?? 0;
   return (
     <>
-      {accounts.isSuccess && <Figure label={t("activeAccounts")} value={accounts.data.length - closed} detail={t("closedAccounts", { count: closed })} to={tabPath("staff")} />}
-      {keys.isSuccess && <Figure label={t("validKeys")} value={keys.data.filter(({ revoked }) => !revoked).length} to={tabPath("keys")} />}
+      {accounts.isSuccess && (
+        <Figure
+          label={t("activeAccounts")}
+          value={accounts.data.length - closed}
+          detail={t("closedAccounts", { count: closed })}
+          to={tabPath("staff")}
+        />
+      )}
+      {keys.isSuccess && (
+        <Figure
+          label={t("validKeys")}
+          value={keys.data.filter(({ revoked }) => !revoked).length}
+          to={tabPath("keys")}
+        />
+      )}
     </>
   );
 }
@@ -30,8 +43,19 @@ export function HealthFigures(): ReactNode {
   if (!isSuccess) return null;
   return (
     <>
-      <Figure label={t("daysWithoutBackup")} {...(data.backup_ms === null ? { value: t("noBackup") } : { value: data.days_without_backup, detail: formatTime(data.backup_ms) })} to={tabPath("health")} />
-      <Figure label={t("freeGigabytes")} value={Math.floor(data.free_bytes / GIGABYTE)} detail={t("ledgerUses", { size: formatBytes(data.ledger_bytes) })} to={tabPath("health")} />
+      <Figure
+        label={t("daysWithoutBackup")}
+        {...(data.backup_ms === null
+          ? { value: t("noBackup") }
+          : { value: data.days_without_backup, detail: formatTime(data.backup_ms) })}
+        to={tabPath("health")}
+      />
+      <Figure
+        label={t("freeGigabytes")}
+        value={Math.floor(data.free_bytes / GIGABYTE)}
+        detail={t("ledgerUses", { size: formatBytes(data.ledger_bytes) })}
+        to={tabPath("health")}
+      />
     </>
   );
 }

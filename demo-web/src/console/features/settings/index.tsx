@@ -16,7 +16,12 @@ const healthTodos: TodoSource = {
   menuPath: "/settings",
   load: async (_, language) => {
     const [t, health, path] = [translator(MESSAGES, language), await queryClient.fetchQuery(HEALTH), tabPath("health")];
-    const todos = findProblems(health, t).map(({ severity, kind, title }): Todo => ({ severity, kind, task: title, path }));
+    const todos = findProblems(health, t).map(({ severity, kind, title }): Todo => ({
+      severity,
+      kind,
+      task: title,
+      path,
+    }));
     const needsFirstBackup = health.backup_ms === null && !todos.some(({ kind }) => kind === t("backup"));
     return needsFirstBackup ? [...todos, { severity: "info", kind: t("backup"), task: t("firstBackup"), path }] : todos;
   },

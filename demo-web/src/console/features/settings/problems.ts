@@ -13,11 +13,15 @@ export interface Problem {
 
 /** Returns the node's problems, for both the health page and the dashboard. */
 export function findProblems(health: Schema<"NodeHealth">, t: Translate<keyof typeof MESSAGES>): Problem[] {
-  const problems = health.warnings.map(({ check, severity, title, detail, next }): Problem => (
-    { severity, kind: t(KINDS[check] ?? "health"), title: plain(title ?? detail), advice: plain(title ? `${detail} ${next}` : next) }
-  ));
+  const problems = health.warnings.map(({ check, severity, title, detail, next }): Problem => ({
+    severity,
+    kind: t(KINDS[check] ?? "health"),
+    title: plain(title ?? detail),
+    advice: plain(title ? `${detail} ${next}` : next),
+  }));
   // Without a quorum the ledger has stopped, minutes before the node calls a block overdue.
-  if (!health.network.quorum && !health.late) problems.unshift({ severity: "error", kind: t("ledger"), title: t("stopped"), advice: t("stoppedHint") });
+  if (!health.network.quorum && !health.late)
+    problems.unshift({ severity: "error", kind: t("ledger"), title: t("stopped"), advice: t("stoppedHint") });
   return problems;
 }
 
@@ -32,4 +36,9 @@ export function formatBytes(bytes: number): string {
 export const GIGABYTE = 1e9;
 
 /** The dashboard's label for each of the node's checks. */
-const KINDS: Partial<Record<string, keyof typeof MESSAGES>> = { backup: "backup", blocks: "ledger", disk: "disk", network: "network" };
+const KINDS: Partial<Record<string, keyof typeof MESSAGES>> = {
+  backup: "backup",
+  blocks: "ledger",
+  disk: "disk",
+  network: "network",
+};

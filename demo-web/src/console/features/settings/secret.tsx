@@ -19,7 +19,10 @@ export interface Secret {
   value: string;
 }
 
-const SecretContext = createContext<[Secret | undefined, (secret: Secret | undefined) => void]>([undefined, () => undefined]);
+const SecretContext = createContext<[Secret | undefined, (secret: Secret | undefined) => void]>([
+  undefined,
+  () => undefined,
+]);
 
 /** Keeps a secret until it is dismissed. It must outlast a login, because issuing one's own badge ends the session. */
 export function SecretProvider({ children }: { children: ReactNode }): ReactNode {
@@ -41,18 +44,45 @@ function SecretDialog({ secret: { kind, name, value }, onClose }: { secret: Secr
   // Trying out the printed badge must not search for its code.
   useScanner((scan) => playSound(scan === value ? "success" : "refusal"), "dialog");
   const footer = [
-    kind !== "key" && <Button key="print" onClick={() => print()}>{t("print")}</Button>,
-    <Button key="done" type="primary" onClick={onClose}>{t("done")}</Button>,
+    kind !== "key" && (
+      <Button key="print" onClick={() => print()}>
+        {t("print")}
+      </Button>
+    ),
+    <Button key="done" type="primary" onClick={onClose}>
+      {t("done")}
+    </Button>,
   ];
   return (
-    <Modal open rootClassName="secret-dialog" title={t(kind)} footer={footer} closable={false} keyboard={false} mask={{ closable: false }}>
+    <Modal
+      open
+      rootClassName="secret-dialog"
+      title={t(kind)}
+      footer={footer}
+      closable={false}
+      keyboard={false}
+      mask={{ closable: false }}
+    >
       <Alert className="spaced" type="warning" showIcon title={t(`${kind}Hint`, { name: printable(name) })} />
       <Flex vertical align="center" gap="small" className={`secret secret-${kind}`}>
         <span className="secondary">{memberName(user.member)}</span>
         <strong>{printable(name)}</strong>
-        {kind === "badge"
-          ? <QRCode type="svg" size={176} marginSize={4} bgColor="#fff" color="#000" bordered={false} value={value} aria-label={t("badge")} />
-          : <Typography.Text copyable={{ text: value }}><Code>{value}</Code></Typography.Text>}
+        {kind === "badge" ? (
+          <QRCode
+            type="svg"
+            size={176}
+            marginSize={4}
+            bgColor="#fff"
+            color="#000"
+            bordered={false}
+            value={value}
+            aria-label={t("badge")}
+          />
+        ) : (
+          <Typography.Text copyable={{ text: value }}>
+            <Code>{value}</Code>
+          </Typography.Text>
+        )}
       </Flex>
     </Modal>
   );

@@ -39,8 +39,12 @@ export function SettingsPage(): ReactNode {
   const active = tabs.find(({ key }) => key === search.get("tab")) ?? tabs[0];
   return (
     <Page title={t("settings")} actions={active?.Action && <active.Action />}>
-      <Tabs activeKey={active?.key ?? ""} destroyOnHidden onChange={(tab) => setSearch({ tab }, { replace: true })}
-        items={tabs.map(({ key, Content }) => ({ key, label: t(key), children: <Content /> }))} />
+      <Tabs
+        activeKey={active?.key ?? ""}
+        destroyOnHidden
+        onChange={(tab) => setSearch({ tab }, { replace: true })}
+        items={tabs.map(({ key, Content }) => ({ key, label: t(key), children: <Content /> }))}
+      />
     </Page>
   );
 }

@@ -21,8 +21,12 @@ export function Wards(): ReactNode {
   const [removing, setRemoving] = useState<Ward>();
   const renderActions = (ward: Ward): ReactNode => (
     <Flex gap="small">
-      <Button type="link" size="small" onClick={() => setRenaming(ward)}>{t("rename")}</Button>
-      <Button type="link" size="small" danger onClick={() => setRemoving(ward)}>{common("remove")}</Button>
+      <Button type="link" size="small" onClick={() => setRenaming(ward)}>
+        {t("rename")}
+      </Button>
+      <Button type="link" size="small" danger onClick={() => setRemoving(ward)}>
+        {common("remove")}
+      </Button>
     </Flex>
   );
   // The node may give a removed ward's number to the next new ward, which would inherit its stock.
@@ -34,16 +38,28 @@ export function Wards(): ReactNode {
     <>
       <Loaded query={wards}>
         {(rows) => (
-          <DataTable rows={rows} rowKey={({ site }) => site} empty={t("noWards")} toolbar={<span className="secondary">{t("wardsHint")}</span>} columns={[
-            { title: t("wardName"), value: ({ name }) => name },
-            { title: common("actions"), width: 220, render: renderActions },
-          ]} />
+          <DataTable
+            rows={rows}
+            rowKey={({ site }) => site}
+            empty={t("noWards")}
+            toolbar={<span className="secondary">{t("wardsHint")}</span>}
+            columns={[
+              { title: t("wardName"), value: ({ name }) => name },
+              { title: common("actions"), width: 220, render: renderActions },
+            ]}
+          />
         )}
       </Loaded>
       {renaming && <WardDialog ward={renaming} onClose={() => setRenaming(undefined)} />}
       {removing && (
-        <FormDialog title={t("removeWard", { name: printable(removing.name) })} submitLabel={common("remove")} success={t("wardRemoved")} isDangerous
-          onSubmit={() => remove(removing)} onClose={() => setRemoving(undefined)}>
+        <FormDialog
+          title={t("removeWard", { name: printable(removing.name) })}
+          submitLabel={common("remove")}
+          success={t("wardRemoved")}
+          isDangerous
+          onSubmit={() => remove(removing)}
+          onClose={() => setRemoving(undefined)}
+        >
           <p>{t("removeWardHint")}</p>
         </FormDialog>
       )}
@@ -57,7 +73,9 @@ export function AddWardButton(): ReactNode {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <Button type="primary" icon={<PlusOutlined aria-hidden />} onClick={() => setOpen(true)}>{t("addWard")}</Button>
+      <Button type="primary" icon={<PlusOutlined aria-hidden />} onClick={() => setOpen(true)}>
+        {t("addWard")}
+      </Button>
       {isOpen && <WardDialog onClose={() => setOpen(false)} />}
     </>
   );
@@ -67,17 +85,31 @@ function WardDialog({ ward, onClose }: { ward?: Ward; onClose: () => void }): Re
   const t = useMessages(MESSAGES);
   const { data: wards = [] } = useWards();
   const validator = (_: unknown, typed = ""): Promise<void> =>
-    wards.some(({ site, name }) => name === typed.trim() && site !== ward?.site) ? Promise.reject(new Error(t("wardTaken"))) : Promise.resolve();
-  const submit = ({ name }: { name: string }): Promise<unknown> => api.POST("/v1/wards", { body: { ...ward, name: name.trim() } });
+    wards.some(({ site, name }) => name === typed.trim() && site !== ward?.site)
+      ? Promise.reject(new Error(t("wardTaken")))
+      : Promise.resolve();
+  const submit = ({ name }: { name: string }): Promise<unknown> =>
+    api.POST("/v1/wards", { body: { ...ward, name: name.trim() } });
   return (
-    <FormDialog title={t(ward ? "rename" : "addWard")} success={t("wardSaved")} initialValues={{ name: ward?.name ?? "" }} onSubmit={submit} onClose={onClose}>
-      <Form.Item name="name" label={t("wardName")} rules={[{ required: true, whitespace: true }, { validator }]}><Input autoFocus autoComplete="off" maxLength={MAX_NAME_LENGTH} /></Form.Item>
+    <FormDialog
+      title={t(ward ? "rename" : "addWard")}
+      success={t("wardSaved")}
+      initialValues={{ name: ward?.name ?? "" }}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <Form.Item name="name" label={t("wardName")} rules={[{ required: true, whitespace: true }, { validator }]}>
+        <Input autoFocus autoComplete="off" maxLength={MAX_NAME_LENGTH} />
+      </Form.Item>
     </FormDialog>
   );
 }
 
 async function hasStock(site: number): Promise<boolean> {
-  const [{ stock }, { balances }] = await Promise.all([body(api.GET("/v1/stock", { params: { query: { wards: "true" } } })), body(api.GET("/v1/stock/counted"))]);
+  const [{ stock }, { balances }] = await Promise.all([
+    body(api.GET("/v1/stock", { params: { query: { wards: "true" } } })),
+    body(api.GET("/v1/stock/counted")),
+  ]);
   return stock.some(({ ward }) => ward === site) || balances.some((balance) => balance.site === site);
 }
 

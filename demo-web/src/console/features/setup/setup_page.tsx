@@ -19,10 +19,29 @@ export function SetupPage(): ReactNode {
   const code = useCode();
   const status = useQuery({ queryKey: ["setup"], queryFn: () => body(api.GET("/v1/setup")) });
   const content = ({ is_open: isOpen }: { is_open: boolean }): ReactNode => {
-    if (!isOpen) return <Alert type="info" showIcon title={t("closed")} description={t("closedDetail")} action={<LinkButton to="/">{t("login")}</LinkButton>} />;
-    return code ? <SetupForm code={code} /> : <Alert type="warning" showIcon title={t("noCode")} description={t("noCodeDetail")} />;
+    if (!isOpen)
+      return (
+        <Alert
+          type="info"
+          showIcon
+          title={t("closed")}
+          description={t("closedDetail")}
+          action={<LinkButton to="/">{t("login")}</LinkButton>}
+        />
+      );
+    return code ? (
+      <SetupForm code={code} />
+    ) : (
+      <Alert type="warning" showIcon title={t("noCode")} description={t("noCodeDetail")} />
+    );
   };
-  return <div className="narrow"><Page title={t("setup")}><Loaded query={status}>{content}</Loaded></Page></div>;
+  return (
+    <div className="narrow">
+      <Page title={t("setup")}>
+        <Loaded query={status}>{content}</Loaded>
+      </Page>
+    </div>
+  );
 }
 
 /** Moves the code from the address, where others could read it, into the history entry's state. */
@@ -38,7 +57,8 @@ function useCode(): string | undefined {
 function SetupForm({ code }: { code: string }): ReactNode {
   const [t, language, navigate] = [useMessages(MESSAGES), useLanguage(), useNavigate()];
   const create = useMutation({
-    mutationFn: ({ name, chosen, staff }: { name: string; chosen: string; staff: string[] }) => body(api.POST("/v1/setup", { body: { code, name: name.trim(), password: chosen, staff } })),
+    mutationFn: ({ name, chosen, staff }: { name: string; chosen: string; staff: string[] }) =>
+      body(api.POST("/v1/setup", { body: { code, name: name.trim(), password: chosen, staff } })),
     onSuccess: async (created) => {
       await navigate("/", { replace: true });
       session.adopt(created);
@@ -46,7 +66,10 @@ function SetupForm({ code }: { code: string }): ReactNode {
     gcTime: 0,
     meta: { skipReload: true },
   });
-  const roles = EXTRA_ROLES.map((value) => ({ value, label: translate(STAFF_ROLES[value] ?? [value, value], language) }));
+  const roles = EXTRA_ROLES.map((value) => ({
+    value,
+    label: translate(STAFF_ROLES[value] ?? [value, value], language),
+  }));
   return (
     <Card>
       <p>{t("intro")}</p>
@@ -55,10 +78,14 @@ function SetupForm({ code }: { code: string }): ReactNode {
           <Input autoFocus autoComplete="username" autoCapitalize="off" />
         </Form.Item>
         <NewPasswordFields />
-        <Form.Item name="staff" label={t("roles")} extra={t("rolesHint")}><Checkbox.Group options={roles} /></Form.Item>
+        <Form.Item name="staff" label={t("roles")} extra={t("rolesHint")}>
+          <Checkbox.Group options={roles} />
+        </Form.Item>
         <Flex vertical gap="middle">
           <ErrorAlert error={create.error} />
-          <Button type="primary" htmlType="submit" loading={create.isPending}>{t("create")}</Button>
+          <Button type="primary" htmlType="submit" loading={create.isPending}>
+            {t("create")}
+          </Button>
         </Flex>
       </Form>
     </Card>

@@ -19,7 +19,11 @@ export function CancelShipmentDialog({ advice, onClose }: { advice: Step; onClos
   const t = useMessages(MESSAGES);
   const memberName = useMemberNames();
   const list = useScanList(`ship-cancel-${advice.trade}`, { isLookup: true, isPaused: true });
-  const shipped = useQuery({ queryKey: ["shipped-items", advice.trade], queryFn: () => parseItems(readDocument(advice).codes), staleTime: "static" });
+  const shipped = useQuery({
+    queryKey: ["shipped-items", advice.trade],
+    queryFn: () => parseItems(readDocument(advice).codes),
+    staleTime: "static",
+  });
   // Kept across attempts, so that a retry only tells the recipient.
   const outcomes = useRef<ItemOutcome[]>(undefined);
   const [result, setResult] = useState<ItemOutcome[]>();
@@ -28,7 +32,12 @@ export function CancelShipmentDialog({ advice, onClose }: { advice: Step; onClos
     if (items.length === 0) throw new InputError(t("scanToCancel"));
     outcomes.current ??= await actOnItems(items, (codes) => body(api.POST("/v1/packs/ship-cancel", { body: codes })));
     const withdrawn = acceptedCodes(outcomes.current).length;
-    if (withdrawn > 0) await recordStep({ step: "discrepancy", counterparty: advice.counterparty, follows: advice.trade, document: { withdrawn } }, undefined, override);
+    if (withdrawn > 0)
+      await recordStep(
+        { step: "discrepancy", counterparty: advice.counterparty, follows: advice.trade, document: { withdrawn } },
+        undefined,
+        override,
+      );
   };
   const close = (): void => {
     list.clear();
@@ -37,15 +46,37 @@ export function CancelShipmentDialog({ advice, onClose }: { advice: Step; onClos
   };
   if (result) {
     return (
-      <Modal open width={WIDTH} title={t("cancelShipment")} okText={t("done")} onOk={onClose} onCancel={onClose} footer={(_, { OkBtn }) => <OkBtn />}>
+      <Modal
+        open
+        width={WIDTH}
+        title={t("cancelShipment")}
+        okText={t("done")}
+        onOk={onClose}
+        onCancel={onClose}
+        footer={(_, { OkBtn }) => <OkBtn />}
+      >
         <ItemOutcomes outcomes={result} />
       </Modal>
     );
   }
   return (
-    <FormDialog title={t("cancelTitle", { name: memberName(advice.counterparty) })} submitLabel={t("cancelShipment")} isDangerous width={WIDTH} onSubmit={cancel} onScan={list.add} onClose={close}>
+    <FormDialog
+      title={t("cancelTitle", { name: memberName(advice.counterparty) })}
+      submitLabel={t("cancelShipment")}
+      isDangerous
+      width={WIDTH}
+      onSubmit={cancel}
+      onScan={list.add}
+      onClose={close}
+    >
       <Flex vertical className="spaced">
-        <Loaded query={shipped}>{({ length }) => <p>{length > 0 ? t("cancelAll", { count: length }) : t("scanToCancel")} {t("cancelHint")}</p>}</Loaded>
+        <Loaded query={shipped}>
+          {({ length }) => (
+            <p>
+              {length > 0 ? t("cancelAll", { count: length }) : t("scanToCancel")} {t("cancelHint")}
+            </p>
+          )}
+        </Loaded>
         <ScanList list={list} isGuarded={false} />
       </Flex>
     </FormDialog>

@@ -2,7 +2,14 @@
 
 import { useMutation } from "@tanstack/react-query";
 import { api, body, randomKey, Refusal, type Schema } from "../../api/client.js";
-import { isObjection, objectionsIn, objectionsOf, type Objection, type Override, overrideHeaders } from "../../api/override.js";
+import {
+  isObjection,
+  objectionsIn,
+  objectionsOf,
+  type Objection,
+  type Override,
+  overrideHeaders,
+} from "../../api/override.js";
 import { useStored } from "../../auth/stored.js";
 import { acceptedCodes, actOnItems, type ItemOutcome } from "../../components/item_outcomes.js";
 import type { ScanListHandle } from "../../components/scan_list.js";
@@ -61,7 +68,10 @@ export function useShipping(name: string, list: ScanListHandle): Shipping {
       if (!error || (error instanceof Refusal && error.isFinal)) setBegun(() => null);
     },
   });
-  const resend = useMutation({ mutationFn: ({ shipment, codes, override }: AdviceRetry) => recordStep(toAdvice(shipment, codes), undefined, override) });
+  const resend = useMutation({
+    mutationFn: ({ shipment, codes, override }: AdviceRetry) =>
+      recordStep(toAdvice(shipment, codes), undefined, override),
+  });
   const begin = (planned: Omit<Shipment, "id">): void => {
     const shipment = { ...planned, id: randomKey() + randomKey() };
     resend.reset();
@@ -70,7 +80,9 @@ export function useShipping(name: string, list: ScanListHandle): Shipping {
   };
   const { variables: sent, data } = send;
   const adviceRefusal = resend.isSuccess ? undefined : data?.adviceRefusal;
-  const adviceObjections = adviceRefusal ? objectionsOf(resend.error, resend.variables?.override.objections ?? objectionsOf(adviceRefusal)) : [];
+  const adviceObjections = adviceRefusal
+    ? objectionsOf(resend.error, resend.variables?.override.objections ?? objectionsOf(adviceRefusal))
+    : [];
   const codes = acceptedCodes(data?.outcomes ?? []);
   return {
     isUnfinished: begun !== null,
@@ -78,10 +90,17 @@ export function useShipping(name: string, list: ScanListHandle): Shipping {
     error: send.error ?? resend.error,
     result: data && { ...data, adviceRefusal },
     refusedItems: sent && findRefused(sent, data?.outcomes, send.error, list.codes, begin),
-    refusedAdvice: sent && adviceObjections.length > 0
-      ? { objections: adviceObjections, count: codes.length, reason: resend.variables?.override.reason, override: (override) => resend.mutate({ shipment: sent, codes, override }) }
-      : undefined,
-    ship: (destination) => begin({ ...destination, items: list.ordered.map(({ code, reading }) => ({ code, reading })) }),
+    refusedAdvice:
+      sent && adviceObjections.length > 0
+        ? {
+            objections: adviceObjections,
+            count: codes.length,
+            reason: resend.variables?.override.reason,
+            override: (override) => resend.mutate({ shipment: sent, codes, override }),
+          }
+        : undefined,
+    ship: (destination) =>
+      begin({ ...destination, items: list.ordered.map(({ code, reading }) => ({ code, reading })) }),
     retry: () => begun && send.mutate(begun),
   };
 }
@@ -93,22 +112,55 @@ interface AdviceRetry {
 }
 
 /** Finds the items of `sent` that contracts refused, singly or all together, and that are still in the list. */
-function findRefused(sent: Shipment, outcomes: ItemOutcome[] | undefined, error: unknown, listed: string[], begin: (planned: Omit<Shipment, "id">) => void): Overridable | undefined {
+function findRefused(
+  sent: Shipment,
+  outcomes: ItemOutcome[] | undefined,
+  error: unknown,
+  listed: string[],
+  begin: (planned: Omit<Shipment, "id">) => void,
+): Overridable | undefined {
   const isListed = new Set(listed);
   const refused = (outcomes ?? []).filter(({ code, answer }) => isListed.has(code) && isObjection(answer));
-  const items = objectionsOf(error).length > 0 ? sent.items.filter(({ code }) => isListed.has(code)) : refused.map(({ code, reading }) => ({ code, reading }));
+  const items =
+    objectionsOf(error).length > 0
+      ? sent.items.filter(({ code }) => isListed.has(code))
+      : refused.map(({ code, reading }) => ({ code, reading }));
   if (items.length === 0) return undefined;
-  const objections = objectionsOf(error, objectionsIn(refused.map(({ answer }) => answer), sent.contractOverride?.objections));
-  return { objections, count: items.length, reason: sent.contractOverride?.reason, override: (contractOverride) => begin({ ...sent, items, contractOverride }) };
+  const objections = objectionsOf(
+    error,
+    objectionsIn(
+      refused.map(({ answer }) => answer),
+      sent.contractOverride?.objections,
+    ),
+  );
+  return {
+    objections,
+    count: items.length,
+    reason: sent.contractOverride?.reason,
+    override: (contractOverride) => begin({ ...sent, items, contractOverride }),
+  };
 }
 
 function shipItems({ id, consignee, order, override, items, contractOverride }: Shipment): Promise<ItemOutcome[]> {
   const query = { consignee: String(consignee), trade: id, ...(order && { order }), ...(override && { override }) };
-  return actOnItems(items, (codes) => body(api.POST("/v1/packs/ship", { params: { query, header: { "Idempotency-Key": id } }, headers: overrideHeaders(contractOverride), body: codes })));
+  return actOnItems(items, (codes) =>
+    body(
+      api.POST("/v1/packs/ship", {
+        params: { query, header: { "Idempotency-Key": id } },
+        headers: overrideHeaders(contractOverride),
+        body: codes,
+      }),
+    ),
+  );
 }
 
-const toAdvice = ({ id, consignee, order }: Shipment, codes: string[]): Schema<"NewStep"> =>
-  ({ step: "despatch-advice", counterparty: consignee, trade: id, follows: order ?? null, document: { codes } });
+const toAdvice = ({ id, consignee, order }: Shipment, codes: string[]): Schema<"NewStep"> => ({
+  step: "despatch-advice",
+  counterparty: consignee,
+  trade: id,
+  follows: order ?? null,
+  document: { codes },
+});
 
 /** Records the despatch advice. Returns a final refusal and does not throw it, because the goods are shipped all the same. */
 async function advise(shipment: Shipment, codes: string[]): Promise<Refusal | undefined> {

@@ -20,12 +20,34 @@ import { MESSAGES } from "./messages.js";
 /** Loads the tasks for expired stock, stock near its expiry date, and medicines below their reorder level. */
 export async function loadStockTodos(language: Language): Promise<Todo[]> {
   const t = translator(MESSAGES, language);
-  const [batches, levels] = await Promise.all([queryClient.fetchQuery(onHandQuery), queryClient.fetchQuery(levelsQuery)]);
-  const [expired, near, low] = [sumPacks(batches.filter(isExpired)), sumPacks(batches.filter(isNearExpiry)), levels.filter(isLow).length];
+  const [batches, levels] = await Promise.all([
+    queryClient.fetchQuery(onHandQuery),
+    queryClient.fetchQuery(levelsQuery),
+  ]);
+  const [expired, near, low] = [
+    sumPacks(batches.filter(isExpired)),
+    sumPacks(batches.filter(isNearExpiry)),
+    levels.filter(isLow).length,
+  ];
   const todos: (Todo | false)[] = [
-    expired > 0 && { severity: "error", kind: t("expired"), task: t("todoExpired", { count: expired }), path: "/stock?view=expired" },
-    low > 0 && { severity: "warning", kind: t("lowStock"), task: t("todoLow", { count: low }), path: "/stock?tab=levels" },
-    near > 0 && { severity: "info", kind: t("nearExpiry"), task: t("todoNearExpiry", { count: near, days: NEAR_EXPIRY_DAYS }), path: "/stock?view=nearExpiry" },
+    expired > 0 && {
+      severity: "error",
+      kind: t("expired"),
+      task: t("todoExpired", { count: expired }),
+      path: "/stock?view=expired",
+    },
+    low > 0 && {
+      severity: "warning",
+      kind: t("lowStock"),
+      task: t("todoLow", { count: low }),
+      path: "/stock?tab=levels",
+    },
+    near > 0 && {
+      severity: "info",
+      kind: t("nearExpiry"),
+      task: t("todoNearExpiry", { count: near, days: NEAR_EXPIRY_DAYS }),
+      path: "/stock?view=nearExpiry",
+    },
   ];
   return todos.filter((todo) => todo !== false);
 }
@@ -35,15 +57,27 @@ export function StockFigures(): ReactNode {
   const t = useMessages(MESSAGES);
   const query = useQuery(onHandQuery);
   return (
-    <Loaded query={query}>{(batches) => {
-      const near = batches.filter(isNearExpiry);
-      return (
-        <>
-          <Figure label={t("packsOnHand")} value={sumPacks(batches)} detail={t("medicineCount", { count: new Set(batches.map(({ product }) => product)).size })} to="/stock" />
-          <Figure label={t("expireWithin", { days: NEAR_EXPIRY_DAYS })} value={sumPacks(near)} detail={t("batchCount", { count: near.length })} to="/stock?view=nearExpiry" />
-        </>
-      );
-    }}</Loaded>
+    <Loaded query={query}>
+      {(batches) => {
+        const near = batches.filter(isNearExpiry);
+        return (
+          <>
+            <Figure
+              label={t("packsOnHand")}
+              value={sumPacks(batches)}
+              detail={t("medicineCount", { count: new Set(batches.map(({ product }) => product)).size })}
+              to="/stock"
+            />
+            <Figure
+              label={t("expireWithin", { days: NEAR_EXPIRY_DAYS })}
+              value={sumPacks(near)}
+              detail={t("batchCount", { count: near.length })}
+              to="/stock?view=nearExpiry"
+            />
+          </>
+        );
+      }}
+    </Loaded>
   );
 }
 
@@ -51,26 +85,49 @@ export function StockFigures(): ReactNode {
 export function MonthlyCard(): ReactNode {
   const t = useMessages(MESSAGES);
   const query = useQuery({ queryKey: ["stock", "months"], queryFn: () => body(api.GET("/v1/stock/given")) });
-  return <Card size="small" title={<h2>{t("monthly")}</h2>}><Loaded query={query}>{({ months }) => <MonthlyChart months={months} />}</Loaded></Card>;
+  return (
+    <Card size="small" title={<h2>{t("monthly")}</h2>}>
+      <Loaded query={query}>{({ months }) => <MonthlyChart months={months} />}</Loaded>
+    </Card>
+  );
 }
 
 function MonthlyChart({ months }: { months: Schema<"Month">[] }): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
   const dispenses = useUser().member_roles.some((role) => role === "hospital" || role === "pharmacy");
   const { label, config } = useMemo(() => {
-    const year = Array.from({ length: 12 }, (_, index) => dayjs().subtract(11 - index, "month").format("YYYY-MM"))
-      .map((month) => months.find((known) => known.month === month) ?? { month, packs: 0, received: 0 });
+    const year = Array.from({ length: 12 }, (_, index) =>
+      dayjs()
+        .subtract(11 - index, "month")
+        .format("YYYY-MM"),
+    ).map((month) => months.find((known) => known.month === month) ?? { month, packs: 0, received: 0 });
     const datasets = [
-      { label: t(dispenses ? "received" : "receivedOrMade"), data: year.map(({ received }) => received), backgroundColor: "#8fc1b7" },
-      ...(dispenses ? [{ label: t("dispensed"), data: year.map(({ packs }) => packs), backgroundColor: "#0b6e5f" }] : []),
+      {
+        label: t(dispenses ? "received" : "receivedOrMade"),
+        data: year.map(({ received }) => received),
+        backgroundColor: "#8fc1b7",
+      },
+      ...(dispenses
+        ? [{ label: t("dispensed"), data: year.map(({ packs }) => packs), backgroundColor: "#0b6e5f" }]
+        : []),
     ];
     const monthName = new Intl.DateTimeFormat(language, { month: "short", timeZone: "UTC" });
     const chart: ChartConfiguration<"bar"> = {
       type: "bar",
       data: { labels: year.map(({ month }) => monthName.format(new Date(month))), datasets },
-      options: { scales: { x: { grid: { display: false } }, y: { ticks: { precision: 0 } } }, plugins: { legend: { position: "bottom" } } },
+      options: {
+        scales: { x: { grid: { display: false } }, y: { ticks: { precision: 0 } } },
+        plugins: { legend: { position: "bottom" } },
+      },
     };
-    return { config: chart, label: year.map(({ month }, index) => `${month}: ${datasets.map((set) => `${set.label} ${set.data[index] ?? 0}`).join(", ")}`).join("; ") };
+    return {
+      config: chart,
+      label: year
+        .map(
+          ({ month }, index) => `${month}: ${datasets.map((set) => `${set.label} ${set.data[index] ?? 0}`).join(", ")}`,
+        )
+        .join("; "),
+    };
   }, [months, dispenses, language, t]);
   return <Chart label={label} config={config} />;
 }

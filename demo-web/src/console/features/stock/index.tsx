@@ -10,7 +10,8 @@ import { WriteOffPage } from "./movements/write_off.js";
 import { StockPage } from "./stock_page.js";
 
 /** A regulator's staff may call the stock's operations, but a regulator holds no goods. */
-const seesStock = (user: User): boolean => user.may("get /v1/stock") && user.member_roles.some((role) => role !== "regulator");
+const seesStock = (user: User): boolean =>
+  user.may("get /v1/stock") && user.member_roles.some((role) => role !== "regulator");
 
 export const feature: Feature = {
   pages: [
@@ -21,9 +22,22 @@ export const feature: Feature = {
   ],
   menu: [
     { path: "/stock", label: MESSAGES.stock, icon: <DatabaseOutlined />, order: 30 },
-    { path: "/stock/move", label: MESSAGES.move, icon: <SwapOutlined />, order: 30, requires: (user) => !seesStock(user) },
+    {
+      path: "/stock/move",
+      label: MESSAGES.move,
+      icon: <SwapOutlined />,
+      order: 30,
+      requires: (user) => !seesStock(user),
+    },
   ],
-  todos: [{ name: "stock", requires: (user) => user.may("post /v1/stock/return") || user.may("post /v1/stock/write-off"), menuPath: "/stock", load: (_user, language) => loadStockTodos(language) }],
+  todos: [
+    {
+      name: "stock",
+      requires: (user) => user.may("post /v1/stock/return") || user.may("post /v1/stock/write-off"),
+      menuPath: "/stock",
+      load: (_user, language) => loadStockTodos(language),
+    },
+  ],
   widgets: [
     { slot: "figure", order: 10, requires: seesStock, component: StockFigures },
     { slot: "card", order: 10, requires: seesStock, component: MonthlyCard },

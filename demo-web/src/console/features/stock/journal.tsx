@@ -26,7 +26,12 @@ export function Journal(): ReactNode {
   const journal = useInfiniteQuery({
     queryKey: ["stock", "journal", product],
     initialPageParam: "",
-    queryFn: ({ pageParam: before }) => body(api.GET("/v1/stock/journal", { params: { query: { most: "200", ...(product && { product }), ...(before && { before }) } } })),
+    queryFn: ({ pageParam: before }) =>
+      body(
+        api.GET("/v1/stock/journal", {
+          params: { query: { most: "200", ...(product && { product }), ...(before && { before }) } },
+        }),
+      ),
     getNextPageParam: ({ next }) => next?.toString(),
     select: ({ pages }) => pages.flatMap(({ entries }) => entries),
   });
@@ -36,18 +41,31 @@ export function Journal(): ReactNode {
     <Flex vertical gap="small">
       <Flex gap="small" align="center" wrap>
         <Form.Item label={common("medicine")} htmlFor="journal-medicine" className="journal-medicine">
-          <MedicineSelect key={product} id="journal-medicine" {...(product && { value: product })} onChange={(chosen) => setParams({ tab: "journal", product: chosen })} />
+          <MedicineSelect
+            key={product}
+            id="journal-medicine"
+            {...(product && { value: product })}
+            onChange={(chosen) => setParams({ tab: "journal", product: chosen })}
+          />
         </Form.Item>
         {product && <Button onClick={() => setParams({ tab: "journal" })}>{t("allMedicines")}</Button>}
-        {user.may("get /v1/stock/verify") && <Button loading={check.isPending} onClick={() => check.mutate()}>{t("checkJournal")}</Button>}
+        {user.may("get /v1/stock/verify") && (
+          <Button loading={check.isPending} onClick={() => check.mutate()}>
+            {t("checkJournal")}
+          </Button>
+        )}
       </Flex>
       <ErrorAlert error={check.error} />
       {check.data && <CheckResult check={check.data} />}
-      <Loaded query={counted}>{({ store }) => <Loaded query={journal}>{(entries) => <Entries entries={entries} store={store} />}</Loaded>}</Loaded>
+      <Loaded query={counted}>
+        {({ store }) => <Loaded query={journal}>{(entries) => <Entries entries={entries} store={store} />}</Loaded>}
+      </Loaded>
       {journal.hasNextPage && (
         <Flex gap="small" align="center" justify="end">
           <span className="secondary">{t("newestShown", { count: journal.data?.length ?? 0 })}</span>
-          <Button loading={journal.isFetchingNextPage} onClick={() => void journal.fetchNextPage()}>{t("loadOlder")}</Button>
+          <Button loading={journal.isFetchingNextPage} onClick={() => void journal.fetchNextPage()}>
+            {t("loadOlder")}
+          </Button>
         </Flex>
       )}
     </Flex>
@@ -56,27 +74,78 @@ export function Journal(): ReactNode {
 
 function CheckResult({ check }: { check: Schema<"JournalCheck"> }): ReactNode {
   const t = useMessages(MESSAGES);
-  if (!check.is_intact) return <Alert type="error" showIcon title={t("journalBroken")} description={t("journalBrokenNext")} />;
-  return <Alert type="success" showIcon title={t("journalIntact", { count: check.entries, anchored: formatNumber(check.anchored_entries) })} />;
+  if (!check.is_intact)
+    return <Alert type="error" showIcon title={t("journalBroken")} description={t("journalBrokenNext")} />;
+  return (
+    <Alert
+      type="success"
+      showIcon
+      title={t("journalIntact", { count: check.entries, anchored: formatNumber(check.anchored_entries) })}
+    />
+  );
 }
 
-const twoLines = (main: string, detail: string): ReactNode => <><div className="journal-main">{main}</div><div className="secondary">{printable(detail)}</div></>;
+const twoLines = (main: string, detail: string): ReactNode => (
+  <>
+    <div className="journal-main">{main}</div>
+    <div className="secondary">{printable(detail)}</div>
+  </>
+);
 
 function Entries({ entries, store }: { entries: Schema<"JournalEntry">[]; store: number }): ReactNode {
   const [t, common, kinds] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(JOURNAL_KINDS)];
   const [nameOf, locationOf] = [useMedicineNames(entries.map(({ product }) => product)), useLocationNames()];
   const siteName = (site: number): string => locationOf(site === store ? undefined : site);
-  const details = ({ other_site: other, change, supplier, order, delivery_note: note, reason }: Schema<"JournalEntry">): string =>
-    [typeof other === "number" && t(change < 0 ? "movedTo" : "movedFrom", { location: siteName(other) }), supplier, order, note, reason].filter(Boolean).join(" · ");
+  const details = ({
+    other_site: other,
+    change,
+    supplier,
+    order,
+    delivery_note: note,
+    reason,
+  }: Schema<"JournalEntry">): string =>
+    [
+      typeof other === "number" && t(change < 0 ? "movedTo" : "movedFrom", { location: siteName(other) }),
+      supplier,
+      order,
+      note,
+      reason,
+    ]
+      .filter(Boolean)
+      .join(" · ");
   return (
-    <DataTable rows={entries} rowKey={({ number }) => number} empty={t("noEntries")} toolbar={<span className="secondary">{t("journalIntro")}</span>} tableProps={{ size: "small" }} columns={[
-      { title: common("time"), value: ({ time_ms: time, staff }) => `${formatTime(time)} ${staff}`, render: ({ time_ms: time, staff }) => twoLines(formatTime(time), staff) },
-      { title: t("entryKind"), value: (entry) => `${kinds(entry.kind)} ${details(entry)}`, render: (entry) => twoLines(kinds(entry.kind), details(entry)) },
-      { title: common("medicine"), value: ({ product }) => nameOf(product) },
-      { title: common("batch"), value: ({ lot }) => lot, render: ({ product, lot }) => <BatchLink product={product} lot={lot} /> },
-      { title: common("location"), value: ({ site }) => siteName(site) },
-      { title: common("quantity"), align: "right", value: ({ change }) => change, render: ({ change }) => `${change > 0 ? "+" : ""}${formatNumber(change)}` },
-      { title: t("remaining"), align: "right", value: ({ balance }) => balance },
-    ]} />
+    <DataTable
+      rows={entries}
+      rowKey={({ number }) => number}
+      empty={t("noEntries")}
+      toolbar={<span className="secondary">{t("journalIntro")}</span>}
+      tableProps={{ size: "small" }}
+      columns={[
+        {
+          title: common("time"),
+          value: ({ time_ms: time, staff }) => `${formatTime(time)} ${staff}`,
+          render: ({ time_ms: time, staff }) => twoLines(formatTime(time), staff),
+        },
+        {
+          title: t("entryKind"),
+          value: (entry) => `${kinds(entry.kind)} ${details(entry)}`,
+          render: (entry) => twoLines(kinds(entry.kind), details(entry)),
+        },
+        { title: common("medicine"), value: ({ product }) => nameOf(product) },
+        {
+          title: common("batch"),
+          value: ({ lot }) => lot,
+          render: ({ product, lot }) => <BatchLink product={product} lot={lot} />,
+        },
+        { title: common("location"), value: ({ site }) => siteName(site) },
+        {
+          title: common("quantity"),
+          align: "right",
+          value: ({ change }) => change,
+          render: ({ change }) => `${change > 0 ? "+" : ""}${formatNumber(change)}`,
+        },
+        { title: t("remaining"), align: "right", value: ({ balance }) => balance },
+      ]}
+    />
   );
 }

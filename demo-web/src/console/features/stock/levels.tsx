@@ -25,30 +25,58 @@ export function Levels(): ReactNode {
   const user = useUser();
   const levels = useQuery(levelsQuery);
   const nameOf = useMedicineNames(levels.data?.map(({ product }) => product) ?? []);
-  const ordered = useQuery({ queryKey: ["stock", "on-order"], queryFn: () => loadOutstanding(user.member), enabled: user.may("get /v1/purchase-orders") });
+  const ordered = useQuery({
+    queryKey: ["stock", "on-order"],
+    queryFn: () => loadOutstanding(user.member),
+    enabled: user.may("get /v1/purchase-orders"),
+  });
   const [edited, setEdited] = useState<Partial<Level>>();
   const mayEdit = user.may("post /v1/stock/levels");
   const statusOf = (level: Level): string => t(isLow(level) ? "belowLevel" : "enough");
   const actions = (level: Level): ReactNode => (
     <Flex>
-      <Button type="link" size="small" onClick={() => setEdited(level)}>{t("change")}</Button>
-      {isLow(level) && user.may("post /v1/purchase-orders") && <LinkButton type="link" size="small" to={paths.newOrder(level.product)}>{t("order")}</LinkButton>}
+      <Button type="link" size="small" onClick={() => setEdited(level)}>
+        {t("change")}
+      </Button>
+      {isLow(level) && user.may("post /v1/purchase-orders") && (
+        <LinkButton type="link" size="small" to={paths.newOrder(level.product)}>
+          {t("order")}
+        </LinkButton>
+      )}
     </Flex>
   );
   return (
     <>
-      <Loaded query={levels}>{(rows) => (
-        <DataTable rows={rows.toSorted((a, b) => Number(isLow(b)) - Number(isLow(a)))} rowKey={({ product }) => product} empty={t("noLevels")}
-          toolbar={mayEdit && <Button onClick={() => setEdited({})}>{t("setLevel")}</Button>}
-          columns={[
-            { title: common("medicine"), value: ({ product }) => nameOf(product), render: ({ product }) => <Link to={paths.medicine(product)}>{nameOf(product)}</Link> },
-            { title: t("usable"), align: "right", value: ({ packs }) => packs },
-            { title: t("level"), align: "right", value: ({ level }) => level },
-            ordered.isSuccess && { title: t("onOrder"), align: "right", value: ({ product }) => ordered.data.get(product) ?? 0 },
-            { title: common("status"), value: statusOf, render: (level) => <StatusTag tone={isLow(level) ? "warning" : "success"}>{statusOf(level)}</StatusTag> },
-            mayEdit && { title: common("actions"), render: actions },
-          ]} />
-      )}</Loaded>
+      <Loaded query={levels}>
+        {(rows) => (
+          <DataTable
+            rows={rows.toSorted((a, b) => Number(isLow(b)) - Number(isLow(a)))}
+            rowKey={({ product }) => product}
+            empty={t("noLevels")}
+            toolbar={mayEdit && <Button onClick={() => setEdited({})}>{t("setLevel")}</Button>}
+            columns={[
+              {
+                title: common("medicine"),
+                value: ({ product }) => nameOf(product),
+                render: ({ product }) => <Link to={paths.medicine(product)}>{nameOf(product)}</Link>,
+              },
+              { title: t("usable"), align: "right", value: ({ packs }) => packs },
+              { title: t("level"), align: "right", value: ({ level }) => level },
+              ordered.isSuccess && {
+                title: t("onOrder"),
+                align: "right",
+                value: ({ product }) => ordered.data.get(product) ?? 0,
+              },
+              {
+                title: common("status"),
+                value: statusOf,
+                render: (level) => <StatusTag tone={isLow(level) ? "warning" : "success"}>{statusOf(level)}</StatusTag>,
+              },
+              mayEdit && { title: common("actions"), render: actions },
+            ]}
+          />
+        )}
+      </Loaded>
       {edited && <LevelDialog current={edited} onClose={() => setEdited(undefined)} />}
     </>
   );
@@ -57,10 +85,24 @@ export function Levels(): ReactNode {
 function LevelDialog({ current, onClose }: { current: Partial<Level>; onClose: () => void }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   return (
-    <FormDialog<Level> title={t("setLevel")} initialValues={current} success={t("levelSaved")} onClose={onClose}
-      onSubmit={({ product, level }) => api.POST("/v1/stock/levels", { body: { product, level: level || null } })}>
-      <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}><MedicineSelect disabled={current.product !== undefined} /></Form.Item>
-      <Form.Item name="level" label={t("level")} extra={t("levelHint")} rules={[{ required: true, type: "integer", min: 0, message: t("wholeNumber") }]}><InputNumber /></Form.Item>
+    <FormDialog<Level>
+      title={t("setLevel")}
+      initialValues={current}
+      success={t("levelSaved")}
+      onClose={onClose}
+      onSubmit={({ product, level }) => api.POST("/v1/stock/levels", { body: { product, level: level || null } })}
+    >
+      <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}>
+        <MedicineSelect disabled={current.product !== undefined} />
+      </Form.Item>
+      <Form.Item
+        name="level"
+        label={t("level")}
+        extra={t("levelHint")}
+        rules={[{ required: true, type: "integer", min: 0, message: t("wholeNumber") }]}
+      >
+        <InputNumber />
+      </Form.Item>
     </FormDialog>
   );
 }

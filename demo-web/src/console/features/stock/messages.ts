@@ -43,7 +43,10 @@ export const MESSAGES = defineMessages({
   change: ["Change", "修改"],
   order: ["Order", "采购"],
   setLevel: ["Set a reorder level", "设置库存下限"],
-  levelHint: ["The dashboard reminds you when fewer packs are usable. 0 removes the level.", "可用数量低于该值时，工作台会提醒。填 0 表示取消下限。"],
+  levelHint: [
+    "The dashboard reminds you when fewer packs are usable. 0 removes the level.",
+    "可用数量低于该值时，工作台会提醒。填 0 表示取消下限。",
+  ],
   levelSaved: ["Reorder level saved", "库存下限已保存"],
   noLevels: ["No medicine has a reorder level", "尚未设置库存下限"],
 
@@ -63,12 +66,21 @@ export const MESSAGES = defineMessages({
   adjusted: ["Adjusted", "调整"],
   on_hand: ["Closing", "期末"],
 
-  journalIntro: ["Stock without serials. Each pack with a serial has its history on its own page.", "仅含无追溯码药品。有追溯码的药品请扫码查看流通记录。"],
+  journalIntro: [
+    "Stock without serials. Each pack with a serial has its history on its own page.",
+    "仅含无追溯码药品。有追溯码的药品请扫码查看流通记录。",
+  ],
   allMedicines: ["All medicines", "全部药品"],
   checkJournal: ["Check the journal", "校验流水"],
-  journalIntact: ["The journal is intact. Entries: {count}. Anchored on the ledger: {anchored}.", "流水校验通过。共 {count} 条，其中 {anchored} 条已在账本存证。"],
+  journalIntact: [
+    "The journal is intact. Entries: {count}. Anchored on the ledger: {anchored}.",
+    "流水校验通过。共 {count} 条，其中 {anchored} 条已在账本存证。",
+  ],
   journalBroken: ["The journal failed its check", "流水校验未通过"],
-  journalBrokenNext: ["Entries, balances or ledger anchors do not match. Ask your administrator to run “medproof stock verify”.", "流水、结存或账本存证不一致。请联系系统管理员运行“medproof stock verify”。"],
+  journalBrokenNext: [
+    "Entries, balances or ledger anchors do not match. Ask your administrator to run “medproof stock verify”.",
+    "流水、结存或账本存证不一致。请联系系统管理员运行“medproof stock verify”。",
+  ],
   newestShown: ["The newest {count} entries are loaded.", "已加载最近 {count} 条。"],
   loadOlder: ["Load older entries", "加载更早的记录"],
   noEntries: ["No entries", "暂无流水"],
@@ -85,9 +97,18 @@ export const MESSAGES = defineMessages({
   receivedOrMade: ["Received or produced", "入库（含生产）"],
   lowStock: ["Low stock", "库存不足"],
   onOrder: ["On order", "已订未到"],
-  todoExpired: ["{count} expired pack is still in stock|{count} expired packs are still in stock", "{count} 盒过期药品仍在库"],
-  todoNearExpiry: ["{count} pack expires within {days} days|{count} packs expire within {days} days", "{count} 盒药品将在 {days} 天内到期"],
-  todoLow: ["{count} medicine is below its reorder level|{count} medicines are below their reorder level", "{count} 个品规低于库存下限"],
+  todoExpired: [
+    "{count} expired pack is still in stock|{count} expired packs are still in stock",
+    "{count} 盒过期药品仍在库",
+  ],
+  todoNearExpiry: [
+    "{count} pack expires within {days} days|{count} packs expire within {days} days",
+    "{count} 盒药品将在 {days} 天内到期",
+  ],
+  todoLow: [
+    "{count} medicine is below its reorder level|{count} medicines are below their reorder level",
+    "{count} 个品规低于库存下限",
+  ],
 });
 
 export const JOURNAL_KINDS = defineMessages<Schema<"JournalEntryKind">>({

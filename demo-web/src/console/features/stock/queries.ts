@@ -14,7 +14,9 @@ export function useLocationNames(): (ward: number | null | undefined) => string 
 }
 
 /** Loads every page of a list that the node pages by offset. */
-export async function loadAllPages<Row>(load: (paging: { offset: string; most: string }) => Promise<{ rows: Row[]; total: number }>): Promise<Row[]> {
+export async function loadAllPages<Row>(
+  load: (paging: { offset: string; most: string }) => Promise<{ rows: Row[]; total: number }>,
+): Promise<Row[]> {
   const all: Row[] = [];
   for (;;) {
     const { rows, total } = await load({ offset: String(all.length), most: String(MAX_PAGE_SIZE) });

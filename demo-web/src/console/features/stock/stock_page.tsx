@@ -16,7 +16,12 @@ import { Levels } from "./levels.js";
 import { MESSAGES } from "./messages.js";
 import { StockList } from "./stock_list.js";
 
-const TABS = [["batches", StockList], ["levels", Levels], ["balance", Balance], ["journal", Journal]] as const;
+const TABS = [
+  ["batches", StockList],
+  ["levels", Levels],
+  ["balance", Balance],
+  ["journal", Journal],
+] as const;
 
 const LINKS = [
   ["import", "/import", "post /v1/import"],
@@ -31,21 +36,45 @@ export function StockPage(): ReactNode {
   const user = useUser();
   const [params, setParams] = useSearchParams();
   const [active] = TABS.find(([key]) => key === params.get("tab")) ?? TABS[0];
-  const save = useMutation({ mutationFn: (format: string) => downloadFile(`stock.${format}`, `/v1/export/stock?format=${format}`), meta: { skipReload: true } });
-  const formats = [{ key: "xlsx", label: "Excel (.xlsx)" }, { key: "csv", label: "CSV (.csv)" }];
+  const save = useMutation({
+    mutationFn: (format: string) => downloadFile(`stock.${format}`, `/v1/export/stock?format=${format}`),
+    meta: { skipReload: true },
+  });
+  const formats = [
+    { key: "xlsx", label: "Excel (.xlsx)" },
+    { key: "csv", label: "CSV (.csv)" },
+  ];
   const actions = (
     <>
       <Dropdown trigger={["click"]} autoFocus menu={{ items: formats, onClick: ({ key }) => save.mutate(key) }}>
-        <Button loading={save.isPending} icon={<DownOutlined aria-hidden />} iconPlacement="end">{common("export")}</Button>
+        <Button loading={save.isPending} icon={<DownOutlined aria-hidden />} iconPlacement="end">
+          {common("export")}
+        </Button>
       </Dropdown>
-      {LINKS.map(([label, path, operation]) => user.may(operation) && <LinkButton key={path} to={path}>{t(label)}</LinkButton>)}
-      {user.may("post /v1/stocktakes") && <LinkButton type="primary" to="/stocktakes?start">{t("startStocktake")}</LinkButton>}
+      {LINKS.map(
+        ([label, path, operation]) =>
+          user.may(operation) && (
+            <LinkButton key={path} to={path}>
+              {t(label)}
+            </LinkButton>
+          ),
+      )}
+      {user.may("post /v1/stocktakes") && (
+        <LinkButton type="primary" to="/stocktakes?start">
+          {t("startStocktake")}
+        </LinkButton>
+      )}
     </>
   );
   return (
     <Page title={t("stock")} actions={actions}>
       <ErrorAlert error={save.error} />
-      <Tabs activeKey={active} onChange={(tab) => setParams({ tab })} destroyOnHidden items={TABS.map(([key, Content]) => ({ key, label: t(key), children: <Content /> }))} />
+      <Tabs
+        activeKey={active}
+        onChange={(tab) => setParams({ tab })}
+        destroyOnHidden
+        items={TABS.map(([key, Content]) => ({ key, label: t(key), children: <Content /> }))}
+      />
     </Page>
   );
 }

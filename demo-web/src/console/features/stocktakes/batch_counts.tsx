@@ -46,32 +46,72 @@ export function BatchCounts({ number, differences, drafts, setDrafts }: BatchCou
   const field = (batch: Difference): ReactNode => {
     const quantity = drafts[batchKey(batch)] ?? null;
     const isValid = quantity !== null && Number.isSafeInteger(quantity) && quantity >= 0;
-    const submit = (): void => (isValid ? save.mutate({ product: batch.product, lot: batch.lot ?? "", quantity }) : undefined);
+    const submit = (): void =>
+      isValid ? save.mutate({ product: batch.product, lot: batch.lot ?? "", quantity }) : undefined;
     return (
       <Space.Compact>
-        <InputNumber aria-label={t("foundOf", { lot: batch.lot ?? "" })} value={quantity} placeholder={batch.kind === "quantity" ? String(batch.found) : ""} status={quantity === null || isValid ? "" : "error"}
-          onChange={(value) => setDrafts((known) => ({ ...known, [batchKey(batch)]: value }))} onPressEnter={submit} />
-        <Button disabled={!isValid} onClick={submit}>{common("save")}</Button>
+        <InputNumber
+          aria-label={t("foundOf", { lot: batch.lot ?? "" })}
+          value={quantity}
+          placeholder={batch.kind === "quantity" ? String(batch.found) : ""}
+          status={quantity === null || isValid ? "" : "error"}
+          onChange={(value) => setDrafts((known) => ({ ...known, [batchKey(batch)]: value }))}
+          onPressEnter={submit}
+        />
+        <Button disabled={!isValid} onClick={submit}>
+          {common("save")}
+        </Button>
       </Space.Compact>
     );
   };
   return (
-    <Card size="small" title={<h2>{t("batchesTitle")}</h2>} extra={<Button type="link" onClick={() => setAdding(true)}>{t("otherBatch")}</Button>}>
+    <Card
+      size="small"
+      title={<h2>{t("batchesTitle")}</h2>}
+      extra={
+        <Button type="link" onClick={() => setAdding(true)}>
+          {t("otherBatch")}
+        </Button>
+      }
+    >
       <Flex vertical gap="small">
         <ErrorAlert error={save.error} />
-        <DataTable rows={batches} rowKey={batchKey} empty={t("noBatches")} hasCard={false} hasFilter={batches.length > 10} pageSize={10} toolbar={<span className="secondary">{t("batchesHint")}</span>} columns={[
-          { title: common("medicine"), value: ({ product }) => nameOf(product) },
-          { title: common("batch"), value: ({ lot }) => lot, render: ({ lot }) => <Code>{lot ?? ""}</Code> },
-          { title: t("booked"), align: "right", value: ({ booked }) => booked },
-          { title: t("found"), render: field },
-        ]} />
+        <DataTable
+          rows={batches}
+          rowKey={batchKey}
+          empty={t("noBatches")}
+          hasCard={false}
+          hasFilter={batches.length > 10}
+          pageSize={10}
+          toolbar={<span className="secondary">{t("batchesHint")}</span>}
+          columns={[
+            { title: common("medicine"), value: ({ product }) => nameOf(product) },
+            { title: common("batch"), value: ({ lot }) => lot, render: ({ lot }) => <Code>{lot ?? ""}</Code> },
+            { title: t("booked"), align: "right", value: ({ booked }) => booked },
+            { title: t("found"), render: field },
+          ]}
+        />
       </Flex>
       {isAdding && (
-        <FormDialog<Count> title={t("otherBatch")} onSubmit={(count) => send({ ...count, lot: count.lot.trim() })} onClose={() => setAdding(false)}>
+        <FormDialog<Count>
+          title={t("otherBatch")}
+          onSubmit={(count) => send({ ...count, lot: count.lot.trim() })}
+          onClose={() => setAdding(false)}
+        >
           <p>{t("otherBatchHint")}</p>
-          <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}><MedicineSelect /></Form.Item>
-          <Form.Item name="lot" label={common("batch")} rules={[{ required: true, whitespace: true }]}><Input autoComplete="off" /></Form.Item>
-          <Form.Item name="quantity" label={t("found")} rules={[{ required: true, type: "integer", min: 0, message: stock("wholeNumber") }]}><InputNumber /></Form.Item>
+          <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}>
+            <MedicineSelect />
+          </Form.Item>
+          <Form.Item name="lot" label={common("batch")} rules={[{ required: true, whitespace: true }]}>
+            <Input autoComplete="off" />
+          </Form.Item>
+          <Form.Item
+            name="quantity"
+            label={t("found")}
+            rules={[{ required: true, type: "integer", min: 0, message: stock("wholeNumber") }]}
+          >
+            <InputNumber />
+          </Form.Item>
         </FormDialog>
       )}
     </Card>

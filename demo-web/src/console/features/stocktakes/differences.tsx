@@ -18,40 +18,97 @@ type Difference = Schema<"StocktakeDifference">;
 export const BLOCK_SIZE = 1_000;
 
 const TONES: Record<Schema<"StocktakeOutcome">, Tone> = {
-  pending: "warning", adjusted: "success", moved: "success", quarantined: "warning", "written-off": "neutral", superseded: "neutral", refused: "error", "follow-up": "error",
+  pending: "warning",
+  adjusted: "success",
+  moved: "success",
+  quarantined: "warning",
+  "written-off": "neutral",
+  superseded: "neutral",
+  refused: "error",
+  "follow-up": "error",
 };
 
 /** The differences between the count and the books, starting at `offset`. After approval, each has its outcome. */
-export function Differences({ report, offset, onOffset }: { report: Schema<"StocktakeReport">; offset: number; onOffset: (offset: number) => void }): ReactNode {
-  const [t, common, kinds, outcomes] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(DIFFERENCES), useMessages(OUTCOMES)];
+export function Differences({
+  report,
+  offset,
+  onOffset,
+}: {
+  report: Schema<"StocktakeReport">;
+  offset: number;
+  onOffset: (offset: number) => void;
+}): ReactNode {
+  const [t, common, kinds, outcomes] = [
+    useMessages(MESSAGES),
+    useMessages(COMMON),
+    useMessages(DIFFERENCES),
+    useMessages(OUTCOMES),
+  ];
   const { differences, total, status } = report;
   const [nameOf, locationOf] = [useMedicineNames(differences.map(({ product }) => product)), useLocationNames()];
-  const kindOf = ({ kind, booked_ward: ward }: Difference): string => (kind === "misplaced" ? t("bookedAt", { location: locationOf(ward) }) : kinds(kind));
-  const outcomeOf = ({ outcome, problem }: Difference): ReactNode => outcome && (
-    <><StatusTag tone={TONES[outcome]}>{outcomes(outcome)}</StatusTag> {printable((problem as Answered | null | undefined)?.title ?? "")}</>
-  );
+  const kindOf = ({ kind, booked_ward: ward }: Difference): string =>
+    kind === "misplaced" ? t("bookedAt", { location: locationOf(ward) }) : kinds(kind);
+  const outcomeOf = ({ outcome, problem }: Difference): ReactNode =>
+    outcome && (
+      <>
+        <StatusTag tone={TONES[outcome]}>{outcomes(outcome)}</StatusTag>{" "}
+        {printable((problem as Answered | null | undefined)?.title ?? "")}
+      </>
+    );
   const last = offset + differences.length;
   const blocks = (offset > 0 || last < total) && (
     <>
-      <span className="secondary">{t("block", { first: formatNumber(offset + 1), last: formatNumber(last), total: formatNumber(total) })}</span>
-      <Button disabled={offset === 0} onClick={() => onOffset(offset - BLOCK_SIZE)}>{t("previousBlock")}</Button>
-      <Button disabled={last >= total} onClick={() => onOffset(offset + BLOCK_SIZE)}>{t("nextBlock")}</Button>
+      <span className="secondary">
+        {t("block", { first: formatNumber(offset + 1), last: formatNumber(last), total: formatNumber(total) })}
+      </span>
+      <Button disabled={offset === 0} onClick={() => onOffset(offset - BLOCK_SIZE)}>
+        {t("previousBlock")}
+      </Button>
+      <Button disabled={last >= total} onClick={() => onOffset(offset + BLOCK_SIZE)}>
+        {t("nextBlock")}
+      </Button>
     </>
   );
   return (
-    <Card size="small" title={<h2>{t(status === "open" ? "differencesSoFar" : "differences")} ({formatNumber(total)})</h2>}>
-      <DataTable rows={differences.map((difference, key) => ({ ...difference, key }))} rowKey={({ key }) => key} empty={total === 0 ? t("noDifferences") : ""} hasCard={false} hasFilter={total > 10} toolbar={blocks} columns={[
-        { title: common("medicine"), value: ({ product }) => nameOf(product) },
-        {
-          title: `${common("batch")} / ${common("serial")}`,
-          value: ({ lot, serial }) => [lot, serial].join(" "),
-          render: ({ lot, serial }) => <><Code>{lot ?? ""}</Code><div className="secondary"><Code>{serial ?? ""}</Code></div></>,
-        },
-        { title: t("difference"), value: kindOf },
-        { title: t("booked"), align: "right", value: ({ booked }) => booked },
-        { title: t("found"), align: "right", value: ({ kind, found }) => (kind === "not-counted" ? null : found) },
-        status !== "open" && { title: t("outcome"), value: ({ outcome }) => outcome && outcomes(outcome), render: outcomeOf },
-      ]} />
+    <Card
+      size="small"
+      title={
+        <h2>
+          {t(status === "open" ? "differencesSoFar" : "differences")} ({formatNumber(total)})
+        </h2>
+      }
+    >
+      <DataTable
+        rows={differences.map((difference, key) => ({ ...difference, key }))}
+        rowKey={({ key }) => key}
+        empty={total === 0 ? t("noDifferences") : ""}
+        hasCard={false}
+        hasFilter={total > 10}
+        toolbar={blocks}
+        columns={[
+          { title: common("medicine"), value: ({ product }) => nameOf(product) },
+          {
+            title: `${common("batch")} / ${common("serial")}`,
+            value: ({ lot, serial }) => [lot, serial].join(" "),
+            render: ({ lot, serial }) => (
+              <>
+                <Code>{lot ?? ""}</Code>
+                <div className="secondary">
+                  <Code>{serial ?? ""}</Code>
+                </div>
+              </>
+            ),
+          },
+          { title: t("difference"), value: kindOf },
+          { title: t("booked"), align: "right", value: ({ booked }) => booked },
+          { title: t("found"), align: "right", value: ({ kind, found }) => (kind === "not-counted" ? null : found) },
+          status !== "open" && {
+            title: t("outcome"),
+            value: ({ outcome }) => outcome && outcomes(outcome),
+            render: outcomeOf,
+          },
+        ]}
+      />
     </Card>
   );
 }

@@ -12,15 +12,31 @@ export const feature: Feature = {
     { path: "/stocktakes", component: StocktakeList, requires: "get /v1/stocktakes" },
     { path: "/stocktakes/:number", component: StocktakePage, requires: "get /v1/stocktakes/{number}" },
   ],
-  menu: [{ path: "/stocktakes", label: MESSAGES.stocktakes, icon: <CarryOutOutlined />, order: 35, requires: (user) => user.may("post /v1/stocktakes") || user.roles.includes("auditor") }],
+  menu: [
+    {
+      path: "/stocktakes",
+      label: MESSAGES.stocktakes,
+      icon: <CarryOutOutlined />,
+      order: 35,
+      requires: (user) => user.may("post /v1/stocktakes") || user.roles.includes("auditor"),
+    },
+  ],
   todos: [{ name: "stocktakes", requires: "post /v1/stocktakes", load: loadTodos }],
 };
 
 async function loadTodos(user: User, language: Language): Promise<Todo[]> {
   const t = translator(MESSAGES, language);
-  return (await loadStocktakes()).filter(({ status }) => status === "open").map((stocktake) => {
-    const isForApproval = user.may("post /v1/stocktakes/{number}/approve") && stocktake.counted_by.length > 0;
-    const task = t(isForApproval ? "todoApprove" : "todoCount", { location: locationOf(stocktake, language) });
-    return { severity: "info", kind: t("stocktake"), task, path: `/stocktakes/${stocktake.number}`, sinceMs: stocktake.started.time_ms };
-  });
+  return (await loadStocktakes())
+    .filter(({ status }) => status === "open")
+    .map((stocktake) => {
+      const isForApproval = user.may("post /v1/stocktakes/{number}/approve") && stocktake.counted_by.length > 0;
+      const task = t(isForApproval ? "todoApprove" : "todoCount", { location: locationOf(stocktake, language) });
+      return {
+        severity: "info",
+        kind: t("stocktake"),
+        task,
+        path: `/stocktakes/${stocktake.number}`,
+        sinceMs: stocktake.started.time_ms,
+      };
+    });
 }

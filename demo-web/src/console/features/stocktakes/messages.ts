@@ -7,7 +7,10 @@ export const MESSAGES = defineMessages({
   name: ["Stocktake {number}", "盘点单 {number}"],
   start: ["Start a stocktake", "开始盘点"],
   startSubmit: ["Start", "开始"],
-  startHint: ["Work can go on meanwhile, and several people can count at once.", "盘点期间可照常收发药品，也可多人同时盘点。"],
+  startHint: [
+    "Work can go on meanwhile, and several people can count at once.",
+    "盘点期间可照常收发药品，也可多人同时盘点。",
+  ],
   none: ["No stocktakes yet", "暂无盘点记录"],
   started: ["Started", "开始时间"],
   countedBy: ["Counted by", "盘点人"],
@@ -20,7 +23,10 @@ export const MESSAGES = defineMessages({
   todoCount: ["{location}: finish the count", "{location}：盘点进行中"],
 
   scanTitle: ["Scan packs and cases", "扫码盘点"],
-  scanHint: ["Scan everything here that has a serial number. Each scan is saved at once. An unopened case counts for all its packs.", "请扫描本库位所有带追溯码的药品，扫码即保存。未拆封的整箱可直接扫描箱码。"],
+  scanHint: [
+    "Scan everything here that has a serial number. Each scan is saved at once. An unopened case counts for all its packs.",
+    "请扫描本库位所有带追溯码的药品，扫码即保存。未拆封的整箱可直接扫描箱码。",
+  ],
   sending: ["Saving…", "正在保存……"],
   counted: ["Counted", "已计入"],
   repeated: ["Already counted", "重复扫码"],
@@ -31,11 +37,17 @@ export const MESSAGES = defineMessages({
   result: ["Result", "结果"],
 
   batchesTitle: ["Count stock without serials", "清点无追溯码药品"],
-  batchesHint: ["Enter each quantity right after counting, and 0 if there is none. A batch that matches the books leaves this list.", "清点后请立即录入实盘数量，没有实物请填 0。账实相符的批次不再显示。"],
+  batchesHint: [
+    "Enter each quantity right after counting, and 0 if there is none. A batch that matches the books leaves this list.",
+    "清点后请立即录入实盘数量，没有实物请填 0。账实相符的批次不再显示。",
+  ],
   noBatches: ["No batch is left to count", "没有待清点的批次"],
   foundOf: ["Counted quantity of batch {lot}", "批号 {lot} 的实盘数量"],
   otherBatch: ["Count another batch", "录入其他批次"],
-  otherBatchHint: ["For a batch that is not listed, or to correct a count.", "用于列表中没有的批次，或更正已录入的数量。"],
+  otherBatchHint: [
+    "For a batch that is not listed, or to correct a count.",
+    "用于列表中没有的批次，或更正已录入的数量。",
+  ],
   saved: ["Count saved", "实盘数量已保存"],
 
   differences: ["Differences", "盘点差异"],
@@ -46,23 +58,47 @@ export const MESSAGES = defineMessages({
   difference: ["Difference", "差异"],
   outcome: ["Outcome", "处理结果"],
   bookedAt: ["Booked at {location}", "账面库位：{location}"],
-  block: ["Differences {first}–{last} of {total}. Sorting and the filter apply to these.", "第 {first}–{last} 条，共 {total} 条差异。排序和筛选仅限这些记录。"],
+  block: [
+    "Differences {first}–{last} of {total}. Sorting and the filter apply to these.",
+    "第 {first}–{last} 条，共 {total} 条差异。排序和筛选仅限这些记录。",
+  ],
   previousBlock: ["Previous differences", "上一组"],
   nextBlock: ["Next differences", "下一组"],
 
   approve: ["Approve", "审核通过"],
-  approveDetail: ["Differences: {total}. The node adjusts quantities and books misplaced packs to this location.", "共 {total} 项差异。审核后将按实盘数量调账，并将库位不符的药品调入本库位。"],
-  approveMissing: ["{count} pack was not scanned and will be quarantined.|{count} packs were not scanned and will be quarantined.", "{count} 盒药品未扫到，将被隔离。"],
+  approveDetail: [
+    "Differences: {total}. The node adjusts quantities and books misplaced packs to this location.",
+    "共 {total} 项差异。审核后将按实盘数量调账，并将库位不符的药品调入本库位。",
+  ],
+  approveMissing: [
+    "{count} pack was not scanned and will be quarantined.|{count} packs were not scanned and will be quarantined.",
+    "{count} 盒药品未扫到，将被隔离。",
+  ],
   cancel: ["Cancel the stocktake", "作废盘点单"],
   cancelDetail: ["Nothing will be booked, and the count cannot be continued.", "作废后不调整库存，也不能继续盘点。"],
   writeOff: ["Write off missing packs", "核销盘亏"],
-  writeOffDetail: ["Packs that are still missing are marked as stolen on the ledger, so nobody can use them. This cannot be undone.", "仍未找到的药品将在账本上标记为被盗，任何单位都不能再使用。此操作不能撤销。"],
+  writeOffDetail: [
+    "Packs that are still missing are marked as stolen on the ledger, so nobody can use them. This cannot be undone.",
+    "仍未找到的药品将在账本上标记为被盗，任何单位都不能再使用。此操作不能撤销。",
+  ],
   reasonHint: ["Stays on record. Never name a patient.", "将永久留档，请勿填写患者信息。"],
   unsavedWork: ["Save all scans and quantities before you approve.", "请先保存全部扫码和实盘数量，再审核。"],
-  awaitsApproval: ["When you have finished, a pharmacist or quality assurance approves the count.", "盘点完成后，由药师或质量管理员审核。"],
-  stillBooking: ["Approved, but not all differences are booked yet. The node continues by itself.", "已审核，部分差异待同步，节点会自动继续处理。"],
-  someRefused: ["{count} difference could not be booked. See its outcome below.|{count} differences could not be booked. See their outcomes below.", "{count} 项差异未能入账，请查看下方处理结果。"],
-  missingNext: ["If a missing pack turns up, quality assurance releases it from quarantine. Otherwise write it off.", "盘亏药品如已找到，由质量管理员解除隔离；否则请核销。"],
+  awaitsApproval: [
+    "When you have finished, a pharmacist or quality assurance approves the count.",
+    "盘点完成后，由药师或质量管理员审核。",
+  ],
+  stillBooking: [
+    "Approved, but not all differences are booked yet. The node continues by itself.",
+    "已审核，部分差异待同步，节点会自动继续处理。",
+  ],
+  someRefused: [
+    "{count} difference could not be booked. See its outcome below.|{count} differences could not be booked. See their outcomes below.",
+    "{count} 项差异未能入账，请查看下方处理结果。",
+  ],
+  missingNext: [
+    "If a missing pack turns up, quality assurance releases it from quarantine. Otherwise write it off.",
+    "盘亏药品如已找到，由质量管理员解除隔离；否则请核销。",
+  ],
 });
 
 export const STATUSES = defineMessages<Schema<"StocktakeStatus">>({

@@ -41,7 +41,8 @@ const TONES = { sending: "neutral", counted: "info", repeated: "warning", reject
 export function useScans(number: string): Scans {
   const [scans, setScans] = useState<Scan[]>([]);
   const queue = useRef({ nextId: 0, length: 0, tail: Promise.resolve() });
-  const replace = (scan: Scan): void => setScans((known) => known.map((other) => (other.id === scan.id ? scan : other)));
+  const replace = (scan: Scan): void =>
+    setScans((known) => known.map((other) => (other.id === scan.id ? scan : other)));
   const enqueue = (scan: Scan): void => {
     const { current } = queue;
     current.length += 1;
@@ -73,7 +74,12 @@ async function send(number: string, { id, code }: Scan): Promise<Scan> {
     const scan = await normaliseCode(code);
     const [reading] = (await parseCode(scan)).readings;
     const known = { id, code, label: reading?.sscc ?? reading?.serial ?? code };
-    const { rejected: [rejection], repeated } = await body(api.POST("/v1/stocktakes/{number}/count", { params: { path: { number } }, body: { scans: [scan] } }));
+    const {
+      rejected: [rejection],
+      repeated,
+    } = await body(
+      api.POST("/v1/stocktakes/{number}/count", { params: { path: { number } }, body: { scans: [scan] } }),
+    );
     if (!rejection) return { ...known, status: repeated > 0 ? "repeated" : "counted" };
     const { title, next } = rejection.problem as Answered;
     return { ...known, status: "rejected", problem: [title, next].filter(Boolean).join(" · ") };
@@ -87,20 +93,38 @@ export function ScanCard({ scans: { scans, add, retry }, isOpen }: { scans: Scan
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
   const unsent = scans.filter(({ status }) => status === "unsent").length;
   const result = ({ status, problem = "", error }: Scan): ReactNode => (
-    <><StatusTag tone={TONES[status]}>{t(status)}</StatusTag> {error ? describeError(error, language).title : printable(problem)}</>
+    <>
+      <StatusTag tone={TONES[status]}>{t(status)}</StatusTag>{" "}
+      {error ? describeError(error, language).title : printable(problem)}
+    </>
   );
   return (
     <Card size="small" title={<h2>{t("scanTitle")}</h2>}>
       <Flex vertical gap="small">
         {isOpen && <span className="secondary">{t("scanHint")}</span>}
         {isOpen && <CodeInput onCode={add} />}
-        {unsent > 0 && <Alert type="error" showIcon title={t("unsentCount", { count: unsent })} action={<Button onClick={retry}>{common("retry")}</Button>} />}
+        {unsent > 0 && (
+          <Alert
+            type="error"
+            showIcon
+            title={t("unsentCount", { count: unsent })}
+            action={<Button onClick={retry}>{common("retry")}</Button>}
+          />
+        )}
         <div aria-live="polite">
           {scans.length > 0 && (
-            <DataTable rows={scans} rowKey={({ id }) => id} empty="" hasCard={false} hasFilter={false} pageSize={5} columns={[
-              { title: t("code"), width: 280, render: ({ label, code }) => <Code>{label ?? code}</Code> },
-              { title: t("result"), value: ({ status }) => t(status), render: result },
-            ]} />
+            <DataTable
+              rows={scans}
+              rowKey={({ id }) => id}
+              empty=""
+              hasCard={false}
+              hasFilter={false}
+              pageSize={5}
+              columns={[
+                { title: t("code"), width: 280, render: ({ label, code }) => <Code>{label ?? code}</Code> },
+                { title: t("result"), value: ({ status }) => t(status), render: result },
+              ]}
+            />
           )}
         </div>
       </Flex>

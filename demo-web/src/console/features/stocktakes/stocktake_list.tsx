@@ -20,10 +20,11 @@ import { loadAllPages } from "../stock/queries.js";
 import { MESSAGES, STATUSES } from "./messages.js";
 
 /** Loads all stocktakes, newest first. */
-export const loadStocktakes = (): Promise<Schema<"Stocktake">[]> => loadAllPages(async (query) => {
-  const { stocktakes, total } = await body(api.GET("/v1/stocktakes", { params: { query } }));
-  return { rows: stocktakes, total };
-});
+export const loadStocktakes = (): Promise<Schema<"Stocktake">[]> =>
+  loadAllPages(async (query) => {
+    const { stocktakes, total } = await body(api.GET("/v1/stocktakes", { params: { query } }));
+    return { rows: stocktakes, total };
+  });
 
 /** Returns the name that the location had when the stocktake started. */
 export function locationOf({ ward, ward_name: name }: Schema<"Stocktake">, language: Language): string {
@@ -39,7 +40,12 @@ const TONES = { open: "info", booking: "warning", approved: "success", cancelled
 
 /** All stocktakes. With `?start` in the address, it asks for the location of a new one. */
 export function StocktakeList(): ReactNode {
-  const [t, common, statuses, language] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(STATUSES), useLanguage()];
+  const [t, common, statuses, language] = [
+    useMessages(MESSAGES),
+    useMessages(COMMON),
+    useMessages(STATUSES),
+    useLanguage(),
+  ];
   const [navigate, [params]] = [useNavigate(), useSearchParams()];
   const mayStart = useUser().may("post /v1/stocktakes");
   const [isStarting, setStarting] = useState(mayStart && params.has("start"));
@@ -49,21 +55,53 @@ export function StocktakeList(): ReactNode {
     await navigate(`/stocktakes/${number}`, { replace: params.has("start") });
   };
   return (
-    <Page title={t("stocktakes")} actions={mayStart && <Button type="primary" onClick={() => setStarting(true)}>{t("start")}</Button>}>
-      <Loaded query={stocktakes}>{(rows) => (
-        <DataTable rows={rows} rowKey={({ number }) => number} empty={t("none")} columns={[
-          { title: t("stocktake"), value: ({ number }) => number, render: ({ number }) => <Link to={`/stocktakes/${number}`}>{t("name", { number })}</Link> },
-          { title: common("location"), value: (stocktake) => locationOf(stocktake, language) },
-          { title: common("status"), value: ({ status }) => statuses(status), render: ({ status }) => <StocktakeStatus status={status} /> },
-          { title: t("started"), value: ({ started }) => formatTime(started.time_ms) },
-          { title: t("packsScanned"), align: "right", value: ({ packs_scanned: packs }) => packs },
-          { title: t("batchesCounted"), align: "right", value: ({ batches_counted: batches }) => batches },
-          { title: t("countedBy"), value: ({ counted_by: staff }) => staff.join(", ") },
-        ]} />
-      )}</Loaded>
+    <Page
+      title={t("stocktakes")}
+      actions={
+        mayStart && (
+          <Button type="primary" onClick={() => setStarting(true)}>
+            {t("start")}
+          </Button>
+        )
+      }
+    >
+      <Loaded query={stocktakes}>
+        {(rows) => (
+          <DataTable
+            rows={rows}
+            rowKey={({ number }) => number}
+            empty={t("none")}
+            columns={[
+              {
+                title: t("stocktake"),
+                value: ({ number }) => number,
+                render: ({ number }) => <Link to={`/stocktakes/${number}`}>{t("name", { number })}</Link>,
+              },
+              { title: common("location"), value: (stocktake) => locationOf(stocktake, language) },
+              {
+                title: common("status"),
+                value: ({ status }) => statuses(status),
+                render: ({ status }) => <StocktakeStatus status={status} />,
+              },
+              { title: t("started"), value: ({ started }) => formatTime(started.time_ms) },
+              { title: t("packsScanned"), align: "right", value: ({ packs_scanned: packs }) => packs },
+              { title: t("batchesCounted"), align: "right", value: ({ batches_counted: batches }) => batches },
+              { title: t("countedBy"), value: ({ counted_by: staff }) => staff.join(", ") },
+            ]}
+          />
+        )}
+      </Loaded>
       {isStarting && (
-        <FormDialog title={t("start")} submitLabel={t("startSubmit")} initialValues={{ location: STORE }} onSubmit={start} onClose={() => setStarting(false)}>
-          <Form.Item name="location" label={common("location")} extra={t("startHint")}><LocationSelect /></Form.Item>
+        <FormDialog
+          title={t("start")}
+          submitLabel={t("startSubmit")}
+          initialValues={{ location: STORE }}
+          onSubmit={start}
+          onClose={() => setStarting(false)}
+        >
+          <Form.Item name="location" label={common("location")} extra={t("startHint")}>
+            <LocationSelect />
+          </Form.Item>
         </FormDialog>
       )}
     </Page>

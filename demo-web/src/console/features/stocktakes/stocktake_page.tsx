@@ -35,7 +35,12 @@ function Stocktake({ number }: { number: string }): ReactNode {
   const [offset, setOffset] = useState(0);
   const query = useQuery({
     queryKey: ["stocktakes", number, offset, language],
-    queryFn: () => body(api.GET("/v1/stocktakes/{number}", { params: { path: { number }, query: { offset: String(offset), most: String(BLOCK_SIZE) } } })),
+    queryFn: () =>
+      body(
+        api.GET("/v1/stocktakes/{number}", {
+          params: { path: { number }, query: { offset: String(offset), most: String(BLOCK_SIZE) } },
+        }),
+      ),
     placeholderData: keepPreviousData,
     refetchInterval: ({ state }) => state.data?.status === "booking" && BOOKING_REFRESH_MS,
   });
@@ -45,20 +50,32 @@ function Stocktake({ number }: { number: string }): ReactNode {
   // Scans go to the stocktake until it is known to be closed, also while its report fails to load.
   const takesScans = user.may("post /v1/stocktakes/{number}/count") && (report?.status ?? "open") === "open";
   useScanner(takesScans ? scans.add : undefined);
-  const hasDrafts = report?.differences.some((difference) => isBatch(difference) && typeof drafts[batchKey(difference)] === "number") ?? false;
+  const hasDrafts =
+    report?.differences.some((difference) => isBatch(difference) && typeof drafts[batchKey(difference)] === "number") ??
+    false;
   const hasUnsaved = takesScans && (scans.hasUnsaved || hasDrafts);
-  const title = [t("name", { number: printable(number) }), report && locationOf(report, language)].filter(Boolean).join(" · ");
+  const title = [t("name", { number: printable(number) }), report && locationOf(report, language)]
+    .filter(Boolean)
+    .join(" · ");
   return (
-    <Page title={title} parent={{ path: "/stocktakes", label: t("stocktakes") }} actions={report && <Decisions report={report} isReady={!hasUnsaved && query.isSuccess} />}>
+    <Page
+      title={title}
+      parent={{ path: "/stocktakes", label: t("stocktakes") }}
+      actions={report && <Decisions report={report} isReady={!hasUnsaved && query.isSuccess} />}
+    >
       {report && <Summary report={report} />}
       {((takesScans && report) || scans.scans.length > 0) && <ScanCard isOpen={takesScans} scans={scans} />}
-      <Loaded query={query}>{(loaded) => (
-        <>
-          {takesScans && <BatchCounts number={number} differences={loaded.differences} drafts={drafts} setDrafts={setDrafts} />}
-          {hasUnsaved && <span className="secondary">{t("unsavedWork")}</span>}
-          {loaded.status !== "cancelled" && <Differences report={loaded} offset={offset} onOffset={setOffset} />}
-        </>
-      )}</Loaded>
+      <Loaded query={query}>
+        {(loaded) => (
+          <>
+            {takesScans && (
+              <BatchCounts number={number} differences={loaded.differences} drafts={drafts} setDrafts={setDrafts} />
+            )}
+            {hasUnsaved && <span className="secondary">{t("unsavedWork")}</span>}
+            {loaded.status !== "cancelled" && <Differences report={loaded} offset={offset} onOffset={setOffset} />}
+          </>
+        )}
+      </Loaded>
       {hasUnsaved && <LeaveGuard />}
     </Page>
   );
@@ -67,7 +84,8 @@ function Stocktake({ number }: { number: string }): ReactNode {
 function Summary({ report }: { report: Report }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const mayApprove = useUser().may("post /v1/stocktakes/{number}/approve");
-  const signOff = (step: Schema<"StocktakeSignOff"> | null | undefined): string => (step ? printable([formatTime(step.time_ms), step.by, step.reason].filter(Boolean).join(" · ")) : "");
+  const signOff = (step: Schema<"StocktakeSignOff"> | null | undefined): string =>
+    step ? printable([formatTime(step.time_ms), step.by, step.reason].filter(Boolean).join(" · ")) : "";
   const items = [
     { label: common("status"), children: <StocktakeStatus status={report.status} /> },
     { label: t("packsScanned"), children: formatNumber(report.packs_scanned) },
@@ -80,7 +98,13 @@ function Summary({ report }: { report: Report }): ReactNode {
   ];
   return (
     <>
-      <Card size="small"><Descriptions size="small" column={{ xs: 1, sm: 1, md: 2, lg: 2, xl: 3, xxl: 3 }} items={items.filter(({ children }) => children !== "")} /></Card>
+      <Card size="small">
+        <Descriptions
+          size="small"
+          column={{ xs: 1, sm: 1, md: 2, lg: 2, xl: 3, xxl: 3 }}
+          items={items.filter(({ children }) => children !== "")}
+        />
+      </Card>
       {report.status === "open" && !mayApprove && <Alert type="info" showIcon title={t("awaitsApproval")} />}
       {report.status === "booking" && <Alert type="warning" showIcon title={t("stillBooking")} />}
       {report.refused > 0 && <Alert type="error" showIcon title={t("someRefused", { count: report.refused })} />}

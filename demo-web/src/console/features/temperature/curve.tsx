@@ -19,22 +19,55 @@ export function Curve({ series: { readings, limits } }: { series: Schema<"Readin
   }, [t, readings, limits]);
   return (
     <>
-      <Chart label={t("chart", { start: formatTime(whole.start_ms), end: formatTime(whole.end_ms), range: formatRange(t, whole) })} config={config} />
+      <Chart
+        label={t("chart", {
+          start: formatTime(whole.start_ms),
+          end: formatTime(whole.end_ms),
+          range: formatRange(t, whole),
+        })}
+        config={config}
+      />
       {gaps > 0 && <Alert type="warning" showIcon title={t("hasGaps", { count: gaps })} />}
     </>
   );
 }
 
-function chartConfig(t: Translate<keyof typeof MESSAGES>, runs: Period[][], whole: Period, limits: Schema<"Limits"> | null): ChartConfiguration<"line"> {
-  const points = (period: Period, decicelsius: number): { x: number; y: number }[] => [period.start_ms, period.end_ms].map((x) => ({ x, y: decicelsius / 10 }));
+function chartConfig(
+  t: Translate<keyof typeof MESSAGES>,
+  runs: Period[][],
+  whole: Period,
+  limits: Schema<"Limits"> | null,
+): ChartConfiguration<"line"> {
+  const points = (period: Period, decicelsius: number): { x: number; y: number }[] =>
+    [period.start_ms, period.end_ms].map((x) => ({ x, y: decicelsius / 10 }));
   // NaN interrupts the line.
   const line = (edge: "min_decicelsius" | "max_decicelsius"): { x: number; y: number }[] =>
-    runs.flatMap((run) => [...run.flatMap((period) => points(period, period[edge])), { x: run.at(-1)?.end_ms ?? 0, y: NaN }]);
-  const limit = (label: string, decicelsius: number, colour: string): ChartDataset<"line"> => ({ label, data: points(whole, decicelsius), borderColor: colour, backgroundColor: "transparent", borderDash: [6, 4] });
+    runs.flatMap((run) => [
+      ...run.flatMap((period) => points(period, period[edge])),
+      { x: run.at(-1)?.end_ms ?? 0, y: NaN },
+    ]);
+  const limit = (label: string, decicelsius: number, colour: string): ChartDataset<"line"> => ({
+    label,
+    data: points(whole, decicelsius),
+    borderColor: colour,
+    backgroundColor: "transparent",
+    borderDash: [6, 4],
+  });
   const datasets: ChartDataset<"line">[] = [
-    { label: t("highest"), data: line("max_decicelsius"), borderColor: "#0b6e5f", backgroundColor: "#0b6e5f33", fill: "+1" },
+    {
+      label: t("highest"),
+      data: line("max_decicelsius"),
+      borderColor: "#0b6e5f",
+      backgroundColor: "#0b6e5f33",
+      fill: "+1",
+    },
     { label: t("lowest"), data: line("min_decicelsius"), borderColor: "#6fb1a6", backgroundColor: "transparent" },
-    ...(limits ? [limit(t("upperLimit"), limits.max_decicelsius, "#b3261e"), limit(t("lowerLimit"), limits.min_decicelsius, "#0a62b0")] : []),
+    ...(limits
+      ? [
+          limit(t("upperLimit"), limits.max_decicelsius, "#b3261e"),
+          limit(t("lowerLimit"), limits.min_decicelsius, "#0a62b0"),
+        ]
+      : []),
   ];
   return {
     type: "line",
@@ -42,9 +75,17 @@ function chartConfig(t: Translate<keyof typeof MESSAGES>, runs: Period[][], whol
     options: {
       elements: { point: { radius: 0 }, line: { borderWidth: 1.5 } },
       interaction: { mode: "nearest", axis: "x", intersect: false },
-      plugins: { legend: { position: "bottom", labels: { usePointStyle: true, pointStyle: "line", pointStyleWidth: 32 } }, tooltip: { callbacks: { title: ([point]) => formatTime(point?.parsed.x ?? 0) } } },
+      plugins: {
+        legend: { position: "bottom", labels: { usePointStyle: true, pointStyle: "line", pointStyleWidth: 32 } },
+        tooltip: { callbacks: { title: ([point]) => formatTime(point?.parsed.x ?? 0) } },
+      },
       scales: {
-        x: { type: "linear", min: whole.start_ms, max: whole.end_ms, ticks: { count: 7, maxRotation: 0, callback: (time) => dayjs(time).format("MM-DD HH:mm") } },
+        x: {
+          type: "linear",
+          min: whole.start_ms,
+          max: whole.end_ms,
+          ticks: { count: 7, maxRotation: 0, callback: (time) => dayjs(time).format("MM-DD HH:mm") },
+        },
         y: { grace: "10%", ticks: { precision: 1, callback: (degrees) => `${degrees} °C` } },
       },
     },

@@ -42,17 +42,45 @@ export function ImportDialog({ item, onResult, onClose }: ImportDialogProps): Re
   const submit = async ({ file, ...options }: Values): Promise<void> => {
     if (file.size > MAX_FILE_BYTES) throw new InputError(t("tooLarge"));
     const stated = Object.fromEntries(Object.entries(options).filter(([, value]) => value));
-    onResult(await body(api.POST("/v1/readings/import", { body: { ...stated, file: await toBase64(file), items: items.map(({ code }) => code) } })));
+    onResult(
+      await body(
+        api.POST("/v1/readings/import", {
+          body: { ...stated, file: await toBase64(file), items: items.map(({ code }) => code) },
+        }),
+      ),
+    );
   };
   return (
-    <FormDialog title={t("import")} submitLabel={t("submit")} width={640} initialValues={{ zone: Intl.DateTimeFormat().resolvedOptions().timeZone }} onSubmit={submit} onScan={add.mutate} onClose={onClose}>
+    <FormDialog
+      title={t("import")}
+      submitLabel={t("submit")}
+      width={640}
+      initialValues={{ zone: Intl.DateTimeFormat().resolvedOptions().timeZone }}
+      onSubmit={submit}
+      onScan={add.mutate}
+      onClose={onClose}
+    >
       <Form.Item label={t("items")} extra={t("itemsHint")}>
         <Flex gap="small" wrap>
-          {items.map(({ code, name }) => <Tag key={code} closable={items.length > 1} onClose={() => setItems(items.filter((other) => other.code !== code))}><Code>{name}</Code></Tag>)}
+          {items.map(({ code, name }) => (
+            <Tag
+              key={code}
+              closable={items.length > 1}
+              onClose={() => setItems(items.filter((other) => other.code !== code))}
+            >
+              <Code>{name}</Code>
+            </Tag>
+          ))}
         </Flex>
         <ErrorAlert error={add.error} />
       </Form.Item>
-      <Form.Item name="file" label={t("file")} rules={[{ required: true, message: t("chooseFile") }]} getValueProps={() => ({})} getValueFromEvent={({ target }: ChangeEvent<HTMLInputElement>) => target.files?.[0]}>
+      <Form.Item
+        name="file"
+        label={t("file")}
+        rules={[{ required: true, message: t("chooseFile") }]}
+        getValueProps={() => ({})}
+        getValueFromEvent={({ target }: ChangeEvent<HTMLInputElement>) => target.files?.[0]}
+      >
         <input type="file" />
       </Form.Item>
       <Options />
@@ -65,13 +93,41 @@ function Options(): ReactNode {
   const t = useMessages(MESSAGES);
   const fields: [keyof Values, string, ReactNode][] = [
     ["zone", t("zone"), <Input key="zone" placeholder="Asia/Shanghai, +08:00" />],
-    ["dates", t("dates"), <Select key="dates" allowClear placeholder={t("detect")} options={(["ymd", "dmy", "mdy"] as const).map((value) => ({ value, label: t(value) }))} />],
-    ["unit", t("unit"), <Select key="unit" allowClear placeholder={t("detect")} options={["C", "F"].map((value) => ({ value, label: `°${value}` }))} />],
+    [
+      "dates",
+      t("dates"),
+      <Select
+        key="dates"
+        allowClear
+        placeholder={t("detect")}
+        options={(["ymd", "dmy", "mdy"] as const).map((value) => ({ value, label: t(value) }))}
+      />,
+    ],
+    [
+      "unit",
+      t("unit"),
+      <Select
+        key="unit"
+        allowClear
+        placeholder={t("detect")}
+        options={["C", "F"].map((value) => ({ value, label: `°${value}` }))}
+      />,
+    ],
     ["column", t("column"), <Input key="column" placeholder={t("detect")} />],
     ["since", t("start"), <Input key="since" placeholder="YYYY-MM-DD HH:mm" />],
     ["until", t("end"), <Input key="until" placeholder="YYYY-MM-DD HH:mm" />],
   ];
-  return <Row gutter={16}>{fields.map(([name, label, control]) => <Col key={name} xs={24} sm={12}><Form.Item name={name} label={label}>{control}</Form.Item></Col>)}</Row>;
+  return (
+    <Row gutter={16}>
+      {fields.map(([name, label, control]) => (
+        <Col key={name} xs={24} sm={12}>
+          <Form.Item name={name} label={label}>
+            {control}
+          </Form.Item>
+        </Col>
+      ))}
+    </Row>
+  );
 }
 
 /** The result of an import. It is green only if the record is complete and nothing went into quarantine. */
@@ -79,12 +135,26 @@ export function ImportResult({ result }: { result: Schema<"ReadingsImportResult"
   const t = useMessages(MESSAGES);
   const { recorded, range, quarantined, gaps, gap_minutes: minutes, skipped, skipped_rows: rows } = result;
   const lines = [
-    t("importedRange", { start: formatTime(range.start_ms), end: formatTime(range.end_ms), range: formatRange(t, range) }),
+    t("importedRange", {
+      start: formatTime(range.start_ms),
+      end: formatTime(range.end_ms),
+      range: formatRange(t, range),
+    }),
     quarantined.length > 0 && t("importedQuarantined", { count: quarantined.length }),
     gaps > 0 && t("importedGaps", { count: gaps, minutes }),
-    skipped > 0 && t("importedSkipped", { count: skipped, rows: `${rows.join(", ")}${skipped > rows.length ? " …" : ""}` }),
+    skipped > 0 &&
+      t("importedSkipped", { count: skipped, rows: `${rows.join(", ")}${skipped > rows.length ? " …" : ""}` }),
   ].filter((line) => line !== false);
-  return <Alert type={lines.length > 1 ? "warning" : "success"} showIcon title={t("imported", { count: recorded })} description={lines.map((line) => <div key={line}>{line}</div>)} />;
+  return (
+    <Alert
+      type={lines.length > 1 ? "warning" : "success"}
+      showIcon
+      title={t("imported", { count: recorded })}
+      description={lines.map((line) => (
+        <div key={line}>{line}</div>
+      ))}
+    />
+  );
 }
 
 const MAX_FILE_BYTES = 8 * 1024 * 1024;

@@ -37,7 +37,10 @@ export function toRuns(readings: readonly Period[], stepMs: number): Period[][] 
 }
 
 /** Formats a range of temperatures. */
-export function formatRange(t: Translate<"range">, { min_decicelsius: min, max_decicelsius: max }: Pick<Period, "min_decicelsius" | "max_decicelsius">): string {
+export function formatRange(
+  t: Translate<"range">,
+  { min_decicelsius: min, max_decicelsius: max }: Pick<Period, "min_decicelsius" | "max_decicelsius">,
+): string {
   return t("range", { min: (min / 10).toFixed(1), max: (max / 10).toFixed(1) });
 }
 

@@ -31,7 +31,11 @@ export function TemperaturePage(): ReactNode {
   const [t, user] = [useMessages(MESSAGES), useUser()];
   const [params, setParams] = useSearchParams();
   const code = params.get("code");
-  const open = useMutation({ mutationFn: normaliseCode, meta: { skipReload: true }, onSuccess: (scanned) => setParams({ code: scanned }) });
+  const open = useMutation({
+    mutationFn: normaliseCode,
+    meta: { skipReload: true },
+    onSuccess: (scanned) => setParams({ code: scanned }),
+  });
   useScanner(open.mutate);
   return (
     <Page title={t("temperature")}>
@@ -51,15 +55,35 @@ function ToAssess(): ReactNode {
   const nameOf = useMedicineNames(query.data?.filter(isExcursion).map(({ product }) => product) ?? []);
   return (
     <Card size="small" title={<h2>{t("toAssess")}</h2>}>
-      <Loaded query={query}>{(items) => (
-        <DataTable rows={items.filter(isExcursion)} rowKey={({ key }) => key} empty={t("noExcursionToAssess")} hasCard={false} columns={[
-          { title: t("item"), value: serialOf, render: (item) => <Link to={paths.temperature(item.code ?? "")}><Code>{serialOf(item)}</Code></Link> },
-          { title: common("medicine"), value: ({ product }) => nameOf(product) },
-          { title: common("batch"), value: ({ lot }) => lot, render: ({ product, lot }) => <BatchLink product={product} lot={lot} /> },
-          { title: common("quantity"), align: "right", value: ({ packs }) => packs },
-          { title: t("start"), value: ({ since }) => since },
-        ]} />
-      )}</Loaded>
+      <Loaded query={query}>
+        {(items) => (
+          <DataTable
+            rows={items.filter(isExcursion)}
+            rowKey={({ key }) => key}
+            empty={t("noExcursionToAssess")}
+            hasCard={false}
+            columns={[
+              {
+                title: t("item"),
+                value: serialOf,
+                render: (item) => (
+                  <Link to={paths.temperature(item.code ?? "")}>
+                    <Code>{serialOf(item)}</Code>
+                  </Link>
+                ),
+              },
+              { title: common("medicine"), value: ({ product }) => nameOf(product) },
+              {
+                title: common("batch"),
+                value: ({ lot }) => lot,
+                render: ({ product, lot }) => <BatchLink product={product} lot={lot} />,
+              },
+              { title: common("quantity"), align: "right", value: ({ packs }) => packs },
+              { title: t("start"), value: ({ since }) => since },
+            ]}
+          />
+        )}
+      </Loaded>
     </Card>
   );
 }
@@ -70,18 +94,33 @@ function ItemRecord({ code }: { code: string }): ReactNode {
   const [isImporting, setIsImporting] = useState(false);
   const [result, setResult] = useState<Schema<"ReadingsImportResult">>();
   const mayRelease = user.may("post /v1/packs/release") && user.may("get /v1/stock/quarantine");
-  const action = user.may("post /v1/readings/import") && <Button onClick={() => setIsImporting(true)}>{t("import")}</Button>;
+  const action = user.may("post /v1/readings/import") && (
+    <Button onClick={() => setIsImporting(true)}>{t("import")}</Button>
+  );
   return (
     <>
       {result && <ImportResult result={result} />}
-      <Loaded query={query}>{(series) => (
-        <>
-          {series.is_quarantined && (mayRelease ? <Releasable item={series.item} /> : <Alert type="error" showIcon title={t("quarantined")} />)}
-          <SeriesCard code={code} series={series} action={action} />
-          {series.readings.length > 0 && series.limits && <Excursions series={series} />}
-        </>
-      )}</Loaded>
-      {isImporting && query.data && <ImportDialog item={{ code, name: serialOf(query.data.item) }} onResult={setResult} onClose={() => setIsImporting(false)} />}
+      <Loaded query={query}>
+        {(series) => (
+          <>
+            {series.is_quarantined &&
+              (mayRelease ? (
+                <Releasable item={series.item} />
+              ) : (
+                <Alert type="error" showIcon title={t("quarantined")} />
+              ))}
+            <SeriesCard code={code} series={series} action={action} />
+            {series.readings.length > 0 && series.limits && <Excursions series={series} />}
+          </>
+        )}
+      </Loaded>
+      {isImporting && query.data && (
+        <ImportDialog
+          item={{ code, name: serialOf(query.data.item) }}
+          onResult={setResult}
+          onClose={() => setIsImporting(false)}
+        />
+      )}
     </>
   );
 }
@@ -91,10 +130,25 @@ function Releasable({ item }: { item: Schema<"ItemName"> }): ReactNode {
   const t = useMessages(MESSAGES);
   const [releasing, setReleasing] = useState<HeldItem[]>();
   const [failures, setFailures] = useState<Failure[]>([]);
-  const held = useHeldItems().data?.filter((other) => isExcursion(other) && serialOf(other) === serialOf(item) && (item.sscc || other.product === item.product)) ?? [];
+  const held =
+    useHeldItems().data?.filter(
+      (other) =>
+        isExcursion(other) && serialOf(other) === serialOf(item) && (item.sscc || other.product === item.product),
+    ) ?? [];
   return (
     <>
-      <Alert type="error" showIcon title={t("quarantined")} action={held.length > 0 && <Button size="small" onClick={() => setReleasing(held)}>{t("release")}</Button>} />
+      <Alert
+        type="error"
+        showIcon
+        title={t("quarantined")}
+        action={
+          held.length > 0 && (
+            <Button size="small" onClick={() => setReleasing(held)}>
+              {t("release")}
+            </Button>
+          )
+        }
+      />
       <ReleaseFailures failures={failures} />
       {releasing && <ReleaseDialog items={releasing} onResult={setFailures} onClose={() => setReleasing(undefined)} />}
     </>
@@ -106,15 +160,30 @@ function SeriesCard({ code, series, action }: { code: string; series: Series; ac
   const { item, limits, readings } = series;
   const nameOf = useMedicineNames(item.product ? [item.product] : []);
   const facts = [
-    { label: t("item"), children: <Link to={paths.item(code)}><Code>{serialOf(item)}</Code></Link> },
+    {
+      label: t("item"),
+      children: (
+        <Link to={paths.item(code)}>
+          <Code>{serialOf(item)}</Code>
+        </Link>
+      ),
+    },
     { label: t("limits"), children: limits ? formatRange(t, limits) : t("noLimits") },
     ...(limits ? [{ label: t("allowed"), children: t("minutes", { count: limits.cumulative_minutes }) }] : []),
-    ...(limits && readings.length > 0 ? [{ label: t("outside"), children: t("minutes", { count: series.excursion_minutes }) }] : []),
+    ...(limits && readings.length > 0
+      ? [{ label: t("outside"), children: t("minutes", { count: series.excursion_minutes }) }]
+      : []),
   ];
   return (
     <Card title={<h2>{item.product ? nameOf(item.product) : t("case")}</h2>} extra={action}>
       <Flex vertical gap="small">
-        <Descriptions size="small" layout="vertical" colon={false} column={{ xs: 2, sm: 2, md: 4, lg: 4, xl: 4, xxl: 4 }} items={facts} />
+        <Descriptions
+          size="small"
+          layout="vertical"
+          colon={false}
+          column={{ xs: 2, sm: 2, md: 4, lg: 4, xl: 4, xxl: 4 }}
+          items={facts}
+        />
         {readings.length > 0 ? <Curve series={series} /> : t("noReadings")}
       </Flex>
     </Card>
@@ -125,12 +194,28 @@ function Excursions({ series }: { series: Series }): ReactNode {
   const t = useMessages(MESSAGES);
   return (
     <Card size="small" title={<h2>{t("excursions")}</h2>}>
-      <DataTable rows={series.excursions} rowKey={({ start_ms: start }) => start} empty={t("noExcursions")} hasCard={false} hasFilter={false} pageSize={10} columns={[
-        { title: t("start"), value: ({ start_ms: start }) => formatTime(start) },
-        { title: t("end"), value: ({ end_ms: end }) => formatTime(end) },
-        { title: t("measured"), value: ({ max_decicelsius: max }) => max, render: (period) => formatRange(t, period) },
-        { title: t("duration"), align: "right", value: ({ start_ms: start, end_ms: end }) => Math.ceil((end - start) / 60_000) },
-      ]} />
+      <DataTable
+        rows={series.excursions}
+        rowKey={({ start_ms: start }) => start}
+        empty={t("noExcursions")}
+        hasCard={false}
+        hasFilter={false}
+        pageSize={10}
+        columns={[
+          { title: t("start"), value: ({ start_ms: start }) => formatTime(start) },
+          { title: t("end"), value: ({ end_ms: end }) => formatTime(end) },
+          {
+            title: t("measured"),
+            value: ({ max_decicelsius: max }) => max,
+            render: (period) => formatRange(t, period),
+          },
+          {
+            title: t("duration"),
+            align: "right",
+            value: ({ start_ms: start, end_ms: end }) => Math.ceil((end - start) / 60_000),
+          },
+        ]}
+      />
     </Card>
   );
 }

@@ -8,7 +8,8 @@ export const english = {
   cabinetUnasked: "Where no server answered, you see earlier warnings and the age of the last check.",
   cabinetPending: "Checking for recalls…",
   cabinetUnchecked: "Could not be checked just now",
-  cabinetUncheckedNext: "A recall since the last check would not show. Connect to the internet and choose “Check all again”.",
+  cabinetUncheckedNext:
+    "A recall since the last check would not show. Connect to the internet and choose “Check all again”.",
   cabinetAskDay: "Did you get this around {day}? Open it to answer.",
   cabinetBare: "Without a connection it cannot be checked: its proof is not on this device.",
   cabinetOpen: "Open",
@@ -28,12 +29,14 @@ export const english = {
   savedUnknown: "Not in this register",
   savedStop: "Do not take this pack",
   newsSeen: "I have seen this",
-  lastingApple: "Tap the Share button, then “Add to Home Screen”. The list there may start empty: then keep your packs again.",
+  lastingApple:
+    "Tap the Share button, then “Add to Home Screen”. The list there may start empty: then keep your packs again.",
   lastingInstall: "Install this page",
   lastingSeen: "OK",
   print: "Print",
   share: "Share",
-  shareLink: "Anyone who opens this link or scans this code can check the pack. The server of this page then learns which pack it is.",
+  shareLink:
+    "Anyone who opens this link or scans this code can check the pack. The server of this page then learns which pack it is.",
   shareCode: "Anyone who scans or types this code on this page can check the pack.",
   shareSend: "Send",
   shareCopy: "Copy",
@@ -55,9 +58,11 @@ export const english = {
   leafletChanged: "The leaflet has changed: {medicine}",
   leafletFirst: "A leaflet is now available: {medicine}",
   leafletWithdrawn: "The saved leaflet was withdrawn or no longer applies: {medicine}",
-  leafletSafetyNote: "The safety information has changed since you last looked. Read it, and ask your pharmacist if you are unsure.",
+  leafletSafetyNote:
+    "The safety information has changed since you last looked. Read it, and ask your pharmacist if you are unsure.",
   leafletChangedNote: "This leaflet has changed since you last looked.",
-  leafletWithdrawnNote: "The leaflet that you saved was withdrawn or no longer applies to your batch. The safety information may have changed: ask your pharmacist.",
+  leafletWithdrawnNote:
+    "The leaflet that you saved was withdrawn or no longer applies to your batch. The safety information may have changed: ask your pharmacist.",
   leafletUnchecked: "Could not check for a new recall",
   dailySafetyChange: "The leaflet of one of your medicines has a safety change.",
 };

@@ -1,7 +1,8 @@
 /** The labels of the screens that are loaded on demand: several packs, the report and "About this page". */
 export const english = {
   severalTitle: "Check several packs",
-  severalIntro: "Scan one code after another into the field, or paste them, one per line. Add the code of a pallet or case to see whether you scanned everything in it.",
+  severalIntro:
+    "Scan one code after another into the field, or paste them, one per line. Add the code of a pallet or case to see whether you scanned everything in it.",
   severalWhy: "Why are you checking them?",
   severalWhyMissing: "Choose why you are checking them",
   severalCodes: "Codes, one per line",
@@ -12,9 +13,11 @@ export const english = {
   severalAttentionOne: "{problems} of {count} needs attention",
   severalChecked: "{count} checked",
   severalUndecided: "For some packs the answer depends on why you are checking them. Choose below.",
-  severalCompareDays: "Compare each date with the day you got the pack. If they differ, it may be a copy: do not take it, and ask your pharmacist.",
+  severalCompareDays:
+    "Compare each date with the day you got the pack. If they differ, it may be a copy: do not take it, and ask your pharmacist.",
   severalTyped: "Not registered. Check your typing against the pack. If it is right, do not use the pack.",
-  severalMismatch: "Registered, but with other details. Check your typing against the pack. If it is right, do not use the pack.",
+  severalMismatch:
+    "Registered, but with other details. Check your typing against the pack. If it is right, do not use the pack.",
   severalConfirm: "I typed it correctly",
   severalOpen: "Full answer",
   severalOpenPack: "Full answer for {code}",
@@ -22,8 +25,10 @@ export const english = {
   severalTwice: "This code appears more than once. If these are two boxes, one is a copy: use neither.",
   severalMore: "{count} more are not listed. Check fewer at once to see them.",
   severalAllGood: "No problems found. {count} checked.",
-  severalComplete: "All {count} packs or cases directly in {sscc} were scanned, by their own code or by the codes of all that is in them.",
-  severalIncomplete: "Of the {count} packs or cases directly in {sscc}, {seen} were scanned, by their own code or by the codes of all that is in them.",
+  severalComplete:
+    "All {count} packs or cases directly in {sscc} were scanned, by their own code or by the codes of all that is in them.",
+  severalIncomplete:
+    "Of the {count} packs or cases directly in {sscc}, {seen} were scanned, by their own code or by the codes of all that is in them.",
 
   reportTitle: "Report a pack that looks wrong",
   reportIntro: "Do not take it or give it out. Keep the pack, its box and its leaflet.",
@@ -42,24 +47,30 @@ export const english = {
   reportPlaceHint: "The pharmacy, hospital or website, and the town.",
   reportTooLong: "Use at most {most} characters",
   reportPhoto: "Photo of the pack (optional)",
-  reportPhotoHint: "Keep faces and name labels out of the picture. This device removes the photo’s location and camera data.",
+  reportPhotoHint:
+    "Keep faces and name labels out of the picture. This device removes the photo’s location and camera data.",
   reportPhotoAdd: "Add a photo",
   reportPhotoRemove: "Remove the photo",
   reportPhotoAlt: "The photo that will be sent",
   reportPhotoUnreadable: "This file could not be read as a photo. Choose another.",
-  reportSends: "The code, the answer and its proof go to one of the servers that check your medicines. Only its operator’s pharmacists and quality staff, and the regulator, can read your note, place and photo. These are stored encrypted, never on the shared ledger.",
+  reportSends:
+    "The code, the answer and its proof go to one of the servers that check your medicines. Only its operator’s pharmacists and quality staff, and the regulator, can read your note, place and photo. These are stored encrypted, never on the shared ledger.",
   reportSend: "Send the report",
   reportSave: "Save the report as a file",
   reportSending: "Sending…",
   reportSent: "The report was sent",
   reportNumber: "Its number is {id}.",
   reportNext: "What happens next",
-  reportNextReview: "The report is now in the inbox of the staff at {node}. They decide whether to investigate and tell the regulator.",
-  reportNextKeep: "Keep the pack and do not use it. Ask a pharmacist or doctor for a replacement; do not just stop your treatment.",
+  reportNextReview:
+    "The report is now in the inbox of the staff at {node}. They decide whether to investigate and tell the regulator.",
+  reportNextKeep:
+    "Keep the pack and do not use it. Ask a pharmacist or doctor for a replacement; do not just stop your treatment.",
   reportNextReply: "You will get no reply here. Keep the report’s number in case you call.",
-  reportNextErase: "What you added is erased after {days} days. To have it erased sooner, give the server’s operator the number.",
+  reportNextErase:
+    "What you added is erased after {days} days. To have it erased sooner, give the server’s operator the number.",
   reportTextKept: "Your written details were received.",
-  reportTextLost: "The server could not store what you wrote. Save the report as a file and hand it to your pharmacist.",
+  reportTextLost:
+    "The server could not store what you wrote. Save the report as a file and hand it to your pharmacist.",
   reportPhotoKept: "Your photo was received.",
   reportPhotoLost: "Your photo was not received.",
   reportPhotoRetry: "Send the photo again",
@@ -67,10 +78,12 @@ export const english = {
   reportSendPlain: "Send without them",
   reportRefused: "The report could not be sent. Save it as a file and hand it to your pharmacist, or call.",
   hotline: "Call {number}",
-  hotlineDetail: "The hotline for complaints about medicines takes reports by phone. If someone feels ill, call a doctor or an ambulance first.",
+  hotlineDetail:
+    "The hotline for complaints about medicines takes reports by phone. If someone feels ill, call a doctor or an ambulance first.",
 
   aboutTitle: "About this page",
-  aboutWhat: "This page does not trust servers. It checks signatures and hashes on your device, against one trust file.",
+  aboutWhat:
+    "This page does not trust servers. It checks signatures and hashes on your device, against one trust file.",
   aboutCompare: "Compare the fingerprint with the one that the regulator publishes.",
   aboutRegister: "Register",
   aboutCode: "Code that adds this register to the app",
@@ -80,8 +93,10 @@ export const english = {
   aboutLookup: "What the server learnt at the last check",
   aboutNone: "Nothing was checked since the page was opened.",
   aboutPrivacy: "What leaves this device",
-  aboutPrivacyDetail: "A check asks for a group of packs, so that the server learns the product and not the pack, where the product allows that. The packs that you keep are checked automatically when this page opens, and only in this way. No cookie and no account is used. Answers of the last day and the packs that you keep stay on this device.",
-  aboutPrivacyHospital: "One exception: if a pack from your hospital’s records cannot be checked in a group, its code is sent to that hospital.",
+  aboutPrivacyDetail:
+    "A check asks for a group of packs, so that the server learns the product and not the pack, where the product allows that. The packs that you keep are checked automatically when this page opens, and only in this way. No cookie and no account is used. Answers of the last day and the packs that you keep stay on this device.",
+  aboutPrivacyHospital:
+    "One exception: if a pack from your hospital’s records cannot be checked in a group, its code is sent to that hospital.",
   aboutForget: "Forget everything on this device",
   aboutForgotten: "Everything was forgotten.",
   aboutOffline: "Without a connection",

@@ -49,7 +49,8 @@ export const chinese: ScreenWords = {
   reportPhotoRemove: "删除照片",
   reportPhotoAlt: "将要发送的照片",
   reportPhotoUnreadable: "无法读取这张照片，请换一张。",
-  reportSends: "追溯码、核验结果和证明将发送至一台核验服务器。情况说明、地点和照片仅供该服务器运营单位的药师、质量管理人员及药品监管部门查看，加密保存，不写入共享账本。",
+  reportSends:
+    "追溯码、核验结果和证明将发送至一台核验服务器。情况说明、地点和照片仅供该服务器运营单位的药师、质量管理人员及药品监管部门查看，加密保存，不写入共享账本。",
   reportSend: "发送举报",
   reportSave: "把举报保存为文件",
   reportSending: "正在发送……",
@@ -82,7 +83,8 @@ export const chinese: ScreenWords = {
   aboutLookup: "上次核验时服务器知道了什么",
   aboutNone: "打开页面后还没有核验过。",
   aboutPrivacy: "哪些内容会离开本设备",
-  aboutPrivacyDetail: "在品种允许时，核验会查询一组药品，服务器只知道品种，不知道是哪一盒。打开本页面时会自动核验您保存的药品，并且只用这种方式。不使用 cookie，也不需要账号。最近一天的结果和您保存的药品只留在本设备上。",
+  aboutPrivacyDetail:
+    "在品种允许时，核验会查询一组药品，服务器只知道品种，不知道是哪一盒。打开本页面时会自动核验您保存的药品，并且只用这种方式。不使用 cookie，也不需要账号。最近一天的结果和您保存的药品只留在本设备上。",
   aboutPrivacyHospital: "例外：从医院记录存入的药品如无法按组查询，其追溯码会发送给该医院。",
   aboutForget: "清除本设备上的全部内容",
   aboutForgotten: "已全部清除。",

@@ -35,10 +35,12 @@ export const english = {
   notRegisteredDetail: "This medicine is in the register, but no pack has this serial number.",
   dispensedDetail: "A pack with this code was given to a patient. This one may be resold or a copy.",
   inTransit: "This pack is still recorded as on its way",
-  inTransitDetail: "Nobody has recorded receiving it. Staff may have missed a scan, or the pack may have gone missing in transport.",
+  inTransitDetail:
+    "Nobody has recorded receiving it. Staff may have missed a scan, or the pack may have gone missing in transport.",
   inUnitDetail: "This applies to the whole shipment that this pack belongs to.",
   pharmacistTitle: "Speak to a pharmacist today",
-  pharmacistNext: "Show them the pack and ask for a replacement. Do not stop your treatment on your own. Tell them if you have taken any.",
+  pharmacistNext:
+    "Show them the pack and ask for a replacement. Do not stop your treatment on your own. Tell them if you have taken any.",
   gotItThen: "Did you get this around {day}?",
   gotItThenWhy: "That is when it was dispensed. A code can be copied.",
   gotItConfirmed: "You said yes. Use it as your doctor or pharmacist told you.",

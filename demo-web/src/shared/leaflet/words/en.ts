@@ -11,7 +11,8 @@ export const english = {
   savedStatus: "This is a saved answer from {time}. It may have changed since.",
   none: "No electronic leaflet is published for this medicine",
   otherBatches: "No leaflet is published for this batch in this language and market",
-  chooseEdition: "Your batch may have a leaflet in another language or market that is newer than the printed one. Choose it here, or ask a pharmacist.",
+  chooseEdition:
+    "Your batch may have a leaflet in another language or market that is newer than the printed one. Choose it here, or ask a pharmacist.",
   needsBatch: "This medicine's leaflet depends on the batch",
   unknownProduct: "This product is not registered, so it has no leaflet here",
   notLoaded: "The leaflet could not be loaded",

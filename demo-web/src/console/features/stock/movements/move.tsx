@@ -21,22 +21,53 @@ export function MovePage(): ReactNode {
   const fields = ({ hasPacks }: { hasPacks: boolean }): ReactNode => {
     const hasStore = mayPutAway || !hasPacks;
     const hint = wards.data?.length === 0 ? t("noWards") : !hasStore && t("notToStore");
-    return <Form.Item name="to" label={t("destination")} extra={hint} rules={[{ required: true }]}><LocationSelect hasStore={hasStore} /></Form.Item>;
+    return (
+      <Form.Item name="to" label={t("destination")} extra={hint} rules={[{ required: true }]}>
+        <LocationSelect hasStore={hasStore} />
+      </Form.Item>
+    );
   };
   return (
-    <MovementPage<{ to: string }> kind="move" fields={fields}
-      sendCounted={({ to }, from, lines) => api.POST("/v1/stock/move", { body: { from, lines, ...(to !== STORE && { to }) } })}
-      sendPacks={({ to }, codes) => body(to === STORE ? api.POST("/v1/packs/put-away", { body: codes }) : api.POST("/v1/packs/ward-issue", { params: { query: { site: to } }, body: codes }))} />
+    <MovementPage<{ to: string }>
+      kind="move"
+      fields={fields}
+      sendCounted={({ to }, from, lines) =>
+        api.POST("/v1/stock/move", { body: { from, lines, ...(to !== STORE && { to }) } })
+      }
+      sendPacks={({ to }, codes) =>
+        body(
+          to === STORE
+            ? api.POST("/v1/packs/put-away", { body: codes })
+            : api.POST("/v1/packs/ward-issue", { params: { query: { site: to } }, body: codes }),
+        )
+      }
+    />
   );
 }
 
 /** Chooses the store or a ward, inside `Form.Item`. */
-export function LocationSelect({ hasStore = true, ...props }: { hasStore?: boolean; id?: string; value?: string; onChange?: (value: string) => void }): ReactNode {
+export function LocationSelect({
+  hasStore = true,
+  ...props
+}: {
+  hasStore?: boolean;
+  id?: string;
+  value?: string;
+  onChange?: (value: string) => void;
+}): ReactNode {
   const t = useMessages(STOCK);
   return (
-    <Loaded query={useWards()}>{(wards) => (
-      <Select<string> {...props} showSearch={{ optionFilterProp: "label" }}
-        options={[...(hasStore ? [{ value: STORE, label: t("store") }] : []), ...wards.map(({ site, name }) => ({ value: String(site), label: printable(name) }))]} />
-    )}</Loaded>
+    <Loaded query={useWards()}>
+      {(wards) => (
+        <Select<string>
+          {...props}
+          showSearch={{ optionFilterProp: "label" }}
+          options={[
+            ...(hasStore ? [{ value: STORE, label: t("store") }] : []),
+            ...wards.map(({ site, name }) => ({ value: String(site), label: printable(name) })),
+          ]}
+        />
+      )}
+    </Loaded>
   );
 }

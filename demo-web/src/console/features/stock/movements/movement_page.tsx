@@ -27,7 +27,12 @@ interface MovementPageProps<Values> {
 }
 
 /** Collects packs, cases and stock without serials, and books them. Whatever the node refuses stays on the page. */
-export function MovementPage<Values extends object>({ kind, fields, sendCounted, sendPacks }: MovementPageProps<Values>): ReactNode {
+export function MovementPage<Values extends object>({
+  kind,
+  fields,
+  sendCounted,
+  sendPacks,
+}: MovementPageProps<Values>): ReactNode {
   const [t, stock] = [useMessages(MESSAGES), useMessages(STOCK)];
   const counted = useCountedLines();
   const list = useScanList(`stock-${kind}`, { isLookup: kind !== "move", onUnserialised: counted.addScan });
@@ -39,7 +44,11 @@ export function MovementPage<Values extends object>({ kind, fields, sendCounted,
   const submit = async (values: Values): Promise<void> => {
     for (const site of new Set(lines.map((line) => line.site))) {
       const group = lines.filter((line) => line.site === site);
-      await sendCounted(values, String(site), group.map(({ product, lot, quantity }) => ({ product, lot, quantity: quantity ?? 0 })));
+      await sendCounted(
+        values,
+        String(site),
+        group.map(({ product, lot, quantity }) => ({ product, lot, quantity: quantity ?? 0 })),
+      );
       counted.remove(group);
       setResult((before) => ({ ...before, countedPacks: before.countedPacks + sumQuantities(group) }));
     }
@@ -54,15 +63,33 @@ export function MovementPage<Values extends object>({ kind, fields, sendCounted,
   };
   const parent = useUser().may("get /v1/stock") && { parent: { path: "/stock", label: stock("stock") } };
   return (
-    <Page title={stock(kind)} {...parent} actions={<Button type="primary" disabled={!(hasPacks || hasCounted) || !isValid} onClick={confirm}>{t(`${kind}Next`)}</Button>}>
+    <Page
+      title={stock(kind)}
+      {...parent}
+      actions={
+        <Button type="primary" disabled={!(hasPacks || hasCounted) || !isValid} onClick={confirm}>
+          {t(`${kind}Next`)}
+        </Button>
+      }
+    >
       <span className="secondary">{t(`${kind}Intro`)}</span>
       {result !== NO_RESULT && <ResultCard title={stock(kind)} {...result} />}
-      <Card size="small" title={<h2>{t("withSerials")}</h2>}><ScanList list={list} isGuarded={false} /></Card>
-      <Card size="small" title={<h2>{t("withoutSerials")}</h2>}><CountedLines counted={counted} /></Card>
+      <Card size="small" title={<h2>{t("withSerials")}</h2>}>
+        <ScanList list={list} isGuarded={false} />
+      </Card>
+      <Card size="small" title={<h2>{t("withoutSerials")}</h2>}>
+        <CountedLines counted={counted} />
+      </Card>
       {!isValid && <Alert type="warning" showIcon title={t("badQuantity")} />}
       {(hasPacks || hasCounted) && <LeaveGuard onDiscard={list.clear} />}
       {isConfirming && (
-        <FormDialog<Values> title={stock(kind)} submitLabel={t(`${kind}Submit`)} isDangerous={kind === "writeOff"} onSubmit={submit} onClose={() => setConfirming(false)}>
+        <FormDialog<Values>
+          title={stock(kind)}
+          submitLabel={t(`${kind}Submit`)}
+          isDangerous={kind === "writeOff"}
+          onSubmit={submit}
+          onClose={() => setConfirming(false)}
+        >
           <ul>
             {hasPacks && <li>{t("scannedSummary", { count: list.items.length })}</li>}
             {hasCounted && <li>{t("countedSummary", { count: sumQuantities(lines) })}</li>}
@@ -76,7 +103,8 @@ export function MovementPage<Values extends object>({ kind, fields, sendCounted,
 
 const NO_RESULT: { outcomes: ItemOutcome[]; countedPacks: number } = { outcomes: [], countedPacks: 0 };
 
-const sumQuantities = (lines: { quantity: number | null }[]): number => lines.reduce((sum, { quantity }) => sum + (quantity ?? 0), 0);
+const sumQuantities = (lines: { quantity: number | null }[]): number =>
+  lines.reduce((sum, { quantity }) => sum + (quantity ?? 0), 0);
 
 function ResultCard({ title, outcomes, countedPacks }: typeof NO_RESULT & { title: string }): ReactNode {
   const t = useMessages(MESSAGES);
@@ -94,7 +122,11 @@ function ResultCard({ title, outcomes, countedPacks }: typeof NO_RESULT & { titl
 export function ReasonField({ reasons }: { reasons: Text[] }): ReactNode {
   const [common, language] = [useMessages(COMMON), useLanguage()];
   const options = reasons.map((text, index) => ({ value: index + 1, label: translate(text, language) }));
-  return <Form.Item name="reason" label={common("reason")} rules={[{ required: true }]}><Select options={options} /></Form.Item>;
+  return (
+    <Form.Item name="reason" label={common("reason")} rules={[{ required: true }]}>
+      <Select options={options} />
+    </Form.Item>
+  );
 }
 
 /** Returns a function that words a reason for the journal. It keeps the first language, so that a retry is the same request. */

@@ -20,31 +20,68 @@ interface Values {
 /** Returns stock to a member or to an outside supplier. */
 export function ReturnPage(): ReactNode {
   const [memberName, reasonText] = [useMemberNames(), useReasonText(RETURN_REASONS)];
-  const sendCounted = ({ member, name = "", reason, note }: Values, location: string, lines: Schema<"CountedLine">[]): Promise<unknown> => {
+  const sendCounted = (
+    { member, name = "", reason, note }: Values,
+    location: string,
+    lines: Schema<"CountedLine">[],
+  ): Promise<unknown> => {
     const supplier = member === undefined ? name.trim() : memberName(member);
-    return api.POST("/v1/stock/return", { body: { location, lines, supplier, reason: reasonText(reason), delivery_note: note?.trim() || null } });
+    return api.POST("/v1/stock/return", {
+      body: { location, lines, supplier, reason: reasonText(reason), delivery_note: note?.trim() || null },
+    });
   };
-  const sendPacks = ({ member, reason }: Values, codes: string[]): Promise<Schema<"PacksDone">> => body(member === undefined
-    ? api.POST("/v1/packs/return-outside", { params: { query: { reason: String(reason) } }, body: codes })
-    : api.POST("/v1/packs/return", { params: { query: { reason: String(reason), consignee: String(member) } }, body: codes }));
-  return <MovementPage<Values> kind="return" fields={({ hasCounted }) => <Fields hasCounted={hasCounted} />} sendCounted={sendCounted} sendPacks={sendPacks} />;
+  const sendPacks = ({ member, reason }: Values, codes: string[]): Promise<Schema<"PacksDone">> =>
+    body(
+      member === undefined
+        ? api.POST("/v1/packs/return-outside", { params: { query: { reason: String(reason) } }, body: codes })
+        : api.POST("/v1/packs/return", {
+            params: { query: { reason: String(reason), consignee: String(member) } },
+            body: codes,
+          }),
+    );
+  return (
+    <MovementPage<Values>
+      kind="return"
+      fields={({ hasCounted }) => <Fields hasCounted={hasCounted} />}
+      sendCounted={sendCounted}
+      sendPacks={sendPacks}
+    />
+  );
 }
 
 function Fields({ hasCounted }: { hasCounted: boolean }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
   const isOutside = Form.useWatch("kind") === "outside";
-  const isSupplier = ({ member, roles }: Schema<"Member">): boolean => member !== user.member && roles.some((role) => role === "manufacturer" || role === "wholesaler");
+  const isSupplier = ({ member, roles }: Schema<"Member">): boolean =>
+    member !== user.member && roles.some((role) => role === "manufacturer" || role === "wholesaler");
   return (
     <>
       <Form.Item name="kind" label={t("supplierKind")} initialValue="member">
-        <Radio.Group options={[{ value: "member", label: t("member") }, { value: "outside", label: t("outside") }]} />
+        <Radio.Group
+          options={[
+            { value: "member", label: t("member") },
+            { value: "outside", label: t("outside") },
+          ]}
+        />
       </Form.Item>
       {isOutside && <Alert className="spaced" type="warning" showIcon title={t("outsideWarning")} />}
-      {!isOutside && <Form.Item name="member" label={common("supplier")} rules={[{ required: true }]}><MemberSelect filter={isSupplier} /></Form.Item>}
-      {isOutside && hasCounted && <Form.Item name="name" label={t("supplierName")} rules={[{ required: true, whitespace: true }]}><Input maxLength={200} /></Form.Item>}
+      {!isOutside && (
+        <Form.Item name="member" label={common("supplier")} rules={[{ required: true }]}>
+          <MemberSelect filter={isSupplier} />
+        </Form.Item>
+      )}
+      {isOutside && hasCounted && (
+        <Form.Item name="name" label={t("supplierName")} rules={[{ required: true, whitespace: true }]}>
+          <Input maxLength={200} />
+        </Form.Item>
+      )}
       <ReasonField reasons={RETURN_REASONS} />
-      {hasCounted && <Form.Item name="note" label={t("deliveryNote")}><Input maxLength={200} /></Form.Item>}
+      {hasCounted && (
+        <Form.Item name="note" label={t("deliveryNote")}>
+          <Input maxLength={200} />
+        </Form.Item>
+      )}
     </>
   );
 }

@@ -17,27 +17,52 @@ export function WriteOffPage(): ReactNode {
       <UsableWarning count={items.filter(({ verdict }) => verdict?.overall === "ok").length} />
       <DoubtfulQuestion count={items.filter(isDoubtful).length} />
       <ReasonField reasons={WRITE_OFF_REASONS} />
-      {hasCounted && <Form.Item name="note" label={common("note")} extra={t("noteHint")}><Input maxLength={150} /></Form.Item>}
+      {hasCounted && (
+        <Form.Item name="note" label={common("note")} extra={t("noteHint")}>
+          <Input maxLength={150} />
+        </Form.Item>
+      )}
     </>
   );
   return (
-    <MovementPage<{ reason: number; note?: string }> kind="writeOff" fields={fields}
-      sendCounted={({ reason, note }, location, lines) => api.POST("/v1/stock/write-off", { body: { location, lines, reason: [reasonText(reason), note?.trim()].filter(Boolean).join(": ") } })}
-      sendPacks={({ reason }, codes) => body(api.POST("/v1/packs/destroy", { params: { query: { reason: String(reason) } }, body: codes }))} />
+    <MovementPage<{ reason: number; note?: string }>
+      kind="writeOff"
+      fields={fields}
+      sendCounted={({ reason, note }, location, lines) =>
+        api.POST("/v1/stock/write-off", {
+          body: { location, lines, reason: [reasonText(reason), note?.trim()].filter(Boolean).join(": ") },
+        })
+      }
+      sendPacks={({ reason }, codes) =>
+        body(api.POST("/v1/packs/destroy", { params: { query: { reason: String(reason) } }, body: codes }))
+      }
+    />
   );
 }
 
 /** Returns true for a code that may be a copy. Writing it off would mark the genuine pack as destroyed. */
-const isDoubtful = ({ verdict }: ScannedItem): boolean => verdict?.reasons.some((reason) => reason === "state.dispensed-pack" || reason.startsWith("agreement.")) ?? false;
+const isDoubtful = ({ verdict }: ScannedItem): boolean =>
+  verdict?.reasons.some((reason) => reason === "state.dispensed-pack" || reason.startsWith("agreement.")) ?? false;
 
 function DoubtfulQuestion({ count }: { count: number }): ReactNode {
   const t = useMessages(MESSAGES);
-  const validator = (_: unknown, isChecked?: boolean): Promise<void> => (isChecked ? Promise.resolve() : Promise.reject(new Error(t("doubtfulRequired"))));
-  return count > 0 && (
-    <>
-      <Alert className="spaced" type="error" showIcon title={t("doubtful", { count })} description={t("doubtfulDetail")} />
-      <Form.Item name="isGenuine" valuePropName="checked" rules={[{ validator }]}><Checkbox>{t("doubtfulChecked")}</Checkbox></Form.Item>
-    </>
+  const validator = (_: unknown, isChecked?: boolean): Promise<void> =>
+    isChecked ? Promise.resolve() : Promise.reject(new Error(t("doubtfulRequired")));
+  return (
+    count > 0 && (
+      <>
+        <Alert
+          className="spaced"
+          type="error"
+          showIcon
+          title={t("doubtful", { count })}
+          description={t("doubtfulDetail")}
+        />
+        <Form.Item name="isGenuine" valuePropName="checked" rules={[{ validator }]}>
+          <Checkbox>{t("doubtfulChecked")}</Checkbox>
+        </Form.Item>
+      </>
+    )
   );
 }
 
