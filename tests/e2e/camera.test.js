@@ -79,6 +79,16 @@ test("the camera fills the screen, and collects several packs", { timeout: 90_00
   });
 });
 
+test("the camera collects a shop's barcode too", { timeout: 90_000 }, async () => {
+  await withCamera(await ean13("9504009999996"), async (page) => {
+    await page.locator("#way-several").click();
+    await page.locator("#way-collect").click();
+    await page.getByText("1 scanned").waitFor();
+    await page.locator("#collected").click();
+    await page.locator("#results li.unknown", { hasText: "9504009999996" }).waitFor();
+  }, { size: 4 });
+});
+
 test("a code that is no medicine's is named, and the camera goes on looking", { timeout: 90_000 }, async () => {
   await withCamera(await qrCode("WIFI:S:guest;;"), async (page) => {
     await page.locator("#way-camera").click();

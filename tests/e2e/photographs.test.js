@@ -181,12 +181,21 @@ test("every medicine in a photo is judged, also without a serial number", { time
     await page.locator("#results .verdict.bad", { hasText: `of ${count} need` }).waitFor();
     assert.match(await page.locator("#results li.bad").innerText(), /Recalled[^]*LOT-RECALLED/);
   }
-  await give([pack, await ean13("9504009999996")]);
-  await page.locator("#results li.unknown", { hasText: "9504009999996" }).waitFor();
+  const [known, unknown] = [await ean13(here.gtin().slice(1)), await ean13("9504009999996")];
+  const trace = await traceCode("81234560000000000017");
+  for (const symbols of [
+    [pack, unknown],
+    [unknown, known],
+    [trace, known],
+  ]) {
+    await give(symbols);
+    await page.locator("#results h2", { hasText: "of 2 need" }).waitFor();
+    await page.locator("#results h3", { hasText: "Amoxicillin" }).waitFor();
+  }
   await give(await Promise.all(Array.from({ length: 10 }, (_, number) => batch(`LOT-${number}`))));
   await page.locator("#results h2", { hasText: "of 10 need" }).waitFor();
   // One Chinese box has both of these.
-  await give([await traceCode("81234560000000000017"), await ean13("6901234000030")]);
+  await give([trace, unknown]);
   assert.match(await codeRead(page), /8123456/);
   await page.context().close();
 });

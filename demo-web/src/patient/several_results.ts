@@ -133,7 +133,9 @@ function itemsOf(
       lines: details,
     } = withDenial(app.text, summary, read !== undefined && denied.has(packId(scan, read)));
     const lines = !reading && digitsIn(scan)?.result === "letters" ? [app.text.digitsOnly] : [headline, ...details];
-    const label = shortened(asksTypo ? scan : (number ?? (reading?.lot ? `${app.text.codeLot} ${reading.lot}` : scan)));
+    const label = shortened(
+      asksTypo ? scan : (number ?? (reading?.lot ? `${app.text.codeLot} ${reading.lot}` : scan.replace(/^\]E\d/, ""))),
+    );
     const lots = (lotsOf: LotsLoader) => lotsNotice(app, reading, verdict, tone, lotsOf);
     const packs = reading ? [{ scan, label }] : [];
     const item = {

@@ -1,7 +1,7 @@
 import { button } from "../shared/fields.js";
 import type { App } from "./app.js";
 import { isShopCode } from "./scan/digits.js";
-import { isMedicineCode, medicineCodes } from "./scan/medicine_codes.js";
+import { isMedicineCode, medicineCodes, withoutSecondCodes } from "./scan/medicine_codes.js";
 import { Superseded } from "./scan/scanner.js";
 
 /** Goes on with the code in a photo, or says that there is none. */
@@ -14,22 +14,25 @@ export async function codeInPhoto(app: App, photo: Blob, told: HTMLElement): Pro
   // Whoever chose another photo or went on meanwhile waits for nothing here.
   if (codes === null || document.body.dataset["screen"] !== screen) return;
   if (!codes?.[0]) told.textContent = codes ? text.photoNone : text.scannerFault;
-  else if (codes.every(isShopCode)) tellShopCode(app, codes[0], told);
-  else if (!(await takeCodes(app, codes))) await app.take(codes.find((code) => !isShopCode(code)) ?? codes[0]);
+  else if (await takeCodes(app, codes)) return;
+  else if (codes.some(isShopCode)) tellShopCode(app, codes.find(isShopCode) ?? codes[0], told);
+  else await app.take(codes[0]);
 }
 
-/** Checks every medicine among the codes of one picture. Returns false if there is none, or only shop barcodes. */
+/** Checks every medicine among the codes of one picture. Returns false if there is none, or only one shop barcode. */
 export async function takeCodes(app: App, codes: string[]): Promise<boolean> {
-  const code = await packCodeIn(app, codes);
-  if (code === undefined) return false;
-  const packs = [...(await medicineCodes(app, codes))];
-  if (packs.length > 1) {
-    Object.assign(app.session, { codes: packs.map(([, code]) => code).join("\n"), hasScannedCodes: true });
+  const screen = document.body.dataset["screen"];
+  const medicines = await withoutSecondCodes(app, [...(await medicineCodes(app, codes)).values()]);
+  // The user may have gone on during a request.
+  if (document.body.dataset["screen"] !== screen) return true;
+  if (medicines.length > 1) {
+    Object.assign(app.session, { codes: medicines.join("\n"), hasScannedCodes: true });
     app.go("several");
     return true;
   }
-  await app.take((await carriedIn(app, code)) ? code : (packs[0]?.[1] ?? code));
-  return true;
+  const code = await packCodeIn(app, codes);
+  if (code) await app.take((await carriedIn(app, code)) ? code : (medicines[0] ?? code));
+  return code !== undefined;
 }
 
 /** The first code that is a pack's or holds a saved answer; others stand on every box. */

@@ -5,24 +5,16 @@ import type { App } from "../app.js";
 import { packId } from "../packs.js";
 import { isShopCode } from "./digits.js";
 
-interface ParsedCode {
-  code: string;
-  read: ScanInfo;
-}
-
 /**
  * Returns one code for each pack, case, batch or product, by a key that is the same in every picture. A pack may carry
  * its number in two kinds of symbol, and a case on two labels. A serial in two symbols of one kind is two packs.
  */
 export async function medicineCodes({ check }: App, codes: string[]): Promise<Map<string, string>> {
-  const parsed: ParsedCode[] = [];
-  for (const code of codes) {
-    const read = await check.read(code).catch(() => null);
-    if (read && isMedicineCode(read)) parsed.push({ code, read });
-  }
   const chosen = new Map<string, string>();
   const symbols: string[] = [];
-  for (const { code, read } of withoutSecondCodes(parsed)) {
+  for (const code of codes) {
+    const read = await check.read(code).catch(() => null);
+    if (!read || !isMedicineCode(read)) continue;
     const id = packId(code, read);
     if (read.readings.some(({ serial }) => serial)) {
       const symbol = `${/^\]\w\w/.exec(code)?.[0] ?? ""} ${id}`;
@@ -41,20 +33,27 @@ export function isMedicineCode(read: ScanInfo): boolean {
 }
 
 /** Removes the codes that a box carries beside a more specific one. */
-function withoutSecondCodes(codes: ParsedCode[]): ParsedCode[] {
-  const certain = codes.flatMap(({ read }) => (read.readings.length === 1 ? read.readings : []));
-  const isCovered = (reading: Reading): boolean => certain.some((other) => covers(other, reading));
-  const rest = codes.filter(({ read }) => read.readings.length === 0 || !read.readings.every(isCovered));
-  // Nothing links a Chinese box's trace code to its shop barcode, so allow one barcode for each such product.
+export async function withoutSecondCodes({ check }: App, codes: string[]): Promise<string[]> {
+  const parsed = await Promise.all(codes.map(async (code) => ({ code, readings: (await check.read(code)).readings })));
+  const certain = parsed.flatMap(({ readings }) => (readings.length === 1 ? readings : []));
+  const isCovered = (reading: Reading): boolean =>
+    (reading.level === "product" || reading.level === "lot") && certain.some((other) => covers(other, reading));
+  const rest = parsed
+    .filter(({ readings }) => readings.length === 0 || !readings.every(isCovered))
+    .map(({ code }) => code);
+  // Nothing links a Chinese box's trace code to its shop barcode. Take a barcode for that box's own only if the register
+  // proves that it does not know the product, so that it cannot have a recall.
   const traced = new Set(certain.flatMap(({ products }) => products.filter((product) => product.startsWith("3:"))));
-  const barcodes = new Set(rest.map(({ code }) => code).filter(isShopCode));
-  return barcodes.size > traced.size ? rest : rest.filter(({ code }) => !barcodes.has(code));
+  const barcodes = rest.filter(isShopCode);
+  if (traced.size === 0 || barcodes.length === 0) return rest;
+  const answer = await check.several(barcodes, "buyer").catch(() => null);
+  const unknown = barcodes.filter((_, index) => answer?.verdicts?.[index]?.overall === "unknown");
+  return unknown.length > traced.size ? rest : rest.filter((code) => !unknown.includes(code));
 }
 
 /** Returns true if `specific` says all that `general` says, and more. */
 function covers(specific: Reading, general: Reading): boolean {
   return (
-    general.level !== "unit" &&
     LEVELS.indexOf(specific.level) > LEVELS.indexOf(general.level) &&
     general.products.some((product) => specific.products.includes(product)) &&
     (general.lot ?? specific.lot) === specific.lot &&

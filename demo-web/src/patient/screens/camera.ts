@@ -4,7 +4,7 @@ import { filled } from "../../shared/language.js";
 import type { App, Shown } from "../app.js";
 import { Camera } from "../scan/camera.js";
 import { isShopCode } from "../scan/digits.js";
-import { medicineCodes } from "../scan/medicine_codes.js";
+import { medicineCodes, withoutSecondCodes } from "../scan/medicine_codes.js";
 import { codeInPhoto, takeCodes, tellShopCode } from "../take.js";
 
 /** The live picture of the camera. It stops as soon as a pack's code was read. */
@@ -20,21 +20,24 @@ export async function collect(app: App): Promise<Shown> {
   const { text, session } = app;
   const lines = session.codes.split("\n").map((line) => line.trim()).filter(Boolean);
   const seen = await medicineCodes(app, lines);
+  const scanned: string[] = [];
   const add = async (codes: string[], told: HTMLElement) => {
-    // The camera passes a box's shop barcode on the way to its own code.
-    const found = [...(await medicineCodes(app, codes.filter((code) => !isShopCode(code))))].filter(([id]) => !seen.has(id));
+    const found = [...(await medicineCodes(app, codes))].filter(([id]) => !seen.has(id));
     for (const [id, code] of found) {
       seen.set(id, code);
-      lines.push(code);
+      scanned.push(code);
     }
     if (found.length > 0) {
-      session.codes = lines.join("\n");
-      told.textContent = filled(text.severalScanned, { count: lines.length });
+      // Store them first: the user may finish while the next line waits for a node.
+      session.codes = [...lines, ...scanned].join("\n");
+      const all = [...lines, ...(await withoutSecondCodes(app, scanned))];
+      if (told.isConnected) session.codes = all.join("\n");
+      told.textContent = filled(text.severalScanned, { count: all.length });
     }
     return false;
   };
   const finish = () => {
-    session.hasScannedCodes = lines.length > 0;
+    session.hasScannedCodes = lines.length + scanned.length > 0;
     app.go("several", true);
   };
   return viewfinder(app, add, () => [button(text.severalDone, "main", finish, "collected")]);
@@ -77,7 +80,8 @@ function viewfinder(app: App, onCodes: (codes: string[], told: HTMLElement) => P
 /** Whether a pack's code was among those in a frame. */
 async function take(app: App, codes: string[], told: HTMLElement): Promise<boolean> {
   if (await takeCodes(app, codes)) return true;
-  if (codes[0] && codes.every(isShopCode)) tellShopCode(app, codes[0], told);
+  const shopCode = codes.find(isShopCode);
+  if (shopCode) tellShopCode(app, shopCode, told);
   else told.textContent = app.text.cameraOther;
   return false;
 }
