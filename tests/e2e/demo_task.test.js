@@ -47,10 +47,10 @@ test("the pharmacist finds every topic of the manual", async (t) => {
 test("a patient scans the box with the Chinese trace code from the screen", async (t) => {
   const page = await openStart(here.browser, here.node.url, { bypassCSP: true });
   t.after(() => page.context().close());
-  assert.equal((await boxStatus(page, "trace"))[0], "ok");
+  assert.deepEqual(await boxStatus(page, "trace"), ["warn", says("issuer.recorded-by-hospital")]);
   await inspect(page, "en", "whole", { site: "demo" });
   const buffer = await page.locator("#sample-trace").screenshot();
   await page.locator("#photo").setInputFiles({ name: "box.png", mimeType: "image/png", buffer });
-  assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
+  assert.equal(await choose(page, "buyer"), says("overall.warn.buyer"));
   assert.match(await codeRead(page), /Banlangen granules/);
 });

@@ -105,7 +105,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
 const JOURNEYS: &[&str] = &[
     "demo_task.test.js",
     // Patient and shop.
-    "recorded_packs.test.js",
+    "patient_warnings.test.js",
     "shop_listing.test.js",
     // Nurse, goods-in, manufacturer, quality assurance with regulator, and administrator.
     "console/dispensing.test.js",
