@@ -169,7 +169,17 @@ async function install(page) {
   await session.send("ServiceWorker.enable");
   const registrationId = await registered;
   return {
-    day: () => session.send("ServiceWorker.dispatchPeriodicSyncEvent", { origin, registrationId, tag: "kept" }),
+    // Waits for the notifications, because Chromium can lose one if the page lists them while it is being shown.
+    async day(notifications) {
+      const service = "notifications";
+      const shown = new Promise((resolve) =>
+        session.on("BackgroundService.backgroundServiceEventReceived", () => --notifications === 0 && resolve()),
+      );
+      await session.send("BackgroundService.setRecording", { service, shouldRecord: true });
+      await session.send("BackgroundService.startObserving", { service });
+      await session.send("ServiceWorker.dispatchPeriodicSyncEvent", { origin, registrationId, tag: "kept" });
+      await shown;
+    },
     allow: (name) =>
       whole.send("Browser.setPermission", { origin, browserContextId, permission: { name }, setting: "granted" }),
   };
@@ -211,7 +221,7 @@ test(
     await remember(page, { overall: "ok", reasons: [], news: null, askedMs: 0, checkedMs: Date.now() - 30 * HOUR_MS });
     const yesterday = { edition: { language: "en", market: "" }, version: 1, safetyVersion: 0 };
     await remember(page, { leafletSeen: yesterday, leafletLatest: yesterday });
-    await day();
+    await day(2);
     const notified = await first(page, async (registration) =>
       (await registration.getNotifications({ tag: "kept" })).flatMap(({ title, body }) => [title, body]),
     );
