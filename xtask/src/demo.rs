@@ -4,7 +4,7 @@
 use crate::parallel::with_background;
 use crate::steps::ProgressReporter;
 use crate::{Result, app, command, expect_no_arguments, paths, programs, setup, web};
-use std::{ffi::OsString, fs, path::Path};
+use std::{env, ffi::OsString, fs, path::Path};
 
 /// Builds the node and the pages, then runs a demo node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -20,6 +20,8 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         println!("  {} holds a smaller or older demonstration; delete it to get the whole one", data.display());
     }
     let mut program = command::program(&node.display().to_string());
+    // A line for each request would push the address off the screen.
+    program.env("MEDPROOF_LOG", env::var("MEDPROOF_LOG").unwrap_or_else(|_| "warn".into()));
     command::run(program.arg("--data").arg(data).args(node_arguments(&pages)).args(arguments))
 }
 
