@@ -194,6 +194,9 @@ test("every medicine in a photo is judged, also without a serial number", { time
   }
   await give(await Promise.all(Array.from({ length: 10 }, (_, number) => batch(`LOT-${number}`))));
   await page.locator("#results h2", { hasText: "of 10 need" }).waitFor();
+  const courier = await traceCode("773012345678901");
+  await give([courier, pack]);
+  assert.match(await codeRead(page), /ON-THE-SHELF/);
   // One Chinese box has both of these.
   await give([trace, unknown]);
   assert.match(await codeRead(page), /8123456/);

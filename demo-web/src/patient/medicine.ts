@@ -51,7 +51,7 @@ export async function namesOf(app: Pick<App, "check" | "packs">, product: string
   const known = (await app.packs.all().catch(() => [])).find((pack) => pack.product === product && pack.names);
   if (known) return { names: known.names, size: known.size } as Named;
   const gtin = gtinOf(product);
-  // Whoever is asked learns no pack. A trace code cannot leave its serial out, so it gets one of zeros.
+  // The request names no pack. A trace code cannot leave its serial out, so it gets one of zeros.
   const code = gtin ? `]d201${gtin}` : /^[\dA-Z]{7}$/.test(product) && `]C0${product.padEnd(20, "0")}`;
   const info = code && (await infoOf(app, code));
   return info ? namedBy(info) : null;

@@ -1,7 +1,7 @@
 import { button } from "../shared/fields.js";
 import type { App } from "./app.js";
 import { isShopCode } from "./scan/digits.js";
-import { isMedicineCode, medicineCodes, withoutSecondCodes } from "./scan/medicine_codes.js";
+import { medicineCodes, withoutSecondCodes } from "./scan/medicine_codes.js";
 import { Superseded } from "./scan/scanner.js";
 
 /** Goes on with the code in a photo, or says that there is none. */
@@ -40,10 +40,12 @@ async function packCodeIn(app: App, codes: string[]): Promise<string | undefined
   for (const code of codes.filter((code) => !isShopCode(code))) {
     const [read, proof] = await Promise.all([app.check.read(code).catch(() => null), carriedIn(app, code)]);
     // Where the check cannot start, the next screen says so.
-    if (proof || !read || isMedicineCode(read)) return code;
+    if (proof || read?.result !== "unreadable" || !NO_PACK.test(read.code ?? "")) return code;
   }
   return undefined;
 }
+
+const NO_PACK = /not-a-medicine-code|no-key|link|symbology|empty|urn/;
 
 /** A shop's barcode is not the code to look for, and still leads to what is known about the product. */
 export function tellShopCode(app: App, code: string, told: HTMLElement): void {

@@ -1,6 +1,6 @@
 // Chooses which of the codes in one picture need a verdict.
 
-import type { Reading, ScanInfo } from "@medproof/verify";
+import type { Reading } from "@medproof/verify";
 import type { App } from "../app.js";
 import { packId } from "../packs.js";
 import { isShopCode } from "./digits.js";
@@ -14,7 +14,7 @@ export async function medicineCodes({ check }: App, codes: string[]): Promise<Ma
   const symbols: string[] = [];
   for (const code of codes) {
     const read = await check.read(code).catch(() => null);
-    if (!read || !isMedicineCode(read)) continue;
+    if (!read || (read.result === "unreadable" && !GS1_PRODUCT.test(code))) continue;
     const id = packId(code, read);
     if (read.readings.some(({ serial }) => serial)) {
       const symbol = `${/^\]\w\w/.exec(code)?.[0] ?? ""} ${id}`;
@@ -25,11 +25,6 @@ export async function medicineCodes({ check }: App, codes: string[]): Promise<Ma
     }
   }
   return chosen;
-}
-
-/** Returns true for a medicine's code, also for a malformed one. Links and other codes are on every box. */
-export function isMedicineCode(read: ScanInfo): boolean {
-  return read.result !== "unreadable" || !OTHER_CODE.test(read.code ?? "");
 }
 
 /** Removes the codes that a box carries beside a more specific one. */
@@ -62,4 +57,6 @@ function covers(specific: Reading, general: Reading): boolean {
 }
 
 const LEVELS: Reading["level"][] = ["product", "lot", "pack"];
-const OTHER_CODE = /not-a-medicine-code|no-key|link|symbology|empty|urn/;
+
+/** The start of a GS1 symbol with a product code. It counts even if it is malformed, unlike a courier's barcode. */
+const GS1_PRODUCT = /^\](d2|C1|Q3)01/;
