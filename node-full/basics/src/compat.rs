@@ -48,3 +48,50 @@ impl Code {
         }
     }
 }
+
+/// The functions that stored alerts as raw rows.
+pub(crate) mod alert_storage {
+    use crate::{
+        alert::{
+            Alert,
+            storage::{ALERTS, SCOPE, open_ids},
+        },
+        db::{self, Transaction},
+        error::Result,
+        rows::{RowChange, RowStore},
+    };
+
+    #[doc(hidden)]
+    impl Alert {
+        /// Returns the rows that store the alert. Use [`Alert::save`].
+        pub fn changes(&self) -> Result<Vec<RowChange>> {
+            // Saving the alert as open first makes the second write remove it from the lists of open alerts.
+            Transaction::collect(&(), |tx| Self { outcome: None, ..self.clone() }.save(tx).and_then(|()| self.save(tx)))
+        }
+
+        /// Like [`Alert::changes`], but returns no rows for a duplicate. Use [`Alert::save_unless_duplicate`].
+        pub fn changes_unless_duplicate(&self, rows: &dyn RowStore) -> Result<Vec<RowChange>> {
+            Transaction::collect(rows, |tx| self.save_unless_duplicate(tx))
+        }
+    }
+
+    /// Returns the IDs of unresolved alerts, newest first.
+    pub fn unresolved_ids(rows: &dyn RowStore) -> Result<Vec<Vec<u8>>> {
+        let mut ids = open_ids(rows)?;
+        ids.sort_unstable_by(|one, other| other.cmp(one));
+        Ok(ids.into_iter().map(String::into_bytes).collect())
+    }
+
+    /// Runs [`Alert::submit`] in a transaction of its own.
+    pub fn submit(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
+        db::write_to(rows, SCOPE, |tx| alert.submit(tx))
+    }
+
+    /// Runs [`Alert::submit_distinct`] in a transaction of its own.
+    pub fn submit_distinct(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
+        db::write_to(rows, SCOPE, |tx| alert.submit_distinct(tx))
+    }
+
+    /// The name of the table of alerts.
+    pub const TABLE: &str = ALERTS.name();
+}

@@ -8,6 +8,7 @@ pub mod clock;
 pub mod code;
 mod compat;
 pub mod config;
+pub mod db;
 pub mod error;
 pub mod folder;
 pub mod group_commit;

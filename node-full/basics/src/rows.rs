@@ -1,7 +1,8 @@
-//! Node-local rows stored outside blocks: the audit log, cached responses and reports.
+//! The untyped store under [`crate::db`]: the node's own rows, outside blocks. Features use typed tables instead.
 
-use crate::error::Result;
-use std::pin::Pin;
+use crate::{db::CommitQueue, error::Result};
+use medproof_store::StoreView;
+use std::{pin::Pin, sync::Arc};
 
 /// A key-value pair.
 pub type KeyValuePair = (Vec<u8>, Vec<u8>);
@@ -45,12 +46,23 @@ pub trait RowStore: Send + Sync + 'static {
     fn put_async(&self, changes: Vec<RowChange>) -> PendingWrite<'_> {
         Box::pin(async move { self.put(changes) })
     }
+
+    /// Returns all rows at this moment, if the store has snapshots.
+    fn snapshot(&self) -> Option<StoreView> {
+        None
+    }
+
+    /// Returns the queue that orders this store's transactions. With the default, only the transactions of one
+    /// [`Database`](crate::db::Database) are isolated from each other.
+    fn commit_queue(&self) -> Arc<CommitQueue> {
+        Arc::default()
+    }
 }
 
 /// Rows in memory, for tests.
 #[cfg(any(test, feature = "test-support"))]
 #[derive(Debug, Default)]
-pub struct InMemoryRowStore(std::sync::Mutex<RowMap>);
+pub struct InMemoryRowStore(std::sync::Mutex<RowMap>, Arc<CommitQueue>);
 
 /// Values by table and key.
 #[cfg(any(test, feature = "test-support"))]
@@ -88,5 +100,9 @@ impl RowStore for InMemoryRowStore {
             };
         }
         Ok(())
+    }
+
+    fn commit_queue(&self) -> Arc<CommitQueue> {
+        Arc::clone(&self.1)
     }
 }

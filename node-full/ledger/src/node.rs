@@ -25,6 +25,7 @@ use medproof_basics::{
     clock::{Clock, require_not_ahead},
     code::Code,
     config::{Config, ServerRole},
+    db::Database,
     error::{NodeError, Result},
     folder::{self, DataFolder},
     keyring::{self, MemberKey},
@@ -64,6 +65,7 @@ pub struct Node {
     anchors: AnchorTracker,
     clock: Clock,
     ledger: Arc<Ledger>,
+    tables: Database,
     author: EventSigner,
     /// None until the node has had a peer.
     peers: Mutex<Option<Vec<PeerAddress>>>,
@@ -205,6 +207,7 @@ impl Node {
             genesis,
             anchor,
             clock,
+            tables: Database::new(Arc::<Ledger>::clone(&ledger)),
             ledger,
             author,
             peers: Mutex::new(Some(peers).filter(|peers| !peers.is_empty())),
@@ -273,6 +276,11 @@ impl Node {
     /// Returns the ledger.
     pub const fn ledger(&self) -> &Arc<Ledger> {
         &self.ledger
+    }
+
+    /// Returns the node's own tables, which are not part of any block.
+    pub const fn db(&self) -> &Database {
+        &self.tables
     }
 
     /// Returns the PostgreSQL database, if configured.

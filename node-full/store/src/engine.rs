@@ -16,7 +16,7 @@ use redb::{
 use std::{
     collections::BTreeMap,
     ops::Bound,
-    sync::{Arc, OnceLock},
+    sync::{Arc, OnceLock, atomic::AtomicU64},
 };
 
 /// An open store file.
@@ -24,6 +24,8 @@ pub(crate) struct Engine {
     db: Database,
     pub(crate) health: Arc<DamageTracker>,
     pub(crate) disk: Arc<dyn Disk>,
+    /// Number of rows that all snapshots have looked up or scanned.
+    pub(crate) rows_read: Arc<AtomicU64>,
 }
 
 /// An open write transaction.
@@ -39,6 +41,7 @@ pub(crate) type RowSink<'a> = dyn FnMut(&[u8], Option<&[u8]>) -> Result<(), Stor
 pub(crate) struct EngineSnapshot {
     txn: ReadTransaction,
     pub(crate) health: Arc<DamageTracker>,
+    pub(crate) rows_read: Arc<AtomicU64>,
     /// All tables by name. Each is opened on first use, so that a damaged table does not affect the others.
     tables: BTreeMap<String, OnceLock<EngineTable>>,
 }
@@ -86,7 +89,7 @@ impl Engine {
     fn start(sealed: EncryptedDisk, disk: Arc<dyn Disk>, cache_bytes: usize) -> Result<Self, StoreError> {
         let health = sealed.health();
         let db = Database::builder().set_cache_size(cache_bytes).create_with_backend(sealed);
-        Ok(Self { db: db.map_err(|e| health.to_error(e, RecordId::Engine))?, health, disk })
+        Ok(Self { db: db.map_err(|e| health.to_error(e, RecordId::Engine))?, health, disk, rows_read: Arc::default() })
     }
 
     /// Runs `fill` in one atomic, durable transaction.
@@ -105,7 +108,12 @@ impl Engine {
         let txn = self.db.begin_read().map_err(|e| self.health.to_error(e, RecordId::Engine))?;
         let names = txn.list_tables().map_err(|e| self.health.to_error(e, RecordId::Engine))?;
         let tables = names.map(|table| (table.name().to_owned(), OnceLock::new())).collect();
-        Ok(Arc::new(EngineSnapshot { txn, health: Arc::clone(&self.health), tables }))
+        Ok(Arc::new(EngineSnapshot {
+            txn,
+            health: Arc::clone(&self.health),
+            rows_read: Arc::clone(&self.rows_read),
+            tables,
+        }))
     }
 }
 

@@ -12,7 +12,7 @@ use std::{
     cmp::Ordering,
     collections::BTreeSet,
     ops::{Bound, ControlFlow, Deref},
-    sync::Arc,
+    sync::{Arc, atomic::Ordering::Relaxed},
 };
 
 /// The contents of all tables at one moment. Each layer overrides those after it.
@@ -54,6 +54,7 @@ impl Layers {
         key: &[u8],
         record: impl FnOnce() -> RecordId,
     ) -> Result<Option<Value<'_>>, StoreError> {
+        self.file.rows_read.fetch_add(1, Relaxed);
         match self.runs(table).find_map(|run| run.get(key)) {
             Some((_, value)) => Ok(value.map(Value::Memory)),
             None => Ok(self.get_in_file(table, key).map_err(|e| self.to_error(e, record()))?.map(Value::File)),
@@ -84,6 +85,7 @@ impl Layers {
             });
             scanned.map_err(|e| self.to_error(e, record()))?;
         }
+        self.file.rows_read.fetch_add(rows.len() as u64, Relaxed);
         Ok(rows)
     }
 

@@ -29,7 +29,7 @@ use std::{
     collections::BTreeMap,
     fmt, fs,
     path::Path,
-    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, atomic::Ordering},
 };
 
 /// The store file format version that this build writes.
@@ -242,6 +242,11 @@ impl Store {
     /// Returns the size of the store file in bytes, without the write-ahead log.
     pub fn file_bytes(&self) -> Result<u64, StoreError> {
         Ok(self.shared.engine.disk.len_bytes()?)
+    }
+
+    /// Returns the number of rows that have been looked up or scanned since the store was opened.
+    pub fn rows_read(&self) -> u64 {
+        self.shared.engine.rows_read.load(Ordering::Relaxed)
     }
 
     /// Recomputes everything in the store and reports any inconsistencies.

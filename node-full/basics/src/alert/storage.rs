@@ -1,22 +1,18 @@
 //! The alert inbox: items that need review, and their outcomes.
 //!
-//! | table | key | value |
-//! |---|---|---|
-//! | alert | id | [`Alert`] |
-//! | alert-open | cause ‖ 0 ‖ id, until the alert is resolved | nothing |
-//! | alert-same | SHA-256(cause ‖ 0 ‖ code ‖ 0 ‖ details), for deduplication | time, ms, u64 ‖ id, of the newest |
-//!
 //! An alert about a refused request or a failed queued action is visible only to the member organisation whose staff
 //! was involved. An alert submitted by the public is visible to every member that the node serves.
 
 pub use crate::alert::{Alert, AlertOutcomeKind};
+#[doc(hidden)]
+pub use crate::compat::alert_storage::*;
 
 use crate::{
     alert::AlertOutcome,
     code::Code,
+    db::{Database, IndexEntries, Json, Readable, Scope, Table, Transaction},
     error::{NodeError, Result},
     keyring,
-    rows::{RowChange, RowStore},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use serde_json::Value;
@@ -65,33 +61,54 @@ impl Alert {
         Ok(self)
     }
 
-    /// Returns the rows that store the alert, or no rows if an identical alert was raised within the last hour.
-    pub fn changes_unless_duplicate(&self, rows: &dyn RowStore) -> Result<Vec<RowChange>> {
-        let digest = self.digest();
-        let known = rows.get(DEDUP, &digest)?;
-        let time = known.as_deref().and_then(<[u8]>::first_chunk).map_or(0, |time| u64::from_be_bytes(*time));
-        if self.time_ms < time.saturating_add(HOUR_MS) {
-            return Ok(Vec::new());
+    /// Reads an alert, whichever member it belongs to.
+    pub fn load(source: &impl Readable, id: &str) -> Result<Option<Self>> {
+        ALERTS.get(source, &id.to_owned())
+    }
+
+    /// Stores the alert. To change a stored one, `tx` must have the scope [`SCOPE`].
+    pub fn save(&self, tx: &Transaction<'_>) -> Result {
+        ALERTS.insert(tx, &self.id, self)
+    }
+
+    /// Stores the alert, unless an identical one was raised within the last hour.
+    pub fn save_unless_duplicate(&self, tx: &Transaction<'_>) -> Result {
+        if self.duplicate_within(tx, HOUR_MS)?.is_some() {
+            return Ok(());
         }
-        let mut changes = self.changes()?;
-        changes.push(self.dedup_row(&digest));
-        Ok(changes)
+        self.note_newest(tx)?;
+        self.save(tx)
     }
 
-    /// Builds the row used to detect duplicates.
-    fn dedup_row(&self, digest: &[u8; 32]) -> RowChange {
-        let value = [&self.time_ms.to_be_bytes()[..], self.id.as_bytes()].concat();
-        RowChange { table: DEDUP, key: digest.to_vec(), value: Some(value) }
+    /// Adds an alert from the public to the inbox, and returns its ID. `tx` must have the scope [`SCOPE`].
+    ///
+    /// If an identical alert was submitted within the last ten minutes, returns that alert's ID instead. A later
+    /// duplicate is stored as a new alert, because several people might report the same copied barcode.
+    pub fn submit(&self, tx: &Transaction<'_>) -> Result<String> {
+        if let Some(id) = self.duplicate_within(tx, DEDUP_WINDOW_MS)? {
+            return Ok(id);
+        }
+        self.note_newest(tx)?;
+        self.submit_distinct(tx)
     }
 
-    /// Returns the rows that store the alert.
-    pub fn changes(&self) -> Result<Vec<RowChange>> {
-        let value = serde_json::to_vec(self).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
-        let is_open = self.outcome.is_none();
-        Ok(vec![
-            RowChange { table: TABLE, key: self.id.clone().into_bytes(), value: Some(value) },
-            RowChange { table: OPEN, key: open_key(&self.cause, &self.id), value: is_open.then(Vec::new) },
-        ])
+    /// Like [`Self::submit`], but never merges the alert with an identical one. Both fail if too many alerts with this
+    /// cause are unresolved, so that flooding cannot fill the disk.
+    pub fn submit_distinct(&self, tx: &Transaction<'_>) -> Result<String> {
+        if OPEN.under(tx, &cause_key(&self.cause, "")).limit(MAX_OPEN_SUBMISSIONS).total()? == MAX_OPEN_SUBMISSIONS {
+            return Err(NodeError::new(Code::NodeBusy));
+        }
+        self.save(tx)?;
+        Ok(self.id.clone())
+    }
+
+    fn duplicate_within(&self, tx: &Transaction<'_>, window_ms: u64) -> Result<Option<String>> {
+        let newest = NEWEST_DUPLICATE.get(tx, &self.digest())?;
+        Ok(newest.filter(|(time, _)| self.time_ms < time.0.saturating_add(window_ms)).map(|(_, id)| id))
+    }
+
+    fn note_newest(&self, tx: &Transaction<'_>) -> Result {
+        NEWEST_DUPLICATE.insert(tx, &self.digest(), &(UnixMillis(self.time_ms), self.id.clone()))
     }
 
     /// Returns a digest that is equal for duplicate alerts.
@@ -100,56 +117,83 @@ impl Alert {
     }
 }
 
-/// Returns the IDs of unresolved alerts, newest first.
-pub fn unresolved_ids(rows: &dyn RowStore) -> Result<Vec<Vec<u8>>> {
-    let open = rows.from(OPEN, &[], usize::MAX)?;
-    let name = |key: &[u8]| key.splitn(2, |byte| *byte == 0).nth(1).map(<[u8]>::to_vec);
-    let mut ids: Vec<Vec<u8>> = open.iter().filter_map(|(key, _)| name(key)).collect();
+/// A filter for [`newest`].
+#[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
+pub struct AlertFilter<'a> {
+    /// The member that must be allowed to see the alerts.
+    pub member: MemberId,
+    /// Selects one cause.
+    pub cause: Option<&'a str>,
+    /// Selects the alerts without an outcome.
+    pub only_open: bool,
+    /// Selects the alerts older than the one with this ID.
+    pub before: Option<&'a str>,
+}
+
+/// Returns up to `limit` matching alerts, newest first.
+pub fn newest(db: &Database, filter: AlertFilter<'_>, limit: usize) -> Result<Vec<Alert>> {
+    if filter.cause.is_some_and(|cause| cause.is_empty() || cause.contains('\0')) {
+        return Ok(Vec::new());
+    }
+    ALERTS.backfill_indexes(db, SCOPE, 1)?;
+    let snapshot = db.read();
+    let mut ids = Vec::new();
+    for member in [Some(filter.member.0), None] {
+        let key = |id: &str| list_key(member, filter.only_open, filter.cause.unwrap_or_default(), id);
+        let rows = LISTS.under(&snapshot, &key("")).descending().after(filter.before.map(key).as_ref());
+        for key in rows.limit(limit).keys() {
+            ids.push(id_in(&key?.2)?);
+        }
+    }
     ids.sort_unstable_by(|one, other| other.cmp(one));
-    Ok(ids)
+    ids.iter().take(limit).map(|id| ALERTS.require(&snapshot, id)).collect()
 }
 
-/// Adds an alert submitted by the public to the inbox, and returns its ID.
-///
-/// If an identical alert was submitted within the last ten minutes, returns that alert's ID instead. A later duplicate
-/// is stored as a new alert, because several people might report the same copied barcode. Fails if too many alerts with
-/// this cause are unresolved, so that flooding cannot fill the disk.
-pub fn submit(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
-    let digest = alert.digest();
-    let known = rows.get(DEDUP, &digest)?;
-    if let Some((time, id)) = known.as_deref().and_then(<[u8]>::split_first_chunk::<8>)
-        && alert.time_ms < u64::from_be_bytes(*time) + DEDUP_WINDOW_MS
-    {
-        return Ok(String::from_utf8_lossy(id).into_owned());
+/// Returns the IDs of all unresolved alerts, in no particular order.
+pub(crate) fn open_ids(source: &(impl Readable + ?Sized)) -> Result<Vec<String>> {
+    OPEN.all(source).keys().map(|key| id_in(&key?)).collect()
+}
+
+fn index(alert: &Alert, entries: &mut IndexEntries) {
+    for cause in ["", &alert.cause] {
+        entries.add(LISTS, &list_key(alert.member, false, cause, &alert.id), &());
+        if alert.outcome.is_none() {
+            entries.add(LISTS, &list_key(alert.member, true, cause, &alert.id), &());
+        }
     }
-    submit_with(rows, alert, Some(alert.dedup_row(&digest)))
-}
-
-/// Adds an alert like [`submit`], but never merges it with an identical one.
-pub fn submit_distinct(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
-    submit_with(rows, alert, None)
-}
-
-fn submit_with(rows: &dyn RowStore, alert: &Alert, dedup_row: Option<RowChange>) -> Result<String> {
-    let first = open_key(&alert.cause, "");
-    let waiting = rows.from(OPEN, &first, MAX_OPEN_SUBMISSIONS)?;
-    if waiting.last().is_some_and(|(key, _)| waiting.len() == MAX_OPEN_SUBMISSIONS && key.starts_with(&first)) {
-        return Err(NodeError::new(Code::NodeBusy));
+    if alert.outcome.is_none() {
+        entries.add(OPEN, &cause_key(&alert.cause, &alert.id), &());
     }
-    let mut changes = alert.changes()?;
-    changes.extend(dedup_row);
-    rows.put(changes)?;
-    Ok(alert.id.clone())
 }
 
-fn open_key(cause: &str, id: &str) -> Vec<u8> {
-    [cause.as_bytes(), &[0], id.as_bytes()].concat()
+fn list_key(member: Option<u32>, only_open: bool, cause: &str, id: &str) -> (u64, u8, String) {
+    (member.map_or(u64::MAX, u64::from), only_open.into(), cause_key(cause, id))
 }
 
-/// The table of alerts.
-pub const TABLE: &str = "alert";
-const OPEN: &str = "alert-open";
-const DEDUP: &str = "alert-same";
+fn cause_key(cause: &str, id: &str) -> String {
+    format!("{cause}\0{id}")
+}
+
+fn id_in(cause_key: &str) -> Result<String> {
+    cause_key.split_once('\0').map(|(_, id)| id.to_owned()).ok_or_else(|| OPEN.damaged())
+}
+
+/// The scope of transactions that change stored alerts, or decide from them whether to raise one.
+pub const SCOPE: Scope = Scope::Named("alerts");
+
+/// Alerts by ID. IDs sort by time.
+pub(crate) const ALERTS: Table<String, Json<Alert>> =
+    Table::new("alert").with_indexes(|_, alert, entries| index(alert, entries));
+
+/// The unresolved alerts, by [`cause_key`].
+const OPEN: Table<String, ()> = Table::new("alert-open");
+
+/// One list for each filter: member (`u64::MAX` for everybody), only open, and [`cause_key`] (no cause for all).
+const LISTS: Table<(u64, u8, String), ()> = Table::new("alert-list");
+
+/// The time and ID of the newest alert with each digest.
+const NEWEST_DUPLICATE: Table<[u8; 32], (UnixMillis, String)> = Table::new("alert-same");
 
 /// Maximum number of earlier outcomes per alert.
 const MAX_EARLIER_OUTCOMES: usize = 100;
@@ -167,6 +211,7 @@ const MAX_OPEN_SUBMISSIONS: usize = 5_000;
 mod tests {
     use super::*;
     use crate::rows::InMemoryRowStore;
+    use crate::rows::RowStore;
     use serde_json::json;
 
     fn report(serial: usize, time_ms: u64) -> Alert {

@@ -30,6 +30,7 @@ use medproof_basics::{
     clock::Clock,
     code::Code,
     config::ServerRole,
+    db::CommitQueue,
     error::{NodeError, Result},
     group_commit::GroupCommit,
     rows::RowChange,
@@ -52,7 +53,7 @@ use medproof_rules::{LeafEffect, RULES_VERSION};
 use medproof_store::{LoggedEvent, NewBlock, RowWrite, Store, StoreView};
 use std::{
     collections::HashMap,
-    sync::{Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 use tokio::sync::{broadcast, watch};
 
@@ -79,6 +80,8 @@ pub struct Ledger {
     successors: Vec<ValidatorSetChange>,
     /// Groups the writes of the node's private rows by async callers.
     row_writes: GroupCommit<Vec<RowChange>>,
+    /// Orders the transactions on those rows.
+    commit_queue: Arc<CommitQueue>,
     /// The newest header.
     tip: watch::Sender<Header>,
 }
@@ -101,6 +104,7 @@ impl Ledger {
             signing_backup: Mutex::default(),
             successors: Vec::new(),
             row_writes: GroupCommit::default(),
+            commit_queue: Arc::default(),
             tip,
         })
     }

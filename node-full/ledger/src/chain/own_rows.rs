@@ -2,11 +2,12 @@
 
 use super::Ledger;
 use medproof_basics::{
+    db::CommitQueue,
     error::Result,
     group_commit::blocking,
     rows::{KeyValuePair, PendingWrite, RowChange, RowStore},
 };
-use medproof_store::RowRange;
+use medproof_store::{RowRange, StoreView};
 use std::{ops::Bound, sync::Arc};
 
 impl RowStore for Ledger {
@@ -41,5 +42,13 @@ impl RowStore for Ledger {
     fn put_async(&self, changes: Vec<RowChange>) -> PendingWrite<'_> {
         let write = |group: &[Arc<Vec<RowChange>>]| self.put(group.iter().flat_map(|rows| rows.to_vec()).collect());
         Box::pin(self.row_writes.submit(changes, write))
+    }
+
+    fn snapshot(&self) -> Option<StoreView> {
+        Some(self.view())
+    }
+
+    fn commit_queue(&self) -> Arc<CommitQueue> {
+        Arc::clone(&self.commit_queue)
     }
 }
