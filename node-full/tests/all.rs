@@ -87,6 +87,7 @@ mod patients;
 mod pauses;
 mod peers;
 mod proposals;
+mod query_parameters;
 mod readings;
 mod recall_notices;
 mod recall_progress;

@@ -21,7 +21,7 @@ pub mod contracts;
 pub mod dispensing;
 pub mod epcis;
 pub mod events;
-pub(crate) mod explorer;
+pub mod explorer;
 pub mod fhir;
 pub mod goods_in;
 pub mod http;

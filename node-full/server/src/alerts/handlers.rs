@@ -5,6 +5,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        query::Query,
         request::{self, RequestContext},
         response,
     },
@@ -17,17 +18,36 @@ use axum::{
     response::Response,
 };
 use medproof_basics::alert::NewAlertOutcome;
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
 
-/// Lists the newest alerts for the caller's member. The query parameter `cause` filters by cause, `before` selects the
-/// page, and `open` limits the list to unresolved alerts.
-pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+/// The filters for alerts.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ListParams {
+    /// Only alerts older than the one with this id.
+    before: Option<String>,
+    /// `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis` or `emergency`.
+    cause: Option<String>,
+    /// `true` returns only alerts that nobody has reviewed.
+    #[serde(default)]
+    open: bool,
+    /// The maximum number of results.
+    most: Option<usize>,
+}
+
+/// Lists the newest alerts for the caller's member.
+pub(crate) async fn list(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<ListParams>,
+) -> Result<Response, Problem> {
     let member = context.caller()?.member;
     let query = AlertQuery {
-        cause: context.text("cause"),
-        limit: context.optional("most")?,
-        before: context.text("before"),
-        only_open: context.optional("open")?.unwrap_or_default(),
+        cause: query.cause.as_deref(),
+        limit: query.most,
+        before: query.before.as_deref(),
+        only_open: query.open,
     };
     Ok(response::json(&service::list(&app, member, &query)?))
 }

@@ -7,14 +7,13 @@ use crate::{
     },
     alerts::handlers,
     http::{
-        params::{LIMIT, optional},
+        handler::on,
         response::FORK,
         route::{KIB, Route},
     },
     public::{handlers::report, types::report::SubmissionReceipt},
     suspects::types::{AlertDetails, NewSuspicion},
 };
-use axum::routing::on;
 use medproof_basics::alert::{Alert, AlertList, NewAlertOutcome};
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -27,12 +26,6 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/alerts", |method| on(method, handlers::list))
         .summary("Lists alerts, newest first")
         .staff(READERS)
-        .query(&[
-            optional("before", "only alerts older than the one with this id"),
-            optional("cause", "report, refusal, staff, suspicion, fork, outbox, epcis or emergency"),
-            optional("open", "`true` returns only alerts that nobody has reviewed"),
-            LIMIT,
-        ])
         .returns::<AlertList>(),
     Route::post("/v1/alerts", |method| on(method, handlers::report))
         .summary("Reports a suspect pack")

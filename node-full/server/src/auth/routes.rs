@@ -17,10 +17,13 @@ use crate::{
             setup::{SetupRequest, SetupStatus},
         },
     },
-    http::route::{KIB, Route},
+    http::{
+        handler::on,
+        route::{KIB, Route},
+    },
     members::types::CallerInfo,
 };
-use axum::{http::StatusCode, routing::on};
+use axum::http::StatusCode;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/login", |method| on(method, login::log_in))

@@ -8,13 +8,16 @@ use crate::{
     },
     http::{
         app_state::SharedState,
+        params::CursorParams,
+        query::Query,
         request::{self, RequestContext},
         response,
     },
     services::Services,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
-use serde::de::DeserializeOwned;
+use schemars::JsonSchema;
+use serde::{Deserialize, de::DeserializeOwned};
 use tokio::task::block_in_place;
 
 type HandlerResult = Result<Response, Problem>;
@@ -43,16 +46,42 @@ pub(crate) async fn return_to_supplier(
     book(&app, &context, &bytes, requests::return_to_supplier)
 }
 
+/// The filters for balances and journal entries.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct BatchParams {
+    /// GTIN-14, or scheme:code.
+    product: Option<String>,
+    /// A batch number.
+    lot: Option<String>,
+}
+
+/// The location of balances.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct LocationParams {
+    /// A ward's name or a site number.
+    location: Option<String>,
+}
+
 /// Lists the balances.
-pub(crate) async fn balances(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    let (member, filter) = (context.caller()?.member, filter(&context)?);
-    Ok(response::json(&block_in_place(|| overview::list(&app, member, &filter, context.text("location")))?))
+pub(crate) async fn balances(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    batch: Query<BatchParams>,
+    query: Query<LocationParams>,
+) -> HandlerResult {
+    let (member, filter) = (context.caller()?.member, filter(&batch)?);
+    Ok(response::json(&block_in_place(|| overview::list(&app, member, &filter, query.location.as_deref()))?))
 }
 
 /// Returns a page of the journal.
-pub(crate) async fn journal(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    let (member, filter) = (context.caller()?.member, filter(&context)?);
-    let (before, limit) = (context.optional("before")?, context.optional("most")?);
+pub(crate) async fn journal(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    batch: Query<BatchParams>,
+    cursor: Query<CursorParams>,
+) -> HandlerResult {
+    let (member, filter) = (context.caller()?.member, filter(&batch)?);
+    let CursorParams { before, most: limit } = *cursor;
     Ok(response::json(&block_in_place(|| overview::journal_page(&app, member, &filter, before, limit))?))
 }
 
@@ -79,9 +108,9 @@ fn book<R: DeserializeOwned>(
     Ok(response::with_status(StatusCode::CREATED, &JournalPage { entries, next: None }))
 }
 
-fn filter(context: &RequestContext) -> Result<overview::Filter, Problem> {
+fn filter(query: &BatchParams) -> Result<overview::Filter, Problem> {
     Ok(overview::Filter {
-        product: context.text("product").map(request::product).transpose()?,
-        lot: context.text("lot").map(request::lot).transpose()?,
+        product: query.product.as_deref().map(request::product).transpose()?,
+        lot: query.lot.as_deref().map(request::lot).transpose()?,
     })
 }

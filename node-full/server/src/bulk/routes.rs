@@ -12,12 +12,8 @@ use crate::{
             StockWriteOffRequest,
         },
     },
-    http::{
-        params::{LIMIT, QueryParam, optional},
-        route::Route,
-    },
+    http::{handler::on, route::Route},
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/stock/receive", |method| on(method, handlers::receive))
@@ -47,12 +43,10 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/stock/counted", |method| on(method, handlers::balances))
         .summary("Lists stock without serials by batch and location")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine])
-        .query(&[PRODUCT, LOT, optional("location", "a ward's name or a site number")])
         .returns::<CountedBalances>(),
     Route::get("/v1/stock/journal", |method| on(method, handlers::journal))
         .summary("Lists the journal of stock without serials, newest first")
         .staff(STOCK_READERS)
-        .query(&[PRODUCT, LOT, optional("before", "the `next` value of the previous page"), LIMIT])
         .returns::<JournalPage>(),
     Route::get("/v1/stock/verify", |method| on(method, handlers::verify))
         .summary("Checks the stock journal against its hashes, its balances and the ledger")
@@ -64,6 +58,3 @@ pub(crate) const ROUTES: &[Route] = &[
         .members(SUPPLY_CHAIN)
         .returns::<JournalAnchored>(),
 ];
-
-const PRODUCT: QueryParam = optional("product", "GTIN-14, or scheme:code");
-const LOT: QueryParam = optional("lot", "a batch number");

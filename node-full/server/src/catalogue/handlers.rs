@@ -8,12 +8,15 @@ use crate::{
     },
     http::{
         app_state::SharedState,
+        query::Query,
         request::{self, RequestContext},
         response,
     },
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{CatalogueField, CatalogueOptions};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
 
 /// Lists the caller's catalogues.
@@ -21,29 +24,60 @@ pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext
     Ok(response::json(&service::list(&app, context.caller()?.member)?))
 }
 
+/// The name of a catalogue, and how to read its file.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ImportParams {
+    /// The catalogue's name.
+    name: String,
+    /// The sheet of a workbook.
+    sheet: Option<String>,
+    /// Lines of FIELD=COLUMN, where COLUMN is a heading, number or letter.
+    #[serde(default)]
+    columns: String,
+    /// `true` only shows how the file is read.
+    #[serde(rename = "dry-run", default)]
+    is_dry_run: bool,
+}
+
 /// Imports the file in the body, or only previews it.
 pub(crate) async fn import(
     State(app): State<SharedState>,
     context: RequestContext,
+    Query(query): Query<ImportParams>,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let name: String = context.required("name")?;
+    let ImportParams { name, sheet, columns, is_dry_run } = query;
     let mut options = CatalogueOptions::default();
-    options.sheet = context.text("sheet").map(str::to_owned);
-    options.columns = context.text("columns").unwrap_or_default().lines().map(column).collect::<Result<_, _>>()?;
-    let (member, is_dry_run) = (context.caller()?.member, context.optional("dry-run")? == Some(true));
+    options.sheet = sheet;
+    options.columns = columns.lines().map(column).collect::<Result<_, _>>()?;
+    let member = context.caller()?.member;
     let imported = service::import(&app, member, &name, &bytes, &options, is_dry_run, context.language).await?;
     Ok(response::with_status(if is_dry_run { StatusCode::OK } else { StatusCode::CREATED }, &imported))
 }
 
+/// A search in catalogues.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct SearchParams {
+    /// A scan, a product code, or words: names, initials, holder or approval number.
+    #[serde(default)]
+    q: String,
+    /// Only this catalogue.
+    catalogue: Option<String>,
+    /// The number of results to skip.
+    #[serde(default)]
+    from: usize,
+    /// The maximum number of results.
+    most: Option<usize>,
+}
+
 /// Searches the caller's catalogues.
-pub(crate) async fn search(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let query = CatalogueQuery {
-        text: context.text("q").unwrap_or_default(),
-        catalogue: context.text("catalogue"),
-        offset: context.optional("from")?.unwrap_or(0),
-        limit: context.optional("most")?,
-    };
+pub(crate) async fn search(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<SearchParams>,
+) -> Result<Response, Problem> {
+    let query =
+        CatalogueQuery { text: &query.q, catalogue: query.catalogue.as_deref(), offset: query.from, limit: query.most };
     let member = context.caller()?.member;
     Ok(response::json(&block_in_place(|| service::search(&app, member, &query))?))
 }

@@ -8,7 +8,9 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext, member_request},
+        params::PageParams,
+        query::Query,
+        request::{self, MemberContext, RequestContext, member_request},
         response,
     },
 };
@@ -30,7 +32,7 @@ pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext
 }
 
 /// Switches a contract on.
-pub(crate) async fn enable(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+pub(crate) async fn enable(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
     let new = request::json(&context, &bytes)?;
     Ok(response::json(&service::enable(&app, &member_request(&context)?, &new).await?))
 }
@@ -49,7 +51,7 @@ pub(crate) async fn show(
 pub(crate) async fn follow(
     State(app): State<SharedState>,
     Path(id): Path<String>,
-    context: RequestContext,
+    context: MemberContext,
 ) -> HandlerResult {
     Ok(response::json(&service::follow(&app, &member_request(&context)?, ContractKey::parse(&id)?).await?))
 }
@@ -58,7 +60,7 @@ pub(crate) async fn follow(
 pub(crate) async fn leave(
     State(app): State<SharedState>,
     Path(id): Path<String>,
-    context: RequestContext,
+    context: MemberContext,
 ) -> HandlerResult {
     Ok(response::json(&service::leave(&app, &member_request(&context)?, ContractKey::parse(&id)?).await?))
 }
@@ -67,7 +69,7 @@ pub(crate) async fn leave(
 pub(crate) async fn call(
     State(app): State<SharedState>,
     Path(id): Path<String>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> HandlerResult {
     let (new, contract) = (request::json::<NewContractCall>(&context, &bytes)?, ContractKey::parse(&id)?.on_ledger()?);
@@ -90,8 +92,9 @@ pub(crate) async fn state(
     State(app): State<SharedState>,
     Path(id): Path<String>,
     context: RequestContext,
+    page: Query<PageParams>,
 ) -> HandlerResult {
-    let (member, key, page) = (context.caller()?.member, ContractKey::parse(&id)?, context.page()?);
+    let (member, key, page) = (context.caller()?.member, ContractKey::parse(&id)?, page.checked()?);
     Ok(response::json(&block_in_place(|| service::state(&app, member, key, page))?))
 }
 
@@ -100,8 +103,9 @@ pub(crate) async fn activity(
     State(app): State<SharedState>,
     Path(id): Path<String>,
     context: RequestContext,
+    page: Query<PageParams>,
 ) -> HandlerResult {
-    let (member, key, page) = (context.caller()?.member, ContractKey::parse(&id)?, context.page()?);
+    let (member, key, page) = (context.caller()?.member, ContractKey::parse(&id)?, page.checked()?);
     Ok(response::json(&block_in_place(|| activity::list(&app, member, key, page))?))
 }
 
@@ -115,7 +119,7 @@ pub(crate) async fn proposals(State(app): State<SharedState>, context: RequestCo
 pub(crate) async fn accept(
     State(app): State<SharedState>,
     Path(number): Path<String>,
-    context: RequestContext,
+    context: MemberContext,
 ) -> HandlerResult {
     Ok(response::json(&proposals::accept(&app, &member_request(&context)?, &number).await?))
 }
@@ -124,7 +128,7 @@ pub(crate) async fn accept(
 pub(crate) async fn decline(
     State(app): State<SharedState>,
     Path(number): Path<String>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> HandlerResult {
     let request = request::json(&context, &bytes)?;
@@ -132,7 +136,7 @@ pub(crate) async fn decline(
 }
 
 /// Publishes code.
-pub(crate) async fn publish(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+pub(crate) async fn publish(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
     let (new, call) = (request::json::<NewContractCode>(&context, &bytes)?, member_request(&context)?);
     Ok(response::json(&block_in_place(|| code::publish(&app, &call, code::decode(&new.wasm)?))?))
 }
@@ -151,7 +155,7 @@ pub(crate) async fn download(
 pub(crate) async fn freeze(
     State(app): State<SharedState>,
     Path(name): Path<String>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> HandlerResult {
     let FreezeRequest { is_frozen } = request::json(&context, &bytes)?;

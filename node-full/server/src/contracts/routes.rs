@@ -14,11 +14,10 @@ use crate::{
         },
     },
     http::{
-        params::{LIMIT, OFFSET},
+        handler::on,
         route::{MIB, Route},
     },
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/contracts", |method| on(method, handlers::list))
@@ -56,12 +55,10 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/contracts/{contract}/state", |method| on(method, handlers::state))
         .summary("Lists a contract's stored values")
         .staff(EVENT_READERS)
-        .query(&[OFFSET, LIMIT])
         .returns::<ContractState>(),
     Route::get("/v1/contracts/{contract}/activity", |method| on(method, handlers::activity))
         .summary("Lists what a contract did, and why")
         .staff(EVENT_READERS)
-        .query(&[OFFSET, LIMIT])
         .returns::<ContractActivity>(),
     Route::get("/v1/contract-proposals", |method| on(method, handlers::proposals))
         .summary("Lists the actions that node contracts propose")

@@ -7,23 +7,34 @@ use crate::{
     http::{
         app_state::SharedState,
         idempotency::DoNotCache,
-        request::{self, RequestContext, member_request, parameter},
+        query::Query,
+        request::{self, MemberContext, RequestContext, member_request, parameter},
         response, warnings,
     },
     packs::{handlers::action_params::ActionQueryParams, service::action::ActionParams},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
+
+/// The site of a dispensing.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct SiteParams {
+    /// A GLN as a number; defaults to the node's site.
+    site: Option<u64>,
+}
 
 /// Dispenses from a pack and writes the patient's record.
 pub(crate) async fn create(
     State(app): State<SharedState>,
-    context: RequestContext,
+    query: Query<SiteParams>,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    let done =
-        service::dispense(&app, member_request(&context)?, ActionQueryParams::new(&app, &context), &request).await?;
+    let params = ActionQueryParams::new(&app, context.caller()?.member).at_site(query.site);
+    let done = service::dispense(&app, member_request(&context)?, params, &request).await?;
     let status = if done.ledger.is_some() { StatusCode::ACCEPTED } else { StatusCode::CREATED };
     let member = context.caller()?.member;
     // The dispensing is booked, so a failure to look for a repeat must not fail the request.
@@ -35,11 +46,28 @@ pub(crate) async fn create(
     Ok(response)
 }
 
+/// The pack or batch whose dispensings to list.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ListParams {
+    /// The scan of the pack.
+    code: Option<String>,
+    /// Instead of a scan without a serial: GTIN-14, or scheme:code.
+    product: Option<String>,
+    /// The batch number, if no scan gives it.
+    lot: Option<String>,
+    /// The `next` value of the previous page.
+    before: Option<u64>,
+}
+
 /// Lists the member's dispensings from the pack that `code` names, or from a batch without serials.
-pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let (caller, before) = (context.caller()?, context.optional("before")?);
-    let name = BatchName { code: context.text("code"), product: context.text("product"), lot: context.text("lot") };
-    if let Some(list) = block_in_place(|| counted::list(&app, caller, name, before))? {
+pub(crate) async fn list(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<ListParams>,
+) -> Result<Response, Problem> {
+    let caller = context.caller()?;
+    let name = BatchName { code: query.code.as_deref(), product: query.product.as_deref(), lot: query.lot.as_deref() };
+    if let Some(list) = block_in_place(|| counted::list(&app, caller, name, query.before))? {
         return Ok(response::json(&list));
     }
     let code = name.code.ok_or_else(|| parameter("code"))?;
@@ -49,9 +77,11 @@ pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext
 /// Reverses one dispensing, or a part of it.
 pub(crate) async fn undo(
     State(app): State<SharedState>,
-    context: RequestContext,
+    query: Query<SiteParams>,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let (request, site) = (request::json(&context, &bytes)?, ActionQueryParams::new(&app, &context).site()?);
+    let request = request::json(&context, &bytes)?;
+    let site = ActionQueryParams::new(&app, context.caller()?.member).at_site(query.site).site()?;
     Ok(response::json(&service::undo(&app, member_request(&context)?, site, &request).await?))
 }

@@ -7,15 +7,12 @@ use crate::{
     },
     epcis::handlers::{capture, events, queries, subscriptions},
     http::{
-        SharedState,
+        handler::{BoundHandler, on},
         response::JSON,
         route::{KIB, MIB, Route, XML},
     },
 };
-use axum::{
-    http::StatusCode,
-    routing::{MethodFilter, MethodRouter, on},
-};
+use axum::{http::StatusCode, routing::MethodFilter};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/epcis/capture", |method| on(method, capture::capture))
@@ -113,6 +110,6 @@ const READ_EVENTS: Permission = Permission::staff(&[Qa, Auditor, Machine]);
 const WRITE_EVENTS: Permission = Permission::staff(&[Qa, Machine]);
 
 /// Builds a handler that uses the path's variable as the value of the EPCIS query parameter `name`.
-fn events_by(method: MethodFilter, name: &'static str) -> MethodRouter<SharedState> {
+fn events_by(method: MethodFilter, name: &'static str) -> BoundHandler {
     on(method, move |state, request, value, pairs| events::find_by(name, state, request, value, pairs))
 }

@@ -10,13 +10,12 @@ use crate::{
         types::LedgerReceipt,
     },
     http::{
-        params::optional,
+        handler::on,
         response::EVENT,
         route::{MIB, Route},
     },
     packs::types::Outbox,
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/events", |method| on(method, handlers::submit))
@@ -28,7 +27,6 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/events/stream", |method| on(method, handlers::stream))
         .summary("Streams events as they are committed")
         .staff(EVENT_READERS)
-        .query(&[optional("after", "the id of the last event received")])
         .produces(&["text/event-stream"]),
     Route::get("/v1/outbox", |method| on(method, outbox::list))
         .summary("Lists dispensings and quarantines that are waiting for the ledger")

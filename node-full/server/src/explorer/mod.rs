@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 pub(crate) mod service;
-pub(crate) mod types;
+pub mod types;

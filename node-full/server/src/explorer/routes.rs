@@ -6,18 +6,13 @@ use crate::{
         handlers,
         types::{BlockPage, EventPage, InclusionProofs, LedgerBlock},
     },
-    http::{
-        params::{BEFORE, LIMIT, optional, required},
-        route::Route,
-    },
+    http::{handler::on, route::Route},
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/ledger/blocks", |method| on(method, handlers::blocks))
         .summary("Lists blocks with their signers, newest first")
         .public(RateLimitClass::Query)
-        .query(&[BEFORE, LIMIT, optional("with_events", "`true` leaves out empty blocks")])
         .returns::<BlockPage>(),
     Route::get("/v1/ledger/blocks/{block}", |method| on(method, handlers::block))
         .summary("Returns a block by its height, its hash or the id of one of its events")
@@ -26,20 +21,9 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/ledger/events", |method| on(method, handlers::events))
         .summary("Lists events, newest first; staff also get the contents of their member's events")
         .public(RateLimitClass::Query)
-        .query(&[
-            BEFORE,
-            LIMIT,
-            optional("kind", "the name of an event kind, such as `dispense`"),
-            optional("height", "the height of a block"),
-            optional("own", "`true` lists only the events of the caller's member"),
-        ])
         .returns::<EventPage>(),
     Route::get("/v1/ledger/inclusions", |method| on(method, handlers::inclusions))
         .summary("Proves that events are in the log")
         .public(RateLimitClass::Query)
-        .query(&[
-            required("size", "the log size in a header that the client trusts"),
-            required("indexes", "up to 100 log indexes, separated by commas"),
-        ])
         .returns::<InclusionProofs>(),
 ];

@@ -61,91 +61,97 @@ pub(crate) struct BlockValidator {
 }
 
 /// A page of events, newest first.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "LedgerEventPage")]
-pub(crate) struct EventPage {
+#[non_exhaustive]
+pub struct EventPage {
     /// The events. With `own`, a page can be short or empty although more follow.
-    pub(crate) events: Vec<LedgerEvent>,
+    pub events: Vec<LedgerEvent>,
     /// The `before` value of the next page; null on the last page.
-    pub(crate) next: Option<u64>,
+    pub next: Option<u64>,
 }
 
 /// An event in the log.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-pub(crate) struct LedgerEvent {
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct LedgerEvent {
     /// Its index in the log.
-    pub(crate) index: u64,
+    pub index: u64,
     /// The height of its block.
-    pub(crate) height: u64,
+    pub height: u64,
     /// The time of its block, in Unix ms.
-    pub(crate) time_ms: u64,
+    pub time_ms: u64,
     /// Its kind, day and role.
     #[serde(flatten)]
-    pub(crate) entry: PublicLogEntry,
+    pub entry: PublicLogEntry,
     /// The hash of its signed head, hexadecimal. It completes the log entry.
-    pub(crate) envelope: String,
+    pub envelope: String,
     /// Its contents, if the caller's member sent it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) own: Option<OwnEvent>,
+    pub own: Option<OwnEvent>,
 }
 
 /// The contents of an event that the caller's member sent.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-pub(crate) struct OwnEvent {
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct OwnEvent {
     /// The event's id, hexadecimal.
-    pub(crate) id: String,
+    pub id: String,
     /// The change.
-    pub(crate) change: ChangeSummary,
+    pub change: ChangeSummary,
     /// Its first five packs and units.
-    pub(crate) items: Vec<ItemIdentifier>,
+    pub items: Vec<ItemIdentifier>,
 }
 
 /// A change to the ledger or the stock journal. It has no serials and nothing about patients.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-pub(crate) struct ChangeSummary {
+#[non_exhaustive]
+pub struct ChangeSummary {
     /// The event kind's name, or `stock-` and the kind of a journal entry.
-    pub(crate) kind: String,
+    pub kind: String,
     /// Up to 20 medicines and lots.
-    pub(crate) medicines: Vec<ChangedMedicine>,
+    pub medicines: Vec<ChangedMedicine>,
     /// Whether the change concerns more medicines or lots than are listed.
-    pub(crate) has_more: bool,
+    pub has_more: bool,
     /// Number of cases and pallets.
-    pub(crate) units: u64,
+    pub units: u64,
     /// The consignee, the trading partner, or the member that was changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) member: Option<NamedMember>,
+    pub member: Option<NamedMember>,
 }
 
 /// A medicine in a change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-pub(crate) struct ChangedMedicine {
+#[non_exhaustive]
+pub struct ChangedMedicine {
     /// The product, as `scheme:code`.
-    pub(crate) product: String,
+    pub product: String,
     /// Its name in Chinese.
-    pub(crate) name_zh: String,
+    pub name_zh: String,
     /// Its name in English.
-    pub(crate) name_en: String,
+    pub name_en: String,
     /// Its strength.
-    pub(crate) strength: String,
+    pub strength: String,
     /// The lot, if the change names one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) lot: Option<String>,
+    pub lot: Option<String>,
     /// Number of packs; 0 for a change to the product or lot itself, and negative for a stocktake's shortage.
-    pub(crate) packs: i64,
+    pub packs: i64,
     /// The quantity, such as tablets, that was dispensed from opened packs; otherwise 0.
-    pub(crate) amount: u64,
+    pub amount: u64,
 }
 
 /// A member with its names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "LedgerMember")]
-pub(crate) struct NamedMember {
+#[non_exhaustive]
+pub struct NamedMember {
     /// The member's number.
-    pub(crate) number: u32,
+    pub number: u32,
     /// Its name in Chinese.
-    pub(crate) name_zh: String,
+    pub name_zh: String,
     /// Its name in English.
-    pub(crate) name_en: String,
+    pub name_en: String,
 }
 
 /// Proofs that events are in the log (RFC 6962).

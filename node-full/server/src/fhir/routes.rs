@@ -11,12 +11,13 @@ use crate::{
         types::{Invitation, PatientToken, RedeemInvitationRequest},
     },
     http::{
-        params::{optional, required},
+        handler::on,
+        query::describe,
         response::{DISCLOSURE, JSON},
         route::{FORM, KIB, Route},
     },
 };
-use axum::{http::StatusCode, routing::on};
+use axum::http::StatusCode;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/fhir/metadata", |method| on(method, handlers::metadata))
@@ -26,23 +27,13 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::post("/fhir", |method| on(method, bundle::process))
         .summary("Processes a transaction or batch of patients and records")
         .allow(WRITE_RECORDS)
-        .query(&[optional(bundle::SKIP_UNSUPPORTED, "`true` skips the resource types that the node does not store")])
         .accepts(&[FHIR_JSON])
         .produces(&[FHIR_JSON])
         .allow_trailing_slash(),
     Route::get("/fhir/{kind}", |method| on(method, search::search))
         .summary("Searches for patients, or for records by patient or lot")
         .allow(READ_RECORDS)
-        .query(&[
-            optional("name", "patients: the start of a name, or the initials or pinyin of a Chinese name"),
-            optional("identifier", "`value`, `system|value` or `system|`; case-sensitive"),
-            optional("identifier-ignore-case", "patients: an identifier in upper or lower case"),
-            optional("birthdate", "patients: a day, month or year of birth, or a range such as `ge1950`"),
-            optional("link", "patients: the patient that they were merged into"),
-            optional("patient", "records: the patient they belong to"),
-            optional("_sort", "the sort order: `family`, `-birthdate`, `-_lastUpdated`"),
-            optional("_count", "the maximum number of results; 0 returns only the total"),
-        ])
+        .extra_params(&[describe::<search::SearchParams>])
         .produces(&[FHIR_JSON]),
     Route::post("/fhir/{kind}/_search", |method| on(method, search::search_by_form))
         .summary("Searches with the parameters in the body instead of the URL")
@@ -71,14 +62,13 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/fhir/{kind}/{id}/$disclose", |method| on(method, handlers::disclose))
         .summary("Discloses selected fields of a record so that others can verify them")
         .allow(READ_RECORDS)
-        .query(&[required("fields", "comma-separated element names")])
         .produces(&[DISCLOSURE]),
     Route::get("/fhir/AuditEvent", |method| on(method, search::access_log))
         .summary("Lists who accessed a patient's data")
         .staff(&[Records, Auditor, Patient])
         .members(CARE_PROVIDERS)
         .purposes(&PurposeOfUse::ALL)
-        .query(&[required("patient", "the patient whose data was accessed")])
+        .extra_params(&[describe::<search::AccessLogParams>])
         .produces(&[FHIR_JSON]),
     Route::post("/fhir/Patient/{id}/$invite", |method| on(method, patient_access::invite))
         .summary("Creates a one-time login code for a patient")

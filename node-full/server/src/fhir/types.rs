@@ -1,4 +1,4 @@
-//! Request and response types for patients' access to their own data.
+//! Request and response types of the FHIR endpoints that are not FHIR resources.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -30,4 +30,12 @@ pub struct PatientToken {
     pub until_ms: u64,
     /// The patient whose records it grants access to.
     pub patient: String,
+}
+
+/// The result of removing the records whose key file is lost.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[non_exhaustive]
+pub struct RemovedRecords {
+    /// The number of records that were removed.
+    pub count: usize,
 }

@@ -5,12 +5,15 @@ use crate::{
     goods_in::{service, types::NewDelivery},
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        query::Query,
+        request::{self, MemberContext, RequestContext},
         response, warnings,
     },
     packs::handlers::action_params::ActionQueryParams,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use std::collections::BTreeSet;
 use tokio::task::block_in_place;
 
@@ -29,19 +32,35 @@ pub(crate) async fn preview(
 /// Receives all lines of a delivery, or refuses it.
 pub(crate) async fn receive(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (delivery, call): (NewDelivery, _) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-    let params = ActionQueryParams::new(&app, &context);
+    let params = ActionQueryParams::new(&app, call.caller.member);
     let params = params.with_order(delivery.order.as_deref().map(str::trim), delivery.override_reason.as_deref());
     let receipt = service::receive(&app, call, params, &delivery, context.language).await?;
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), receipt.warnings))
 }
 
+/// A page of goods receipts.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ListParams {
+    /// The `next` value of the previous page.
+    before: Option<u64>,
+    /// The maximum number of results.
+    most: Option<usize>,
+    /// Another name for `most`.
+    limit: Option<usize>,
+}
+
 /// Lists the member's goods receipts.
-pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let (before, limit) = (context.optional("before")?, context.optional("limit")?);
+pub(crate) async fn list(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<ListParams>,
+) -> Result<Response, Problem> {
+    let before = query.before;
+    let limit = query.most.or(query.limit);
     let page = service::receipts::page(&*app.rows, context.caller()?.member, before, limit)?;
     Ok(response::with_status(StatusCode::OK, &page))
 }

@@ -10,11 +10,10 @@ use crate::{
         types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery},
     },
     http::{
-        params::{LIMIT, optional},
+        handler::on,
         route::{MIB, Route},
     },
 };
-use axum::routing::on;
 use medproof_ledger::genesis_file::Role;
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -36,6 +35,5 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/goods-in", |method| on(method, handlers::list))
         .summary("Lists goods receipts, newest first")
         .staff(STOCK_READERS)
-        .query(&[optional("before", "the `next` value of the previous page"), LIMIT])
         .returns::<GoodsReceiptPage>(),
 ];

@@ -1,31 +1,81 @@
-//! Query parameter declarations, and the parameters that several features share.
+//! The query parameters that several features share.
 
-/// A query parameter, as `/openapi.json` describes it.
-#[derive(Clone, Copy)]
-pub(crate) struct QueryParam {
-    pub(crate) name: &'static str,
-    pub(crate) is_required: bool,
-    pub(crate) description: &'static str,
+use crate::api::{names, page::Page, problem::Problem};
+use medproof_core::{
+    header::Height,
+    identity::{Lot, ProductCode},
+};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+/// A page of a list, by offset.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PageParams {
+    /// The number of results to skip.
+    offset: Option<usize>,
+    /// The maximum number of results.
+    most: Option<usize>,
 }
 
-/// Declares a required parameter.
-pub(crate) const fn required(name: &'static str, description: &'static str) -> QueryParam {
-    QueryParam { name, is_required: true, description }
+impl PageParams {
+    /// Checks the page's size.
+    pub(crate) fn checked(&self) -> Result<Page, Problem> {
+        Page::new(self.offset, self.most)
+    }
 }
 
-/// Declares an optional parameter.
-pub(crate) const fn optional(name: &'static str, description: &'static str) -> QueryParam {
-    QueryParam { name, is_required: false, description }
+/// A page of a list, by cursor.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct CursorParams {
+    /// The `next` value of the previous page.
+    pub(crate) before: Option<u64>,
+    /// The maximum number of results.
+    pub(crate) most: Option<usize>,
 }
 
-pub(crate) const BEFORE: QueryParam = optional("before", "the `next` value of the previous page");
-pub(crate) const HAVE: QueryParam = optional("have", "the client's newest height");
-pub(crate) const LIMIT: QueryParam = optional("most", "the maximum number of results");
-pub(crate) const OFFSET: QueryParam = optional("offset", "the number of results to skip");
-pub(crate) const ROLE: QueryParam = optional("as", "the member role in which to act");
-pub(crate) const CAPACITY: QueryParam = optional("capacity", "holder, issuer, regulator, shipper");
-pub(crate) const SITE: QueryParam = optional("site", "a GLN as a number; defaults to the node's site");
-pub(crate) const REASON: QueryParam = optional("reason", "a reason number from events.md");
+/// The state of a client that asks for a proof.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct HaveParams {
+    /// The client's newest height.
+    have: Option<u64>,
+}
 
-/// The parameters of every endpoint under `/v1/packs/`.
-pub(crate) const PACK_PARAMS: &[QueryParam] = &[ROLE, CAPACITY, SITE, REASON];
+impl HaveParams {
+    /// Returns the client's newest height.
+    pub(crate) fn height(&self) -> Option<Height> {
+        self.have.map(Height)
+    }
+}
+
+/// A product.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ProductParams {
+    /// GTIN-14, or scheme:code.
+    pub(crate) product: String,
+}
+
+/// A product, or one of its lots.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct TargetParams {
+    /// GTIN-14, or scheme:code.
+    #[schemars(required)]
+    product: Option<String>,
+    /// The lot; omit it for the whole product.
+    lot: Option<String>,
+}
+
+impl TargetParams {
+    /// Parses the product and the lot.
+    pub(crate) fn parse(&self) -> Result<(ProductCode, Option<Lot>), Problem> {
+        let product = names::product(self.product.as_deref().ok_or_else(|| names::parameter("product"))?)?;
+        Ok((product, self.lot.as_deref().map(names::lot).transpose()?))
+    }
+}
+
+/// The role of a member that sends an event.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct RoleParams {
+    /// The member role in which to act.
+    #[serde(rename = "as")]
+    pub(crate) role: Option<String>,
+}

@@ -1,28 +1,22 @@
-//! Request parsing: the query, the body and the identifiers in them.
+//! Request parsing: the caller, the body and the identifiers in it.
 
 pub(crate) use crate::api::names::{day, lot, parameter, product};
 
-use super::{idempotency, limits::RateLimitKey, middleware::ClientOrigin, router};
-use crate::{
-    access::{Caller, HttpMethod},
-    api::{invalid, page::Page, problem::Problem},
-    events::service::call::MemberRequest,
-};
+use super::{idempotency, limits::RateLimitKey, middleware::ClientOrigin, params::RoleParams, query::Query};
+use crate::{access::Caller, api::problem::Problem, events::service::call::MemberRequest};
 use axum::{
-    extract::{FromRequestParts, MatchedPath, Query},
+    extract::{self, FromRequestParts},
     http::{HeaderMap, header, request::Parts},
 };
 use medproof_basics::{code::Code, messages::Language, text};
 use medproof_core::hash::Digest;
 use medproof_epcis::source;
 use serde::de::DeserializeOwned;
-use std::{borrow::Cow, collections::HashMap, net::IpAddr, str::FromStr};
+use std::{borrow::Cow, net::IpAddr, ops::Deref};
 
 /// The parts of a request, other than the body, that handlers need.
 #[derive(Clone, Debug)]
 pub(crate) struct RequestContext {
-    /// The query's parameters.
-    pub(crate) query: HashMap<String, String>,
     /// The headers.
     pub(crate) headers: HeaderMap,
     /// The caller's language.
@@ -41,13 +35,10 @@ impl<S: Sync> FromRequestParts<S> for RequestContext {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
-        let query = Query::<HashMap<String, String>>::try_from_uri(&parts.uri).map_err(|_| parameter("query"))?;
-        refuse_ignored_parameters(parts)?;
         let caller = parts.extensions.get::<Caller>().cloned();
         let address =
             parts.extensions.get::<ClientOrigin>().map_or(IpAddr::from([0, 0, 0, 0]), |origin| origin.address);
         Ok(Self {
-            query: query.0,
             headers: parts.headers.clone(),
             language: parts.extensions.get().copied().unwrap_or_default(),
             key: RateLimitKey::of(caller.as_ref(), address),
@@ -63,62 +54,34 @@ impl RequestContext {
     pub(crate) fn caller(&self) -> Result<&Caller, Problem> {
         self.caller.as_ref().ok_or_else(|| Problem::new(Code::AccessToken))
     }
+}
 
-    /// Parses an optional query parameter.
-    pub(crate) fn optional<T: FromStr>(&self, name: &'static str) -> Result<Option<T>, Problem> {
-        self.query.get(name).map(|text| text.parse().map_err(|_| unparsable::<T>(name, text))).transpose()
-    }
+/// The context of a request that acts for a member. It adds the query parameter `as`.
+pub(crate) struct MemberContext {
+    request: RequestContext,
+    role: Option<String>,
+}
 
-    /// Parses a required query parameter.
-    pub(crate) fn required<T: FromStr>(&self, name: &'static str) -> Result<T, Problem> {
-        self.optional(name)?.ok_or_else(|| invalid::missing(name))
-    }
+impl<S: Sync> FromRequestParts<S> for MemberContext {
+    type Rejection = Problem;
 
-    /// Parses the parameters `offset` and `most`.
-    pub(crate) fn page(&self) -> Result<Page, Problem> {
-        Page::new(self.optional("offset")?, self.optional("most")?)
-    }
-
-    /// Returns a query parameter as text.
-    pub(crate) fn text(&self, name: &'static str) -> Option<&str> {
-        self.query.get(name).map(String::as_str)
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+        let Query(RoleParams { role }) = Query::from_request_parts(parts, state).await?;
+        Ok(Self { request: RequestContext::from_request_parts(parts, state).await?, role })
     }
 }
 
-/// Builds the error for a query parameter that does not parse as `T`. Finds out whether `T` is an integer or a boolean
-/// by parsing sample values.
-fn unparsable<T: FromStr>(name: &str, text: &str) -> Problem {
-    let accepts = |sample: &str| sample.parse::<T>().is_ok();
-    let cause = match (accepts("1"), accepts("true")) {
-        (true, false) => "invalid.integer",
-        (false, true) => "invalid.boolean",
-        _ => "invalid.value",
-    };
-    invalid::value(name, text, cause)
-}
+impl Deref for MemberContext {
+    type Target = RequestContext;
 
-/// Refuses a state-changing request that has an unknown query parameter, or one repeated with different values.
-/// Ignoring it would be dangerous: `?amount=3` must not dispense a whole pack.
-///
-/// Applies only under `/v1/`, because FHIR and EPCIS have their own rules for parameters.
-fn refuse_ignored_parameters(parts: &Parts) -> Result<(), Problem> {
-    let path = parts.extensions.get::<MatchedPath>().map(MatchedPath::as_str).filter(|path| path.starts_with("/v1/"));
-    let route = HttpMethod::of(&parts.method).zip(path).and_then(|(verb, path)| router::find(verb, path));
-    let (Some(route), Some(query)) = (route.filter(|route| route.endpoint.is_change()), parts.uri.query()) else {
-        return Ok(());
-    };
-    let mut seen = HashMap::new();
-    for (name, value) in pairs(query)? {
-        if !route.has_param(&name) || *seen.entry(name.clone()).or_insert_with(|| value.clone()) != value {
-            return Err(Problem::new(Code::RequestUnknownParameter).with("name", name));
-        }
+    fn deref(&self) -> &RequestContext {
+        &self.request
     }
-    Ok(())
 }
 
 /// Returns the caller, role and idempotency id of a request that sends an event.
-pub(crate) fn member_request(context: &RequestContext) -> Result<MemberRequest<'_>, Problem> {
-    Ok(MemberRequest { caller: context.caller()?, role: context.text("as"), id: context.call })
+pub(crate) fn member_request(context: &MemberContext) -> Result<MemberRequest<'_>, Problem> {
+    Ok(MemberRequest { caller: context.caller()?, role: context.role.as_deref(), id: context.call })
 }
 
 /// Parses a JSON body.
@@ -162,7 +125,7 @@ pub(crate) fn require_json(context: &RequestContext) -> Result<(), Problem> {
 /// Parses a query string, preserving repeated names.
 pub(crate) fn pairs(query: &str) -> Result<Vec<(String, String)>, Problem> {
     let uri = format!("/?{query}").parse().map_err(|_| parameter("query"))?;
-    Query::try_from_uri(&uri).map(|query| query.0).map_err(|_| parameter("query"))
+    extract::Query::try_from_uri(&uri).map(|query| query.0).map_err(|_| parameter("query"))
 }
 
 /// Parses a URL-encoded form body.

@@ -1,14 +1,11 @@
 //! The builder that declares an endpoint: route, handler, permission, limits and schema.
 
-use super::{SharedState, params::QueryParam, response::JSON};
+use super::{handler::BoundHandler, query::QueryParam, response::JSON};
 use crate::access::{
     AccessPolicy, Endpoint, HttpMethod, PurposeOfUse, RateLimitClass, StaffRole,
     permission::{self, Permission},
 };
-use axum::{
-    http::StatusCode,
-    routing::{MethodFilter, MethodRouter},
-};
+use axum::{http::StatusCode, routing::MethodFilter};
 use medproof_core::event::EventKind;
 use medproof_ledger::genesis_file::Role;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
@@ -18,9 +15,10 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 pub(crate) struct Route {
     /// The method, path, permission and limits.
     pub(crate) endpoint: Endpoint,
-    pub(crate) handler: HandlerBinder,
+    handler: HandlerBinder,
     pub(crate) allows_trailing_slash: bool,
-    pub(crate) query: &'static [QueryParam],
+    /// Query parameters to document in addition to the handler's.
+    extra_params: &'static [ParamsFn],
     /// Media types of the request body.
     pub(crate) accepts: &'static [&'static str],
     pub(crate) request_schema: Option<SchemaFn>,
@@ -34,7 +32,10 @@ pub(crate) struct Route {
 }
 
 /// A function that binds the handler to the route's method: `|method| on(method, handler)`.
-pub(crate) type HandlerBinder = fn(MethodFilter) -> MethodRouter<SharedState>;
+pub(crate) type HandlerBinder = fn(MethodFilter) -> BoundHandler;
+
+/// A function that lists query parameters: `describe::<T>`.
+pub(crate) type ParamsFn = fn() -> Vec<QueryParam>;
 
 /// A function that returns a type's schema and adds the definitions it refers to.
 pub(crate) type SchemaFn = fn(&mut SchemaGenerator) -> Schema;
@@ -74,7 +75,7 @@ impl Route {
             },
             handler,
             allows_trailing_slash: false,
-            query: &[],
+            extra_params: &[],
             accepts: &[JSON],
             request_schema: None,
             response_schema: None,
@@ -154,9 +155,10 @@ impl Route {
         self
     }
 
-    /// Declares the query parameters. State-changing endpoints under `/v1/` reject undeclared ones.
-    pub(crate) const fn query(mut self, params: &'static [QueryParam]) -> Self {
-        self.query = params;
+    /// Documents and accepts query parameters that the handler does not parse as a struct: those of an open-ended
+    /// search, and ineffective ones that a released OpenAPI document has.
+    pub(crate) const fn extra_params(mut self, params: &'static [ParamsFn]) -> Self {
+        self.extra_params = params;
         self
     }
 
@@ -196,10 +198,16 @@ impl Route {
         self
     }
 
-    /// Returns true if the endpoint reads a query parameter with this name.
-    pub(crate) fn has_param(&self, name: &str) -> bool {
-        // Every state-changing endpoint accepts the `as` parameter, which selects the member role.
-        name == super::params::ROLE.name || self.query.iter().any(|param| param.name == name)
+    /// Returns the handler, with all of the endpoint's query parameters.
+    pub(crate) fn bind(&self) -> BoundHandler {
+        let mut handler = (self.handler)(match self.endpoint.verb {
+            HttpMethod::Get => MethodFilter::GET,
+            HttpMethod::Post => MethodFilter::POST,
+            HttpMethod::Put => MethodFilter::PUT,
+            HttpMethod::Delete => MethodFilter::DELETE,
+        });
+        handler.params.extend(self.extra_params.iter().flat_map(|params| params()));
+        handler
     }
 }
 

@@ -2,9 +2,10 @@
 //!
 //! The router, the permission lookup, `/openapi.json` and `docs/access.md` are all built from these declarations.
 
-use super::{SharedState, route::Route};
+use super::{SharedState, handler::BoundHandler, params::RoleParams, query, route::Route};
 use crate::access::{Endpoint, HttpMethod};
-use axum::{Router, routing::MethodFilter};
+use axum::{Router, middleware::from_fn_with_state, routing::MethodRouter};
+use std::sync::Arc;
 
 const FEATURES: &[&[Route]] = &[
     crate::public::routes::ROUTES,
@@ -60,7 +61,7 @@ pub fn endpoints_at(path: &str) -> impl Iterator<Item = &'static Endpoint> {
 pub(crate) fn routes() -> Router<SharedState> {
     let mut router = Router::new();
     for route in all() {
-        let handler = (route.handler)(method_filter(route.endpoint.verb));
+        let handler = method_router(route);
         if route.allows_trailing_slash {
             router = router.route(&format!("{}/", route.endpoint.path), handler.clone());
         }
@@ -69,13 +70,17 @@ pub(crate) fn routes() -> Router<SharedState> {
     router
 }
 
-const fn method_filter(verb: HttpMethod) -> MethodFilter {
-    match verb {
-        HttpMethod::Get => MethodFilter::GET,
-        HttpMethod::Post => MethodFilter::POST,
-        HttpMethod::Put => MethodFilter::PUT,
-        HttpMethod::Delete => MethodFilter::DELETE,
+/// Binds a route's handler. State-changing endpoints under `/v1/` refuse unknown query parameters; FHIR and EPCIS have
+/// their own rules.
+fn method_router(route: &Route) -> MethodRouter<SharedState> {
+    let BoundHandler { router, params } = route.bind();
+    if !route.endpoint.is_change() || !route.endpoint.path.starts_with("/v1/") {
+        return router;
     }
+    // Clients may send `as` with every change, even one that needs no member role.
+    let accepted: Arc<[_]> =
+        params.into_iter().chain(query::describe::<RoleParams>()).map(|param| param.name).collect();
+    router.route_layer(from_fn_with_state(accepted, query::refuse_unknown))
 }
 
 /// Every endpoint.
@@ -109,12 +114,24 @@ mod tests {
         access::{AccessPolicy, permission},
     };
     use medproof_rules::body::number;
+    use std::collections::BTreeSet;
 
     #[test]
     fn the_constant_lists_every_route_and_each_has_a_summary() {
         assert!(all().map(|route| &route.endpoint).eq(ENDPOINTS));
         for endpoint in ENDPOINTS {
             assert!(endpoint.about.starts_with(char::is_uppercase), "{}", endpoint.path);
+        }
+    }
+
+    #[test]
+    fn query_parameters_have_distinct_names_and_a_description() {
+        for route in all() {
+            let mut names = BTreeSet::new();
+            for param in route.bind().params {
+                assert!(names.insert(param.name), "{} has `{}` twice", route.endpoint.path, param.name);
+                assert!(!param.description.is_empty(), "{} does not describe `{}`", route.endpoint.path, param.name);
+            }
         }
     }
 

@@ -5,10 +5,7 @@ use crate::{
         StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
         permission::{CARE_PROVIDERS, STOCK_READERS, SUPPLY_CHAIN},
     },
-    http::{
-        params::{LIMIT, OFFSET, PACK_PARAMS, optional},
-        route::Route,
-    },
+    http::{handler::on, params::RoleParams, query::describe, route::Route},
     inventory::{
         handlers::{self, stats},
         types::{
@@ -18,18 +15,13 @@ use crate::{
             stock::{OwnStock, Statistics},
         },
     },
-    packs::types::OpenedPacks,
+    packs::{handlers::action_params::PackParams, types::OpenedPacks},
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/stock", |method| on(method, stats::stock))
         .summary("Lists the member's stock by lot")
         .staff(STOCK_READERS)
-        .query(&[
-            optional("product", "GTIN-14, or scheme:code"),
-            optional("wards", "`true` lists each ward's stock separately"),
-        ])
         .returns::<OwnStock>(),
     Route::get("/v1/stock/levels", |method| on(method, handlers::levels))
         .summary("Lists the reorder levels")
@@ -48,23 +40,15 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/stock/balance", |method| on(method, stats::balance))
         .summary("Returns opening stock, movements and stock on hand for each batch and location")
         .staff(STOCK_READERS)
-        .query(&[
-            optional("from", "the first day, YYYY-MM-DD in UTC; defaults to the first day of the last day's month"),
-            optional("to", "the last day; defaults to today"),
-            optional("product", "GTIN-14, or scheme:code"),
-            OFFSET,
-            LIMIT,
-        ])
         .returns::<StockBalance>(),
     Route::get("/v1/stock/quarantine", |method| on(method, stats::quarantine))
         .summary("Lists quarantined and locked packs, with the reason and the next step")
         .staff(STOCK_READERS)
-        .query(&[OFFSET, LIMIT])
         .returns::<QuarantineList>(),
     Route::get("/v1/packs/opened", |method| on(method, stats::opened))
         .summary("Lists partly dispensed packs and the quantity left in each")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Machine])
-        .query(PACK_PARAMS)
+        .extra_params(&[describe::<RoleParams>, describe::<PackParams>])
         .returns::<OpenedPacks>(),
     Route::get("/v1/wards", |method| on(method, handlers::wards))
         .summary("Lists the member's wards")

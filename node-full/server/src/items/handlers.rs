@@ -4,40 +4,81 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        params::{PageParams, ProductParams},
+        query::Query,
+        request::{RequestContext, lot, product},
         response,
     },
     items::service::{Viewer, batch, item, medicine},
 };
 use axum::{extract::State, response::Response};
-use medproof_core::identity::{Lot, ProductCode};
-use serde::Serialize;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use tokio::task::block_in_place;
 
+/// A scanned item.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ItemParams {
+    /// The scan of the pack, case or pallet.
+    code: String,
+}
+
 /// Returns the details of a scanned pack, case or pallet.
-pub(crate) async fn item(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let code: String = context.required("code")?;
-    respond(&app, &context, |viewer| item::details(viewer, &code))
+pub(crate) async fn item(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<ItemParams>,
+) -> Result<Response, Problem> {
+    respond(&app, &context, |viewer| item::details(viewer, &query.code))
 }
 
 /// Returns the details of a product.
-pub(crate) async fn medicine(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    respond(&app, &context, |viewer| medicine::details(viewer, &product(&context)?))
+pub(crate) async fn medicine(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<ProductParams>,
+) -> Result<Response, Problem> {
+    respond(&app, &context, |viewer| medicine::details(viewer, &product(&query.product)?))
 }
 
 /// Lists a product's lots.
-pub(crate) async fn batches(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    respond(&app, &context, |viewer| batch::list(viewer, &product(&context)?, context.page()?))
+pub(crate) async fn batches(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<ProductParams>,
+    page: Query<PageParams>,
+) -> Result<Response, Problem> {
+    respond(&app, &context, |viewer| batch::list(viewer, &product(&query.product)?, page.checked()?))
+}
+
+/// A lot.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct LotParams {
+    /// GTIN-14, or scheme:code.
+    product: String,
+    /// The lot.
+    lot: String,
 }
 
 /// Returns the details of a lot.
-pub(crate) async fn batch(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    respond(&app, &context, |viewer| batch::details(viewer, &product(&context)?, &lot(&context)?))
+pub(crate) async fn batch(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<LotParams>,
+) -> Result<Response, Problem> {
+    respond(&app, &context, |viewer| batch::details(viewer, &product(&query.product)?, &lot(&query.lot)?))
 }
 
 /// Lists the member's packs of a lot.
-pub(crate) async fn packs(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    respond(&app, &context, |viewer| batch::packs(viewer, &product(&context)?, &lot(&context)?, context.page()?))
+pub(crate) async fn packs(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<LotParams>,
+    page: Query<PageParams>,
+) -> Result<Response, Problem> {
+    respond(&app, &context, |viewer| {
+        batch::packs(viewer, &product(&query.product)?, &lot(&query.lot)?, page.checked()?)
+    })
 }
 
 fn respond<T: Serialize>(
@@ -46,12 +87,4 @@ fn respond<T: Serialize>(
     query: impl FnOnce(&Viewer<'_>) -> Result<T, Problem>,
 ) -> Result<Response, Problem> {
     block_in_place(|| Ok(response::json(&query(&Viewer::new(app, context.caller()?)?)?)))
-}
-
-fn product(context: &RequestContext) -> Result<ProductCode, Problem> {
-    request::product(&context.required::<String>("product")?)
-}
-
-fn lot(context: &RequestContext) -> Result<Lot, Problem> {
-    request::lot(&context.required::<String>("lot")?)
 }

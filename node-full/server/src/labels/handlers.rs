@@ -4,7 +4,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        request::{self, MemberContext, RequestContext},
         response,
     },
     labels::{
@@ -18,7 +18,7 @@ use tokio::task::block_in_place;
 /// Generates and registers serials.
 pub(crate) async fn serials(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let generated =

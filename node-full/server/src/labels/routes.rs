@@ -5,13 +5,15 @@ use crate::{
         StaffRole::{GoodsIn, Machine, Qa},
         permission::SUPPLY_CHAIN,
     },
-    http::route::{MIB, Route},
+    http::{
+        handler::on,
+        route::{MIB, Route},
+    },
     labels::{
         handlers,
         types::{GenerateSerials, GenerateSsccs, GeneratedSerials, GeneratedSsccs, LabelRequest},
     },
 };
-use axum::routing::on;
 use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[

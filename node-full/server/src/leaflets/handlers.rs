@@ -6,7 +6,9 @@ use crate::{
     http::{
         app_state::SharedState,
         compression,
-        request::{self, RequestContext, parameter},
+        params::{HaveParams, ProductParams},
+        query::Query,
+        request::{self, MemberContext, RequestContext, parameter},
         response::{self, BINARY, LEAFLET},
     },
 };
@@ -18,14 +20,34 @@ use axum::{
 };
 use flate2::Compression;
 use medproof_basics::keyring::from_hex;
-use medproof_core::{client::LeafletQuery, encoding::Message, hash::Digest, header::Height, leaflet::LeafletVersion};
+use medproof_core::{client::LeafletQuery, encoding::Message, hash::Digest, leaflet::LeafletVersion};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
 
+/// A product and its reader.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ProofParams {
+    /// GTIN-14, or scheme:code.
+    product: String,
+    /// The reader's language, as a BCP 47 tag.
+    #[serde(default)]
+    language: String,
+    /// The reader's country, such as CN.
+    #[serde(default)]
+    market: String,
+}
+
 /// Returns the proof of a product's leaflets. The request does not identify a batch.
-pub(crate) async fn proof(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let [language, market] = ["language", "market"].map(|name| context.text(name).unwrap_or_default().to_owned());
-    let query = LeafletQuery { product: request::product(&context.required::<String>("product")?)?, language, market };
-    let client_height = context.optional("have")?.map(Height);
+pub(crate) async fn proof(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    Query(query): Query<ProofParams>,
+    have: Query<HaveParams>,
+) -> Result<Response, Problem> {
+    let ProofParams { product, language, market } = query;
+    let query = LeafletQuery { product: request::product(&product)?, language, market };
+    let client_height = have.height();
     block_in_place(|| {
         let proof = read::proof(&app, &query, client_height)?.to_bytes();
         // The middleware's fast level would leave a long text half as large again.
@@ -38,30 +60,54 @@ pub(crate) async fn proof(State(app): State<SharedState>, context: RequestContex
     })
 }
 
+/// A picture.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PictureParams {
+    /// The file's SHA-256 hash in hex.
+    hash: String,
+}
+
 /// Returns a picture by its hash.
-pub(crate) async fn picture(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let hash = from_hex(&context.required::<String>("hash")?).ok_or_else(|| parameter("hash"))?;
+pub(crate) async fn picture(State(app): State<SharedState>, query: Query<PictureParams>) -> Result<Response, Problem> {
+    let hash = from_hex(&query.hash).ok_or_else(|| parameter("hash"))?;
     let (file, media_type) = block_in_place(|| read::picture(&app, &Digest(hash)))?;
     Ok(download(file, media_type))
 }
 
 /// Lists a product's leaflets.
-pub(crate) async fn history(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let (product, call): (String, _) = (context.required("product")?, request::member_request(&context)?);
-    Ok(response::json(&block_in_place(|| read::history(&app, &call, &product))?))
+pub(crate) async fn history(
+    State(app): State<SharedState>,
+    query: Query<ProductParams>,
+    context: MemberContext,
+) -> Result<Response, Problem> {
+    let call = request::member_request(&context)?;
+    Ok(response::json(&block_in_place(|| read::history(&app, &call, &query.product))?))
+}
+
+/// One of a leaflet's files.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct OriginalParams {
+    /// GTIN-14, or scheme:code.
+    product: String,
+    /// The leaflet's version.
+    version: u32,
+    /// The position in `originals`, from 0; the default is the last.
+    index: Option<usize>,
 }
 
 /// Returns a source file or an approved original.
-pub(crate) async fn original(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let product: String = context.required("product")?;
-    let (version, position) = (LeafletVersion(context.required("version")?), context.optional("index")?);
-    Ok(download(block_in_place(|| read::original(&app, &product, version, position))?, BINARY))
+pub(crate) async fn original(
+    State(app): State<SharedState>,
+    query: Query<OriginalParams>,
+) -> Result<Response, Problem> {
+    let version = LeafletVersion(query.version);
+    Ok(download(block_in_place(|| read::original(&app, &query.product, version, query.index))?, BINARY))
 }
 
 /// Converts a leaflet without publishing it.
 pub(crate) async fn preview(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     block_in_place(|| {
@@ -73,7 +119,7 @@ pub(crate) async fn preview(
 /// Publishes a leaflet.
 pub(crate) async fn publish(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (leaflet, call) = (block_in_place(|| request::json(&context, &bytes))?, request::member_request(&context)?);
@@ -83,7 +129,7 @@ pub(crate) async fn publish(
 /// Withdraws a leaflet.
 pub(crate) async fn withdraw(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (withdrawal, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);

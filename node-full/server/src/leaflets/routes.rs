@@ -11,64 +11,45 @@ use crate::{
     },
     events::types::LedgerReceipt,
     http::{
-        params::{HAVE, QueryParam, ROLE, optional, required},
+        handler::on,
         response::{BINARY, JPEG, LEAFLET},
         route::{MIB, Route},
     },
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/leaflets/proof", |method| on(method, handlers::proof))
         .summary("Returns a product's current leaflets in one language and market, or their absence, with the proof")
         .public(RateLimitClass::Query)
-        .query(&[
-            PRODUCT,
-            optional("language", "the reader's language, as a BCP 47 tag"),
-            optional("market", "the reader's country, such as CN"),
-            HAVE,
-        ])
         .produces(&[LEAFLET]),
     Route::get("/v1/leaflets/picture", |method| on(method, handlers::picture))
         .summary("Returns a leaflet's picture or a pack's photo")
         .public(RateLimitClass::Query)
-        .query(&[required("hash", "the file's SHA-256 hash in hex")])
         .produces(&["image/png", JPEG, "image/gif", "image/webp"]),
     Route::get("/v1/leaflets", |method| on(method, handlers::history))
         .summary("Lists a product's current and former leaflets")
         .staff(ALL_STAFF)
-        .query(&[PRODUCT])
         .returns::<LeafletHistory>(),
     Route::get("/v1/leaflets/original", |method| on(method, handlers::original))
         .summary("Returns a leaflet's source file or approved original")
         .staff(ALL_STAFF)
-        .query(&[
-            PRODUCT,
-            required("version", "the leaflet's version"),
-            optional("index", "the position in `originals`, from 0; the default is the last"),
-        ])
         .produces(&[BINARY]),
     Route::post("/v1/leaflets/preview", |method| on(method, handlers::preview))
         .summary("Converts a leaflet and shows the effect of publishing it")
         .allow(CHANGE_PRODUCT)
         .read_only()
         .max_body(16 * MIB)
-        .query(&[ROLE])
         .body::<NewLeaflet>()
         .returns::<LeafletPreview>(),
     Route::post("/v1/leaflets", |method| on(method, handlers::publish))
         .summary("Publishes a previewed leaflet, as the product's issuer or a regulator")
         .allow(CHANGE_PRODUCT)
         .max_body(16 * MIB)
-        .query(&[ROLE])
         .body::<NewLeaflet>()
         .returns::<PublishedLeaflet>(),
     Route::post("/v1/leaflets/withdraw", |method| on(method, handlers::withdraw))
         .summary("Withdraws a current leaflet")
         .allow(CHANGE_PRODUCT)
-        .query(&[ROLE])
         .body::<LeafletWithdrawal>()
         .returns::<LedgerReceipt>(),
 ];
-
-const PRODUCT: QueryParam = required("product", "GTIN-14, or scheme:code");

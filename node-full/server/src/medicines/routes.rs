@@ -7,7 +7,8 @@ use crate::{
     },
     events::types::LedgerReceipt,
     http::{
-        params::{LIMIT, QueryParam, ROLE, optional, required},
+        handler::on,
+        query::describe,
         response::JSON,
         route::{KIB, MIB, Route},
     },
@@ -22,19 +23,17 @@ use crate::{
         },
     },
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/medicines", |method| on(method, handlers::find))
         .summary("Searches for products")
         .staff(ALL_STAFF)
-        .query(SEARCH_PARAMS)
         .returns::<MedicineSearchResults>(),
     Route::post("/v1/medicines", |method| on(method, handlers::register))
         .summary("Registers a product")
         .staff(&[Qa, Admin, Machine])
         .members(ISSUERS)
-        .query(SEARCH_PARAMS)
+        .extra_params(&[describe::<handlers::SearchParams>])
         .body::<NewMedicine>()
         .returns::<RegisteredMedicine>(),
     Route::post("/v1/medicines/alias", |method| on(method, handlers::alias))
@@ -56,12 +55,10 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/medicines/history", |method| on(method, corrections::history))
         .summary("Lists the changes to a product and to its lots' expiry dates")
         .staff(ALL_STAFF)
-        .query(&[required("product", "GTIN-14, or scheme:code")])
         .returns::<MedicineHistory>(),
     Route::post("/v1/lots/correct", |method| on(method, corrections::correct_expiry))
         .summary("Corrects a lot's expiry date")
         .allow(CORRECT_LOT)
-        .query(&[ROLE])
         .body::<ExpiryCorrection>()
         .returns::<LedgerReceipt>(),
     Route::post("/v1/import/preview", |method| on(method, import::preview))
@@ -69,19 +66,6 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Pharmacist, Qa, Machine])
         .read_only()
         .max_body(16 * MIB)
-        .query(&[
-            PRODUCT,
-            LOT,
-            EXPIRY,
-            DATES,
-            SHEET,
-            COLUMNS,
-            HEADING_ROW,
-            SUPPLIER,
-            optional("ask", "`true` returns a question about the columns or dates in the preview, not as an error"),
-            optional("most", "the maximum number of rows"),
-            optional("parts", "`true` also returns the list, split into request bodies for /v1/import"),
-        ])
         .accepts(&[JSON, "application/octet-stream"])
         .body::<ImportChunk>()
         .returns::<ListPreviewWithColumns>(),
@@ -90,17 +74,6 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Pharmacist, Qa, Machine])
         .members(ISSUERS)
         .max_body(16 * MIB)
-        .query(&[
-            PRODUCT,
-            LOT,
-            EXPIRY,
-            DATES,
-            SHEET,
-            COLUMNS,
-            HEADING_ROW,
-            SUPPLIER,
-            optional("proceed", "`true` skips rows that cannot be registered"),
-        ])
         .accepts(&[JSON, "application/octet-stream"])
         .body::<ImportChunk>()
         .returns::<WithStock<ListImportResult>>(),
@@ -122,25 +95,5 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/export/{list}", |method| on(method, export::export))
         .summary("Exports medicines, lots or stock as a spreadsheet")
         .staff(STOCK_READERS)
-        .query(&[optional("format", "csv, or xlsx")])
         .produces(&["text/csv", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"]),
 ];
-
-/// The query parameters for searching medicines. `POST /v1/medicines` also declares them, to stay compatible with
-/// OpenAPI documents that have already been published.
-const SEARCH_PARAMS: &[QueryParam] = &[
-    optional("q", "search words: names, initials, codes or holder"),
-    optional("codes", "up to 200 comma-separated product codes; returns only these, without lots"),
-    optional("lot", "only products with this lot"),
-    optional("from", "the number of results to skip"),
-    LIMIT,
-];
-
-const PRODUCT: QueryParam = optional("product", "the default product for rows without one: GTIN-14, or scheme:code");
-const LOT: QueryParam = optional("lot", "the default lot for rows without one");
-const EXPIRY: QueryParam = optional("expiry", "the default expiry for lots without one, YYYY-MM-DD");
-const DATES: QueryParam = optional("dates", "how to read ambiguous dates: dmy, mdy or ymd");
-const SHEET: QueryParam = optional("sheet", "the sheet of a workbook");
-const COLUMNS: QueryParam = optional("columns", "lines of FIELD=COLUMN, where COLUMN is a heading, number or letter");
-const HEADING_ROW: QueryParam = optional("heading-row", "the number of the heading row; 0 for a list without headings");
-const SUPPLIER: QueryParam = optional("supplier", "the supplier whose saved mapping to use");

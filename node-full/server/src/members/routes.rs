@@ -8,7 +8,8 @@ use crate::{
     auth::handlers::me,
     events::types::LedgerReceipt,
     http::{
-        params::{QueryParam, optional},
+        handler::on,
+        query::describe,
         route::{MIB, Route},
     },
     members::{
@@ -18,31 +19,27 @@ use crate::{
     },
     public::types::chain::{CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetResponse},
 };
-use axum::routing::on;
 use schemars::JsonSchema;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/members", |method| on(method, me::members))
         .summary("Lists the members")
         .staff(ALL_STAFF)
-        .query(APPROVAL_PARAMS)
+        .extra_params(&[describe::<handlers::ApprovalParams>])
         .returns::<MemberList>(),
     Route::post("/v1/members", |method| on(method, handlers::admit))
         .summary("Admits a member")
         .staff(&[Admin, Regulator])
-        .query(APPROVAL_PARAMS)
         .body::<NewMember>()
         .returns::<ChangeResponse>(),
     Route::post("/v1/members/{member}", |method| on(method, handlers::change))
         .summary("Changes a member's information, roles or status")
         .staff(&[Admin, Regulator])
-        .query(APPROVAL_PARAMS)
         .body::<MemberUpdate>()
         .returns::<ChangeResponse>(),
     Route::post("/v1/members/{member}/keys", |method| on(method, handlers::keys))
         .summary("Registers, rotates or revokes a member's keys")
         .staff(&[Admin, Regulator])
-        .query(APPROVAL_PARAMS)
         .body::<KeyUpdate>()
         .returns::<ChangeResponse>(),
     Route::get("/v1/validators", |method| on(method, approval::validators))
@@ -71,10 +68,6 @@ pub(crate) const ROUTES: &[Route] = &[
         .body::<ApprovalRequest>()
         .returns::<LedgerReceipt>(),
 ];
-
-/// The query parameter that makes an endpoint return an approval request instead of making the change.
-const APPROVAL_PARAMS: &[QueryParam] =
-    &[optional("approval", "`request` returns an approval request for the validators and changes nothing")];
 
 /// The response to a change that may need the validators' approval.
 #[derive(JsonSchema)]

@@ -3,8 +3,8 @@
 use crate::{
     access::RateLimitClass,
     http::{
+        handler::on,
         openapi,
-        params::{HAVE, optional, required},
         response::{ANCHOR, BUCKET, BUNDLE, JSON, NOTICE, PROOF, REFUSAL, UPDATE},
         route::{MIB, Route},
     },
@@ -18,7 +18,6 @@ use crate::{
         },
     },
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/", |method| on(method, page::index))
@@ -48,16 +47,11 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/anchor", |method| on(method, chain::anchor))
         .summary("Returns the trust anchor, for comparing fingerprints")
         .public(RateLimitClass::Light)
-        .query(&[optional("newest", "`true` returns the anchor to ship instead of the one the node's pages use")])
         .returns::<AnchorSummary>()
         .returns_binary(ANCHOR),
     Route::get("/v1/updates", |method| on(method, chain::update))
         .summary("Returns the update that brings a client to the newest header")
         .public(RateLimitClass::Query)
-        .query(&[
-            optional("from", "the client's newest height"),
-            optional("size", "the client's log size, if it differs from that of its header"),
-        ])
         .returns::<UpdateSummary>()
         .returns_binary(UPDATE),
     Route::get("/v1/headers/{height}", |method| on(method, chain::header))
@@ -68,11 +62,6 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/proofs", |method| on(method, proof::prove_one))
         .summary("Returns the proof for one scan")
         .public(RateLimitClass::Query)
-        .query(&[
-            optional("code", "the scanned text; give this or `record`"),
-            optional("record", "a record's ledger name, from a disclosure; give this or `code`"),
-            HAVE,
-        ])
         .returns::<ProofSummary>()
         .returns_binary(PROOF)
         .produces(&["text/plain"]),
@@ -87,40 +76,27 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/contracts/{contract}/proof", |method| on(method, proof::prove_contract_value))
         .summary("Returns the proof of a ledger contract's public value, or of its absence")
         .public(RateLimitClass::Query)
-        .query(&[required("key", "the value's key, 1 to 128 bytes"), HAVE])
         .returns::<ProofSummary>()
         .returns_binary(PROOF)
         .produces(&["text/plain"]),
     Route::get("/v1/buckets/{bits}/{hex}", |method| on(method, proof::bucket))
         .summary("Returns all packs of a product whose paths share a prefix")
         .public(RateLimitClass::Query)
-        .query(&[required("product", "GTIN-14, or scheme:code"), HAVE])
         .returns::<BucketProofSummary>()
         .returns_binary(BUCKET)
         .produces(&[REFUSAL]),
     Route::get("/v1/bundles", |method| on(method, bundle::bundle))
         .summary("Returns a proof to save: for one scan with names and timeline, or for a seller's domain")
         .public(RateLimitClass::Query)
-        .query(&[
-            optional("code", "the scanned text; give this or `seller`"),
-            optional("seller", "a seller's domain in lower case; give this or `code`"),
-            HAVE,
-        ])
         .returns::<ProofBundleSummary>()
         .returns_binary(BUNDLE),
     Route::get("/v1/notices", |method| on(method, notice::notice))
         .summary("Returns the recall notice for a lot or product, with its proof")
         .public(RateLimitClass::Query)
-        .query(&[
-            required("product", "GTIN-14, or scheme:code"),
-            optional("lot", "the lot; omit it for the whole product"),
-            HAVE,
-        ])
         .produces(&[NOTICE]),
     Route::get("/v1/recalled-lots", |method| on(method, product::recalled_lots))
         .summary("Lists a product's recalled or withdrawn lots, without proof")
         .public(RateLimitClass::Query)
-        .query(&[required("product", "GTIN-14, or scheme:code")])
         .returns::<RecalledLots>(),
     Route::get("/v1/products/{scheme}/{code}", |method| on(method, product::product))
         .summary("Returns a product's information with its proof")
@@ -130,21 +106,14 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/timeline", |method| on(method, timeline::timeline))
         .summary("Returns the history of a pack or unit, with the day and role of each step")
         .public(RateLimitClass::Query)
-        .query(&[required("code", "the scanned text")])
         .returns::<Timeline>(),
     Route::get("/checkConnectivity", |method| on(method, verification::connectivity))
         .summary("Reports whether the node answers verification requests (GS1 Lightweight Messaging)")
         .public(RateLimitClass::Light)
-        .query(&[required("gtin", "the product to verify"), required("reqGLN", "the requester's GLN")])
         .returns::<ConnectivityResponse>(),
     Route::get("/verify/gtin/{gtin}/lot/{lot}/ser/{ser}", |method| on(method, verification::verify))
         .summary("Checks that a pack is registered with this lot and expiry (GS1 Lightweight Messaging)")
         .public(RateLimitClass::Query)
-        .query(&[
-            required("exp", "the expiry date, YYMMDD"),
-            required("reqGLN", "the requester's GLN"),
-            required("corrUUID", "a random UUID, repeated in the response"),
-        ])
         .returns::<VerificationResponse>(),
     Route::get("/01/{*link}", |method| on(method, link::link))
         .summary("Resolves a product's GS1 Digital Link to a page, link set or proof")

@@ -1,30 +1,43 @@
 //! Importing and listing temperature readings.
 
 use crate::{
-    api::{invalid, problem::Problem},
+    api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext, member_request},
+        query::Query,
+        request::{self, MemberContext, member_request},
         response,
     },
     readings::service,
 };
 use axum::{body::Bytes, extract::State, response::Response};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
 
 /// Records the readings in a logger's file.
 pub(crate) async fn import(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
     Ok(response::json(&service::import(&app, member_request(&context)?, &request).await?))
 }
 
+/// A page of an item's readings.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct SeriesParams {
+    /// The scan of the item.
+    code: String,
+    /// The number of readings to skip.
+    #[serde(default)]
+    from: usize,
+    /// The maximum number of results.
+    most: Option<usize>,
+}
+
 /// Returns one page of an item's readings.
-pub(crate) async fn series(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let code = context.text("code").ok_or_else(|| invalid::missing("code"))?;
-    let (offset, limit) = (context.optional("from")?.unwrap_or(0), context.optional("most")?);
-    Ok(response::json(&block_in_place(|| service::series(&app, code, offset, limit))?))
+pub(crate) async fn series(State(app): State<SharedState>, query: Query<SeriesParams>) -> Result<Response, Problem> {
+    Ok(response::json(&block_in_place(|| service::series(&app, &query.code, query.from, query.most))?))
 }

@@ -6,7 +6,7 @@ use crate::{
         permission::SUPPLY_CHAIN,
     },
     http::{
-        params::{LIMIT, ROLE, optional, required},
+        handler::on,
         route::{MIB, Route},
     },
     readings::{
@@ -14,7 +14,6 @@ use crate::{
         types::{ReadingSeries, ReadingsImport, ReadingsImportResult},
     },
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/readings/import", |method| on(method, handlers::import))
@@ -22,12 +21,10 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Pharmacist, GoodsIn, Qa, Machine])
         .members(SUPPLY_CHAIN)
         .max_body(12 * MIB)
-        .query(&[ROLE])
         .body::<ReadingsImport>()
         .returns::<ReadingsImportResult>(),
     Route::get("/v1/readings", |method| on(method, handlers::series))
         .summary("Returns the temperature readings of a pack, case or pallet, with its limits and excursions")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])
-        .query(&[required("code", "the scan of the item"), optional("from", "the number of readings to skip"), LIMIT])
         .returns::<ReadingSeries>(),
 ];

@@ -4,7 +4,9 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext, parameter},
+        params::TargetParams,
+        query::Query,
+        request::{self, MemberContext, RequestContext},
         response,
     },
     recalls::{
@@ -18,13 +20,14 @@ use axum::{
     http::StatusCode,
     response::Response,
 };
-use medproof_core::identity::{Lot, ProductCode};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
 
 /// Imposes or lifts a restriction.
 pub(crate) async fn restrict(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
@@ -41,20 +44,39 @@ pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext
 
 /// Returns pack counts by member for a product or lot. The regulator and the issuer see all members; others see only
 /// their own.
-pub(crate) async fn impact(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let (product, lot) = target(&context)?;
+pub(crate) async fn impact(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    target: Query<TargetParams>,
+) -> Result<Response, Problem> {
+    let (product, lot) = target.parse()?;
     Ok(response::json(&service::impact(&app.node, context.caller()?, &product, lot.as_ref())?))
 }
 
 /// Returns the progress of a recall for each holder that the caller may see.
-pub(crate) async fn progress(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let (caller, (product, lot)) = (context.caller()?, target(&context)?);
+pub(crate) async fn progress(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    target: Query<TargetParams>,
+) -> Result<Response, Problem> {
+    let (caller, (product, lot)) = (context.caller()?, target.parse()?);
     Ok(response::json(&block_in_place(|| service::progress::progress(&app, caller, &product, lot.as_ref()))?))
 }
 
+/// A page of recall notices.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct NoticeParams {
+    /// Only notices older than the one with this id.
+    before: Option<String>,
+}
+
 /// Lists the member's recall notices.
-pub(crate) async fn list_notices(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    Ok(response::json(&notices::list(&*app.rows, context.caller()?.member, context.text("before"))?))
+pub(crate) async fn list_notices(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<NoticeParams>,
+) -> Result<Response, Problem> {
+    Ok(response::json(&notices::list(&*app.rows, context.caller()?.member, query.before.as_deref())?))
 }
 
 /// Enters a recall notice for the member's own stock.
@@ -76,9 +98,4 @@ pub(crate) async fn lift_notice(
 ) -> Result<Response, Problem> {
     let LiftNoticeRequest { reason } = request::json(&context, &bytes)?;
     Ok(response::json(&notices::lift(&app, context.caller()?, &id, &reason).await?))
-}
-
-fn target(context: &RequestContext) -> Result<(ProductCode, Option<Lot>), Problem> {
-    let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
-    Ok((product, context.text("lot").map(request::lot).transpose()?))
 }

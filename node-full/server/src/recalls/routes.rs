@@ -5,10 +5,7 @@ use crate::{
         StaffRole::{Auditor, GoodsIn, Machine, Pharmacist, Qa, Regulator},
         permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE},
     },
-    http::{
-        params::{optional, required},
-        route::Route,
-    },
+    http::{handler::on, route::Route},
     recalls::{
         handlers,
         types::{
@@ -18,7 +15,6 @@ use crate::{
         },
     },
 };
-use axum::routing::on;
 use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -34,17 +30,14 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/recalls/impact", |method| on(method, handlers::impact))
         .summary("Returns how many packs of a lot each member holds")
         .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])
-        .query(&[required("product", "GTIN-14, or scheme:code"), optional("lot", "the lot")])
         .returns::<RecallImpact>(),
     Route::get("/v1/recalls/progress", |method| on(method, handlers::progress))
         .summary("Returns the progress of a recall for each holder")
         .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])
-        .query(&[required("product", "GTIN-14, or scheme:code"), optional("lot", "the lot")])
         .returns::<RecallProgress>(),
     Route::get("/v1/recalls/notices", |method| on(method, handlers::list_notices))
         .summary("Lists the member's own recall notices, newest first")
         .staff(ALL_STAFF)
-        .query(&[optional("before", "only notices older than the one with this id")])
         .returns::<StockNoticeList>(),
     Route::post("/v1/recalls/notices", |method| on(method, handlers::enter_notice))
         .summary("Enters a recall notice, which blocks and quarantines the member's own stock")

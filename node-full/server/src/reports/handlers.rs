@@ -5,6 +5,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        query::Query,
         request::{self, RequestContext},
         response::{self, JPEG},
     },
@@ -16,6 +17,8 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use medproof_basics::code::Code;
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
 
 /// Adds a report to the alert inbox, and stores its note and place.
@@ -29,17 +32,25 @@ pub(crate) async fn submit(
     Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
 }
 
+/// The permission to add a photo.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PhotoParams {
+    /// The `photo_ticket` of the report's receipt.
+    ticket: String,
+}
+
 /// Adds a photo to the report that issued the ticket.
 pub(crate) async fn add_photo(
     State(app): State<SharedState>,
     Path(id): Path<String>,
     context: RequestContext,
+    query: Query<PhotoParams>,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     if context.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != JPEG) {
         return Err(Problem::new(Code::RequestMediaType));
     }
-    let ticket: String = context.required("ticket")?;
+    let ticket = query.0.ticket;
     Ok(response::json(&block_in_place(|| service::add_photo(&app, &id, &ticket, bytes, app.auth().clock.now()))?))
 }
 

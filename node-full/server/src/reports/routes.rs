@@ -7,12 +7,12 @@ use super::{
 use crate::{
     access::{RateLimitClass, StaffRole},
     http::{
-        params::required,
+        handler::on,
         response::JPEG,
         route::{KIB, Route},
     },
 };
-use axum::{http::StatusCode, routing::on};
+use axum::http::StatusCode;
 use medproof_records::ReportStore;
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -26,7 +26,6 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Adds a photo to a report, with the ticket from its receipt")
         .public(RateLimitClass::Photo)
         .max_body(ReportStore::MAX_PHOTO_BYTES)
-        .query(&[required("ticket", "the `photo_ticket` of the report's receipt")])
         .accepts(&[JPEG])
         .returns::<ReportReceipt>(),
     Route::get("/v1/reports/{id}", |method| on(method, handlers::details))

@@ -2,13 +2,15 @@
 
 use crate::{
     access::permission::ALL_STAFF,
-    http::route::{KIB, Route},
+    http::{
+        handler::on,
+        route::{KIB, Route},
+    },
     search::{
         handlers,
         types::{SearchHits, SearchRequest},
     },
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[Route::post("/v1/search", |method| on(method, handlers::search))
     .summary("Searches medicines, lots, packs, orders and members")

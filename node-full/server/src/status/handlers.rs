@@ -2,7 +2,7 @@
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::SharedState, metrics, request::RequestContext, response},
+    http::{app_state::SharedState, metrics, query::Query, request::RequestContext, response},
     public::types::chain::LivenessResponse,
     status::{
         service::{self, gauges, network, warnings},
@@ -12,6 +12,8 @@ use crate::{
 };
 use axum::{Extension, extract::State, response::Response};
 use medproof_basics::messages::Language;
+use schemars::JsonSchema;
+use serde::Deserialize;
 
 /// Reports that the process is running.
 pub(crate) async fn live() -> Response {
@@ -48,17 +50,24 @@ pub(crate) async fn warnings(
     response::json(&NodeWarnings { warnings })
 }
 
+/// The choice of metrics.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct MetricsParams {
+    /// `false` leaves out the gauges in milliseconds.
+    deprecated: Option<bool>,
+}
+
 /// Returns the metrics in Prometheus format.
 pub(crate) async fn metrics(
     State(app): State<SharedState>,
     certificate: Certificate,
-    context: RequestContext,
+    query: Query<MetricsParams>,
 ) -> Result<Response, Problem> {
     let network = network::health(&app.node, &app.witnesses, Language::English)?;
     let warnings = warnings::of_running_node(&app, certificate.as_deref(), Language::English);
     let mut gauges = gauges::of_chain(&app, &network)?;
     gauges.extend(gauges::of_upkeep(&app.node, certificate.as_deref()));
-    if context.optional("deprecated")?.unwrap_or(true) {
+    if query.deprecated.unwrap_or(true) {
         gauges.extend(gauges::deprecated(&app.node)?);
     }
     let text = app.auth().metrics.render(&gauges) + &metrics::render_peers(&network.nodes);

@@ -2,14 +2,13 @@
 
 use crate::{
     access::{RateLimitClass, StaffRole::Admin},
-    http::{params::optional, route::Route},
+    http::{handler::on, route::Route},
     public::types::chain::{LivenessResponse, ReadinessResponse},
     status::{
         handlers,
         types::{NodeHealthResponse, NodeWarnings},
     },
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/health/live", |method| on(method, handlers::live))
@@ -27,7 +26,6 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/metrics", |method| on(method, handlers::metrics))
         .summary("Returns metrics in the Prometheus text format")
         .loopback_only()
-        .query(&[optional("deprecated", "`false` leaves out the gauges in milliseconds")])
         .produces(&["text/plain"]),
     Route::get("/v1/node", |method| on(method, handlers::node))
         .summary("Returns the node's status: blocks, disk space and last backup")

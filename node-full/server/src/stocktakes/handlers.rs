@@ -9,7 +9,9 @@ use crate::{
     http::{
         app_state::SharedState,
         idempotency::DoNotCache,
-        request::{self, RequestContext, member_request},
+        params::PageParams,
+        query::Query,
+        request::{self, MemberContext, RequestContext, member_request},
         response,
     },
     stocktakes::types::StocktakeStatus,
@@ -25,12 +27,16 @@ use tokio::task::block_in_place;
 type HandlerResult = Result<Response, Problem>;
 
 /// Lists the stocktakes.
-pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    Ok(response::json(&service::list(&app, context.caller()?.member, context.page()?)?))
+pub(crate) async fn list(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    page: Query<PageParams>,
+) -> HandlerResult {
+    Ok(response::json(&service::list(&app, context.caller()?.member, page.checked()?)?))
 }
 
 /// Starts a stocktake.
-pub(crate) async fn start(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+pub(crate) async fn start(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
     let (new, call) = (request::json::<NewStocktake>(&context, &bytes)?, member_request(&context)?);
     Ok(response::json(&block_in_place(|| service::start(&app, &call, new.location.as_deref()))?))
 }
@@ -40,8 +46,9 @@ pub(crate) async fn show(
     State(app): State<SharedState>,
     Path(number): Path<String>,
     context: RequestContext,
+    page: Query<PageParams>,
 ) -> HandlerResult {
-    let (id, page) = (id(&context, &number)?, context.page()?);
+    let (id, page) = (id(&context, &number)?, page.checked()?);
     Ok(response::json(&block_in_place(|| differences::report(&app, id, page, context.language))?))
 }
 

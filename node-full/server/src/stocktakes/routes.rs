@@ -6,7 +6,7 @@ use crate::{
         permission::SUPPLY_CHAIN,
     },
     http::{
-        params::{LIMIT, OFFSET},
+        handler::on,
         route::{MIB, Route},
     },
     stocktakes::{
@@ -17,13 +17,11 @@ use crate::{
         },
     },
 };
-use axum::routing::on;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/stocktakes", |method| on(method, handlers::list))
         .summary("Lists the member's stocktakes")
         .staff(READERS)
-        .query(&[OFFSET, LIMIT])
         .returns::<StocktakeList>(),
     Route::post("/v1/stocktakes", |method| on(method, handlers::start))
         .summary("Starts a stocktake of the store or a ward")
@@ -34,7 +32,6 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/stocktakes/{number}", |method| on(method, handlers::show))
         .summary("Returns a stocktake with its differences")
         .staff(READERS)
-        .query(&[OFFSET, LIMIT])
         .returns::<StocktakeReport>(),
     Route::post("/v1/stocktakes/{number}/count", |method| on(method, handlers::count))
         .summary("Adds scanned packs and counted batches to a stocktake")

@@ -85,7 +85,7 @@ pub(crate) async fn results(
 ) -> Result<Response, Problem> {
     let named = named(&app, &context, &name)?;
     if let Ok(upgrade) = upgrade {
-        return watch::begin(app, &context, &named, upgrade);
+        return watch::begin(app, &context, &named, &pairs, upgrade);
     }
     let mut all = named.pairs().ok_or_else(|| parameter("query"))?;
     all.retain(|(name, _)| !pairs.iter().any(|(other, _)| other == name));

@@ -43,9 +43,10 @@ pub(super) fn begin(
     app: SharedState,
     context: &RequestContext,
     named: &NamedQuery,
+    pairs: &[(String, String)],
     upgrade: WebSocketUpgrade,
 ) -> std::result::Result<Response, Problem> {
-    let param = |name: &str| context.query.get(name).map(String::as_str);
+    let param = |name: &str| pairs.iter().rfind(|(key, _)| key == name).map(|(_, value)| value.as_str());
     let is = |name| param(name).is_some_and(|value| value.eq_ignore_ascii_case("true"));
     let when = delivery_mode(is("stream"), Schedule::of_parameters(param))?;
     let (member, now) = (context.caller()?.member, app.node.clock().now());

@@ -7,6 +7,7 @@ use crate::{
     events::service,
     http::{
         app_state::SharedState,
+        query::Query,
         request::RequestContext,
         response::{self, EVENT},
     },
@@ -24,6 +25,8 @@ use axum::{
 use futures_util::stream;
 use medproof_basics::code::Code;
 use medproof_core::{encoding::Message, event::Event, header::Header, log::LeafIndex};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use serde_json::json;
 use std::{convert::Infallible, time::Duration};
 use tokio::{sync::watch, time::timeout};
@@ -41,11 +44,22 @@ pub(crate) async fn submit(
     Ok(response::with_status(StatusCode::CREATED, &service::submit(&app, context.caller()?.member, event).await?))
 }
 
+/// The start of a stream.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct StreamParams {
+    /// The id of the last event received.
+    after: Option<String>,
+}
+
 /// Streams events as they are committed, starting now or after `Last-Event-ID`. An event's id is its block height and
 /// its position in the block.
-pub(crate) async fn stream(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn stream(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<StreamParams>,
+) -> Result<Response, Problem> {
     let last = context.headers.get("last-event-id").map(|value| value.to_str().unwrap_or_default().to_owned());
-    let next = service::stream_start(&app.node, last.as_deref().or(context.text("after")))?;
+    let next = service::stream_start(&app.node, last.as_deref().or(query.after.as_deref()))?;
     let event_stream = EventStream { tip: app.node.ledger().tip(), app, next, headers: context.headers };
     let events = stream::unfold(event_stream, EventStream::next);
     Ok(Sse::new(events).keep_alive(KeepAlive::new().interval(KEEP_ALIVE)).into_response())

@@ -9,6 +9,7 @@ use crate::{
     http::{
         app_state::{AppState, SharedState},
         idempotency::DoNotCache,
+        query::Query,
         request::RequestContext,
         response::set,
     },
@@ -16,7 +17,8 @@ use crate::{
 use axum::{body::Bytes, extract::State};
 use medproof_basics::{clock, code::Code};
 use medproof_records::{FhirBundle, WriteResult};
-use serde::Serialize;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use serde_json::{
     Value, json,
     value::{RawValue, to_raw_value},
@@ -31,14 +33,23 @@ struct ResponseEntry {
     response: Value,
 }
 
+/// The options for a bundle.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct BundleParams {
+    /// `true` skips the resource types that the node does not store.
+    #[serde(rename = "skip-unsupported", default)]
+    skip_unsupported: bool,
+}
+
 /// Processes a bundle of type `transaction` or `batch`.
 pub(crate) async fn process(
     State(app): State<SharedState>,
     preferences: ClientPreferences,
     context: RequestContext,
+    query: Query<BundleParams>,
     bytes: Bytes,
 ) -> HandlerResult {
-    let is_skipping = context.optional(SKIP_UNSUPPORTED)?.unwrap_or(false);
+    let is_skipping = query.skip_unsupported;
     let read = if is_skipping { FhirBundle::read_skipping_unsupported } else { FhirBundle::read };
     let bundle = read(&normalized_body(&preferences, &context, &bytes)?)?;
     if bundle.is_batch() {
@@ -133,9 +144,6 @@ fn skipped_entry(name: &str, context: &RequestContext) -> ResponseEntry {
     }
     ResponseEntry { resource: None, response: json!({ "status": "204 No Content", "outcome": outcome }) }
 }
-
-/// The query parameter with which the caller accepts that entries of unsupported types are skipped.
-pub(crate) const SKIP_UNSUPPORTED: &str = "skip-unsupported";
 
 /// Once a response exceeds this size, further reads in the batch are refused.
 const MAX_RESPONSE_BYTES: usize = 4 << 20;

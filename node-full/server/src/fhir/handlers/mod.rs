@@ -21,9 +21,11 @@ mod view;
 use crate::{
     api::problem::Problem,
     fhir::service::warnings::of_resource,
+    fhir::types::RemovedRecords,
     http::{
         app_state::{AppState, SharedState},
         idempotency::DoNotCache,
+        query::Query,
         request::{self, RequestContext, parameter},
         response::{self, DISCLOSURE, JSON, ResponseFormat, negotiate},
         warnings,
@@ -40,8 +42,8 @@ use medproof_records::{
     AccessContext, FhirResource, FhirResourceType, FhirSearch, ResourceId, StoredResource, parse_etag,
 };
 use preferences::ClientPreferences;
-use serde::Serialize;
-use serde_json::json;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use tokio::task::block_in_place;
 
 /// The result of a handler.
@@ -129,14 +131,23 @@ fn resource_response(
     Ok(response)
 }
 
+/// The fields to disclose.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct DiscloseParams {
+    /// Comma-separated element names.
+    #[schemars(required)]
+    fields: Option<String>,
+}
+
 /// Returns selected fields of a record in a form that anyone can verify against the ledger.
 pub(crate) async fn disclose(
     State(app): State<SharedState>,
     Path((kind, id)): Path<(String, String)>,
     context: RequestContext,
+    query: Query<DiscloseParams>,
 ) -> HandlerResult {
     let (actor, kind, id) = (request_actor(&app, &context)?, find_kind(&kind)?, id.parse()?);
-    let names: Vec<&str> = context.text("fields").ok_or_else(|| parameter("fields"))?.split(',').collect();
+    let names: Vec<&str> = query.fields.as_deref().ok_or_else(|| parameter("fields"))?.split(',').collect();
     let disclosure = block_in_place(|| app.records.disclose(actor, kind, id, &names))?;
     Ok(response::message(&disclosure, DISCLOSURE))
 }
@@ -155,7 +166,7 @@ pub(crate) async fn erase(
 /// Removes records that can no longer be decrypted, so that the others can be read again.
 pub(crate) async fn remove_unreadable(State(app): State<SharedState>) -> HandlerResult {
     let count = block_in_place(|| app.records.remove_unreadable())?;
-    Ok(response::json(&json!({ "count": count })))
+    Ok(response::json(&RemovedRecords { count }))
 }
 
 fn request_actor<'a>(app: &AppState, context: &'a RequestContext) -> Result<AccessContext<'a>, Problem> {

@@ -2,7 +2,7 @@
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::SharedState, response::JSON},
+    http::{app_state::SharedState, handler::ReadsQuery, response::JSON},
 };
 use axum::{
     extract::FromRequestParts,
@@ -19,6 +19,8 @@ pub(crate) struct ClientPreferences {
     host: Option<String>,
     is_encrypted: bool,
 }
+
+impl ReadsQuery for ClientPreferences {}
 
 impl FromRequestParts<SharedState> for ClientPreferences {
     type Rejection = Problem;

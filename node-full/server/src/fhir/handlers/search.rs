@@ -16,6 +16,8 @@ use axum::{
 };
 use medproof_basics::code::Code;
 use medproof_records::{FhirSearch, PAGE_PARAMETER};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use serde_json::{
     Value,
     value::{RawValue, to_raw_value},
@@ -29,6 +31,31 @@ struct RawSearch {
     text: String,
     /// Whether the search terms must not appear in links.
     is_hidden: bool,
+}
+
+/// The most common search parameters. [`FhirSearch`] parses these and the others.
+#[derive(Deserialize, JsonSchema)]
+#[expect(dead_code, reason = "only documents the parameters")]
+pub(crate) struct SearchParams {
+    /// Patients: the start of a name, or the initials or pinyin of a Chinese name.
+    name: Option<String>,
+    /// `value`, `system|value` or `system|`; case-sensitive.
+    identifier: Option<String>,
+    /// Patients: an identifier in upper or lower case.
+    #[serde(rename = "identifier-ignore-case")]
+    identifier_ignore_case: Option<String>,
+    /// Patients: a day, month or year of birth, or a range such as `ge1950`.
+    birthdate: Option<String>,
+    /// Patients: the patient that they were merged into.
+    link: Option<String>,
+    /// Records: the patient they belong to.
+    patient: Option<String>,
+    /// The sort order: `family`, `-birthdate`, `-_lastUpdated`.
+    #[serde(rename = "_sort")]
+    sort: Option<String>,
+    /// The maximum number of results; 0 returns only the total.
+    #[serde(rename = "_count")]
+    count: Option<String>,
 }
 
 /// Searches by query string.
@@ -78,6 +105,14 @@ pub(super) fn in_bundle(
     run_search(app, kind, preferences, (context, &raw_search), raw)
 }
 
+/// The required parameter of a search in the access log.
+#[derive(Deserialize, JsonSchema)]
+#[expect(dead_code, reason = "only documents the parameters")]
+pub(crate) struct AccessLogParams {
+    /// The patient whose data was accessed.
+    patient: String,
+}
+
 /// Returns the access log of a patient's data.
 pub(crate) async fn access_log(
     State(app): State<SharedState>,
@@ -113,8 +148,8 @@ impl RawSearch {
     /// terms first.
     fn from_query(app: &AppState, context: &RequestContext, query: String) -> Result<Self, Problem> {
         let path = context.path.clone();
-        match context.text(PAGE_PARAMETER) {
-            Some(sealed) => Ok(Self { text: app.records.open_search(&path, sealed)?, path, is_hidden: true }),
+        match request::pairs(&query)?.iter().rfind(|(name, _)| name == PAGE_PARAMETER) {
+            Some((_, sealed)) => Ok(Self { text: app.records.open_search(&path, sealed)?, path, is_hidden: true }),
             None => Ok(Self { path, text: query, is_hidden: false }),
         }
     }

@@ -96,8 +96,8 @@ fn parameters(route: &Route) -> Vec<Value> {
     let in_path = endpoint.path.split('{').skip(1).filter_map(|rest| rest.split('}').next());
     let mut parameters: Vec<Value> =
         in_path.map(|name| parameter("path", name.trim_start_matches('*'), true, "")).collect();
-    parameters
-        .extend(route.query.iter().map(|param| parameter("query", param.name, param.is_required, param.description)));
+    let in_query = route.bind().params.into_iter();
+    parameters.extend(in_query.map(|param| parameter("query", param.name, param.is_required, &param.description)));
     if endpoint.is_change() {
         parameters.push(parameter(
             "header",

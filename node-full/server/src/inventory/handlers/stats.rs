@@ -4,6 +4,8 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        params::PageParams,
+        query::Query,
         request::{self, RequestContext},
         response,
     },
@@ -13,24 +15,55 @@ use crate::{
     },
 };
 use axum::{extract::State, response::Response};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
 
-/// Returns the stock of the caller's member by product and lot. If the query has `wards=true`, each ward gets its own
-/// rows.
-pub(crate) async fn stock(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+/// The filter and grouping for stock.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct StockParams {
+    /// GTIN-14, or scheme:code.
+    product: Option<String>,
+    /// `true` lists each ward's stock separately.
+    #[serde(default)]
+    wards: bool,
+}
+
+/// Returns the stock of the caller's member by product and lot.
+pub(crate) async fn stock(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<StockParams>,
+) -> Result<Response, Problem> {
     let member = context.caller()?.member;
-    let product = context.text("product").map(request::product).transpose()?;
-    let is_by_ward = context.optional("wards")?.unwrap_or_default();
+    let product = query.product.as_deref().map(request::product).transpose()?;
+    let is_by_ward = query.wards;
     Ok(response::json(&block_in_place(|| overview::own_stock(&app, member, product.as_ref(), is_by_ward))?))
 }
 
+/// The period and product of a balance.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct BalanceParams {
+    /// The first day, YYYY-MM-DD in UTC; defaults to the first day of the last day's month.
+    from: Option<String>,
+    /// The last day; defaults to today.
+    to: Option<String>,
+    /// GTIN-14, or scheme:code.
+    product: Option<String>,
+}
+
 /// Returns the stock balance of a period.
-pub(crate) async fn balance(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn balance(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<BalanceParams>,
+    page: Query<PageParams>,
+) -> Result<Response, Problem> {
     let query = BalanceQuery {
-        from: context.text("from").map(request::day).transpose()?,
-        to: context.text("to").map(request::day).transpose()?,
-        product: context.text("product").map(request::product).transpose()?,
-        page: context.page()?,
+        from: query.from.as_deref().map(request::day).transpose()?,
+        to: query.to.as_deref().map(request::day).transpose()?,
+        product: query.product.as_deref().map(request::product).transpose()?,
+        page: page.checked()?,
         language: context.language,
     };
     let member = context.caller()?.member;
@@ -38,8 +71,12 @@ pub(crate) async fn balance(State(app): State<SharedState>, context: RequestCont
 }
 
 /// Lists the quarantined and locked packs of the caller's member.
-pub(crate) async fn quarantine(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let (member, page) = (context.caller()?.member, context.page()?);
+pub(crate) async fn quarantine(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    page: Query<PageParams>,
+) -> Result<Response, Problem> {
+    let (member, page) = (context.caller()?.member, page.checked()?);
     Ok(response::json(&block_in_place(|| quarantine::list(&app, member, page))?))
 }
 

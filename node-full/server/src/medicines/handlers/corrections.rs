@@ -4,7 +4,9 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        params::ProductParams,
+        query::Query,
+        request::{self, MemberContext},
         response, warnings,
     },
     medicines::{
@@ -18,7 +20,7 @@ use tokio::task::block_in_place;
 /// Corrects a batch's expiry date.
 pub(crate) async fn correct_expiry(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (correction, call): (ExpiryCorrection, _) =
@@ -31,7 +33,7 @@ pub(crate) async fn correct_expiry(
 /// Takes over a product that a hospital recorded.
 pub(crate) async fn take_over(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (medicine, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
@@ -39,7 +41,6 @@ pub(crate) async fn take_over(
 }
 
 /// Lists the changes to a medicine and its batches.
-pub(crate) async fn history(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let product: String = context.required("product")?;
-    Ok(response::with_status(StatusCode::OK, &block_in_place(|| corrections::history(&app, &product))?))
+pub(crate) async fn history(State(app): State<SharedState>, query: Query<ProductParams>) -> Result<Response, Problem> {
+    Ok(response::with_status(StatusCode::OK, &block_in_place(|| corrections::history(&app, &query.product))?))
 }

@@ -4,6 +4,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        query::Query,
         request::{RequestContext, parameter},
         response,
     },
@@ -15,16 +16,26 @@ use axum::{
     response::Response,
 };
 use medproof_lists::ListFileFormat;
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
+
+/// The format of an export.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ExportParams {
+    /// `csv` or `xlsx`.
+    format: Option<String>,
+}
 
 /// Returns the list named in the path as a file.
 pub(crate) async fn export(
     State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
+    query: Query<ExportParams>,
 ) -> Result<Response, Problem> {
     let export = ExportKind::ALL.into_iter().find(|export| export.name() == name).ok_or_else(|| parameter("list"))?;
-    let extension = context.text("format").unwrap_or("xlsx");
+    let extension = query.format.as_deref().unwrap_or("xlsx");
     let format = ListFileFormat::of_name(extension).ok_or_else(|| parameter("format"))?;
     let member = context.caller()?.member;
     let bytes = block_in_place(|| export.file(&app, member, context.language, format))?;

@@ -4,7 +4,8 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::{AppState, SharedState},
-        request::{self, RequestContext, parameter},
+        query::Query,
+        request::{self, MemberContext, RequestContext, parameter},
         response,
     },
     medicines::{
@@ -17,6 +18,8 @@ use crate::{
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{DateOrder, ListError, ListReadOptions, ParsedList};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use serde_json::json;
 use tokio::{sync::Mutex, task::block_in_place};
 
@@ -24,41 +27,86 @@ use tokio::{sync::Mutex, task::block_in_place};
 /// the memory budget for request bodies does not cover.
 static PARSE_LOCK: Mutex<()> = Mutex::const_new(());
 
-/// Previews the import of the list in the body. If the query has `parts=true`, also returns the list split into request
-/// bodies for [`register`]. With `ask=true`, a question about the columns is part of the preview instead of an error.
+/// The options for reading a list.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ListParams {
+    /// The default product for rows without one: GTIN-14, or scheme:code.
+    product: Option<String>,
+    /// The default lot for rows without one.
+    lot: Option<String>,
+    /// The default expiry for lots without one, YYYY-MM-DD.
+    expiry: Option<String>,
+    /// How to read ambiguous dates: dmy, mdy or ymd.
+    dates: Option<String>,
+    /// The sheet of a workbook.
+    sheet: Option<String>,
+    /// Lines of FIELD=COLUMN, where COLUMN is a heading, number or letter.
+    #[serde(default)]
+    columns: String,
+    /// The number of the heading row; 0 for a list without headings.
+    #[serde(rename = "heading-row")]
+    heading_row: Option<u32>,
+    /// The supplier whose saved mapping to use.
+    supplier: Option<String>,
+}
+
+/// The contents of a preview.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PreviewParams {
+    /// `true` returns a question about the columns or dates in the preview, not as an error.
+    #[serde(default)]
+    ask: bool,
+    /// The maximum number of rows.
+    most: Option<usize>,
+    /// `true` also returns the list, split into request bodies for /v1/import.
+    parts: Option<String>,
+}
+
+/// Previews the import of the list in the body.
 pub(crate) async fn preview(
     State(app): State<SharedState>,
     context: RequestContext,
+    list_params: Query<ListParams>,
+    query: Query<PreviewParams>,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let _reading = PARSE_LOCK.lock().await;
-    let (layout, list) = block_in_place(|| parse_list(&app, &context, &bytes))?;
+    let (layout, list) = block_in_place(|| parse_list(&app, &context, &list_params, &bytes))?;
     let (list, question) = match list {
-        Err(question) if layout.is_some() && context.optional("ask")? == Some(true) => {
+        Err(question) if layout.is_some() && query.ask => {
             (ParsedList::default(), Some(import::view(&question, context.language)))
         }
         list => (list.map_err(|error| problem(&error, layout.as_ref()))?, None),
     };
     let plan = block_in_place(|| import::prepare(&app, context.caller()?.member, list))?;
-    let limit = context.optional("most")?.unwrap_or(MAX_ROWS).min(MAX_ROWS);
+    let limit = query.most.unwrap_or(MAX_ROWS).min(MAX_ROWS);
     let mut answer = import::preview(&plan, context.language, limit);
-    if context.text("parts") == Some("true") {
+    if query.parts.as_deref() == Some("true") {
         answer.parts = Some(json!(import::parts_in_tree_order(plan.list(), app.node.ledger().chain_id())));
     }
     let preview = WithStock { list: answer, stock: plan.stock(limit), cases: plan.case_counts() };
     Ok(response::json(&ListPreviewWithColumns { preview, layout, question }))
 }
 
-/// Imports the list in the body. If the query has `proceed=true`, skips the rows that cannot be registered.
+/// The options for an import.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct RegisterParams {
+    /// `true` skips rows that cannot be registered.
+    proceed: Option<String>,
+}
+
+/// Imports the list in the body.
 pub(crate) async fn register(
     State(app): State<SharedState>,
-    context: RequestContext,
+    list_params: Query<ListParams>,
+    query: Query<RegisterParams>,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let reading = PARSE_LOCK.lock().await;
-    let plan = block_in_place(|| plan(&app, &context, &bytes))?;
+    let plan = block_in_place(|| plan(&app, &context, &list_params, &bytes))?;
     drop((bytes, reading));
-    let proceed = context.text("proceed") == Some("true");
+    let proceed = query.proceed.as_deref() == Some("true");
     let registered = import::apply(&app, &request::member_request(&context)?, &plan, proceed, context.language).await?;
     let status = if registered.list.failed.is_empty() { StatusCode::CREATED } else { StatusCode::MULTI_STATUS };
     Ok(response::with_status(status, &registered))
@@ -89,8 +137,8 @@ pub(crate) async fn remove_mapping(
     Ok(response::json(&block_in_place(|| suppliers::remove(&app, member, &supplier))?))
 }
 
-fn plan(app: &AppState, context: &RequestContext, bytes: &[u8]) -> Result<ImportPlan, Problem> {
-    let (layout, list) = parse_list(app, context, bytes)?;
+fn plan(app: &AppState, context: &RequestContext, query: &ListParams, bytes: &[u8]) -> Result<ImportPlan, Problem> {
+    let (layout, list) = parse_list(app, context, query, bytes)?;
     import::prepare(app, context.caller()?.member, list.map_err(|error| problem(&error, layout.as_ref()))?)
 }
 
@@ -98,16 +146,17 @@ fn plan(app: &AppState, context: &RequestContext, bytes: &[u8]) -> Result<Import
 fn parse_list(
     app: &AppState,
     context: &RequestContext,
+    query: &ListParams,
     bytes: &[u8],
 ) -> Result<(Option<ListLayout>, Result<ParsedList, ListError>), Problem> {
     if request::require_json(context).is_ok() {
         return Ok((None, request::json::<ImportChunk>(context, bytes)?.into_list()));
     }
     let member = context.caller()?.member;
-    let saved = context.text("supplier").map(|supplier| suppliers::find(app, member, supplier)).transpose()?;
-    let columns: Vec<String> = context.text("columns").unwrap_or_default().lines().map(String::from).collect();
-    let chosen = (&*columns, context.optional("heading-row")?);
-    let file = import::read_list(bytes, options(context)?, chosen, &saved.unwrap_or_default(), context.language);
+    let saved = query.supplier.as_deref().map(|supplier| suppliers::find(app, member, supplier)).transpose()?;
+    let columns: Vec<String> = query.columns.lines().map(String::from).collect();
+    let chosen = (&*columns, query.heading_row);
+    let file = import::read_list(bytes, options(query)?, chosen, &saved.unwrap_or_default(), context.language);
     file.map(|file| (Some(file.layout), file.list)).map_err(|error| problem(&error, None))
 }
 
@@ -118,14 +167,14 @@ fn problem(error: &ListError, layout: Option<&ListLayout>) -> Problem {
     extras.into_iter().flatten().fold(problem, |problem, (name, value)| problem.extra(name, value))
 }
 
-fn options(context: &RequestContext) -> Result<ListReadOptions, Problem> {
-    let dates = context.text("dates").map(|name| DateOrder::from_name(name).ok_or_else(|| parameter("dates")));
+fn options(query: &ListParams) -> Result<ListReadOptions, Problem> {
+    let dates = query.dates.as_deref().map(|name| DateOrder::from_name(name).ok_or_else(|| parameter("dates")));
     Ok(ListReadOptions {
-        product: context.text("product").map(request::product).transpose()?,
-        lot: context.text("lot").map(request::lot).transpose()?,
-        expiry: context.text("expiry").map(request::day).transpose()?,
+        product: query.product.as_deref().map(request::product).transpose()?,
+        lot: query.lot.as_deref().map(request::lot).transpose()?,
+        expiry: query.expiry.as_deref().map(request::day).transpose()?,
         dates: dates.transpose()?,
-        sheet: context.text("sheet").map(str::to_owned),
+        sheet: query.sheet.clone(),
     })
 }
 

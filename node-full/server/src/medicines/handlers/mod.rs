@@ -8,25 +8,45 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        query::Query,
+        request::{self, MemberContext},
         response,
     },
     medicines::service::{self, MedicineQuery},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
+
+/// A search for products.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct SearchParams {
+    /// Search words: names, initials, codes or holder.
+    #[serde(default)]
+    q: String,
+    /// Up to 200 comma-separated product codes; returns only these, without lots.
+    codes: Option<String>,
+    /// Only products with this lot.
+    lot: Option<String>,
+    /// The number of results to skip.
+    #[serde(default)]
+    from: usize,
+    /// The maximum number of results.
+    most: Option<usize>,
+}
 
 /// Finds products whose names, initials, codes, holder or ATC code contain the words in the query parameter `q`. If `q`
 /// is missing, all products match.
-pub(crate) async fn find(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    if let Some(codes) = context.text("codes") {
+pub(crate) async fn find(State(app): State<SharedState>, query: Query<SearchParams>) -> Result<Response, Problem> {
+    if let Some(codes) = query.codes.as_deref() {
         return Ok(response::json(&service::by_codes(&app.node, codes)?));
     }
     let query = MedicineQuery {
-        text: context.text("q").unwrap_or_default(),
-        offset: context.optional("from")?.unwrap_or(0),
-        limit: context.optional("most")?,
-        lot: context.text("lot").map(request::lot).transpose()?,
+        text: &query.q,
+        offset: query.from,
+        limit: query.most,
+        lot: query.lot.as_deref().map(request::lot).transpose()?,
     };
     Ok(response::json(&block_in_place(|| service::search(&app.node, &query))?))
 }
@@ -34,7 +54,7 @@ pub(crate) async fn find(State(app): State<SharedState>, context: RequestContext
 /// Registers a product.
 pub(crate) async fn register(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
@@ -47,7 +67,7 @@ pub(crate) async fn register(
 /// Updates a product's information. Also changes its issuer if the request names one.
 pub(crate) async fn change(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
@@ -60,7 +80,7 @@ pub(crate) async fn change(
 /// Registers an additional code (an alias) for a product.
 pub(crate) async fn alias(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;

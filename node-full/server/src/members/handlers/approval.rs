@@ -5,7 +5,7 @@ use crate::{
     events::service::call::recorded,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        request::{self, MemberContext, RequestContext},
         response,
     },
     members::service::{approving, governance},
@@ -20,7 +20,7 @@ pub(crate) async fn validators(State(app): State<SharedState>) -> Result<Respons
 /// Builds an approval request for a new validator set, effective from the following block.
 pub(crate) async fn change_validators(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
@@ -35,7 +35,7 @@ pub(crate) async fn parameters(State(app): State<SharedState>) -> Result<Respons
 /// Builds an approval request for new parameters. Omitted ones are unchanged.
 pub(crate) async fn change_parameters(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;

@@ -10,7 +10,8 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext, parameter},
+        query::Query,
+        request::{self, MemberContext, parameter},
         response,
     },
     members::service::{self, ChangeOutcome},
@@ -22,27 +23,38 @@ use axum::{
     response::Response,
 };
 use medproof_core::identity::MemberId;
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+/// The choice between making a change and requesting its approval.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ApprovalParams {
+    /// `request` returns an approval request for the validators and changes nothing.
+    approval: Option<String>,
+}
 
 /// Admits a member with its first key.
 pub(crate) async fn admit(
     State(app): State<SharedState>,
-    context: RequestContext,
+    query: Query<ApprovalParams>,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(respond(service::admit(&app, &request::member_request(&context)?, request, context.text("approval")).await?))
+    Ok(respond(service::admit(&app, &request::member_request(&context)?, request, query.approval.as_deref()).await?))
 }
 
 /// Changes a member's details, roles or status.
 pub(crate) async fn change(
     State(app): State<SharedState>,
     Path(member): Path<String>,
-    context: RequestContext,
+    query: Query<ApprovalParams>,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (member, update) = (parse_member_id(&member)?, request::json(&context, &bytes)?);
     Ok(respond(
-        service::change(&app, &request::member_request(&context)?, member, update, context.text("approval")).await?,
+        service::change(&app, &request::member_request(&context)?, member, update, query.approval.as_deref()).await?,
     ))
 }
 
@@ -50,12 +62,13 @@ pub(crate) async fn change(
 pub(crate) async fn keys(
     State(app): State<SharedState>,
     Path(member): Path<String>,
-    context: RequestContext,
+    query: Query<ApprovalParams>,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (member, update) = (parse_member_id(&member)?, request::json(&context, &bytes)?);
     Ok(respond(
-        service::change_keys(&app, &request::member_request(&context)?, member, update, context.text("approval"))
+        service::change_keys(&app, &request::member_request(&context)?, member, update, query.approval.as_deref())
             .await?,
     ))
 }

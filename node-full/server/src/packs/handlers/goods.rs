@@ -4,7 +4,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        request::{self, MemberContext},
         response, warnings,
     },
     medicines::service::plausibility::lot_warnings,
@@ -15,7 +15,7 @@ use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 /// Releases a lot.
 pub(crate) async fn release(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request: NewLot = request::json(&context, &bytes)?;
@@ -27,7 +27,7 @@ pub(crate) async fn release(
 /// Registers serials of a lot.
 pub(crate) async fn register(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
@@ -40,7 +40,7 @@ pub(crate) async fn register(
 /// Registers alternative codes for packs. The codes must belong to an alias of the product.
 pub(crate) async fn alias(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
@@ -53,7 +53,7 @@ pub(crate) async fn alias(
 /// Puts packs and units into a unit, creating it if needed.
 pub(crate) async fn pack(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
@@ -66,7 +66,7 @@ pub(crate) async fn pack(
 /// Takes the listed packs and units out of a unit. Empties the unit if the list is empty.
 pub(crate) async fn unpack(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;

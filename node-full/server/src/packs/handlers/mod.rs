@@ -12,11 +12,12 @@ use crate::{
     http::{
         app_state::SharedState,
         idempotency::DoNotCache,
-        request::{self, RequestContext, member_request},
+        query::Query,
+        request::{self, MemberContext, RequestContext, member_request},
         response, warnings,
     },
     packs::{
-        handlers::action_params::ActionQueryParams,
+        handlers::action_params::{ActionQueryParams, OwnParams, PackParams},
         service::{self, ActionRequest, ActionResult, action::ActionParams},
         types::{ItemResult, PackActionResult, ScannedItemInput},
     },
@@ -39,21 +40,22 @@ use serde_json::{Map, Value, json};
 use tokio::task::block_in_place;
 
 /// Applies the action `kind` to every item in the body, skipping those that are refused.
-pub(crate) async fn act(
+pub(crate) async fn act<P: OwnParams>(
     kind: EventKind,
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
+    common: Query<PackParams>,
+    own: Query<P>,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let items: Vec<ScannedItemInput> = request::json(&context, &bytes)?;
-    let params = ActionQueryParams::new(&app, &context);
-    let request = ActionRequest { kind, call: member_request(&context)?, capacity: context.text("capacity"), params };
+    let params = ActionQueryParams::new(&app, context.caller()?.member).with_query(&common, &*own);
+    let request = ActionRequest { kind, call: member_request(&context)?, capacity: common.capacity.as_deref(), params };
     let items: Vec<_> = items.into_iter().map(service::RequestItem::from).collect();
     if kind != number::UNDO {
         let member = request.call.caller.member;
         let warning = if kind == number::WARD_ISSUE { bulk::ward_warning(&app, member, params.site()?)? } else { None };
-        let note = context.text("note").filter(|_| matches!(kind, number::RELEASE | number::UNLOCK));
-        let note = bulk::checked_text("note", note)?;
+        let note = bulk::checked_text("note", params.note)?;
         let done = service::act(&app, request, items).await?;
         if let (Some(note), Some(SubmitStatus::Accepted(receipt))) = (note, &done.acted) {
             // If this fails, a retry with the same idempotency key finds the event and stores the note.

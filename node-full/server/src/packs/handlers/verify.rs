@@ -4,24 +4,38 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext, member_request},
+        query::Query,
+        request::{self, MemberContext, member_request},
         response,
     },
     packs::{service::verdicts::verdicts, types::ScannedItemInput},
 };
 use axum::{body::Bytes, extract::State, response::Response};
 use medproof_basics::code::Code;
+use schemars::JsonSchema;
+use serde::Deserialize;
 
-/// Returns a verdict for each scan in the body. The `purpose` parameter defaults to `dispenser`.
+/// The purpose of a verification.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct VerifyParams {
+    /// `holder`, `buyer`, `dispenser` (the default) or `receiver`.
+    purpose: Option<String>,
+    /// `true` raises no alert for a suspect pack.
+    #[serde(default)]
+    lookup: bool,
+}
+
+/// Returns a verdict for each scan in the body.
 pub(crate) async fn verify(
     State(app): State<SharedState>,
-    context: RequestContext,
+    query: Query<VerifyParams>,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let items: Vec<ScannedItemInput> = request::json(&context, &bytes)?;
     let scans: Vec<String> = items.into_iter().map(ScannedItemInput::into_code).collect();
     let work = tokio::task::spawn_blocking(move || {
-        let purpose = (context.text("purpose").unwrap_or("dispenser"), context.optional("lookup")?.unwrap_or(false));
+        let purpose = (query.purpose.as_deref().unwrap_or("dispenser"), query.lookup);
         Ok(response::json(&verdicts(&app, &member_request(&context)?, &scans, purpose, app.auth().clock.now())?))
     });
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))

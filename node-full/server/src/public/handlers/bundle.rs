@@ -6,19 +6,37 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        params::HaveParams,
+        query::Query,
         request::{RequestContext, parameter},
         response::{self, BUNDLE, JSON, ResponseFormat, negotiate},
     },
     public::service::bundles,
 };
 use axum::{extract::State, response::Response};
-use medproof_core::{header::Height, info::is_domain};
+use medproof_core::info::is_domain;
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+/// The subject of a bundle.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct BundleParams {
+    /// The scanned text; give this or `seller`.
+    code: Option<String>,
+    /// A seller's domain in lower case; give this or `code`.
+    seller: Option<String>,
+}
 
 /// Returns a bundle. The query gives either a scan (`code`) or a member's web domain (`seller`).
-pub(crate) async fn bundle(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn bundle(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<BundleParams>,
+    have: Query<HaveParams>,
+) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, BUNDLE), (ResponseFormat::Json, JSON)])?;
-    let client_height = context.optional("have")?.map(Height);
-    let bundle = match (context.text("code"), context.text("seller")) {
+    let client_height = have.height();
+    let bundle = match (query.code.as_deref(), query.seller.as_deref()) {
         (Some(code), None) => bundles::of_scan(&app.node, code, client_height, guess_quota(&app, &context))?,
         (None, Some(domain)) if is_domain(domain) => bundles::of_seller(&app.node, domain, client_height)?,
         (None, None) => return Err(parameter("code")),

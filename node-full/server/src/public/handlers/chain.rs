@@ -4,6 +4,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        query::Query,
         request::{RequestContext, parameter},
         response::{self, ANCHOR, JSON, ResponseFormat, UPDATE, negotiate},
     },
@@ -17,10 +18,24 @@ use axum::{
     response::Response,
 };
 use medproof_core::{header::Height, log::TreeSize};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+/// The choice of a trust anchor.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct AnchorParams {
+    /// `true` returns the anchor to ship instead of the one the node's pages use.
+    #[serde(default)]
+    newest: bool,
+}
 
 /// Returns the trust anchor that this node's pages use, or the newest anchor if the query has `newest=true`.
-pub(crate) async fn anchor(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let anchor = chain::anchor(&app.node, context.optional("newest")?.unwrap_or(false));
+pub(crate) async fn anchor(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<AnchorParams>,
+) -> Result<Response, Problem> {
+    let anchor = chain::anchor(&app.node, query.newest);
     if negotiate(&context.headers, &[(ResponseFormat::Bytes, ANCHOR), (ResponseFormat::Json, JSON)])?
         == ResponseFormat::Bytes
     {
@@ -29,12 +44,25 @@ pub(crate) async fn anchor(State(app): State<SharedState>, context: RequestConte
     Ok(response::json(&chain::anchor_view(&app.node, &anchor, app.auth().clock.now())?))
 }
 
-/// Returns the update that takes a light client from height `from` to the newest header. The optional `size` parameter
-/// is the client's log size; it defaults to the log size in the header at height `from`.
-pub(crate) async fn update(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+/// The state of a light client.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct UpdateParams {
+    /// The client's newest height.
+    #[serde(default)]
+    from: u64,
+    /// The client's log size, if it differs from that of its header.
+    size: Option<u64>,
+}
+
+/// Returns the update that takes a light client to the newest header.
+pub(crate) async fn update(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<UpdateParams>,
+) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, UPDATE), (ResponseFormat::Json, JSON)])?;
-    let from = Height(context.optional("from")?.unwrap_or(0));
-    let size = context.optional("size")?.map(TreeSize);
+    let from = Height(query.from);
+    let size = query.size.map(TreeSize);
     let update = chain::update(&app.node, from, size)?;
     if form == ResponseFormat::Bytes {
         return Ok(response::message(&update, UPDATE));

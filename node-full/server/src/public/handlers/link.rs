@@ -5,6 +5,8 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        params::HaveParams,
+        query::Query,
         request::RequestContext,
         response::{self, PROOF, ResponseFormat, negotiate},
     },
@@ -15,16 +17,27 @@ use axum::{
     http::{HeaderValue, header},
     response::Response,
 };
-use medproof_core::header::Height;
+use schemars::JsonSchema;
+use serde::Deserialize;
 use serde_json::json;
+
+/// The resolver's parameter. The rest of the query belongs to the link.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct LinkParams {
+    /// `linkset` or `all` returns the link set, whatever `Accept` says.
+    #[serde(rename = "linkType")]
+    link_type: Option<String>,
+}
 
 /// Resolves a link according to `Accept`: the page with the code filled in, a link set (RFC 9264) or the proof.
 pub(crate) async fn link(
     State(app): State<SharedState>,
     context: RequestContext,
+    query: Query<LinkParams>,
+    have: Query<HaveParams>,
     request: Request,
 ) -> Result<Response, Problem> {
-    let wanted = context.text("linkType");
+    let wanted = query.link_type.as_deref();
     let form = match wanted {
         Some("linkset" | "all") => ResponseFormat::Links,
         _ => negotiate(&context.headers, FORMATS)?,
@@ -37,7 +50,7 @@ pub(crate) async fn link(
         ResponseFormat::Html => return Ok(page::patient(&app, &context.headers)),
         ResponseFormat::Links => link_set(&context.path),
         _ => {
-            let client_height = context.optional("have")?.map(Height);
+            let client_height = have.height();
             let proof = proofs::prove(&app.node, &[&uri], client_height, guess_quota(&app, &context))?;
             response::message(&proof, PROOF)
         }

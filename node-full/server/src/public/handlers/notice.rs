@@ -4,18 +4,21 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext, parameter},
+        params::{HaveParams, TargetParams},
+        query::Query,
         response::{self, NOTICE},
     },
     public::service::proofs,
 };
 use axum::{extract::State, response::Response};
-use medproof_core::header::Height;
 
 /// Returns who recalled a lot or product, when and why. The request does not identify a pack.
-pub(crate) async fn notice(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
-    let lot = context.text("lot").map(request::lot).transpose()?;
-    let client_height = context.optional("have")?.map(Height);
+pub(crate) async fn notice(
+    State(app): State<SharedState>,
+    target: Query<TargetParams>,
+    have: Query<HaveParams>,
+) -> Result<Response, Problem> {
+    let (product, lot) = target.parse()?;
+    let client_height = have.height();
     Ok(response::message(&proofs::notice(&app.node, product, lot, client_height)?, NOTICE))
 }

@@ -4,6 +4,8 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        params::HaveParams,
+        query::Query,
         request::{self, RequestContext, parameter},
         response::{self, JSON, PROOF, ResponseFormat, negotiate},
     },
@@ -13,28 +15,38 @@ use axum::{
     extract::{Path, State},
     response::Response,
 };
-use medproof_core::header::Height;
+use schemars::JsonSchema;
+use serde::Deserialize;
 
 /// Returns a product's details, or the proof of its leaf.
 pub(crate) async fn product(
     State(app): State<SharedState>,
     Path((scheme, code)): Path<(String, String)>,
     context: RequestContext,
+    have: Query<HaveParams>,
 ) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, &[(ResponseFormat::Json, JSON), (ResponseFormat::Bytes, PROOF)])?;
     let code = request::product(&format!("{scheme}:{code}"))?;
     if form == ResponseFormat::Bytes {
-        let proof = products::prove(&app.node, code, context.optional("have")?.map(Height))?;
+        let proof = products::prove(&app.node, code, have.height())?;
         return Ok(response::message(&proof, PROOF));
     }
     Ok(response::json(&products::find(&app.node, &code)?))
 }
 
+/// The product whose lots to list.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct RecalledLotParams {
+    /// GTIN-14, or scheme:code.
+    #[schemars(required)]
+    product: Option<String>,
+}
+
 /// Lists a product's recalled or withdrawn lots.
 pub(crate) async fn recalled_lots(
     State(app): State<SharedState>,
-    context: RequestContext,
+    query: Query<RecalledLotParams>,
 ) -> Result<Response, Problem> {
-    let code = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
+    let code = request::product(query.product.as_deref().ok_or_else(|| parameter("product"))?)?;
     Ok(response::json(&products::recalled_lots(&app.node, &code)?))
 }

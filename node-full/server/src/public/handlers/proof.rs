@@ -5,6 +5,8 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::{AppState, SharedState},
+        params::HaveParams,
+        query::Query,
         request::{self, RequestContext, parameter},
         response::{self, BUCKET, JSON, PROOF, REFUSAL, ResponseFormat, negotiate},
     },
@@ -29,17 +31,32 @@ use medproof_core::{
     state::{self, Prefix},
     text,
 };
+use schemars::JsonSchema;
+use serde::Deserialize;
 
-/// Returns the proof for a scan (query parameter `code`) or for a patient record's commitment (query parameter
-/// `record`).
-pub(crate) async fn prove_one(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+/// The subject of a proof.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ProofParams {
+    /// The scanned text; give this or `record`.
+    code: Option<String>,
+    /// A record's ledger name, from a disclosure; give this or `code`.
+    record: Option<String>,
+}
+
+/// Returns the proof for a scan or for a patient record's commitment.
+pub(crate) async fn prove_one(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<ProofParams>,
+    have: Query<HaveParams>,
+) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, FORMATS)?;
-    let client_height = context.optional("have")?.map(Height);
-    if let Some(record) = context.text("record") {
+    let client_height = have.height();
+    if let Some(record) = query.record.as_deref() {
         let record = medproof_basics::keyring::from_hex(record).ok_or_else(|| parameter("record"))?;
         return serve(&proofs::prove_record(&app.node, record, client_height)?, form);
     }
-    let code = context.text("code").ok_or_else(|| parameter("code"))?;
+    let code = query.code.as_deref().ok_or_else(|| parameter("code"))?;
     serve(&proofs::prove(&app.node, &[code], client_height, guess_quota(&app, &context))?, form)
 }
 
@@ -60,16 +77,33 @@ pub(crate) async fn prove_many(
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
 }
 
+/// A contract's public value.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ValueParams {
+    /// The value's key, 1 to 128 bytes.
+    key: String,
+}
+
 /// Returns the proof of a ledger contract's public value. An unknown contract or key gets a proof of absence.
 pub(crate) async fn prove_contract_value(
     State(app): State<SharedState>,
     Path(contract): Path<String>,
     context: RequestContext,
+    query: Query<ValueParams>,
+    have: Query<HaveParams>,
 ) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, FORMATS)?;
     let contract = contract.parse().map(ContractId).map_err(|_| parameter("contract"))?;
-    let key = ContractValueKey::new(contract, &context.required::<String>("key")?).ok_or_else(|| parameter("key"))?;
-    serve(&proofs::prove_contract_value(&app.node, key, context.optional("have")?.map(Height))?, form)
+    let key = ContractValueKey::new(contract, &query.key).ok_or_else(|| parameter("key"))?;
+    serve(&proofs::prove_contract_value(&app.node, key, have.height())?, form)
+}
+
+/// The product of a bucket.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct BucketParams {
+    /// GTIN-14, or scheme:code.
+    #[schemars(required)]
+    product: Option<String>,
 }
 
 /// Returns all packs of `product` whose Merkle paths start with a given prefix, so that the node does not learn which
@@ -78,13 +112,15 @@ pub(crate) async fn bucket(
     State(app): State<SharedState>,
     Path((bits, hex)): Path<(String, String)>,
     context: RequestContext,
+    query: Query<BucketParams>,
+    have: Query<HaveParams>,
 ) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, BUCKET), (ResponseFormat::Json, JSON)])?;
-    let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
+    let product = request::product(query.product.as_deref().ok_or_else(|| parameter("product"))?)?;
     let bits =
         bits.parse().ok().filter(|bits| (MIN_BITS..=MAX_BITS).contains(bits)).ok_or_else(|| parameter("bits"))?;
     let prefix = prefix(bits, &hex).ok_or_else(|| parameter("prefix"))?;
-    let client_height = context.optional("have")?.map(Height);
+    let client_height = have.height();
     let bucket = BucketProofContext::find(&app.node, &product).and_then(|source| source.bucket(prefix, client_height));
     let bucket = match bucket {
         Ok(bucket) => bucket,

@@ -5,16 +5,31 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        query::Query,
         request::{RequestContext, parameter},
         response,
     },
     public::service::timeline,
 };
 use axum::{extract::State, response::Response};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+/// A scanned pack or unit.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct TimelineParams {
+    /// The scanned text.
+    #[schemars(required)]
+    code: Option<String>,
+}
 
 /// Returns the custody chain of a pack or unit, oldest first, with the data a client needs to recompute the leaf's
 /// running hash.
-pub(crate) async fn timeline(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let code = context.text("code").ok_or_else(|| parameter("code"))?;
+pub(crate) async fn timeline(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<TimelineParams>,
+) -> Result<Response, Problem> {
+    let code = query.code.as_deref().ok_or_else(|| parameter("code"))?;
     Ok(response::json(&timeline::of_scan(&app.node, code, guess_quota(&app, &context))?))
 }

@@ -6,7 +6,7 @@
 use super::proof::guess_quota;
 use crate::{
     api::{names::parameter, problem::Problem},
-    http::{app_state::SharedState, request::RequestContext, response},
+    http::{app_state::SharedState, query::Query, request::RequestContext, response},
     public::{
         service::verification::{self, VerificationRequest, own_gln},
         types::verification::ConnectivityResponse,
@@ -18,12 +18,45 @@ use axum::{
     response::Response,
 };
 use medproof_core::identity::{Lot, Serial};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+/// A connectivity check.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ConnectivityParams {
+    /// The product to verify.
+    #[schemars(required)]
+    gtin: Option<String>,
+    /// The requester's GLN.
+    #[serde(rename = "reqGLN")]
+    #[schemars(required)]
+    requester_gln: Option<String>,
+}
 
 /// Responds to a connectivity check.
-pub(crate) async fn connectivity(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    check_gln(context.text("reqGLN"))?;
-    gtin(context.text("gtin").unwrap_or_default())?;
+pub(crate) async fn connectivity(
+    State(app): State<SharedState>,
+    query: Query<ConnectivityParams>,
+) -> Result<Response, Problem> {
+    check_gln(query.requester_gln.as_deref())?;
+    gtin(query.gtin.as_deref().unwrap_or_default())?;
     Ok(private_json(&ConnectivityResponse { responder_gln: own_gln(&app.node)? }))
+}
+
+/// The parts of a verification request that are not in its path.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct VerifyParams {
+    /// The expiry date, YYMMDD.
+    #[schemars(required)]
+    exp: Option<String>,
+    /// The requester's GLN.
+    #[serde(rename = "reqGLN")]
+    #[schemars(required)]
+    requester_gln: Option<String>,
+    /// A random UUID, repeated in the response.
+    #[serde(rename = "corrUUID")]
+    #[schemars(required)]
+    corr_uuid: Option<String>,
 }
 
 /// Checks whether a pack is registered with the given lot number and expiry date.
@@ -31,11 +64,12 @@ pub(crate) async fn verify(
     State(app): State<SharedState>,
     Path((code, lot, serial)): Path<(String, String, String)>,
     context: RequestContext,
+    query: Query<VerifyParams>,
 ) -> Result<Response, Problem> {
-    check_gln(context.text("reqGLN"))?;
-    let corr_uuid = context.text("corrUUID").filter(|text| is_uuid(text)).ok_or_else(|| parameter("corrUUID"))?;
+    check_gln(query.requester_gln.as_deref())?;
+    let corr_uuid = query.corr_uuid.as_deref().filter(|text| is_uuid(text)).ok_or_else(|| parameter("corrUUID"))?;
     let expiry =
-        context.text("exp").filter(|text| text.len() == 6 && is_digits(text)).ok_or_else(|| parameter("exp"))?;
+        query.exp.as_deref().filter(|text| text.len() == 6 && is_digits(text)).ok_or_else(|| parameter("exp"))?;
     let (code, responder_gln) = (gtin(&code)?, own_gln(&app.node)?);
     let lot = Lot::new(&lot).map_err(|_| parameter("lot"))?;
     let serial = Serial::new(&serial).map_err(|_| parameter("ser"))?;

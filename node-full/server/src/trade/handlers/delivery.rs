@@ -4,6 +4,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
+        query::Query,
         request::{self, RequestContext},
         response,
     },
@@ -11,17 +12,28 @@ use crate::{
     trade::service::delivery,
 };
 use axum::{body::Bytes, extract::State, response::Response};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
+
+/// The despatch advice of a delivery.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct CheckParams {
+    /// The trade id of the despatch advice.
+    #[schemars(required)]
+    advice: Option<String>,
+}
 
 /// Compares the scans in the body with what was shipped under the despatch advice (shipping notice) named in the query,
 /// and with the order that it follows.
 pub(crate) async fn check(
     State(app): State<SharedState>,
     context: RequestContext,
+    query: Query<CheckParams>,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let items: Vec<ScannedItemInput> = request::json(&context, &bytes)?;
     let scans: Vec<String> = items.into_iter().map(ScannedItemInput::into_code).collect();
-    let (member, advice) = (context.caller()?.member, context.text("advice"));
+    let (member, advice) = (context.caller()?.member, query.advice.as_deref());
     Ok(response::json(&block_in_place(|| delivery::report(&app, member, advice, &scans, context.language))?))
 }

@@ -10,18 +10,22 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        params::CursorParams,
+        query::Query,
+        request::{self, MemberContext, RequestContext},
         response,
     },
     trade::service::{self, parties::TradeStepFilter},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_core::log::LeafIndex;
+use schemars::JsonSchema;
+use serde::Deserialize;
 
 /// Records a trade step: stores its document and puts a commitment to it on the ledger.
 pub(crate) async fn step(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json_with_names(&context, &bytes)?;
@@ -31,16 +35,28 @@ pub(crate) async fn step(
     ))
 }
 
+/// The filters for trade steps.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct StepParams {
+    /// `true` returns only incoming despatches that have not been received.
+    #[serde(default)]
+    awaited: bool,
+    /// `true` returns only incoming orders with no despatch yet.
+    #[serde(default)]
+    unsent: bool,
+}
+
 /// Lists the trade steps that involve the caller's member, newest first, with the documents that this node has.
-///
-/// The query parameter `most` sets the page size, and `before` selects the page. `awaited=true` returns only despatches
-/// with no reported delivery, and `unsent=true` returns only orders with no shipment.
-pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn list(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<StepParams>,
+    cursor: Query<CursorParams>,
+) -> Result<Response, Problem> {
     let member = context.caller()?.member;
-    let before = context.optional("before")?.map_or(LeafIndex(u64::MAX), LeafIndex);
-    let limit = context.optional("most")?;
-    let is = |name| Ok::<bool, Problem>(context.optional(name)?.unwrap_or_default());
-    let filter = match (is("awaited")?, is("unsent")?) {
+    let before = cursor.before.map_or(LeafIndex(u64::MAX), LeafIndex);
+    let limit = cursor.most;
+    let filter = match (query.awaited, query.unsent) {
         (true, _) => TradeStepFilter::Awaited,
         (_, true) => TradeStepFilter::Unsent,
         _ => TradeStepFilter::All,

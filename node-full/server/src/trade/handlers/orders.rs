@@ -4,7 +4,8 @@ use crate::{
     api::{invalid, problem::Problem},
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        query::Query,
+        request::{self, MemberContext, RequestContext},
         response,
     },
     trade::{
@@ -20,12 +21,14 @@ use axum::{
 };
 use clap::ValueEnum;
 use medproof_core::identity::MemberId;
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tokio::task::block_in_place;
 
 /// Places an order with a member or an outside supplier.
 pub(crate) async fn create(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let new = request::json_with_names(&context, &bytes)?;
@@ -33,16 +36,37 @@ pub(crate) async fn create(
     Ok(response::with_status(StatusCode::CREATED, &order))
 }
 
+/// The filters for orders.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct OrderParams {
+    /// One or more of open, partly-delivered, delivered and cancelled, separated by commas.
+    status: Option<String>,
+    /// The buyer's member ID.
+    buyer: Option<u32>,
+    /// A member ID, or a part of an outside supplier's name.
+    supplier: Option<String>,
+    /// The code of an ordered product.
+    product: Option<String>,
+    /// The `next` value of the previous page.
+    before: Option<String>,
+    /// The maximum number of results.
+    most: Option<usize>,
+}
+
 /// Lists the purchases and sales of the caller's member.
-pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let statuses = context.text("status").into_iter().flat_map(|text| text.split(','));
+pub(crate) async fn list(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<OrderParams>,
+) -> Result<Response, Problem> {
+    let statuses = query.status.as_deref().into_iter().flat_map(|text| text.split(','));
     let query = OrderQuery {
         statuses: statuses.map(status).collect::<Result<_, _>>()?,
-        buyer: context.optional("buyer")?.map(MemberId),
-        supplier: context.text("supplier"),
-        product: context.text("product").map(request::product).transpose()?,
-        before: context.text("before"),
-        limit: context.optional("most")?,
+        buyer: query.buyer.map(MemberId),
+        supplier: query.supplier.as_deref(),
+        product: query.product.as_deref().map(request::product).transpose()?,
+        before: query.before.as_deref(),
+        limit: query.most,
     };
     let member = context.caller()?.member;
     Ok(response::json(&block_in_place(|| orders::view::list(&app, member, &query))?))
@@ -61,7 +85,7 @@ pub(crate) async fn show(
 /// Cancels the outstanding part of an order.
 pub(crate) async fn cancel(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     Path(name): Path<String>,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
@@ -72,7 +96,7 @@ pub(crate) async fn cancel(
 /// Issues an invoice for an order.
 pub(crate) async fn create_invoice(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     Path(name): Path<String>,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
