@@ -127,7 +127,7 @@ fn list(output: &Printer, found: Value) -> Result<CommandOutput> {
 fn show(context: &CommandContext, found: Value) -> Result<CommandOutput> {
     let (AlertDetails { alert, packs, waiting_reports, .. }, output) = (typed(&found)?, &context.output);
     let mut lines = table(output, "columns.alerts", [cells(output, &alert)]);
-    if let Some(reporter) = alert.details.get("reporter").and_then(Value::as_u64).and_then(|id| id.try_into().ok()) {
+    if let Ok(ForwardedAlert { reporter }) = typed(&alert.details) {
         let member = DisplayNameResolver::new(context).member(reporter);
         lines.push(output.phrase("note.alert-reporter", &[("member", &member), ("count", &waiting_reports)]));
     }
@@ -162,15 +162,34 @@ fn cells(output: &Printer, alert: &Alert) -> [String; 5] {
     [alert.id.clone(), local_time_ms(alert.time_ms), output.phrase(state, &[]), problem, first_item(alert)]
 }
 
+/// The details of an alert that another member has reported.
+#[derive(Deserialize)]
+struct ForwardedAlert {
+    reporter: u32,
+}
+
+/// The details of an alert about one or several packs or units.
+#[derive(Deserialize)]
+struct ItemAlert {
+    item: Option<ItemIdentifier>,
+    #[serde(default)]
+    items: Vec<ItemIdentifier>,
+}
+
+/// The details of an alert about a scan.
+#[derive(Deserialize)]
+struct ScanAlert {
+    code: String,
+}
+
 /// Returns the code of the first pack or unit that an alert names.
 fn first_item(alert: &Alert) -> String {
-    let item = ["/item", "/items/0"].into_iter().find_map(|pointer| alert.details.pointer(pointer));
-    match item.and_then(|item| typed::<ItemIdentifier>(item).ok()) {
-        Some(ItemIdentifier { product, serial, sscc }) => {
-            [product, serial, sscc].into_iter().flatten().collect::<Vec<_>>().join(" ")
-        }
-        None => alert.details.get("code").and_then(Value::as_str).unwrap_or_default().replace('\u{1d}', " "),
+    if let Ok(ItemAlert { item, items }) = typed(&alert.details)
+        && let Some(ItemIdentifier { product, serial, sscc }) = item.or_else(|| items.into_iter().next())
+    {
+        return [product, serial, sscc].into_iter().flatten().collect::<Vec<_>>().join(" ");
     }
+    typed(&alert.details).map(|ScanAlert { code }| code.replace('\u{1d}', " ")).unwrap_or_default()
 }
 
 fn pack_cells(output: &Printer, status: &SuspectStatus) -> [String; 5] {

@@ -111,10 +111,10 @@ impl ApprovalArgs {
         node: &NodeClient,
         path: &str,
         body: &impl Serialize,
-        report: impl FnOnce(Value) -> CommandOutput,
+        report: impl FnOnce(Value) -> Result<CommandOutput>,
     ) -> Result<CommandOutput> {
         match &self.file {
-            None => node.post(path, &[], body).map(report),
+            None => node.post(path, &[], body).and_then(report),
             Some(file) => save_request(file, node.post(path, &[("approval", "request")], body)?),
         }
     }
@@ -162,7 +162,7 @@ fn send(
     // A regulator's action must be sent by the regulator's staff.
     let is_regulator = request.role() == Role::Regulator;
     let node = if is_regulator { NodeClient::as_regulator(context) } else { NodeClient::new(context) };
-    Ok(output.recorded("done.approval-send", &[("change", &change)], node?.post("/v1/approvals", &[], request)?))
+    output.recorded("done.approval-send", &[("change", &change)], node?.post("/v1/approvals", &[], request)?)
 }
 
 /// Returns `STEM.json`, or `STEM-2.json` and so on if that file exists.

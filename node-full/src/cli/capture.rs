@@ -2,16 +2,19 @@
 
 use super::{
     CommandContext,
-    node_client::NodeClient,
+    node_client::{NodeClient, typed},
     output::{CommandError, CommandOutput, OutputMessage, Printer, Result},
+    problem::ProblemDetails,
     progress,
 };
 use clap::Args;
 use medproof_basics::{code::Code, folder};
 use medproof_core::event::EventKind;
 use medproof_rules::{Rule, kind};
+use serde::Deserialize;
 use serde_json::{Value, json};
 use std::{
+    collections::BTreeSet,
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -47,6 +50,57 @@ struct DocumentOutcome {
     has_unapplied: bool,
 }
 
+/// A capture job, as `GET /epcis/capture/{id}` returns it.
+#[derive(Deserialize)]
+struct Job {
+    running: bool,
+    success: bool,
+    events: Vec<StoredEvent>,
+    errors: Vec<EventError>,
+}
+
+/// The outcome of an event that the node has stored.
+#[derive(Deserialize)]
+struct StoredEvent {
+    pointer: String,
+    /// The ledger events that it produced.
+    accepted: Vec<AcceptedEvent>,
+    #[serde(flatten)]
+    cause: Cause,
+}
+
+#[derive(Deserialize)]
+struct AcceptedEvent {
+    kind: u16,
+}
+
+/// An error at one place in a document.
+#[derive(Deserialize)]
+struct EventError {
+    pointer: String,
+    code: String,
+    #[serde(default)]
+    expected: String,
+    #[serde(default)]
+    found: String,
+    #[serde(flatten)]
+    cause: Cause,
+}
+
+/// The reason why an event was not applied, and the identifier that it refers to.
+#[derive(Deserialize)]
+struct Cause {
+    reason: Option<String>,
+    identifier: Option<String>,
+}
+
+/// The errors in the node's refusal of a whole document.
+#[derive(Deserialize)]
+struct Refusal {
+    #[serde(default)]
+    errors: Vec<EventError>,
+}
+
 impl CaptureCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::for_member(context, self.member)?;
@@ -65,8 +119,8 @@ impl CaptureCommand {
         let bytes = folder::read(file)?;
         let behaviour = if self.proceed { "proceed" } else { "rollback" };
         match node.post_document("/epcis/capture", &[("gs1-capture-error-behaviour", behaviour)], &bytes) {
-            Ok(location) => Ok(job_outcome(file, wait(node, &location)?, output)),
-            Err(CommandError::Refused(problem)) => Ok(refused(file, problem, output)),
+            Ok(location) => job_outcome(file, wait(node, &location)?, output),
+            Err(CommandError::Refused(problem)) => refused(file, problem, output),
             Err(failure) => Err(failure),
         }
     }
@@ -77,7 +131,7 @@ fn wait(node: &NodeClient, location: &str) -> Result<Value> {
     let mut pause = INITIAL_POLL_INTERVAL;
     loop {
         let job = node.get(location, &[])?;
-        if job.get("running") != Some(&Value::Bool(true)) {
+        if !typed::<Job>(&job)?.running {
             return Ok(job);
         }
         std::thread::sleep(pause);
@@ -85,88 +139,71 @@ fn wait(node: &NodeClient, location: &str) -> Result<Value> {
     }
 }
 
-fn job_outcome(file: &Path, job: Value, output: &Printer) -> DocumentOutcome {
-    let list = |name| job.get(name).and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-    let (events, errors) = (list("events"), list("errors"));
-    let is_success = job.get("success") == Some(&Value::Bool(true));
+fn job_outcome(file: &Path, job: Value, output: &Printer) -> Result<DocumentOutcome> {
+    let Job { success, events, errors, .. } = typed(&job)?;
     let mut lines: Vec<String> = errors.iter().map(|error| error_line(file, error, output)).collect();
     lines.extend(events.iter().map(|event| event_line(file, event, output)));
-    let (stored, wrong) = (events.len(), errors.iter().filter_map(|error| pointer_of_event(error)).collect::<Vec<_>>());
-    let not_stored = wrong.iter().filter(|wrong| !events.iter().any(|event| pointer(event) == **wrong));
-    let count = stored + not_stored.collect::<std::collections::BTreeSet<_>>().len();
-    DocumentOutcome {
+    let failed = errors.iter().filter_map(|error| pointer_of_event(&error.pointer));
+    let not_stored: BTreeSet<_> = failed.filter(|failed| events.iter().all(|event| event.pointer != *failed)).collect();
+    Ok(DocumentOutcome {
         lines,
-        stored,
-        count,
-        is_success,
-        has_unapplied: errors
-            .iter()
-            .any(|error| error.get("code") == Some(&json!(Code::NodeCaptureUnapplied.as_str()))),
+        stored: events.len(),
+        count: events.len() + not_stored.len(),
+        is_success: success,
+        has_unapplied: errors.iter().any(|error| error.code == Code::NodeCaptureUnapplied.as_str()),
         view: json!({ "file": file.display().to_string(), "job": job }),
-    }
+    })
 }
 
-fn refused(file: &Path, problem: Value, output: &Printer) -> DocumentOutcome {
-    let title = problem.get("title").and_then(Value::as_str).unwrap_or_default();
-    let mut lines = vec![format!("{}: {title}", file.display())];
-    let errors = problem.get("errors").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-    lines.extend(errors.iter().map(|error| error_line(file, error, output)));
+fn refused(file: &Path, problem: Value, output: &Printer) -> Result<DocumentOutcome> {
+    let mut lines = vec![format!("{}: {}", file.display(), ProblemDetails::read(&problem).title)];
+    lines.extend(typed::<Refusal>(&problem)?.errors.iter().map(|error| error_line(file, error, output)));
     let view = json!({ "file": file.display().to_string(), "problem": problem });
-    DocumentOutcome { lines, stored: 0, count: 0, is_success: false, has_unapplied: false, view }
+    Ok(DocumentOutcome { lines, stored: 0, count: 0, is_success: false, has_unapplied: false, view })
 }
 
 /// Formats one error with its location, description and expected value.
-fn error_line(file: &Path, error: &Value, output: &Printer) -> String {
-    let text = |name: &str| error.get(name).and_then(Value::as_str).unwrap_or_default();
-    let subject = output.title(&OutputMessage::new(text("code")));
-    let line = format!("{} {}: {subject}{}", file.display(), text("pointer"), reason_text(error, output));
-    if text("expected").is_empty() {
+fn error_line(file: &Path, error: &EventError, output: &Printer) -> String {
+    let subject = output.title(&OutputMessage::new(&error.code));
+    let line = format!("{} {}: {subject}{}", file.display(), error.pointer, reason_text(&error.cause, output));
+    if error.expected.is_empty() {
         return line;
     }
-    let detail =
-        OutputMessage::new("cli.capture.fault").with("expected", text("expected")).with("found", text("found"));
+    let detail = OutputMessage::new("cli.capture.fault").with("expected", &error.expected).with("found", &error.found);
     format!("{line}. {}", output.detail(&detail))
 }
 
 /// Formats one stored EPCIS event with the kinds of ledger events it produced, or the reason why it produced none.
-fn event_line(file: &Path, event: &Value, output: &Printer) -> String {
-    let accepted = event.get("accepted").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-    let kinds: Vec<String> = accepted.iter().filter_map(|action| action.get("kind")?.as_u64()).map(kind_text).collect();
+fn event_line(file: &Path, event: &StoredEvent, output: &Printer) -> String {
+    let kinds: Vec<String> = event.accepted.iter().map(|accepted| kind_text(accepted.kind)).collect();
     let subject =
         if kinds.is_empty() { output.title(&OutputMessage::new("cli.capture.stored-only")) } else { kinds.join(", ") };
-    format!("{} {}: {subject}{}", file.display(), pointer(event), reason_text(event, output))
+    format!("{} {}: {subject}{}", file.display(), event.pointer, reason_text(&event.cause, output))
 }
 
 /// Formats the reason in an event's outcome or error, with the identifier that it refers to.
-fn reason_text(entry: &Value, output: &Printer) -> String {
-    let text = |name: &str| entry.get(name).and_then(Value::as_str);
+fn reason_text(cause: &Cause, output: &Printer) -> String {
     let title = |code: &str| match Code::find(code) {
         // This title is the contract's sentence, which the job does not keep.
         Some(Code::Rule(Rule::ContractRefused)) => output.phrase("contract.refused", &[]),
         _ => output.title(&OutputMessage::new(code)),
     };
-    let why = text("reason").map(|code| format!(": {}", title(code))).unwrap_or_default();
-    let about = text("identifier").map(|identifier| format!(" ({identifier})")).unwrap_or_default();
+    let why = cause.reason.as_deref().map(|code| format!(": {}", title(code))).unwrap_or_default();
+    let about = cause.identifier.as_deref().map(|identifier| format!(" ({identifier})")).unwrap_or_default();
     why + &about
-}
-
-fn pointer(value: &Value) -> &str {
-    value.get("pointer").and_then(Value::as_str).unwrap_or_default()
 }
 
 /// Returns the JSON pointer to the event that contains an error: `/epcisBody/eventList/3` for
 /// `/epcisBody/eventList/3/action`.
-fn pointer_of_event(error: &Value) -> Option<&str> {
-    let pointer = pointer(error);
+fn pointer_of_event(pointer: &str) -> Option<&str> {
     let start = pointer.find("/eventList/").map_or(0, |at| at + "/eventList".len());
     let rest = pointer.get(start + 1..)?;
     let end = rest.find('/').map_or(pointer.len(), |at| start + 1 + at);
     pointer.get(..end)
 }
 
-fn kind_text(number: u64) -> String {
-    let known = u16::try_from(number).ok().and_then(|number| kind::find(EventKind(number)));
-    known.map_or_else(|| number.to_string(), |kind| format!("{number} {}", kind.name))
+fn kind_text(number: u16) -> String {
+    kind::find(EventKind(number)).map_or_else(|| number.to_string(), |kind| format!("{number} {}", kind.name))
 }
 
 fn summary(outcomes: Vec<DocumentOutcome>) -> CommandOutput {
@@ -209,8 +246,8 @@ mod tests {
             ("/epcisBody/eventList/12", "/epcisBody/eventList/12"),
             ("/0/epcList/1", "/0"),
         ] {
-            assert_eq!(pointer_of_event(&json!({ "pointer": pointer })), Some(event));
+            assert_eq!(pointer_of_event(pointer), Some(event));
         }
-        assert_eq!(pointer_of_event(&json!({ "pointer": "" })), None);
+        assert_eq!(pointer_of_event(""), None);
     }
 }

@@ -5,6 +5,7 @@ use super::{
     node_client::{NodeClient, typed},
     output::{CommandError, CommandOutput, INPUT_FILE, OutputMessage, Printer, Result},
     patient,
+    problem::ProblemDetails,
     serials::{prefix_ssccs, read_json},
     table::table,
 };
@@ -27,8 +28,11 @@ use medproof_core::{
 use medproof_epcis::case_number;
 use medproof_ledger::anchors;
 use medproof_server::{
-    epcis::service::capture::EventCommitmentProof, events::service::outbox, http::path_segment,
+    epcis::service::capture::EventCommitmentProof,
+    events::service::outbox,
+    http::path_segment,
     packs::types::VerdictList,
+    public::types::proof::{PublicLogEntry, Timeline},
 };
 use serde_json::{Value, json};
 use std::{
@@ -145,19 +149,15 @@ impl QueryCommand {
             let cause = context.output.title(&OutputMessage::new(format!("recall.reason.{}", recall.reason)));
             context.output.phrase("label.recall-cause", &[("cause", &cause)])
         }));
-        let timeline = node.get("/v1/timeline", &[("code", code)]).unwrap_or(Value::Null);
-        let mut rows = Vec::new();
-        for step in timeline.get("steps").and_then(Value::as_array).into_iter().flatten() {
-            let [day, role, kind] = ["day", "role", "kind"].map(|name| step.get(name).map(plain).unwrap_or_default());
-            let [role, kind] =
-                [format!("role.{role}"), kind_code(&kind)].map(|code| context.output.title(&OutputMessage::new(code)));
-            rows.push([day, kind, role]);
-        }
+        // An unregistered code has no timeline.
+        let timeline = node.get("/v1/timeline", &[("code", code)]).ok();
+        let steps = timeline.as_ref().map(typed::<Timeline>).transpose()?.into_iter().flat_map(|found| found.steps);
+        let rows: Vec<_> = steps.map(|step| step_cells(&context.output, step.entry_view)).collect();
         if !rows.is_empty() {
             answer.lines.extend(table(&context.output, "columns.timeline", rows));
         }
         if let Value::Object(members) = &mut answer.view {
-            members.insert("timeline".into(), timeline);
+            members.insert("timeline".into(), json!(timeline));
             members.insert("reading".into(), json!(settled.reading));
             members.extend(recall.map(|recall| ("recall".to_owned(), json!(recall))));
         }
@@ -216,7 +216,7 @@ impl VerdictAudience {
 fn local_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
     let verdicts = match node.post("/v1/packs/verify", &[("lookup", "true")], &[scan]) {
         // Status 403 means that the node belongs to no member, so it cannot have any queued events.
-        Err(CommandError::Refused(problem)) if problem.get("status") == Some(&json!(403)) => return Ok(None),
+        Err(CommandError::Refused(problem)) if ProblemDetails::read(&problem).status == Some(403) => return Ok(None),
         answer => typed::<VerdictList>(&answer?)?.verdicts,
     };
     if verdicts.iter().any(|answer| answer.verdict.contains_key("recall_notice")) {
@@ -364,8 +364,9 @@ fn exit_code(overall: &str) -> u8 {
     }
 }
 
-fn plain(value: &Value) -> String {
-    value.as_str().map_or_else(|| value.to_string(), String::from)
+fn step_cells(output: &Printer, entry: PublicLogEntry) -> [String; 3] {
+    let title = |code: String| output.title(&OutputMessage::new(code));
+    [entry.day, title(kind_code(&entry.kind.to_string())), title(format!("role.{}", entry.role))]
 }
 
 const NOTICE: &str = "application/vnd.medproof.notice";

@@ -35,6 +35,13 @@ use std::{
 };
 use tokio::{net::UnixListener, task::JoinHandle};
 
+/// The result of [`ControlRequest::Snapshot`] and [`ControlRequest::Rebuild`].
+#[derive(Deserialize, Serialize)]
+pub(crate) struct Replicated {
+    /// The height of the last block that was written.
+    pub(crate) height: u64,
+}
+
 /// A request to the running node.
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -153,8 +160,8 @@ fn on_node(
             backup()?.service.set_up(setup, &backup()?.audit, progress).map(Value::from)
         }
         ControlRequest::BackupOff { force } => backup()?.service.turn_off(*force, &backup()?.audit).map(Value::from),
-        ControlRequest::Snapshot => Ok(json!({ "height": replication::objects::snapshot(node, progress)?.0 })),
-        ControlRequest::Rebuild => Ok(json!({ "height": replication::postgres::rebuild(node)?.0 })),
+        ControlRequest::Snapshot => Ok(json!(Replicated { height: replication::objects::snapshot(node, progress)?.0 })),
+        ControlRequest::Rebuild => Ok(json!(Replicated { height: replication::postgres::rebuild(node)?.0 })),
         _ => on_store(node.folder(), node.ledger().store(), node.clock(), request, progress),
     }
 }

@@ -84,7 +84,7 @@ impl ChangeMedicineArgs {
         };
         let receipt = node.post(path, self.role.as_deref().map(|role| ("as", role)).as_slice(), &medicine)?;
         let label = DisplayNameResolver::new(context).product(&medicine.product);
-        Ok(context.output.recorded(done, &[("product", &label)], receipt))
+        context.output.recorded(done, &[("product", &label)], receipt)
     }
 }
 
@@ -96,7 +96,7 @@ impl CorrectLotArgs {
         let receipt =
             node.post("/v1/lots/correct", role.as_deref().map(|role| ("as", role)).as_slice(), &correction)?;
         let lot = DisplayNameResolver::new(context).lot(&correction.product, Some(&correction.lot));
-        Ok(context.output.recorded("done.lot-correct", &[("lot", &lot), ("expiry", &correction.expiry)], receipt))
+        context.output.recorded("done.lot-correct", &[("lot", &lot), ("expiry", &correction.expiry)], receipt)
     }
 }
 

@@ -74,7 +74,7 @@ impl LotCommand {
         };
         let receipt = NodeClient::new(context)?.post("/v1/lots", &[], &new)?;
         let lot = DisplayNameResolver::new(context).lot(&new.product, Some(&new.lot));
-        Ok(context.output.recorded("done.lot-add", &[("lot", &lot), ("expiry", &new.expiry)], receipt))
+        context.output.recorded("done.lot-add", &[("lot", &lot), ("expiry", &new.expiry)], receipt)
     }
 }
 
@@ -92,6 +92,6 @@ impl UnitCommand {
         let (done, count) = (if items.is_empty() { "done.unit-empty" } else { done }, items.len());
         let contents = UnitContents { sscc: sscc.clone(), items: prefix_ssccs(items) };
         let receipt = with_scans(NodeClient::new(context)?.post(path, &[], &contents), &contents.items)?;
-        Ok(context.output.recorded(done, &[("sscc", &sscc), ("count", &count)], receipt))
+        context.output.recorded(done, &[("sscc", &sscc), ("count", &count)], receipt)
     }
 }

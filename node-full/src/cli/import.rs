@@ -5,6 +5,7 @@ use super::{
     list_columns::{self, ColumnArgs},
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Printer, Result},
+    problem::ProblemDetails,
     progress,
     table::table,
 };
@@ -17,10 +18,11 @@ use medproof_server::{
         service::import::{self, ImportChunk, OutcomeCounts, RowOutcome, parts},
         types::{
             columns::ListLayout,
-            import::{ListedStock, ListedStockRow},
+            import::{ListImportResult, ListPreview, ListRow, ListedStock, ListedStockRow},
         },
     },
 };
+use serde::Deserialize;
 use serde_json::{Value, json};
 use std::{
     collections::HashSet,
@@ -80,13 +82,25 @@ struct ImportTotals {
     packs: OutcomeCounts,
     cases: OutcomeCounts,
     stock: ListedStock,
-    rows: Vec<Value>,
+    rows: Vec<ListRow>,
     refused: Vec<Value>,
     refused_rows: usize,
     notes: Vec<Value>,
     /// The errors and notes so far, as JSON text.
     reported: HashSet<String>,
     layout: Option<ListLayout>,
+}
+
+/// A preview or a result. Unlike the server's `WithStock`, it also reads the response of an older node, which imports
+/// neither quantities nor cases.
+#[derive(Deserialize)]
+struct ImportResponse<T> {
+    #[serde(flatten)]
+    list: T,
+    #[serde(default)]
+    stock: ListedStock,
+    #[serde(default)]
+    cases: OutcomeCounts,
 }
 
 impl ImportCommand {
@@ -97,8 +111,7 @@ impl ImportCommand {
         let mut total = ImportTotals { layout: Some(layout), ..ImportTotals::from_list(&list, &context.output) };
         for_each_part(&parts, |part| {
             let answer = node.post("/v1/import/preview", &[("most", &MAX_LINES.to_string())], part)?;
-            total.add(part, &answer);
-            total.add_stock(listed_stock(&answer)?);
+            total.add(part, typed(&answer)?);
             Ok(())
         })?;
         let has_new = total.products.new + total.lots.new + total.packs.new + total.stock.batches.new > 0;
@@ -115,9 +128,10 @@ impl ImportCommand {
         (total.stock.packs, total.cases.new) = (0, 0);
         for_each_part(&import::parts_in_tree_order(&list, &approval::chain_id(&context.folder)?), |part| {
             let answer = node.post("/v1/import", &[("proceed", "true")], part)?;
-            total.stock.packs += listed_stock(&answer)?.packs;
-            total.cases.new += case_counts(&answer).new;
-            failed.extend(answer.get("failed").and_then(Value::as_array).into_iter().flatten().cloned());
+            let answer: ImportResponse<ListImportResult> = typed(&answer)?;
+            total.stock.packs += answer.stock.packs;
+            total.cases.new += answer.cases.new;
+            failed.extend(answer.list.failed);
             Ok(())
         })?;
         total.rows.clear();
@@ -136,8 +150,8 @@ impl ImportDefaults {
             |name: &str, cause: &str| NodeError::new(Code::CliArguments).with("cause", format!("--{name}: {cause}"));
         // Use the API's parsers to get the explanation of why a value is invalid.
         let explain = |name: &str, problem: Option<Problem>| {
-            let problem = problem.map(|problem| problem.to_item(output.language())).unwrap_or_default();
-            wrong(name, problem.get("detail").and_then(Value::as_str).unwrap_or_default())
+            let problem = problem.map(|problem| ProblemDetails::read(&problem.to_item(output.language())));
+            wrong(name, &problem.unwrap_or_default().detail)
         };
         let product = self
             .product
@@ -159,16 +173,6 @@ impl ImportDefaults {
     }
 }
 
-/// Reads the quantities in a response. A node of an older version sends none.
-fn listed_stock(answer: &Value) -> Result<ListedStock> {
-    answer.get("stock").map_or_else(|| Ok(ListedStock::default()), typed)
-}
-
-/// Reads the case counts in a response. A node of an older version sends none.
-fn case_counts(answer: &Value) -> OutcomeCounts {
-    answer.get("cases").and_then(|cases| typed(cases).ok()).unwrap_or_default()
-}
-
 /// Calls `act` on each part while showing a progress bar of rows.
 fn for_each_part(parts: &[ImportChunk], mut act: impl FnMut(&ImportChunk) -> Result<()>) -> Result<()> {
     let bar = progress::bar(parts.iter().map(|part| part.len() as u64).sum());
@@ -188,20 +192,19 @@ impl ImportTotals {
         Self { refused, notes, refused_rows: list.refused_rows, ..Self::default() }
     }
 
-    fn add(&mut self, part: &ImportChunk, answer: &Value) {
-        let read = |place: &str| answer.pointer(place).cloned().unwrap_or_default();
-        let outcomes = |place| serde_json::from_value::<Vec<RowOutcome>>(read(place)).unwrap_or_default();
-        let [products, lots] = part.counts(&outcomes("/fates/products"), &outcomes("/fates/lots"));
+    fn add(&mut self, part: &ImportChunk, answer: ImportResponse<ListPreview>) {
+        let ImportResponse { list, stock, cases } = answer;
+        let [products, lots] = part.counts(&list.fates.products, &list.fates.lots);
         self.products += products;
         self.lots += lots;
-        self.packs += serde_json::from_value::<OutcomeCounts>(read("/packs")).unwrap_or_default();
-        self.cases += case_counts(answer);
-        let list = |place| read(place).as_array().cloned().unwrap_or_default();
-        let room = MAX_LINES.saturating_sub(self.rows.len());
-        self.rows.extend(list("/rows").into_iter().take(room));
+        self.packs += list.packs;
+        self.cases += cases;
+        self.add_stock(stock);
+        self.rows.extend(list.rows);
+        self.rows.truncate(MAX_LINES);
         // Report a product or lot only once, even if it occurs in several parts.
-        let [refused, notes] = ["/refused", "/notes"].map(|place| {
-            list(place).into_iter().filter(|error| self.reported.insert(error.to_string())).collect::<Vec<_>>()
+        let [refused, notes] = [list.refused, list.notes].map(|errors| {
+            errors.into_iter().filter(|error| self.reported.insert(error.to_string())).collect::<Vec<_>>()
         });
         self.refused_rows += refused.len();
         self.refused.extend(refused);
@@ -292,23 +295,21 @@ fn is_confirmed(total: &ImportTotals, list: &ParsedList, output: &Printer) -> bo
 }
 
 /// Formats one row with its outcome.
-fn row_cells(row: &Value, output: &Printer) -> [String; 7] {
-    let text = |name: &str| row.get(name).and_then(Value::as_str).unwrap_or_default();
-    let outcome = output.title(&OutputMessage::new(match text("fate") {
-        "new" => "cli.import.new",
-        "known" => "cli.import.known",
-        _ => "cli.import.refused",
+fn row_cells(row: &ListRow, output: &Printer) -> [String; 7] {
+    let outcome = output.title(&OutputMessage::new(match row.fate {
+        RowOutcome::New => "cli.import.new",
+        RowOutcome::Known => "cli.import.known",
+        RowOutcome::Refused => "cli.import.refused",
     }));
-    let number = row.get("row").and_then(Value::as_u64).unwrap_or_default();
-    let product = text("product").trim_start_matches("1:");
-    [&number.to_string(), product, text("name_en"), text("lot"), text("expiry"), text("serial"), &outcome]
-        .map(String::from)
+    let [name, lot, expiry, serial] =
+        [&row.name_en, &row.lot, &row.expiry, &row.serial].map(|text| text.clone().unwrap_or_default());
+    [row.row.to_string(), row.product.trim_start_matches("1:").to_owned(), name, lot, expiry, serial, outcome]
 }
 
 fn error_line(error: &Value) -> String {
-    let text = |name: &str| error.get(name).and_then(Value::as_str).unwrap_or_default();
+    let ProblemDetails { title, detail, next, .. } = ProblemDetails::read(error);
     // A contract's sentence has its own full stop.
-    format!("{}. {} {}", text("title").trim_end_matches(['.', '。']), text("detail"), text("next"))
+    format!("{}. {detail} {next}", title.trim_end_matches(['.', '。']))
 }
 
 /// Maximum number of rows, and of errors, in text output; JSON output has more.

@@ -91,7 +91,7 @@ impl KeysCommand {
                 let (member, node) = (own_member(&context.folder)?.0, NodeClient::new(context)?);
                 confirmation.require_for(output, "ask.key-rotate", || labels.member(member))?;
                 let receipt = node.post(&path(member), &[], &KeyUpdate::Rotate)?;
-                return Ok(output.recorded("done.key-rotate", &[("member", &labels.member(member))], receipt));
+                return output.recorded("done.key-rotate", &[("member", &labels.member(member))], receipt);
             }
             Self::Register { key, signature, owner } => {
                 (owner, KeyUpdate::Register { key, signature, valid_from_ms: 0 }, "done.key-register", None)

@@ -5,7 +5,7 @@ use super::{
     corrections::{self, ChangeMedicineArgs},
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
-    output::{CommandError, CommandOutput, OutputMessage, Printer, Result},
+    output::{CommandOutput, OutputMessage, Printer, Result},
     table::table,
 };
 use clap::{Args, Subcommand};
@@ -16,6 +16,8 @@ use medproof_rules::Rule;
 use medproof_server::medicines::types::{
     Medicine as Found, MedicineInfo, MedicineSearchResults, NewMedicine, NewProductAlias, TemperatureLimits,
 };
+use serde::Deserialize;
+use serde_json::Value;
 
 /// Add, find and correct medicines.
 #[derive(Debug, Subcommand)]
@@ -104,13 +106,13 @@ impl MedicineCommand {
             Self::Add(add) => {
                 let medicine = add.into_medicine();
                 let receipt = node.post("/v1/medicines", &[], &medicine)?;
-                Ok(output.recorded("done.medicine-add", &[("product", &labels.product(&medicine.product))], receipt))
+                output.recorded("done.medicine-add", &[("product", &labels.product(&medicine.product))], receipt)
             }
             Self::Alias { product, alias } => {
                 let new = NewProductAlias { alias, product };
                 let receipt = node.post("/v1/medicines/alias", &[], &new)?;
                 let product = labels.product(&new.product);
-                Ok(output.recorded("done.medicine-alias", &[("alias", &new.alias), ("product", &product)], receipt))
+                output.recorded("done.medicine-alias", &[("alias", &new.alias), ("product", &product)], receipt)
             }
             Self::Correct(change) => change.correct(context),
             Self::TakeOver(change) => change.take_over(context),
@@ -151,23 +153,27 @@ impl AddMedicineArgs {
     }
 }
 
+/// The original JSON of each result in [`MedicineSearchResults`].
+#[derive(Deserialize)]
+struct MedicineViews {
+    medicines: Vec<Value>,
+}
+
 fn show(output: &Printer, node: &NodeClient, product: &str) -> Result<CommandOutput> {
     let code = product.rsplit(':').next().unwrap_or_default();
     let found = node.get("/v1/medicines", &[("q", code)])?;
-    let medicines = typed::<MedicineSearchResults>(&found)?.medicines;
+    let medicines = typed::<MedicineSearchResults>(&found)?.medicines.into_iter();
+    let mut medicines = medicines.zip(typed::<MedicineViews>(&found)?.medicines);
     // Keep only products with exactly this product code, because the search also matches names and holders that contain
     // the same digits.
     let is_code = |text: &String| text.rsplit(':').next() == Some(code);
     let is_match = |Found { product, .. }: &Found| is_code(&product.product) || product.aliases.iter().any(is_code);
-    let index =
-        medicines.iter().position(is_match).ok_or_else(|| CommandError::from(NodeError::new(Rule::ProductAbsent)))?;
-    let view = found.pointer(&format!("/medicines/{index}")).cloned().unwrap_or_default();
-    let medicine = medicines.get(index).into_iter();
-    let lots = medicine.clone().flat_map(|medicine| &medicine.lots);
-    let lots = lots.map(|lot| [lot.lot.clone(), lot.expiry.clone(), output.state(&lot.state)]);
-    let is_recorded = medicine.clone().any(|medicine| medicine.product.issuer == NO_ISSUER.0);
+    let (medicine, view) =
+        medicines.find(|(medicine, _)| is_match(medicine)).ok_or_else(|| NodeError::new(Rule::ProductAbsent))?;
+    let lots = medicine.lots.iter().map(|lot| [lot.lot.clone(), lot.expiry.clone(), output.state(&lot.state)]);
+    let is_recorded = medicine.product.issuer == NO_ISSUER.0;
     let source = is_recorded.then(|| output.title(&OutputMessage::new(RECORDED))).into_iter().chain([String::new()]);
-    let lines = [medicine_table(output, medicine), source.collect(), table(output, "columns.lots", lots)].concat();
+    let lines = [medicine_table(output, [&medicine]), source.collect(), table(output, "columns.lots", lots)].concat();
     Ok(CommandOutput::lines(lines, view))
 }
 

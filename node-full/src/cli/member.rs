@@ -114,7 +114,7 @@ impl MemberCommand {
                 let MemberInfoArgs { name_zh, name_en, gln, domains } = names;
                 let (old, new) = (labels.member(member), labels.pick(name_zh.clone(), name_en.clone()));
                 let receipt = node.post(&path(member), &[], &MemberUpdate::Info { name_zh, name_en, gln, domains })?;
-                Ok(output.recorded("done.member-rename", &[("member", &old), ("name", &new)], receipt))
+                output.recorded("done.member-rename", &[("member", &old), ("name", &new)], receipt)
             }
             Self::Roles { member, roles, for_approval } => {
                 let names = labels.roles(&roles);

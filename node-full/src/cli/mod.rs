@@ -72,6 +72,7 @@ mod patient_edit;
 mod peer;
 mod postgres;
 mod print_labels;
+mod problem;
 mod progress;
 mod proposal;
 mod readings;

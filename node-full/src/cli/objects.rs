@@ -2,7 +2,8 @@
 
 use super::{
     CommandContext,
-    control::{self, ControlRequest},
+    control::{self, ControlRequest, Replicated},
+    node_client::typed,
     output::{CommandOutput, OutputMessage, Result},
     progress,
     run_file::RunningNodeInfo,
@@ -30,17 +31,21 @@ pub(crate) enum ObjectStoreCommand {
 impl ObjectStoreCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
-        let (code, done) = match self {
-            Self::Snapshot => ("cli.objects.snapshot", control::perform(data, &ControlRequest::Snapshot)?),
+        let (code, height, done) = match self {
+            Self::Snapshot => {
+                let done = control::perform(data, &ControlRequest::Snapshot)?;
+                ("cli.objects.snapshot", typed::<Replicated>(&done)?.height, done)
+            }
             Self::Fetch { network, replay } => {
                 RunningNodeInfo::require_stopped(data)?;
                 network.map(|path| adopt(data, &path)).transpose()?;
                 let bar = progress::counter();
                 let fetched = replication::objects::fetch(data, !replay, &mut |height| bar.set_position(height));
                 bar.finish_and_clear();
-                ("cli.objects.fetched", serde_json::json!(fetched?))
+                let fetched = fetched?;
+                ("cli.objects.fetched", fetched.height, serde_json::json!(fetched))
             }
         };
-        Ok(CommandOutput::message(OutputMessage::new(code).with("height", done.get("height").unwrap_or(&done)), done))
+        Ok(CommandOutput::message(OutputMessage::new(code).with("height", height), done))
     }
 }

@@ -169,10 +169,9 @@ pub(super) fn invoices(context: &CommandContext, node: &NodeClient, order: &str)
     Ok(CommandOutput::lines(lines, view))
 }
 
-/// Describes the comparison with an order in the response to a shipment, receipt or delivery check, if it has one.
-pub(super) fn comparison_line(output: &Printer, response: &Value) -> Option<String> {
-    let OrderComparison { id, number, comparison } = typed(response.get("order")?).ok()?;
-    Some(comparison_text(output, &number.unwrap_or(id), comparison))
+/// Describes how a shipment, receipt or delivery check compares with its order.
+pub(super) fn comparison_line(output: &Printer, order: OrderComparison) -> String {
+    comparison_text(output, &order.number.unwrap_or(order.id), order.comparison)
 }
 
 fn comparison_text(output: &Printer, number: &str, comparison: OrderMatch) -> String {

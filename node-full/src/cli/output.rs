@@ -1,5 +1,9 @@
 //! Command output, as text from the translated message catalogue or as JSON.
 
+use super::{
+    node_client::typed,
+    problem::{ProblemDetails, paragraph},
+};
 use medproof_basics::{
     code::Code,
     error::NodeError,
@@ -7,6 +11,7 @@ use medproof_basics::{
     phrases,
     text::{printable, printable_json},
 };
+use medproof_server::events::types::LedgerReceipt;
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
@@ -94,7 +99,7 @@ impl Printer {
             (CommandError::Local(error), true) => self.view(&error.into()).to_string(),
             (CommandError::Local(error), false) => self.render_with_file(error),
             (CommandError::Refused(problem), true) => problem.to_string(),
-            (CommandError::Refused(problem), false) => self.refused_lines(problem).join("\n"),
+            (CommandError::Refused(problem), false) => self.refused_lines(&ProblemDetails::read(problem)).join("\n"),
         };
         // The exit code still reports the failure if standard error is closed or full.
         let _ = writeln!(io::stderr(), "{}", if self.is_json { printable_json(&text) } else { printable(&text) });
@@ -115,22 +120,22 @@ impl Printer {
     }
 
     /// Formats a problem, the scan that caused it, and each refused item if there are several.
-    fn refused_lines(&self, problem: &Value) -> Vec<String> {
-        let items = problem.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-        let text = problem_text(problem);
+    fn refused_lines(&self, problem: &ProblemDetails) -> Vec<String> {
+        let items = problem.items.as_slice();
+        let text = problem.text();
         let is_listed =
-            items.len() > 1 && items.iter().find(|item| !is_done(item)).map(problem_text).as_ref() == Some(&text);
+            items.len() > 1 && items.iter().find(|item| !item.is_done()).is_some_and(|item| item.text() == text);
         let mut lines = if is_listed { Vec::new() } else { vec![text] };
         let subject = if let [item] = items { item } else { problem };
-        lines.extend(scan_of(subject).map(|code| self.phrase("label.scan", &[("code", &code)])));
+        lines.extend(subject.scan().map(|code| self.phrase("label.scan", &[("code", &code)])));
         if items.len() > 1 {
-            lines.extend(item_lines(problem));
+            lines.extend(item_lines(items));
         }
-        if problem.get("nothing_received") == Some(&Value::Bool(true)) {
+        if problem.nothing_received {
             lines.push(self.phrase("note.nothing-received", &[]));
         }
         // Print the error code only if the message asks the user to pass it on.
-        let code = problem.get("type").and_then(Value::as_str).unwrap_or_default();
+        let code = problem.code.as_str();
         if messages::render(code, &BTreeMap::new(), Language::English).next.contains("error code") {
             lines.push(self.phrase("label.error-code", &[("code", &code)]));
         }
@@ -159,14 +164,11 @@ impl Printer {
         }
     }
 
-    /// Builds the output for a change to the ledger: the translated phrase `key`, then the block height from `receipt`
-    /// or a note that the change is pending.
-    pub(crate) fn recorded(&self, key: &str, values: &[(&str, &dyn Display)], receipt: Value) -> CommandOutput {
-        let block = match receipt.get("height").and_then(Value::as_u64) {
-            Some(height) => self.phrase("done.block", &[("height", &height)]),
-            None => self.phrase("done.pending", &[]),
-        };
-        CommandOutput::lines(vec![self.phrase(key, values), block], receipt)
+    /// Builds the output for a change to the ledger: the translated phrase `key`, then the block height from `receipt`.
+    pub(crate) fn recorded(&self, key: &str, values: &[(&str, &dyn Display)], receipt: Value) -> Result<CommandOutput> {
+        let LedgerReceipt { height, .. } = typed(&receipt)?;
+        let block = self.phrase("done.block", &[("height", &height)]);
+        Ok(CommandOutput::lines(vec![self.phrase(key, values), block], receipt))
     }
 
     /// Returns the display name of a product's or lot's state.
@@ -234,12 +236,11 @@ impl From<NodeError> for CommandError {
 }
 
 /// Formats the refused items of a response, numbered from 1. A long list ends with a count of the rest.
-pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
-    let items = answer.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-    let refused = items.iter().zip(1..).filter(|(item, _)| !is_done(item));
-    let line = |(item, number): (&Value, u32)| match scan_of(item) {
-        Some(scan) => format!("{number}: {scan}: {}", item_text(item)),
-        None => format!("{number}: {}", item_text(item)),
+pub(super) fn item_lines(items: &[ProblemDetails]) -> Vec<String> {
+    let refused = items.iter().zip(1..).filter(|(item, _)| !item.is_done());
+    let line = |(item, number): (&ProblemDetails, u32)| match item.scan() {
+        Some(scan) => format!("{number}: {scan}: {}", item.line()),
+        None => format!("{number}: {}", item.line()),
     };
     let mut lines: Vec<String> = refused.map(line).collect();
     let more = lines.len().saturating_sub(MAX_LINES);
@@ -254,11 +255,10 @@ pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
 pub(crate) fn with_scans(response: Result<Value>, scans: &[String]) -> Result<Value> {
     let annotate = |mut response: Value| {
         let items = response.get_mut("items").and_then(Value::as_array_mut).into_iter().flatten();
-        for (item, scan) in items.zip(scans).filter(|(item, _)| !is_done(item)) {
+        for (item, scan) in items.zip(scans).filter(|(item, _)| !ProblemDetails::read(item).is_done()) {
             set_scan(item, scan);
         }
-        let position = response.get("item").and_then(Value::as_u64).and_then(|index| usize::try_from(index).ok());
-        if let Some(scan) = position.and_then(|position| scans.get(position)) {
+        if let Some(scan) = ProblemDetails::read(&response).item.and_then(|position| scans.get(position)) {
             set_scan(&mut response, scan);
         }
         response
@@ -275,9 +275,9 @@ fn set_scan(problem: &mut Value, scan: &str) {
     }
 }
 
-/// Returns the scan that [`with_scans`] added, with its field separators as spaces.
-fn scan_of(problem: &Value) -> Option<String> {
-    Some(problem.get("scan")?.as_str()?.replace('\u{1d}', " "))
+/// Formats one item's refusal on a single line.
+pub(crate) fn item_text(item: &Value) -> String {
+    ProblemDetails::read(item).line()
 }
 
 /// The key for the input file's path in an error's values.
@@ -286,28 +286,16 @@ pub(crate) const INPUT_FILE: &str = "input_file";
 /// Maximum number of refused items in text output; JSON output has all of them.
 const MAX_LINES: usize = 20;
 
-/// Returns true if an item of a response succeeded.
-pub(crate) fn is_done(item: &Value) -> bool {
-    // Status 202 means that the item's event is queued in the node's outbox.
-    item.get("status").and_then(Value::as_u64).is_some_and(|status| matches!(status, 200 | 202))
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-/// Formats one item's refusal on a single line.
-pub(crate) fn item_text(item: &Value) -> String {
-    problem_text(item).replace('\n', " ")
-}
-
-fn problem_text(problem: &Value) -> String {
-    // The FHIR endpoints report errors as an `OperationOutcome`, which has a list of issues.
-    if let Some(issue) = problem.pointer("/issue/0") {
-        let text = |place: &str| issue.pointer(place).and_then(Value::as_str).unwrap_or_default();
-        return paragraph(text("/details/text"), text("/diagnostics"), "");
+    #[test]
+    fn a_receipt_without_a_height_is_an_error() {
+        let output = Printer::new(false, Language::English);
+        let recorded = |receipt| output.recorded("done.key-rotate", &[("member", &1)], receipt);
+        assert!(recorded(json!({ "event": "00", "height": 7, "index": 1, "time_ms": 2 })).is_ok());
+        let failure = recorded(json!({ "event": "00", "index": 1, "time_ms": 2 }));
+        assert!(matches!(failure, Err(CommandError::Local(error)) if error.code() == Code::CliAnswer));
     }
-    let text = |name: &str| problem.get(name).and_then(Value::as_str).unwrap_or_default();
-    let title = if text("title").is_empty() { text("type") } else { text("title") };
-    paragraph(title, text("detail"), text("next"))
-}
-
-fn paragraph(title: &str, detail: &str, next: &str) -> String {
-    [title, detail, next].into_iter().filter(|text| !text.is_empty()).collect::<Vec<_>>().join("\n")
 }

@@ -6,9 +6,10 @@ use super::{
     confirm::ConfirmationArgs,
     dispensing,
     labels::DisplayNameResolver,
-    node_client::NodeClient,
+    node_client::{NodeClient, typed},
     order::{OrderArgs, comparison_line},
-    output::{CommandError, CommandOutput, OutputMessage, Printer, Result, is_done, item_lines, with_scans},
+    output::{CommandError, CommandOutput, OutputMessage, Printer, Result, item_lines, with_scans},
+    problem::{ProblemDetails, is_success},
     progress,
     readings::ReadingsCommand,
     serials::{self, CodeInputArgs},
@@ -17,7 +18,7 @@ use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError, folder};
 use medproof_server::{
     dispensing::types::UndoDispensingRequest, labels::service::serials::random as random_serials,
-    packs::types::goods::PackRegistration,
+    packs::types::goods::PackRegistration, trade::types::orders::MovementResult,
 };
 use serde_json::{Value, json};
 use std::{
@@ -299,14 +300,15 @@ impl PackActionArgs {
         bar.finish_and_clear();
         let consignee = query.iter().find(|(name, _)| *name == "consignee").and_then(|(_, number)| number.parse().ok());
         let member = consignee.map(|number| DisplayNameResolver::new(context).member(number)).unwrap_or_default();
-        let comparison = responses.last().and_then(|response| comparison_line(output, response));
-        let mut result = summary(responses, |done| {
+        let mut results: Vec<MovementResult> = responses.iter().map(typed).collect::<Result<_>>()?;
+        let mut result = summary(&results, &responses, |done| {
             output.phrase(
                 &format!("done.{action}"),
                 &[("target", &items_label(output, &scans, done)), ("member", &member)],
             )
         });
-        result.lines.extend(comparison);
+        let order = results.pop().and_then(|last| last.order);
+        result.lines.extend(order.map(|order| comparison_line(output, order)));
         Ok(result)
     }
 }
@@ -361,7 +363,7 @@ impl RegisterPacksArgs {
 /// Returns true if the node has refused a request for good, so that nothing of it is on the ledger.
 fn is_definite(failure: &CommandError) -> bool {
     let CommandError::Refused(problem) = failure else { return false };
-    problem.get("status").and_then(Value::as_u64).is_some_and(|status| matches!(status, 400..=407 | 409..=428))
+    ProblemDetails::read(problem).status.is_some_and(|status| matches!(status, 400..=407 | 409..=428))
 }
 
 /// Leaves only the registered serials in a file, so that nobody prints the others. Removes it if there are none.
@@ -372,12 +374,13 @@ fn keep_registered(path: &Path, registered: &[String]) -> Result<()> {
     Ok(folder::write_private(path, (registered.join("\n") + "\n").as_bytes())?)
 }
 
-/// Summarises how many items succeeded and why the others failed.
-fn summary(responses: Vec<Value>, describe: impl FnOnce(usize) -> String) -> CommandOutput {
-    let items = responses.iter().filter_map(|answer| answer.get("items")?.as_array()).flatten();
-    let (done, all) = items.fold((0, 0), |(done, all), item| (done + usize::from(is_done(item)), all + 1));
-    let refused = responses.iter().flat_map(item_lines);
-    let is_pending = responses.iter().any(|answer| answer.get("ledger").is_some_and(|ledger| ledger == "pending"));
+/// Summarises how many items succeeded and why the others failed. `responses` has the JSON of `results`.
+fn summary(results: &[MovementResult], responses: &[Value], describe: impl FnOnce(usize) -> String) -> CommandOutput {
+    let items = results.iter().flat_map(|movement| &movement.result.items);
+    let all = items.clone().count();
+    let done = items.filter(|item| is_success(item.status)).count();
+    let refused = responses.iter().flat_map(|response| item_lines(&ProblemDetails::read(response).items));
+    let is_pending = results.iter().any(|movement| movement.result.ledger.as_deref() == Some("pending"));
     let message = is_pending.then(|| OutputMessage::new("cli.pending").with("done", done).with("count", all));
     let lines = (!is_pending).then(|| describe(done)).into_iter().chain(refused).collect();
     let view = json!({ "done": done, "count": all, "answers": responses });

@@ -4,7 +4,7 @@ use super::{
     CommandContext, check,
     confirm::ConfirmationArgs,
     dispensing, lan,
-    node_client::NodeClient,
+    node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Printer, Result},
     patient_bundle,
     patient_edit::{self, EditPatientArgs, MergePatientsArgs},
@@ -21,7 +21,11 @@ use medproof_core::{
     plain::{Client, Problem},
 };
 use medproof_ledger::anchors;
-use medproof_server::dispensing::types::DispenseRequest;
+use medproof_server::{
+    dispensing::types::DispenseRequest,
+    fhir::types::{Invitation, RemovedRecords},
+};
+use serde::Deserialize;
 use serde_json::{Value, json, value::RawValue};
 use std::{
     collections::BTreeMap,
@@ -159,6 +163,27 @@ pub(crate) struct DiscloseArgs {
     proof: PathBuf,
 }
 
+/// One page of a FHIR search. FHIR leaves out empty lists.
+#[derive(Deserialize)]
+struct SearchBundle {
+    total: usize,
+    #[serde(default)]
+    entry: Vec<SearchEntry>,
+    #[serde(default)]
+    link: Vec<PageLink>,
+}
+
+#[derive(Deserialize)]
+struct SearchEntry {
+    resource: Value,
+}
+
+#[derive(Deserialize)]
+struct PageLink {
+    relation: String,
+    url: String,
+}
+
 impl PatientCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
@@ -200,7 +225,7 @@ impl PatientCommand {
             Self::GiveUpLost(confirmation) => {
                 confirmation.require(|| output.phrase("ask.patient-give-up", &[]))?;
                 let given_up = node.post("/fhir/$give-up-lost", &[], &json!({}))?;
-                let count = given_up.get("count").cloned().unwrap_or_default();
+                let RemovedRecords { count, .. } = typed(&given_up)?;
                 Ok(CommandOutput::message(OutputMessage::new("cli.patient.given-up").with("count", count), given_up))
             }
         }
@@ -233,8 +258,9 @@ impl FindPatientArgs {
         form.extend(self.birth_date.as_deref().map(|text| ("birthdate", text)));
         form.retain(|(_, value)| !value.is_empty());
         let found = node.search("/fhir/Patient/_search", &form)?;
-        let lines = table(output, "columns.patients", resources(&found).map(patient_cells));
-        let message = OutputMessage::new("cli.patient.found").with("count", found.get("total").unwrap_or(&Value::Null));
+        let SearchBundle { total, entry, .. } = typed(&found)?;
+        let lines = table(output, "columns.patients", entry.iter().map(|entry| patient_cells(&entry.resource)));
+        let message = OutputMessage::new("cli.patient.found").with("count", total);
         Ok(CommandOutput { lines, ..CommandOutput::message(message, found) })
     }
 }
@@ -292,7 +318,7 @@ fn record(output: &Printer, node: &NodeClient, file: &Path, skip_unsupported: bo
             // Send the original text, because `Value` would change decimals such as 1.10.
             let original: &RawValue = serde_json::from_slice(document).map_err(invalid)?;
             let query = [("skip-unsupported", if skip_unsupported { "true" } else { "false" })];
-            Ok(patient_bundle::report(output, &resource, node.post("/fhir", &query, &original)?))
+            patient_bundle::report(output, &resource, node.post("/fhir", &query, &original)?)
         }
         kind => create_resource(output, node, kind, &bytes),
     }
@@ -332,18 +358,13 @@ fn show(output: &Printer, node: &NodeClient, patient: &str) -> Result<CommandOut
 
 /// Returns all results of a search, following pagination.
 fn search_all(node: &NodeClient, kind: &str, query: &[(&str, &str)]) -> Result<Vec<Value>> {
-    let mut bundle = node.get(&format!("/fhir/{kind}"), query)?;
-    let mut found: Vec<Value> = resources(&bundle).cloned().collect();
-    while let Some(next) = next_page_url(&bundle) {
-        bundle = node.get(next, &[])?;
-        found.extend(resources(&bundle).cloned());
+    let mut page: SearchBundle = typed(&node.get(&format!("/fhir/{kind}"), query)?)?;
+    let mut found = Vec::new();
+    loop {
+        found.extend(page.entry.into_iter().map(|entry| entry.resource));
+        let Some(next) = page.link.into_iter().find(|link| link.relation == "next") else { return Ok(found) };
+        page = typed(&node.get(&next.url, &[])?)?;
     }
-    Ok(found)
-}
-
-fn next_page_url(bundle: &Value) -> Option<&str> {
-    let links = bundle.get("link")?.as_array()?;
-    links.iter().find(|link| text(link, "/relation") == "next").map(|link| text(link, "/url"))
 }
 
 /// Lists the patients affected by a recall and what each received.
@@ -378,9 +399,10 @@ fn with_lot(context: &CommandContext, node: &NodeClient, product: &str, lot: &st
 
 fn invite(context: &CommandContext, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let invitation = node.post(&format!("/fhir/Patient/{patient}/$invite"), &[], &json!({}))?;
+    let Invitation { code, .. } = typed(&invitation)?;
     // Put the invitation code in the URL fragment, which browsers do not send to the server.
-    let link = format!("{}/my/#code={}", RunningNodeInfo::required(&context.folder)?.api, text(&invitation, "/code"));
-    let message = OutputMessage::new("cli.patient.invited").with("code", text(&invitation, "/code"));
+    let link = format!("{}/my/#code={code}", RunningNodeInfo::required(&context.folder)?.api);
+    let message = OutputMessage::new("cli.patient.invited").with("code", code);
     let lines = vec![link.clone(), lan::qr(&link)?];
     Ok(CommandOutput { lines, ..CommandOutput::message(message, json!({ "link": link, "invitation": invitation })) })
 }
@@ -398,12 +420,7 @@ fn put(object: &mut Value, name: &str, value: Option<Value>) {
     }
 }
 
-/// Returns the resources in a bundle.
-fn resources(bundle: &Value) -> impl Iterator<Item = &Value> {
-    let entries = bundle.get("entry").and_then(Value::as_array).into_iter().flatten();
-    entries.filter_map(|entry| entry.get("resource"))
-}
-
+/// Returns a text element of a FHIR resource. Nearly all elements are optional, so a missing one is empty.
 pub(super) fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
     value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
 }

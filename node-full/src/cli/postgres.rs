@@ -2,7 +2,8 @@
 
 use super::{
     CommandContext,
-    control::{self, ControlRequest},
+    control::{self, ControlRequest, Replicated},
+    node_client::typed,
     output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Subcommand;
@@ -18,9 +19,7 @@ impl PostgresCommand {
         let done = match self {
             Self::Rebuild => control::perform(&context.folder, &ControlRequest::Rebuild)?,
         };
-        Ok(CommandOutput::message(
-            OutputMessage::new("cli.postgres.rebuilt").with("height", done.get("height").unwrap_or(&done)),
-            done,
-        ))
+        let Replicated { height } = typed(&done)?;
+        Ok(CommandOutput::message(OutputMessage::new("cli.postgres.rebuilt").with("height", height), done))
     }
 }

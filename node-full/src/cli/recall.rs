@@ -134,7 +134,7 @@ impl RecallCommand {
                 let receipt =
                     sender.post("/v1/recalls", role.as_deref().map(|role| ("as", role)).as_slice(), &request)?;
                 let restriction: RecordedRestriction = typed(&receipt)?;
-                let mut lines = output.recorded(done, &[("target", &label)], receipt.clone()).lines;
+                let mut lines = output.recorded(done, &[("target", &label)], receipt.clone())?.lines;
                 let affected = target.impact(&node)?;
                 if restriction.cause_recorded == Some(false) {
                     lines.push(output.title(&OutputMessage::new("cli.cause-missing")));

@@ -4,11 +4,15 @@ use super::{
     CommandContext,
     node_client::{NodeClient, typed},
     output::{CommandError, CommandOutput, OutputMessage, Printer, Result},
+    problem::ProblemDetails,
     table::align,
 };
 use medproof_ledger::health::{HealthProblem, NetworkHealth, PeerHealth};
-use medproof_server::status::types::{NodeWarning, NodeWarnings};
-use serde::Serialize;
+use medproof_server::{
+    public::types::chain::ReadinessResponse,
+    status::types::{NodeWarning, NodeWarnings},
+};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// The JSON output.
@@ -41,7 +45,7 @@ pub(super) fn perform(context: &CommandContext) -> Result<CommandOutput> {
 /// Fetches the warnings of the running node. A node of an earlier release has only its network's findings.
 pub(super) fn warnings(context: &CommandContext) -> Result<Vec<NodeWarning>> {
     match NodeClient::new(context)?.get("/health/warnings", &[]) {
-        Err(CommandError::Refused(problem)) if problem.get("status") == Some(&json!(404)) => {
+        Err(CommandError::Refused(problem)) if ProblemDetails::read(&problem).status == Some(404) => {
             Ok(network(context)?.findings.into_iter().map(NodeWarning::from).collect())
         }
         answer => Ok(typed::<NodeWarnings>(&answer?)?.warnings),
@@ -56,7 +60,7 @@ pub(super) fn mark(warning: &NodeWarning) -> char {
 /// Fetches the network health from the running node, whether it is ready or not.
 pub(super) fn network(context: &CommandContext) -> Result<NetworkHealth> {
     match NodeClient::new(context)?.get("/health/ready", &[]) {
-        Ok(answer) => typed(answer.get("network").unwrap_or(&answer)),
+        Ok(answer) => Ok(typed::<ReadinessResponse>(&answer)?.network),
         Err(CommandError::Refused(problem)) => health_from_error(problem),
         Err(failure) => Err(failure),
     }
@@ -65,12 +69,15 @@ pub(super) fn network(context: &CommandContext) -> Result<NetworkHealth> {
 /// Extracts the network health from the error that a node returns when it is not ready. If the health report has no
 /// findings, adds the error itself as a finding.
 fn health_from_error(problem: Value) -> Result<NetworkHealth> {
-    let Some(network) = problem.get("network") else { return Err(CommandError::Refused(problem)) };
-    let mut network: NetworkHealth = typed(network)?;
+    #[derive(Deserialize)]
+    struct NotReady {
+        network: Option<NetworkHealth>,
+    }
+    let Some(mut network) = typed::<NotReady>(&problem)?.network else { return Err(CommandError::Refused(problem)) };
     if network.findings.is_empty() {
-        let text = |name| problem.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+        let ProblemDetails { code, title, next, .. } = ProblemDetails::read(&problem);
         let name = network.nodes.iter().find(|node| node.own).map(|node| node.name.clone()).unwrap_or_default();
-        network.findings.push(HealthProblem { code: text("type"), name, detail: text("title"), next: text("next") });
+        network.findings.push(HealthProblem { code, name, detail: title, next });
     }
     Ok(network)
 }

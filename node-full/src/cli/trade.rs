@@ -11,9 +11,14 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError};
-use medproof_server::trade::types::{
-    DeliveryReport as Found, NewTradeStep, RecordedTradeStep, TradeStep, TradeStepKind, TradeStepPage,
+use medproof_server::{
+    packs::types::ItemIdentifier,
+    trade::types::{
+        DeliveryReport as Found, NewTradeStep, RecordedTradeStep, TradeStep, TradeStepKind, TradeStepPage,
+        orders::CheckedDelivery,
+    },
 };
+use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
@@ -153,26 +158,41 @@ fn record_step(
         node.post("/v1/orders", &[], &NewTradeStep { step, counterparty: with, follows, trade: None, document })?;
     let RecordedTradeStep { trade, .. } = typed(&receipt)?;
     let (step, member) = (step_name(context, json!(step).as_str()), DisplayNameResolver::new(context).member(with));
-    let mut answer = context.output.recorded("done.order", &[("step", &step), ("member", &member)], receipt);
+    let mut answer = context.output.recorded("done.order", &[("step", &step), ("member", &member)], receipt)?;
     answer.lines.extend([context.output.phrase("done.order-id", &[]), trade]);
     Ok(answer)
 }
 
 /// Formats a delivery report: the count of matching packs, then one line for each missing, extra or mismatched item.
 fn report_output(context: &CommandContext, report: Value) -> Result<CommandOutput> {
-    let Found { missing, over, misaligned, agreed, advised, .. } = typed(&report)?;
+    let CheckedDelivery { report: Found { missing, over, misaligned, agreed, advised, .. }, order } = typed(&report)?;
     let differ = missing.len() + over.len() + misaligned.len();
     let code = if differ == 0 { "cli.delivery.agrees" } else { "cli.delivery.differs" };
     let message = OutputMessage::new(code).with("done", agreed).with("count", advised);
-    let name = |item: &Value| {
-        let texts = ["product", "lot", "serial", "sscc"].map(|name| item.get(name).and_then(Value::as_str));
-        texts.into_iter().flatten().filter(|text| !text.is_empty()).collect::<Vec<_>>().join("  ")
-    };
-    let mut lines: Vec<String> = missing.into_iter().map(|item| format!("-  {}", name(&item.into()))).collect();
-    lines.extend(over.iter().map(|item| format!("+  {}  {}", name(item), item_text(item))));
-    lines.extend(misaligned.iter().map(|item| format!("≠  {}  {}", name(item), item_text(item))));
-    lines.extend(order::comparison_line(&context.output, &report));
+    let mut lines = Vec::new();
+    for item in missing {
+        lines.push(format!("-  {}", item_name(&item.into())?));
+    }
+    for (mark, items) in [('+', over), ('≠', misaligned)] {
+        for item in items {
+            lines.push(format!("{mark}  {}  {}", item_name(&item)?, item_text(&item)));
+        }
+    }
+    lines.extend(order.map(|order| order::comparison_line(&context.output, order)));
     Ok(CommandOutput { lines, exit: u8::from(differ > 0), ..CommandOutput::message(message, report) })
+}
+
+/// Formats the identifiers of a pack or unit in a delivery report.
+fn item_name(item: &Value) -> Result<String> {
+    #[derive(Deserialize)]
+    struct ReportedItem {
+        #[serde(flatten)]
+        id: ItemIdentifier,
+        lot: Option<String>,
+    }
+    let ReportedItem { id: ItemIdentifier { product, serial, sscc }, lot } = typed(item)?;
+    let texts = [product, lot, serial, sscc].into_iter().flatten();
+    Ok(texts.filter(|text| !text.is_empty()).collect::<Vec<_>>().join("  "))
 }
 
 fn cells(context: &CommandContext, labels: &DisplayNameResolver<'_>, step: &TradeStep) -> [String; 5] {

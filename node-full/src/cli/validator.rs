@@ -14,7 +14,7 @@ use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, config::Config, error::NodeError, folder::DataFolder, keyring};
 use medproof_ledger::node;
 use medproof_server::public::types::chain::{ValidatorChangeRequest, ValidatorSetResponse, ValidatorSummary};
-use serde_json::{Value, json};
+use serde_json::json;
 use std::{collections::BTreeMap, path::PathBuf};
 
 /// Manage the validators, which sign the blocks.
@@ -58,7 +58,7 @@ impl ValidatorCommand {
 impl ValidatorChangeArgs {
     fn request_approval(&self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
-        let mut powers = voting_powers(&node.get("/v1/validators", &[])?)?;
+        let mut powers = voting_powers(&typed(&node.get("/v1/validators", &[])?)?);
         for key in &self.removed {
             powers
                 .remove(&key.to_lowercase())
@@ -86,18 +86,15 @@ fn own_key(folder: &DataFolder) -> Result<String> {
 }
 
 fn list(context: &CommandContext) -> Result<CommandOutput> {
-    let found = NodeClient::new(context)?.get("/v1/validators", &[])?;
+    let found: ValidatorSetResponse = typed(&NodeClient::new(context)?.get("/v1/validators", &[])?)?;
     let own = own_key(&context.folder)?;
     let labels = DisplayNameResolver::new(context);
-    let rows = voting_powers(&found)?.into_iter().map(|(key, power)| {
+    let rows = voting_powers(&found).into_iter().map(|(key, power)| {
         let member = labels.validator_owner(&key) + if key == own { " *" } else { "" };
         [key, power.to_string(), member]
     });
     let lines = table(&context.output, "columns.validators", rows);
-    Ok(CommandOutput::lines(
-        lines,
-        json!({ "own": own, "validators": found.get("validators"), "height": found.get("height") }),
-    ))
+    Ok(CommandOutput::lines(lines, json!({ "own": own, "validators": found.validators, "height": found.height })))
 }
 
 fn new(context: &CommandContext, confirmation: &ConfirmationArgs) -> Result<CommandOutput> {
@@ -108,9 +105,8 @@ fn new(context: &CommandContext, confirmation: &ConfirmationArgs) -> Result<Comm
 }
 
 /// Returns each validator's voting power, by key.
-fn voting_powers(found: &Value) -> Result<BTreeMap<String, u32>> {
-    let validators = typed::<ValidatorSetResponse>(found)?.validators;
-    Ok(validators.into_iter().map(|ValidatorSummary { key, power }| (key, power)).collect())
+fn voting_powers(set: &ValidatorSetResponse) -> BTreeMap<String, u32> {
+    set.validators.iter().map(|ValidatorSummary { key, power }| (key.clone(), *power)).collect()
 }
 
 fn parse_power(text: &str) -> std::result::Result<(String, u32), String> {

@@ -235,7 +235,7 @@ impl CallArgs {
         })?;
         let path = format!("{}/call", self.target.path(output, node)?);
         let receipt = node.post(&path, &[], &NewContractCall { argument })?;
-        Ok(output.recorded("done.contract-call", &[("id", &self.target.contract)], receipt))
+        output.recorded("done.contract-call", &[("id", &self.target.contract)], receipt)
     }
 }
 

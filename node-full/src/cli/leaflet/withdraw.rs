@@ -42,7 +42,7 @@ impl WithdrawArgs {
         }
         let role = self.role.as_deref().map(|role| ("as", role));
         let receipt = node.post("/v1/leaflets/withdraw", role.as_slice(), &LeafletWithdrawal { product, version })?;
-        Ok(output.recorded("done.leaflet-withdraw", &[("version", &version), ("product", &name)], receipt))
+        output.recorded("done.leaflet-withdraw", &[("version", &version), ("product", &name)], receipt)
     }
 }
 

@@ -19,6 +19,7 @@ use medproof_rules::Rule;
 use medproof_server::{
     access::StaffRole,
     contracts::types::{ActivityEntry, ContractProposal, ContractProposalList},
+    explorer::types::EventPage,
 };
 use serde_json::json;
 use std::time::{Duration, Instant};
@@ -32,7 +33,8 @@ pub(super) fn reorder(recorder: &mut ScenarioRecorder, goods: &ScenarioGoods) ->
     let ActivityEntry { order, .. } = typed(&pharmacist.post(&path, &[], &json!({}))?)?;
     let order = order.ok_or_else(|| unexpected("an order", "none"))?;
     let newest = pharmacist.get("/v1/ledger/events", &[("kind", "order"), ("most", "1")])?;
-    recorder.event("order", newest.pointer("/events/0").unwrap_or(&newest));
+    let newest = typed::<EventPage>(&newest)?.events.pop().ok_or_else(|| unexpected("an order's event", "none"))?;
+    recorder.event_at("order", newest.height);
     recorder.set_counts(pharmacist.get(&order_path(&order), &[])?);
     recorder.prove("product", &format!("(01){}", goods.gtin), VerdictAudience::Buyer, "warn")
 }
@@ -51,7 +53,7 @@ pub(super) fn shelf_life(recorder: &mut ScenarioRecorder, goods: &ScenarioGoods)
     ship(&maker, WHOLESALER)?;
     let wholesaler = recorder.client(WHOLESALER, StaffRole::Machine)?;
     require_all_done(wholesaler.post("/v1/packs/receive", &[], &[&scan])?)?;
-    recorder.event("ship", &ship(&wholesaler, HOSPITAL)?);
+    recorder.event("ship", &ship(&wholesaler, HOSPITAL)?)?;
     let refused = recorder.client(HOSPITAL, StaffRole::GoodsIn)?.post("/v1/packs/receive", &[], &[&scan]);
     recorder.expect_refusal(refused, Rule::ContractRefused, None)?;
     recorder.prove("refused", &scan, VerdictAudience::Dispenser, "warn")

@@ -1,7 +1,7 @@
 //! The hospital scenario: 500 packs are ordered; 498 arrive, plus one meant for another hospital.
 
 use super::{
-    super::{check::VerdictAudience, output::Result},
+    super::{check::VerdictAudience, node_client::typed, output::Result},
     contracts,
     goods::{LOT, OTHER_LOT, PACKS, PACKS_PER_CASE, Pack, ScenarioGoods, case_code, case_scans, scans},
     node::ScenarioClientFactory,
@@ -11,7 +11,10 @@ use super::{
 use medproof_core::{identity::MemberId, leaf::State};
 use medproof_demo::HOSPITAL;
 use medproof_rules::{RefusedObjectKind, Rule};
-use medproof_server::access::StaffRole;
+use medproof_server::{
+    access::StaffRole,
+    trade::types::{DeliveryReport, RecordedTradeStep},
+};
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -127,7 +130,7 @@ impl HospitalScenario {
         let query = [("consignee", &*number(HOSPITAL)), ("trade", &self.advice)];
         let response =
             self.recorder.client(WHOLESALER, StaffRole::Machine)?.post("/v1/packs/ship", &query, &json!(sent))?;
-        self.recorder.event("ship", &require_all_done(response)?);
+        self.recorder.event("ship", &require_all_done(response)?)?;
         let case = self.goods.sealed_cases().first().map(|case| case_code(case)).unwrap_or_default();
         self.recorder.prove("case", &case, VerdictAudience::Receiver, "ok")
     }
@@ -136,7 +139,7 @@ impl HospitalScenario {
     fn delivery(&mut self) -> Result<()> {
         let goods_in = self.recorder.client(HOSPITAL, StaffRole::GoodsIn)?;
         let response = goods_in.post("/v1/packs/receive", &[("trade", &self.advice)], &json!(self.delivery_scans()))?;
-        self.recorder.event("receive", &response);
+        self.recorder.event("receive", &response)?;
         self.recorder.expect_refusal(Ok(response), Rule::HolderOther, None)?;
         let document = json!({ "cases": self.goods.sealed_cases().len(), "scans": self.delivery_scans().len() });
         self.trade("delivery", (HOSPITAL, StaffRole::GoodsIn), WHOLESALER, document)?;
@@ -149,7 +152,7 @@ impl HospitalScenario {
         let goods_in = self.recorder.client(HOSPITAL, StaffRole::GoodsIn)?;
         let report =
             goods_in.post("/v1/deliveries/check", &[("advice", &self.advice)], &json!(self.delivery_scans()))?;
-        let counts = count_by_category(&report);
+        let counts = count_by_category(&typed(&report)?);
         if counts != json!({ "advised": 500, "arrived": 498, "agreed": 497, "missing": 2, "over": 1, "misaligned": 1 })
         {
             return Err(unexpected("2 missing, 1 over, 1 misaligned", &counts.to_string()));
@@ -159,7 +162,7 @@ impl HospitalScenario {
         let (misprinted, lost) = (self.misprinted(), self.lost_first());
         let response =
             goods_in.post("/v1/packs/quarantine", &[("reason", REASON_DOCUMENTS)], &json!([misprinted.scan()]))?;
-        self.recorder.event("quarantine", &require_all_done(response)?);
+        self.recorder.event("quarantine", &require_all_done(response)?)?;
         self.prove_pack("missing", &lost, VerdictAudience::Dispenser, "warn")?;
         self.prove_pack("misaligned", &misprinted, VerdictAudience::Receiver, "do-not-use")
     }
@@ -170,7 +173,7 @@ impl HospitalScenario {
         let lost = scans(loose.iter().take(LOST));
         let wholesaler = self.recorder.client(WHOLESALER, StaffRole::Machine)?;
         let response = wholesaler.post("/v1/packs/stolen", &[("capacity", "shipper")], &json!(lost))?;
-        self.recorder.event("stolen", &require_all_done(response)?);
+        self.recorder.event("stolen", &require_all_done(response)?)?;
         self.prove_pack("lost", &self.lost_first(), VerdictAudience::Buyer, "do-not-use")
     }
 
@@ -182,7 +185,7 @@ impl HospitalScenario {
         let (closed, loose) = self.goods.split();
         let shelf = scans(closed.iter().chain(loose.iter().skip(LOST + 1)));
         let response = require_all_done(goods_in.post("/v1/packs/put-away", &[], &json!(shelf))?)?;
-        self.recorder.event("put-away", &response);
+        self.recorder.event("put-away", &response)?;
         self.recorder.set_counts(json!({ "packs": shelf.len() }));
         self.prove_pack("pack", &self.arrived_first(), VerdictAudience::Dispenser, "ok")
     }
@@ -191,7 +194,7 @@ impl HospitalScenario {
         let pharmacist = self.recorder.client(HOSPITAL, StaffRole::Pharmacist)?;
         let ward = scans(self.on_ward());
         let response = pharmacist.post("/v1/packs/ward-issue", &[("site", WARD)], &json!(ward))?;
-        self.recorder.event("ward-issue", &require_all_done(response)?);
+        self.recorder.event("ward-issue", &require_all_done(response)?)?;
         self.prove_pack("ward", &self.dispensed_pack(), VerdictAudience::Dispenser, "ok")
     }
 
@@ -200,7 +203,7 @@ impl HospitalScenario {
     fn dispense(&mut self) -> Result<()> {
         let (nurse, given) = (self.recorder.client(HOSPITAL, StaffRole::Nurse)?, self.dispensed_pack());
         let dispense = || nurse.post("/v1/packs/dispense", &[("site", WARD)], &json!([given.scan()]));
-        self.recorder.event("dispense", &require_all_done(dispense()?)?);
+        self.recorder.event("dispense", &require_all_done(dispense()?)?)?;
         self.recorder.expect_refusal(dispense(), ALREADY_DISPENSED, Some("A10"))?;
         let elsewhere = self.recorder.client(OTHER_HOSPITAL, StaffRole::Nurse)?;
         let copy = elsewhere.post("/v1/packs/dispense", &[], &json!([given.scan()]));
@@ -214,7 +217,7 @@ impl HospitalScenario {
         let (goods_in, back) = (self.recorder.client(HOSPITAL, StaffRole::GoodsIn)?, self.misprinted());
         let query = [("consignee", &*number(WHOLESALER)), ("reason", REASON_WRONG_GOODS)];
         let response = goods_in.post("/v1/packs/return", &query, &json!([back.scan()]))?;
-        self.recorder.event("return", &require_all_done(response)?);
+        self.recorder.event("return", &require_all_done(response)?)?;
         self.prove_pack("returned", &back, VerdictAudience::Dispenser, "do-not-use")
     }
 
@@ -222,7 +225,7 @@ impl HospitalScenario {
     fn recall(&mut self) -> Result<()> {
         let quality = self.recorder.client(MAKER, StaffRole::Qa)?;
         let lot = json!({ "measure": "recall", "product": self.goods.gtin, "lot": LOT, "severity": 1, "depth": 3 });
-        self.recorder.event("lot-recall", &quality.post("/v1/recalls", &[], &lot)?);
+        self.recorder.event("lot-recall", &quality.post("/v1/recalls", &[], &lot)?)?;
         let impact = quality.get("/v1/recalls/impact", &[("product", &self.goods.gtin), ("lot", LOT)])?;
         self.recorder.set_counts(impact);
         let next = self.on_ward().get(1).cloned().unwrap_or_else(|| self.dispensed_pack());
@@ -238,9 +241,8 @@ impl HospitalScenario {
     fn trade(&mut self, step: &'static str, by: (MemberId, StaffRole), with: MemberId, document: Value) -> Result<()> {
         let body = json!({ "step": step, "counterparty": with.0, "follows": self.trade, "document": document });
         let response = self.recorder.client(by.0, by.1)?.post("/v1/orders", &[], &body)?;
-        self.trade = response.get("trade").and_then(Value::as_str).map(str::to_owned);
-        self.recorder.event(step, &response);
-        Ok(())
+        self.trade = Some(typed::<RecordedTradeStep>(&response)?.trade);
+        self.recorder.event(step, &response)
     }
 
     fn prove_pack(&mut self, name: &str, pack: &Pack, purpose: VerdictAudience, overall: &str) -> Result<()> {
@@ -285,10 +287,11 @@ impl HospitalScenario {
 }
 
 /// Counts the packs in each category of a delivery report.
-fn count_by_category(report: &Value) -> Value {
-    let count = |value: &Value| value.as_array().map_or_else(|| value.clone(), |list| json!(list.len()));
-    let names = ["advised", "arrived", "agreed", "missing", "over", "misaligned"];
-    names.into_iter().map(|name| (name.to_owned(), report.get(name).map_or(Value::Null, count))).collect()
+fn count_by_category(report: &DeliveryReport) -> Value {
+    json!({
+        "advised": report.advised, "arrived": report.arrived, "agreed": report.agreed,
+        "missing": report.missing.len(), "over": report.over.len(), "misaligned": report.misaligned.len(),
+    })
 }
 
 pub(super) fn number(member: MemberId) -> String {

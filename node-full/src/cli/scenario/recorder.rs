@@ -3,8 +3,9 @@
 use super::{
     super::{
         check::{VerdictAudience, proof, verdict},
-        node_client::NodeClient,
-        output::{CommandError, Result, is_done},
+        node_client::{NodeClient, typed},
+        output::{CommandError, Result},
+        problem::{ProblemDetails, is_success},
     },
     node::ScenarioClientFactory,
     step::{StepReport, VerifiedProof},
@@ -12,7 +13,7 @@ use super::{
 use medproof_basics::{code::Code, error::NodeError, folder};
 use medproof_core::{encoding::Message, identity::MemberId};
 use medproof_rules::Rule;
-use medproof_server::access::StaffRole;
+use medproof_server::{access::StaffRole, events::types::LedgerReceipt, packs::types::PackActionResult};
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -45,9 +46,14 @@ impl ScenarioRecorder {
         self.steps.push(StepReport::new(code));
     }
 
-    /// Records an event from the node's response.
-    pub(super) fn event(&mut self, name: &'static str, response: &Value) {
-        let height = response.get("height").and_then(Value::as_u64).unwrap_or_default();
+    /// Records the event whose receipt is in the node's response.
+    pub(super) fn event(&mut self, name: &'static str, response: &Value) -> Result<()> {
+        self.event_at(name, typed::<LedgerReceipt>(response)?.height);
+        Ok(())
+    }
+
+    /// Records an event in the block at `height`.
+    pub(super) fn event_at(&mut self, name: &'static str, height: u64) {
         self.update_current_step(|step| step.events.push((name, height)));
     }
 
@@ -99,9 +105,9 @@ impl ScenarioRecorder {
 
 /// Returns the response if every item in it succeeded.
 pub(super) fn require_all_done(response: Value) -> Result<Value> {
-    let items = response.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-    match items.iter().find(|item| !is_done(item)) {
-        Some(problem) => Err(CommandError::Refused(problem.clone())),
+    let PackActionResult { items, .. } = typed(&response)?;
+    match items.iter().find(|item| !is_success(item.status)) {
+        Some(problem) => Err(CommandError::Refused(json!(problem))),
         None => Ok(response),
     }
 }
@@ -109,12 +115,12 @@ pub(super) fn require_all_done(response: Value) -> Result<Value> {
 /// Returns the reasons why a request, or some of its items, was refused.
 fn refusals(response: Result<Value>) -> Result<Vec<Value>> {
     let response = match response {
-        Ok(response) | Err(CommandError::Refused(response)) => response,
+        Ok(response) | Err(CommandError::Refused(response)) => ProblemDetails::read(&response),
         Err(failure) => return Err(failure),
     };
-    let items = response.get("items").and_then(Value::as_array).map_or(std::slice::from_ref(&response), Vec::as_slice);
-    let refused = items.iter().filter(|item| item.get("type").is_some());
-    Ok(refused.map(|item| json!({ "code": item.get("type"), "emvs_alert": item.get("emvs_alert") })).collect())
+    let items = if response.items.is_empty() { vec![response] } else { response.items };
+    let refused = items.iter().filter(|item| !item.code.is_empty());
+    Ok(refused.map(|item| json!({ "code": item.code, "emvs_alert": item.emvs_alert })).collect())
 }
 
 /// Builds the error for an unexpected result.
