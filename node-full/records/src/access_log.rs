@@ -1,23 +1,15 @@
-//! Reads a patient's access log, together with the logs of the patients who were merged with them.
+//! Patients' access logs. A patient's log is read together with those of the patients who were merged with them.
 
 use crate::{
-    ACCESS, AccessContext, AccessLogEntry, FhirResourceType, PAGE, PagingOptions, PatientRecordStore, ResourceId,
+    AccessAction, AccessContext, AccessLogEntry, FhirResourceType, PagingOptions, PatientRecordStore, ResourceId,
     damaged,
-    seal::{RowLocation, RowSecret},
+    seal::RowLocation,
+    storage::ResourceMeta,
+    tables::{ACCESSES, LockedStore},
 };
-use medproof_basics::{
-    error::Result,
-    rows::{KeyValuePair, RowStore},
-};
-use std::collections::VecDeque;
-
-/// A position in one patient's log, which moves from the newest entry to the oldest.
-struct LogCursor {
-    prefix: Vec<u8>,
-    secret: RowSecret,
-    /// The next rows. Empty only at the end of the log.
-    rows: VecDeque<KeyValuePair>,
-}
+use medproof_basics::{alert::Alert, caller::PurposeOfUse, db::Codec, error::Result, keyring};
+use serde_json::json;
+use std::{cmp::Reverse, collections::BTreeSet};
 
 impl PatientRecordStore {
     /// Returns a patient's access log, newest first.
@@ -27,39 +19,76 @@ impl PatientRecordStore {
         patient: ResourceId,
         paging: &PagingOptions,
     ) -> Result<Vec<AccessLogEntry>> {
-        let storage = self.lock()?;
-        let mut cursors = Vec::new();
-        for patient in self.visible_group(&storage, context, patient)? {
-            let secret = self.metadata(&storage, context, FhirResourceType::Patient, patient)?.secret;
-            let mut cursor = LogCursor { prefix: patient.to_bytes(), secret, rows: VecDeque::new() };
-            cursor.load_before(&self.rows, &[&patient.to_bytes()[..], &[u8::MAX; 17]].concat())?;
-            cursors.push(cursor);
-        }
-        let mut found = Vec::new();
-        for position in 0..paging.from.saturating_add(paging.most) {
-            let Some(cursor) = cursors.iter_mut().max_by(|one, other| one.time().cmp(&other.time())) else { break };
-            let Some((key, value)) = cursor.rows.pop_front() else { break };
-            if cursor.rows.is_empty() {
-                cursor.load_before(&self.rows, &key)?;
+        self.transaction(|storage| {
+            let mut logs = Vec::new();
+            for patient in storage.visible_group(context, patient)? {
+                let secret = storage.visible_metadata(context, FhirResourceType::Patient, patient)?.secret;
+                let rows = ACCESSES.under(storage.tx, &patient.patient_bytes()).descending().peekable();
+                logs.push((secret, rows));
             }
-            if position >= paging.from {
-                let text = cursor.secret.open(RowLocation { table: ACCESS, key: &key }, &value);
-                found.push(text.and_then(|text| serde_json::from_slice(&text).ok()).ok_or_else(damaged)?);
+            let mut found = Vec::new();
+            for position in 0..paging.from.saturating_add(paging.most) {
+                // An error has no time and sorts first, so it is reported at once.
+                let heads = logs.iter_mut().filter_map(|log| {
+                    let time = log.1.peek()?.as_ref().ok().map(|((_, time, suffix), _)| Reverse((*time, *suffix)));
+                    Some((time, log))
+                });
+                let Some((_, (secret, rows))) = heads.min_by_key(|(time, _)| *time) else { break };
+                let Some((key, sealed)) = rows.next().transpose()? else { break };
+                if position >= paging.from {
+                    let text = secret.open(RowLocation { table: ACCESSES.name(), key: &key.encoded() }, &sealed);
+                    found.push(text.and_then(|text| serde_json::from_slice(&text).ok()).ok_or_else(damaged)?);
+                }
             }
-        }
-        Ok(found)
+            Ok(found)
+        })
     }
 }
 
-impl LogCursor {
-    /// Returns the part of the next row's key that sorts by time.
-    fn time(&self) -> Option<&[u8]> {
-        self.rows.front()?.0.get(self.prefix.len()..)
+impl LockedStore<'_> {
+    /// Logs an access to resources. Emergency access also raises an alert for review, at most once per hour and patient.
+    pub(crate) fn log_access(
+        &self,
+        context: AccessContext<'_>,
+        seen: &[(ResourceId, &ResourceMeta)],
+        action: AccessAction,
+    ) -> Result {
+        let mut patients = BTreeSet::new();
+        // Do not log access to standalone medications, because they contain no patient data.
+        for (id, meta) in seen.iter().filter(|(id, _)| !id.is_medicine()) {
+            self.add_log_entry(context, (*id, meta), action, format!("{}/{id}", meta.kind.name()))?;
+            patients.insert(id.patient());
+        }
+        if context.caller.purpose == Some(PurposeOfUse::Etreat) {
+            for patient in patients {
+                let details = json!({ "subject": context.caller.subject, "patient": patient.to_string() });
+                let alert = Alert::new("emergency", "access.emergency", context.now, details)?;
+                alert.for_member(context.caller.member).save_unless_duplicate(self.tx)?;
+            }
+        }
+        Ok(())
     }
 
-    fn load_before(&mut self, store: &dyn RowStore, end: &[u8]) -> Result {
-        let page = store.last(ACCESS, Some(end), PAGE)?;
-        self.rows = page.into_iter().filter(|(key, _)| key.starts_with(&self.prefix)).collect();
-        Ok(())
+    /// Adds one entry, encrypted with the patient's secret.
+    pub(crate) fn add_log_entry(
+        &self,
+        context: AccessContext<'_>,
+        (id, meta): (ResourceId, &ResourceMeta),
+        action: AccessAction,
+        resource: String,
+    ) -> Result {
+        let access = AccessLogEntry {
+            time_ms: context.now.0,
+            subject: context.caller.subject.clone(),
+            purpose: context.caller.purpose.map_or("", PurposeOfUse::name).to_owned(),
+            deed: action,
+            resource,
+        };
+        let text = serde_json::to_vec(&access).map_err(|_| damaged())?;
+        let key = (id.patient_bytes(), context.now, *keyring::random()?.first_chunk().unwrap_or(&[0; 8]));
+        let patient = if id.is_patient() { None } else { self.metadata(id.patient())? };
+        let secret = &patient.as_ref().unwrap_or(meta).secret;
+        let sealed = secret.seal(RowLocation { table: ACCESSES.name(), key: &key.encoded() }, &text)?;
+        ACCESSES.insert(self.tx, &key, &sealed)
     }
 }

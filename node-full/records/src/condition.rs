@@ -36,8 +36,9 @@ impl PatientRecordStore {
         if draft.conditional_types().next().is_none() {
             return draft.validate().map(|()| draft);
         }
-        let storage = self.lock_for_search(draft.searches_records())?;
-        Resolver { storage: &storage, member: context.caller.member, local: &|_| Ok(None) }.resolve(&draft)
+        self.search_transaction(draft.searches_records(), |storage| {
+            Resolver { storage, member: context.caller.member, local: &|_| Ok(None) }.resolve(&draft)
+        })
     }
 }
 

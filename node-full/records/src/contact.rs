@@ -44,14 +44,17 @@ impl PatientRecordStore {
 
     /// Returns the calls to a patient and to the duplicates merged into them, oldest first.
     fn calls(&self, member: MemberId, patient: ResourceId) -> Result<Vec<FhirResource>> {
-        let (mut storage, mut calls) = (self.lock()?, Vec::new());
-        for patient in storage.merged_group(member, patient) {
-            for (id, meta) in self.all_about(&mut storage, patient)? {
-                if meta.kind == FhirResourceType::Communication {
-                    calls.push((meta.since, self.version(id, &meta, meta.version)?.0.resource));
+        let mut calls = Vec::new();
+        self.transaction(|storage| {
+            for patient in storage.merged_group(member, patient) {
+                for (id, meta) in storage.all_about(patient)? {
+                    if meta.kind == FhirResourceType::Communication {
+                        calls.push((meta.since, storage.version(id, &meta, meta.version)?.0.resource));
+                    }
                 }
             }
-        }
+            Ok(())
+        })?;
         calls.retain(|(_, call)| call.value("status") != Some("entered-in-error"));
         calls.sort_by_cached_key(|(since, call)| (call.value("sent").map(str::to_owned), *since));
         Ok(calls.into_iter().map(|(_, call)| call).collect())

@@ -2,8 +2,13 @@
 //! window, so that observers cannot match it to a dispensed pack by its timing.
 
 use crate::{AccessContext, PatientRecordStore, commitment::CommitmentKey, resource::FhirResource};
-use medproof_basics::{error::Result, keyring, rows::RowChange};
+use medproof_basics::{
+    db::{Table, Transaction},
+    error::Result,
+    keyring,
+};
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
+use std::collections::BTreeSet;
 
 /// A commitment that is waiting to be sent to the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,55 +19,60 @@ pub struct PendingCommitment {
     pub record: [u8; 32],
     /// The commitment to its fields.
     pub commitment: Digest,
-    key: Vec<u8>,
+    due_at: UnixMillis,
 }
 
 impl PatientRecordStore {
     /// Returns a page of commitments that are due at `now`, starting after `after`.
     pub fn due(&self, now: UnixMillis, after: Option<&PendingCommitment>) -> Result<Vec<PendingCommitment>> {
-        let from = after.map_or_else(Vec::new, |due| [&due.key[..], &[0]].concat());
-        let rows = self.rows.committed().from(TABLE, &from, PAGE)?;
-        let due = rows.into_iter().map_while(|(key, value)| {
-            let (time, record) = key.split_first_chunk()?;
-            let (member, commitment) = value.split_first_chunk()?;
-            let due = PendingCommitment {
-                member: MemberId(u32::from_be_bytes(*member)),
-                record: record.try_into().ok()?,
-                commitment: Digest(commitment.try_into().ok()?),
-                key: key.clone(),
-            };
-            (u64::from_be_bytes(*time) <= now.0).then_some(due)
-        });
-        Ok(due.collect())
+        let cursor = after.map(|due| (due.due_at, due.record));
+        let mut due = Vec::new();
+        for row in PENDING.all(&self.db.read()).after(cursor.as_ref()).limit(PAGE) {
+            let ((due_at, record), (member, commitment)) = row?;
+            if due_at > now {
+                break;
+            }
+            due.push(PendingCommitment { member, record, commitment, due_at });
+        }
+        Ok(due)
     }
 
     /// Removes a commitment from the queue once it is on the ledger.
     pub fn committed(&self, due: PendingCommitment) -> Result {
-        self.rows.committed().put(vec![RowChange { table: TABLE, key: due.key, value: None }])
+        self.db.write(PENDING.name(), |tx| PENDING.remove(tx, &(due.due_at, due.record)))
     }
 }
 
-/// Builds the queue row for a record's commitment, with a random due time in the next `window_minutes`.
-pub(crate) fn row(
+/// Queues a record's commitment, with a random due time in the next `window_minutes`.
+pub(crate) fn enqueue(
+    tx: &Transaction<'_>,
     context: AccessContext<'_>,
     commitment_key: &CommitmentKey,
     resource: &FhirResource,
     window_minutes: u32,
-) -> Result<RowChange> {
+) -> Result {
     let random = u64::from_be_bytes(*keyring::random()?.first_chunk().unwrap_or(&[0; 8]));
     let window_ms = u64::from(window_minutes) * 60_000;
     let time = context.now.0.saturating_add(random % (window_ms + 1));
-    let key = [&time.to_be_bytes()[..], commitment_key.record()].concat();
-    let value = [&context.caller.member.0.to_be_bytes()[..], &commitment_key.digest(resource).0].concat();
-    Ok(RowChange { table: TABLE, key, value: Some(value) })
+    PENDING.insert(
+        tx,
+        &(UnixMillis(time), *commitment_key.record()),
+        &(context.caller.member, commitment_key.digest(resource)),
+    )
 }
 
-/// Extracts the record's ledger ID from a row key.
-pub(crate) fn record_in(key: &[u8]) -> &[u8] {
-    key.get(8..).unwrap_or_default()
+/// Removes the commitments with these ledger IDs from the queue.
+pub(crate) fn cancel(tx: &Transaction<'_>, records: &BTreeSet<[u8; 32]>) -> Result {
+    for key in PENDING.all(tx).keys() {
+        let key = key?;
+        if records.contains(&key.1) {
+            PENDING.remove(tx, &key)?;
+        }
+    }
+    Ok(())
 }
 
-/// The table of pending commitments.
-pub(crate) const TABLE: &str = "record-due";
+/// The pending commitments, by due time and ledger ID.
+pub(crate) const PENDING: Table<(UnixMillis, [u8; 32]), (MemberId, Digest)> = Table::new("record-due");
 
 const PAGE: usize = 64;

@@ -8,12 +8,15 @@
 //! only with a copy of the old epoch's key file. An erasure that is interrupted after the first step resumes at the
 //! next start.
 
-use crate::{ACCESS, AccessContext, PAGE, PatientRecordStore, RECORD, ResourceId, due, storage};
+use crate::{
+    AccessContext, PatientRecordStore, ResourceId, due,
+    tables::{self, LockedStore},
+};
 use medproof_basics::{
     clock,
     code::Code,
+    db::Table,
     error::{NodeError, Result},
-    rows::{RowChange, RowStore},
 };
 use medproof_core::header::UnixMillis;
 use std::collections::BTreeSet;
@@ -21,23 +24,24 @@ use std::collections::BTreeSet;
 impl PatientRecordStore {
     /// Erases a patient, the patients merged with them, and all their data. Fails while a record is within its retention period.
     pub fn erase(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
-        let mut storage = self.lock()?;
-        if !self.was_erased(patient)? {
-            let (mut changes, mut indexed) = (Vec::new(), Vec::new());
-            for patient in self.visible_group(&storage, context, patient)? {
-                changes.extend(self.erasure_changes(&mut storage, context, patient)?);
-                for (id, meta) in self.all_about(&mut storage, patient)? {
-                    indexed.push((id, self.version(id, &meta, meta.version)?.0.resource.search_terms()));
+        self.transaction(|storage| {
+            if storage.was_erased(patient)? {
+                return Ok(());
+            }
+            let mut indexed = Vec::new();
+            for patient in storage.visible_group(context, patient)? {
+                for (id, meta) in storage.all_about(patient)? {
+                    indexed.push((id, storage.version(id, &meta, meta.version)?.0.resource.search_terms()));
                 }
+                self.remove_patient(storage, context, patient)?;
             }
             storage.begin_epoch(0)?;
-            self.rows.put(changes)?;
             for (id, terms) in indexed {
                 storage.remove_terms(context.caller.member, id, terms);
                 storage.remove_lot_filter(id);
             }
-        }
-        drop(storage);
+            Ok(())
+        })?;
         self.finish_erasure()
     }
 
@@ -45,25 +49,20 @@ impl PatientRecordStore {
     /// batches.
     pub(crate) fn finish_erasure(&self) -> Result {
         let Some(epoch) = self.lock()?.unfinished()? else { return Ok(()) };
-        let mut from = Some(Vec::new());
-        while let Some(start) = from {
-            from = self.lock()?.renew(&self.rows, &start)?;
+        let mut last = None;
+        while let Some(id) = self.transaction(|storage| storage.renew_metadata(last))? {
+            last = Some(id);
         }
-        let mut from = Some(Vec::new());
-        while let Some(start) = from {
-            from = self.renew_links(&start)?;
+        let mut last = None;
+        while let Some(key) = self.transaction(|storage| storage.renew_links(last.as_ref()))? {
+            last = Some(key);
         }
         self.lock()?.end_before(epoch)
     }
 
-    /// Returns the changes that erase a patient.
-    fn erasure_changes(
-        &self,
-        storage: &mut storage::RecordStoreState,
-        context: AccessContext<'_>,
-        patient: ResourceId,
-    ) -> Result<Vec<RowChange>> {
-        let erased = self.all_about(storage, patient)?;
+    /// Deletes a patient's rows. Fails while a record is within its retention period.
+    fn remove_patient(&self, storage: &LockedStore<'_>, context: AccessContext<'_>, patient: ResourceId) -> Result {
+        let erased = storage.all_about(patient)?;
         let records = erased.iter().filter(|(id, _)| !id.is_patient());
         if let Some(newest) = records.map(|(_, meta)| meta.since.0).max() {
             let until = newest.saturating_add(u64::from(self.config.keep_days) * DAY_MS);
@@ -75,22 +74,16 @@ impl PatientRecordStore {
         let mut names = BTreeSet::new();
         for (id, meta) in &erased {
             for version in 1..=meta.version {
-                names.extend(self.version(*id, meta, version)?.1.map(|committed| committed.record().to_vec()));
+                names.extend(storage.version(*id, meta, version)?.1.map(|committed| *committed.record()));
             }
         }
-        let mut changes = self.removals(due::TABLE, &[])?;
-        changes.retain(|change| names.contains(due::record_in(&change.key)));
-        for table in [storage::TABLE, RECORD, ACCESS] {
-            changes.extend(self.removals(table, &patient.to_bytes())?);
-        }
-        changes.push(RowChange {
-            table: ERASED,
-            key: patient.to_bytes(),
-            value: Some(context.now.0.to_be_bytes().into()),
-        });
-        Ok(changes)
+        due::cancel(storage.tx, &names)?;
+        tables::remove_resource(storage.tx, patient)?;
+        ERASED.insert(storage.tx, &patient, &context.now)
     }
+}
 
+impl LockedStore<'_> {
     /// Returns true if a patient with this ID was erased.
     pub(crate) fn was_erased(&self, patient: ResourceId) -> Result<bool> {
         Ok(self.erased_at(patient)?.is_some())
@@ -98,24 +91,20 @@ impl PatientRecordStore {
 
     /// Returns the time at which a patient was erased.
     pub(crate) fn erased_at(&self, patient: ResourceId) -> Result<Option<UnixMillis>> {
-        let time = |bytes: Vec<u8>| UnixMillis(bytes.try_into().map_or(u64::MAX, u64::from_be_bytes));
-        Ok(self.rows.get(ERASED, &patient.to_bytes())?.map(time))
+        ERASED.get(self.tx, &patient)
     }
 
-    /// Returns the changes that delete all rows under `prefix`.
-    pub(crate) fn removals(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<RowChange>> {
-        let (mut from, mut changes) = (prefix.to_vec(), Vec::new());
-        loop {
-            let mut page = self.rows.from(table, &from, PAGE)?;
-            page.retain(|(key, _)| key.starts_with(prefix));
-            let Some((last, _)) = page.last() else { return Ok(changes) };
-            from = [&last[..], &[0]].concat();
-            changes.extend(page.into_iter().map(|(key, _)| RowChange { table, key, value: None }));
+    /// Re-encrypts the page of secrets after `last` under the newest epoch, and returns its last ID.
+    fn renew_metadata(&mut self, last: Option<ResourceId>) -> Result<Option<ResourceId>> {
+        let page = self.page(last)?;
+        for (id, meta) in &page {
+            self.save_metadata(*id, meta)?;
         }
+        Ok(page.last().map(|(id, _)| *id))
     }
 }
 
 /// The table of erased patients' IDs. The IDs are random, so keeping them reveals nothing about the patients.
-const ERASED: &str = "record-erased";
+const ERASED: Table<ResourceId, UnixMillis> = Table::new("record-erased");
 
 const DAY_MS: u64 = 86_400_000;

@@ -3,10 +3,11 @@
 use crate::kind::FhirResourceType;
 use medproof_basics::{
     code::Code,
+    db::{Codec, CodecError},
     error::{NodeError, Result},
     keyring,
 };
-use medproof_core::hash::Digest;
+use medproof_core::{encoding::Reader, hash::Digest};
 use sha2::{Digest as _, Sha256};
 use std::{fmt, str::FromStr};
 
@@ -74,11 +75,29 @@ impl ResourceId {
         [&self.patient[..], self.record.as_ref().map_or(&[], |record| &record[..])].concat()
     }
 
+    /// Returns the bytes of the patient's ID.
+    pub(crate) const fn patient_bytes(self) -> [u8; 16] {
+        self.patient
+    }
+
     /// Parses an ID from its bytes.
     pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (patient, record) = bytes.split_first_chunk()?;
         let record = if record.is_empty() { None } else { Some(record.try_into().ok()?) };
         Some(Self { patient: *patient, record })
+    }
+}
+
+/// An ID has no length prefix, so fewer than 16 bytes may follow it in a key.
+impl Codec for ResourceId {
+    fn encode(&self, out: &mut Vec<u8>) {
+        out.extend(self.to_bytes());
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> std::result::Result<Self, CodecError> {
+        let patient = reader.array()?;
+        let record = if reader.rest().len() < 16 { None } else { Some(reader.array()?) };
+        Ok(Self { patient, record })
     }
 }
 

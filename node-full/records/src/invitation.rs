@@ -8,7 +8,6 @@ use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring,
-    rows::RowStore,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use sha2::{Digest, Sha256};
@@ -40,9 +39,10 @@ struct PendingInvitation {
 impl PatientRecordStore {
     /// Creates an access code for `patient` and records this in the patient's access log.
     pub fn invite(&self, context: AccessContext<'_>, patient: ResourceId) -> Result<Invitation> {
-        let storage = self.lock()?;
-        let meta = self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
-        self.rows.put(self.access_log_rows(&storage, context, &[(patient, &meta)], AccessAction::Disclose)?)?;
+        self.transaction(|storage| {
+            let meta = storage.visible_metadata(context, FhirResourceType::Patient, patient)?;
+            storage.log_access(context, &[(patient, &meta)], AccessAction::Disclose)
+        })?;
         let (code, until) = (keyring::random_readable_text(CODE_LEN)?, UnixMillis(context.now.0 + LIFETIME_MS));
         let invited = PendingInvitation { member: context.caller.member, patient, until };
         let mut open = self.invitations.lock_valid(context.now);

@@ -46,10 +46,10 @@ mod seal;
 mod search;
 mod search_terms;
 mod search_value;
-mod staged;
 mod startup;
 mod storage;
 mod stored;
+mod tables;
 #[cfg(test)]
 mod tests;
 mod transaction;
@@ -82,32 +82,26 @@ use commitment::CommitmentKey;
 use invitation::InvitationStore;
 use link::PagingLinkKey;
 use medproof_basics::{
-    alert::storage::Alert,
-    caller::{Caller, PurposeOfUse},
+    caller::Caller,
     code::Code,
     config,
+    db::Database,
     error::{NodeError, Result},
-    keyring,
-    rows::{RowChange, RowStore},
 };
 use medproof_core::{disclosure::Disclosure, header::UnixMillis};
-use seal::RowLocation;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
-use staged::StagedRows;
 use std::{
     cmp::Reverse,
-    collections::BTreeSet,
     sync::{Mutex, MutexGuard},
 };
 use storage::{RecordStoreState, ResourceMeta};
+use tables::LockedStore;
 
 /// The encrypted store of one node's patients and their records.
 pub struct PatientRecordStore {
-    rows: StagedRows,
+    db: Database,
     config: config::RecordsConfig,
-    /// The epoch secrets and the search index. The lock is held for every read and write, so that a response and its
-    /// access log entry stay consistent.
+    /// The epoch secrets and the search index. Take this lock inside a transaction, never around one.
     storage: Mutex<RecordStoreState>,
     invitations: InvitationStore,
     links: PagingLinkKey,
@@ -198,7 +192,7 @@ impl PagingOptions {
 impl AccessContext<'_> {
     /// Returns true if the caller may see `id`. Patients see only their own data and standalone medications. Staff and
     /// other callers see all data of their member organisation.
-    fn may_see(&self, storage: &RecordStoreState, id: ResourceId) -> bool {
+    fn may_see(&self, storage: &LockedStore<'_>, id: ResourceId) -> bool {
         let owners = || [id.patient(), storage.kept(self.caller.member, id.patient())];
         id.is_medicine() || self.caller.own_patient().is_none_or(|own| owners().iter().any(|id| own == id.to_string()))
     }
@@ -213,17 +207,18 @@ impl PatientRecordStore {
         id: ResourceId,
         version: Option<u32>,
     ) -> Result<StoredResource> {
-        let storage = self.lock()?;
-        let meta = self.metadata(&storage, context, kind, id)?;
-        if version.is_some_and(|version| !(1..=meta.version).contains(&version)) {
-            return Err(NodeError::new(Code::RequestNotFound));
-        }
-        let stored = match version {
-            Some(version) => self.version(id, &meta, version)?.0,
-            None => storage.under_kept_patient(meta.member, self.version(id, &meta, meta.version)?.0)?,
-        };
-        self.rows.put(self.access_log_rows(&storage, context, &[(id, &meta)], AccessAction::Read)?)?;
-        Ok(stored)
+        self.transaction(|storage| {
+            let meta = storage.visible_metadata(context, kind, id)?;
+            if version.is_some_and(|version| !(1..=meta.version).contains(&version)) {
+                return Err(NodeError::new(Code::RequestNotFound));
+            }
+            let stored = match version {
+                Some(version) => storage.version(id, &meta, version)?.0,
+                None => storage.under_kept_patient(meta.member, storage.version(id, &meta, meta.version)?.0)?,
+            };
+            storage.log_access(context, &[(id, &meta)], AccessAction::Read)?;
+            Ok(stored)
+        })
     }
 
     /// Finds the patients or medications that match at least one value in each group of `criteria`.
@@ -234,18 +229,19 @@ impl PatientRecordStore {
         criteria: &[Vec<SearchValue>],
         paging: &PagingOptions,
     ) -> Result<SearchResults> {
-        let storage = self.lock()?;
-        let mut found = storage.find_kept(context.caller.member, kind, criteria);
-        found.retain(|id| context.may_see(&storage, *id));
-        let total = found.len();
-        let meta = |id: ResourceId| Ok((id, self.metadata(&storage, context, kind, id)?));
-        let chosen: Vec<_> = if paging.is_sorted(total) {
-            let all = found.into_iter().map(meta).collect::<Result<Vec<_>>>()?;
-            self.sorted(all, &paging.order)?.into_iter().skip(paging.from).take(paging.most).collect()
-        } else {
-            found.into_iter().skip(paging.from).take(paging.most).map(meta).collect::<Result<_>>()?
-        };
-        self.read_all(&storage, context, total, &chosen)
+        self.transaction(|storage| {
+            let mut found = storage.find_kept(context.caller.member, kind, criteria);
+            found.retain(|id| context.may_see(storage, *id));
+            let total = found.len();
+            let meta = |id: ResourceId| Ok((id, storage.visible_metadata(context, kind, id)?));
+            let chosen: Vec<_> = if paging.is_sorted(total) {
+                let all = found.into_iter().map(meta).collect::<Result<Vec<_>>>()?;
+                storage.sorted(all, &paging.order)?.into_iter().skip(paging.from).take(paging.most).collect()
+            } else {
+                found.into_iter().skip(paging.from).take(paging.most).map(meta).collect::<Result<_>>()?
+            };
+            storage.read_all(context, total, &chosen)
+        })
     }
 
     /// Returns the records of `kind` about a patient and the patients merged with them, newest first by default.
@@ -256,30 +252,14 @@ impl PatientRecordStore {
         kind: FhirResourceType,
         paging: &PagingOptions,
     ) -> Result<SearchResults> {
-        let mut storage = self.lock()?;
-        let mut found = Vec::new();
-        for patient in self.visible_group(&storage, context, patient)? {
-            found.extend(self.all_about(&mut storage, patient)?);
-        }
-        found.retain(|(_, meta)| meta.kind == kind);
-        self.page_of_records(&storage, context, found, paging)
-    }
-
-    /// Returns one page of the records in `found`, newest first by default.
-    fn page_of_records(
-        &self,
-        storage: &RecordStoreState,
-        context: AccessContext<'_>,
-        mut found: Vec<(ResourceId, ResourceMeta)>,
-        paging: &PagingOptions,
-    ) -> Result<SearchResults> {
-        found.sort_by_key(|(_, meta)| Reverse(meta.since));
-        let total = found.len();
-        if paging.is_sorted(total) {
-            found = self.sorted(found, &paging.order)?;
-        }
-        let chosen: Vec<_> = found.into_iter().skip(paging.from).take(paging.most).collect();
-        self.read_all(storage, context, total, &chosen)
+        self.transaction(|storage| {
+            let mut found = Vec::new();
+            for patient in storage.visible_group(context, patient)? {
+                found.extend(storage.all_about(patient)?);
+            }
+            found.retain(|(_, meta)| meta.kind == kind);
+            storage.page_of_records(context, found, paging)
+        })
     }
 
     /// Returns selected fields of a record, with proofs against its ledger commitment.
@@ -290,75 +270,64 @@ impl PatientRecordStore {
         id: ResourceId,
         names: &[&str],
     ) -> Result<Disclosure> {
-        let storage = self.lock()?;
-        let meta = self.metadata(&storage, context, kind, id)?;
-        let (stored, committed) = self.version(id, &meta, meta.version)?;
-        let committed = committed.ok_or_else(|| NodeError::new(Code::RecordNotCommitted))?;
-        let disclosure = committed.disclose(&stored.resource, names)?;
-        self.rows.put(self.access_log_rows(&storage, context, &[(id, &meta)], AccessAction::Disclose)?)?;
-        Ok(disclosure)
+        self.transaction(|storage| {
+            let meta = storage.visible_metadata(context, kind, id)?;
+            let (stored, committed) = storage.version(id, &meta, meta.version)?;
+            let committed = committed.ok_or_else(|| NodeError::new(Code::RecordNotCommitted))?;
+            let disclosure = committed.disclose(&stored.resource, names)?;
+            storage.log_access(context, &[(id, &meta)], AccessAction::Disclose)?;
+            Ok(disclosure)
+        })
     }
 
-    /// Returns `patient` and all patients merged with them, as far as the caller may see them.
-    fn visible_group(
-        &self,
-        storage: &RecordStoreState,
-        context: AccessContext<'_>,
-        patient: ResourceId,
-    ) -> Result<Vec<ResourceId>> {
-        self.metadata(storage, context, FhirResourceType::Patient, patient)?;
-        let mut group = storage.merged_group(context.caller.member, patient);
-        group.retain(|id| context.may_see(storage, *id));
-        Ok(group)
+    fn lock(&self) -> Result<MutexGuard<'_, RecordStoreState>> {
+        let storage = self.guard();
+        storage.check()?;
+        Ok(storage)
     }
+}
 
+impl LockedStore<'_> {
     /// Returns the metadata of a resource that the caller may see.
-    fn metadata(
+    fn visible_metadata(
         &self,
-        storage: &RecordStoreState,
         context: AccessContext<'_>,
         kind: FhirResourceType,
         id: ResourceId,
     ) -> Result<ResourceMeta> {
-        let meta = storage.metadata(&self.rows, id)?;
-        let meta = meta
-            .filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member) && context.may_see(storage, id));
+        let meta = self.metadata(id)?;
+        let meta =
+            meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member) && context.may_see(self, id));
         meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))
     }
 
-    /// Returns the metadata of a patient and all their records.
-    fn all_about(
-        &self,
-        storage: &mut RecordStoreState,
-        patient: ResourceId,
-    ) -> Result<Vec<(ResourceId, ResourceMeta)>> {
-        let mut found = Vec::new();
-        storage.each(&self.rows, &patient.to_bytes(), |_, id, meta| {
-            found.push((id, meta));
-            Ok(())
-        })?;
-        Ok(found)
+    /// Returns `patient` and all patients merged with them, as far as the caller may see them.
+    fn visible_group(&self, context: AccessContext<'_>, patient: ResourceId) -> Result<Vec<ResourceId>> {
+        self.visible_metadata(context, FhirResourceType::Patient, patient)?;
+        let mut group = self.merged_group(context.caller.member, patient);
+        group.retain(|id| context.may_see(self, *id));
+        Ok(group)
     }
 
-    /// Reads one version of a resource, with its commitment's ID and secret.
-    fn version(
+    /// Returns one page of the records in `found`, newest first by default.
+    fn page_of_records(
         &self,
-        id: ResourceId,
-        meta: &ResourceMeta,
-        version: u32,
-    ) -> Result<(StoredResource, Option<CommitmentKey>)> {
-        let key = version_key(id, version);
-        let sealed = self.rows.get(RECORD, &key)?.ok_or_else(damaged)?;
-        let text = meta.secret.open(RowLocation { table: RECORD, key: &key }, &sealed).ok_or_else(damaged)?;
-        let ResourceVersion { time_ms, text, committed } = serde_json::from_slice(&text).map_err(|_| damaged())?;
-        let resource = FhirResource::stored(meta.kind, &text)?;
-        Ok((StoredResource { id, version, time: UnixMillis(time_ms), resource }, committed))
+        context: AccessContext<'_>,
+        mut found: Vec<(ResourceId, ResourceMeta)>,
+        paging: &PagingOptions,
+    ) -> Result<SearchResults> {
+        found.sort_by_key(|(_, meta)| Reverse(meta.since));
+        let total = found.len();
+        if paging.is_sorted(total) {
+            found = self.sorted(found, &paging.order)?;
+        }
+        let chosen: Vec<_> = found.into_iter().skip(paging.from).take(paging.most).collect();
+        self.read_all(context, total, &chosen)
     }
 
     /// Reads the newest versions of as many resources as fit into one response, and logs each access.
     fn read_all(
         &self,
-        storage: &RecordStoreState,
         context: AccessContext<'_>,
         total: usize,
         chosen: &[(ResourceId, ResourceMeta)],
@@ -367,7 +336,7 @@ impl PatientRecordStore {
         for (id, meta) in chosen {
             let (one, _) = self.version(*id, meta, meta.version)?;
             len_bytes += one.resource.text().len();
-            stored.push(storage.under_kept_patient(meta.member, one)?);
+            stored.push(self.under_kept_patient(meta.member, one)?);
             if len_bytes > MAX_RESPONSE_BYTES {
                 break;
             }
@@ -378,7 +347,7 @@ impl PatientRecordStore {
             return Ok(SearchResults { total: Some(0), kept: stored, behind: None });
         }
         let seen: Vec<_> = chosen.iter().take(stored.len()).map(|(id, meta)| (*id, meta)).collect();
-        self.rows.put(self.access_log_rows(storage, context, &seen, AccessAction::Read)?)?;
+        self.log_access(context, &seen, AccessAction::Read)?;
         Ok(SearchResults { total: Some(total), kept: stored, behind: None })
     }
 
@@ -396,68 +365,6 @@ impl PatientRecordStore {
         keyed.sort_by(|(left, _), (right, _)| order::compare(order, left, right));
         Ok(keyed.into_iter().map(|(_, found)| found).collect())
     }
-
-    /// Builds the access log rows. Emergency access also raises an alert for review, at most once per hour and patient.
-    fn access_log_rows(
-        &self,
-        storage: &RecordStoreState,
-        context: AccessContext<'_>,
-        seen: &[(ResourceId, &ResourceMeta)],
-        action: AccessAction,
-    ) -> Result<Vec<RowChange>> {
-        // Do not log access to standalone medications, because they contain no patient data.
-        let seen: Vec<_> = seen.iter().filter(|(id, _)| !id.is_medicine()).collect();
-        let entries = seen.iter().map(|(id, meta)| {
-            self.access_log_row(storage, context, (*id, meta), action, format!("{}/{id}", meta.kind.name()))
-        });
-        let mut changes = entries.collect::<Result<Vec<_>>>()?;
-        if context.caller.purpose == Some(PurposeOfUse::Etreat) {
-            let patients: BTreeSet<ResourceId> = seen.iter().map(|(id, _)| id.patient()).collect();
-            for patient in patients {
-                let details = json!({ "subject": context.caller.subject, "patient": patient.to_string() });
-                let alert = Alert::new("emergency", "access.emergency", context.now, details)?
-                    .for_member(context.caller.member);
-                changes.extend(alert.changes_unless_duplicate(&self.rows)?);
-            }
-        }
-        Ok(changes)
-    }
-
-    /// Builds one access log row, encrypted with the patient's secret.
-    fn access_log_row(
-        &self,
-        storage: &RecordStoreState,
-        context: AccessContext<'_>,
-        (id, meta): (ResourceId, &ResourceMeta),
-        action: AccessAction,
-        resource: String,
-    ) -> Result<RowChange> {
-        let access = AccessLogEntry {
-            time_ms: context.now.0,
-            subject: context.caller.subject.clone(),
-            purpose: context.caller.purpose.map_or("", PurposeOfUse::name).to_owned(),
-            deed: action,
-            resource,
-        };
-        let text = serde_json::to_vec(&access).map_err(|_| damaged())?;
-        let suffix = keyring::random()?;
-        let suffix = suffix.first_chunk::<8>().unwrap_or(&[0; 8]);
-        let key = [&id.patient().to_bytes()[..], &context.now.0.to_be_bytes(), suffix].concat();
-        let patient = if id.is_patient() { None } else { storage.metadata(&self.rows, id.patient())? };
-        let secret = &patient.as_ref().unwrap_or(meta).secret;
-        let value = secret.seal(RowLocation { table: ACCESS, key: &key }, &text)?;
-        Ok(RowChange { table: ACCESS, key, value: Some(value) })
-    }
-
-    fn lock(&self) -> Result<MutexGuard<'_, RecordStoreState>> {
-        let storage = self.guard();
-        storage.check()?;
-        Ok(storage)
-    }
-}
-
-fn version_key(id: ResourceId, version: u32) -> Vec<u8> {
-    [&id.to_bytes()[..], &version.to_be_bytes()].concat()
 }
 
 fn damaged() -> NodeError {
@@ -469,9 +376,6 @@ const MAX_SORTED: usize = 1_000;
 
 /// Number of rows read per batch.
 const PAGE: usize = 1_000;
-
-const RECORD: &str = "record";
-const ACCESS: &str = "record-access";
 
 /// The soft limit on response size. The resource that takes a response past this size is the last one included.
 const MAX_RESPONSE_BYTES: usize = 4 << 20;

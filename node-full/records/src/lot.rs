@@ -5,12 +5,11 @@
 
 use crate::{
     AccessAction, AccessContext, FhirResource, FhirResourceType, MAX_RESPONSE_BYTES, PatientRecordStore, ResourceId,
-    SearchParameter, SearchResults, SearchValue, damaged, storage::RecordStoreState,
+    SearchParameter, SearchResults, SearchValue, damaged, tables::LockedStore,
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::RowStore,
 };
 use medproof_core::identity::MemberId;
 use sha2::{Digest, Sha256};
@@ -50,33 +49,34 @@ impl PatientRecordStore {
             // Patients may not run this search, because it covers all patients' records.
             return Err(NodeError::new(Code::AccessStaffRole));
         }
-        let storage = self.lock()?;
-        let matcher = LotMatcher::new(batch, self.medicines(&storage, context.caller.member, batch)?);
-        let (mut resources, mut seen, mut len_bytes) = (Vec::new(), Vec::new(), 0);
-        let candidates = storage.lot_candidates(from, MAX_CANDIDATES, |lots| matcher.may_match(lots));
-        let mut last = candidates.last().copied().filter(|_| candidates.len() == MAX_CANDIDATES);
-        for id in candidates {
-            let meta = storage.metadata(&self.rows, id)?;
-            let Some(meta) = meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member)) else {
-                continue;
-            };
-            let (found, _) = self.version(id, &meta, meta.version)?;
-            if !matcher.matches(&found.resource) {
-                continue;
+        self.transaction(|storage| {
+            let matcher = LotMatcher::new(batch, storage.medicines(context.caller.member, batch)?);
+            let (mut resources, mut seen, mut len_bytes) = (Vec::new(), Vec::new(), 0);
+            let candidates = storage.lot_candidates(from, MAX_CANDIDATES, |lots| matcher.may_match(lots));
+            let mut last = candidates.last().copied().filter(|_| candidates.len() == MAX_CANDIDATES);
+            for id in candidates {
+                let meta = storage.metadata(id)?;
+                let Some(meta) = meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member)) else {
+                    continue;
+                };
+                let (found, _) = storage.version(id, &meta, meta.version)?;
+                if !matcher.matches(&found.resource) {
+                    continue;
+                }
+                len_bytes += found.resource.text().len();
+                seen.push((id, meta));
+                resources.push(storage.under_kept_patient(context.caller.member, found)?);
+                if resources.len() >= limit || len_bytes > MAX_RESPONSE_BYTES {
+                    last = Some(id);
+                    break;
+                }
             }
-            len_bytes += found.resource.text().len();
-            seen.push((id, meta));
-            resources.push(storage.under_kept_patient(context.caller.member, found)?);
-            if resources.len() >= limit || len_bytes > MAX_RESPONSE_BYTES {
-                last = Some(id);
-                break;
+            if !seen.is_empty() {
+                let seen: Vec<_> = seen.iter().map(|(id, meta)| (*id, meta)).collect();
+                storage.log_access(context, &seen, AccessAction::Read)?;
             }
-        }
-        if !seen.is_empty() {
-            let seen: Vec<_> = seen.iter().map(|(id, meta)| (*id, meta)).collect();
-            self.rows.put(self.access_log_rows(&storage, context, &seen, AccessAction::Read)?)?;
-        }
-        Ok(SearchResults { total: None, kept: resources, behind: last })
+            Ok(SearchResults { total: None, kept: resources, behind: last })
+        })
     }
 
     /// Returns the patients of `members` who received any of `lots`, each with the lots that they received. Other requests
@@ -89,41 +89,43 @@ impl PatientRecordStore {
     ) -> Result<BTreeMap<(MemberId, ResourceId), BTreeSet<&'a str>>> {
         let mut matchers = BTreeMap::<MemberId, Vec<LotMatcher<'a>>>::new();
         for (member, lot) in members.iter().flat_map(|member| lots.iter().map(move |lot| (*member, *lot))) {
-            let (batch, storage) = (LotQuery { codes, lot }, self.lock()?);
-            matchers.entry(member).or_default().push(LotMatcher::new(batch, self.medicines(&storage, member, batch)?));
+            let batch = LotQuery { codes, lot };
+            let medicines = self.transaction(|storage| storage.medicines(member, batch))?;
+            matchers.entry(member).or_default().push(LotMatcher::new(batch, medicines));
         }
         let may_match = |lots| matchers.values().flatten().any(|matcher| matcher.may_match(lots));
-        let (mut from, mut found) = (None, BTreeMap::<_, BTreeSet<_>>::new());
-        loop {
-            let storage = self.lock()?;
+        let mut found = BTreeMap::<_, BTreeSet<_>>::new();
+        let mut read_page = |storage: &LockedStore<'_>, from| {
             let candidates = storage.lot_candidates(from, MAX_CANDIDATES, may_match);
-            let Some(last) = candidates.last() else { return Ok(found) };
-            from = Some(*last);
+            let last = candidates.last().copied();
             for id in candidates {
-                let meta = storage.metadata(&self.rows, id)?.filter(|meta| GIVEN.contains(&meta.kind));
+                let meta = storage.metadata(id)?.filter(|meta| GIVEN.contains(&meta.kind));
                 let Some((own, meta)) = meta.and_then(|meta| Some((matchers.get(&meta.member)?, meta))) else {
                     continue;
                 };
-                let (record, _) = self.version(id, &meta, meta.version)?;
+                let (record, _) = storage.version(id, &meta, meta.version)?;
                 for matcher in own.iter().filter(|matcher| matcher.matches(&record.resource)) {
                     let patient = storage.kept(meta.member, id.patient());
                     found.entry((meta.member, patient)).or_default().insert(matcher.batch.lot);
                 }
             }
+            Ok(last)
+        };
+        let mut from = None;
+        while let Some(last) = self.transaction(|storage| read_page(storage, from))? {
+            from = Some(last);
         }
+        Ok(found)
     }
+}
 
+impl LockedStore<'_> {
     /// Returns the standalone medications of a lot. Records may reference these instead of stating the lot.
-    fn medicines(
-        &self,
-        storage: &RecordStoreState,
-        member: MemberId,
-        batch: LotQuery<'_>,
-    ) -> Result<BTreeSet<ResourceId>> {
+    fn medicines(&self, member: MemberId, batch: LotQuery<'_>) -> Result<BTreeSet<ResourceId>> {
         let criteria = [vec![SearchValue::whole(SearchParameter::LotNumber, batch.lot.trim())]];
         let mut found = BTreeSet::new();
-        for id in storage.find(member, FhirResourceType::Medication, &criteria) {
-            let meta = storage.metadata(&self.rows, id)?.ok_or_else(damaged)?;
+        for id in self.find(member, FhirResourceType::Medication, &criteria) {
+            let meta = self.metadata(id)?.ok_or_else(damaged)?;
             if self.version(id, &meta, meta.version)?.0.resource.mentions_lot(batch) {
                 found.insert(id);
             }

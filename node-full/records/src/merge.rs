@@ -12,11 +12,11 @@ use crate::{
     resource::expected_format,
     rewrite_references,
     storage::{RecordStoreState, ResourceMeta},
+    tables::LockedStore,
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::RowChange,
 };
 use medproof_core::identity::MemberId;
 use serde_json::{Map, Value, json};
@@ -24,104 +24,96 @@ use serde_json::{Map, Value, json};
 impl PatientRecordStore {
     /// Merges `duplicate` into `kept`, and makes the duplicate inactive. Does nothing if that is already done.
     pub fn merge(&self, context: AccessContext<'_>, duplicate: ResourceId, kept: ResourceId) -> Result {
-        let mut storage = self.lock()?;
-        let newest = self.newest_patient(&storage, context, duplicate)?;
-        match storage.replaced_by(context.caller.member, duplicate) {
-            Some(current) if current == kept => return Ok(()),
-            Some(current) => return Err(merged_error(storage.kept(context.caller.member, current))),
-            None => {}
-        }
-        let link = json!({ "other": { "reference": format!("Patient/{kept}") }, "type": REPLACED_BY });
-        let merged = relinked(&newest.resource, Some(link), Some(false))?;
-        self.update_in(&mut storage, context, (duplicate, newest.version), merged).map(drop)
+        self.transaction(|storage| {
+            let newest = storage.newest_patient(context, duplicate)?;
+            match storage.replaced_by(context.caller.member, duplicate) {
+                Some(current) if current == kept => return Ok(()),
+                Some(current) => return Err(merged_error(storage.kept(context.caller.member, current))),
+                None => {}
+            }
+            let link = json!({ "other": { "reference": format!("Patient/{kept}") }, "type": REPLACED_BY });
+            let merged = relinked(&newest.resource, Some(link), Some(false))?;
+            self.update_in(storage, context, (duplicate, newest.version), merged).map(drop)
+        })
     }
 
     /// Undoes the merge of `duplicate`, which gets its own records and its earlier `active` flag back.
     pub fn unmerge(&self, context: AccessContext<'_>, duplicate: ResourceId) -> Result {
-        let mut storage = self.lock()?;
-        let meta = self.metadata(&storage, context, FhirResourceType::Patient, duplicate)?;
-        let (newest, _) = self.version(duplicate, &meta, meta.version)?;
-        if newest.resource.replacement_links().is_empty() {
-            // The request is a retry if the newest version is the one that removed the link.
-            let is_retry = meta.version > 1
-                && self.version(duplicate, &meta, meta.version - 1)?.0.resource.replaced_by().is_some();
-            return if is_retry { Ok(()) } else { Err(NodeError::new(Code::RecordNotMerged)) };
-        }
-        let mut active = None;
-        for version in (1..meta.version).rev() {
-            let (earlier, _) = self.version(duplicate, &meta, version)?;
-            if earlier.resource.replacement_links().is_empty() {
-                active = earlier.resource.active();
-                break;
+        self.transaction(|storage| {
+            let meta = storage.visible_metadata(context, FhirResourceType::Patient, duplicate)?;
+            let (newest, _) = storage.version(duplicate, &meta, meta.version)?;
+            if newest.resource.replacement_links().is_empty() {
+                // The request is a retry if the newest version is the one that removed the link.
+                let is_retry = meta.version > 1
+                    && storage.version(duplicate, &meta, meta.version - 1)?.0.resource.replaced_by().is_some();
+                return if is_retry { Ok(()) } else { Err(NodeError::new(Code::RecordNotMerged)) };
             }
-        }
-        let restored = relinked(&newest.resource, None, active)?;
-        self.update_in(&mut storage, context, (duplicate, meta.version), restored).map(drop)
+            let mut active = None;
+            for version in (1..meta.version).rev() {
+                let (earlier, _) = storage.version(duplicate, &meta, version)?;
+                if earlier.resource.replacement_links().is_empty() {
+                    active = earlier.resource.active();
+                    break;
+                }
+            }
+            let restored = relinked(&newest.resource, None, active)?;
+            self.update_in(storage, context, (duplicate, meta.version), restored).map(drop)
+        })
     }
 
     /// Returns the patient under whom a patient or a record is shown, following merges. Use this to count patients.
     pub fn kept_patient(&self, member: MemberId, id: ResourceId) -> Result<ResourceId> {
         Ok(self.lock()?.kept(member, id.patient()))
     }
+}
 
+impl LockedStore<'_> {
     /// Fails unless `patient` can receive medicines, that is, is neither merged nor inactive.
-    pub(crate) fn require_active(
-        &self,
-        storage: &RecordStoreState,
-        context: AccessContext<'_>,
-        patient: ResourceId,
-    ) -> Result {
-        let kept = storage.kept(context.caller.member, patient);
+    pub(crate) fn require_active(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
+        let kept = self.kept(context.caller.member, patient);
         if kept != patient {
             return Err(merged_error(kept));
         }
-        let is_inactive = self.newest_patient(storage, context, patient)?.resource.active() == Some(false);
+        let is_inactive = self.newest_patient(context, patient)?.resource.active() == Some(false);
         if is_inactive { Err(NodeError::new(Code::RecordInactive).with("patient", patient)) } else { Ok(()) }
     }
 
-    /// Checks the `replaced-by` link of the patient version that is about to be written. Returns the access log rows
-    /// for the merge that it makes or undoes.
-    pub(crate) fn merge_changes(
+    /// Checks the `replaced-by` link of the patient version that is about to be written. Logs the merge that it
+    /// makes or undoes.
+    pub(crate) fn check_and_log_merge(
         &self,
-        storage: &RecordStoreState,
         context: AccessContext<'_>,
         (id, meta): (ResourceId, &ResourceMeta),
         patient: &FhirResource,
-    ) -> Result<Vec<RowChange>> {
+    ) -> Result {
         let (member, links) = (context.caller.member, patient.replacement_links());
         // Earlier releases stored links without checking them. Such a link must not block other corrections.
         if meta.version > 1 && self.version(id, meta, meta.version - 1)?.0.resource.replacement_links() == links {
-            return Ok(Vec::new());
+            return Ok(());
         }
         let target = patient.replaced_by().filter(|target| *target != id);
         if links.len() != usize::from(target.is_some()) {
             return Err(expected_format("link.other.reference", "Patient/ID"));
         }
         if let Some(target) = target {
-            self.require_patient(storage, context, target)?;
-            if storage.replaced_by(member, target).is_some() {
-                return Err(merged_error(storage.kept(member, target)));
+            self.require_patient(context, target)?;
+            if self.replaced_by(member, target).is_some() {
+                return Err(merged_error(self.kept(member, target)));
             }
         }
-        let mut rows = Vec::new();
-        for (other, operation) in [(storage.replaced_by(member, id), UNMERGE), (target, MERGE)] {
+        for (other, operation) in [(self.replaced_by(member, id), UNMERGE), (target, MERGE)] {
             let Some(other) = other else { continue };
-            let other_meta = self.metadata(storage, context, FhirResourceType::Patient, other)?;
+            let other_meta = self.visible_metadata(context, FhirResourceType::Patient, other)?;
             for (patient, named) in [((id, meta), other), ((other, &other_meta), id)] {
                 let resource = format!("Patient/{named}/${operation}");
-                rows.push(self.access_log_row(storage, context, patient, AccessAction::Update, resource)?);
+                self.add_log_entry(context, patient, AccessAction::Update, resource)?;
             }
         }
-        Ok(rows)
+        Ok(())
     }
 
-    fn newest_patient(
-        &self,
-        storage: &RecordStoreState,
-        context: AccessContext<'_>,
-        patient: ResourceId,
-    ) -> Result<StoredResource> {
-        let meta = self.metadata(storage, context, FhirResourceType::Patient, patient)?;
+    fn newest_patient(&self, context: AccessContext<'_>, patient: ResourceId) -> Result<StoredResource> {
+        let meta = self.visible_metadata(context, FhirResourceType::Patient, patient)?;
         Ok(self.version(patient, &meta, meta.version)?.0)
     }
 }

@@ -4,25 +4,29 @@
 //! this part of the index, instead of the startup. Writes keep it up to date, also while it is being built.
 
 use crate::{
-    AccessContext, FhirResourceType, FhirSearch, PagingOptions, PatientRecordStore, SearchResults,
-    storage::{RecordStoreState, after},
+    AccessContext, FhirResourceType, FhirSearch, PagingOptions, PatientRecordStore, SearchResults, tables::LockedStore,
 };
 use medproof_basics::error::Result;
-use std::sync::MutexGuard;
 
 impl PatientRecordStore {
-    /// Locks the storage. With `needs_records`, first completes the index of records' identifiers, releasing the lock
-    /// between pages.
-    pub(crate) fn lock_for_search(&self, needs_records: bool) -> Result<MutexGuard<'_, RecordStoreState>> {
+    /// Runs `work` in a transaction. With `needs_records`, first completes the index of records' identifiers, one
+    /// transaction for each page.
+    pub(crate) fn search_transaction<T>(
+        &self,
+        needs_records: bool,
+        work: impl FnOnce(&mut LockedStore<'_>) -> Result<T>,
+    ) -> Result<T> {
+        let mut work = Some(work);
         loop {
-            let mut storage = self.lock()?;
-            let Some(from) = storage.unindexed_from.clone().filter(|_| needs_records) else { return Ok(storage) };
-            let page = storage.page(&self.rows, &[], &from)?;
-            for (id, meta) in page.iter().filter(|(id, _)| id.is_record()) {
-                let (stored, _) = self.version(*id, meta, meta.version)?;
-                storage.add_terms(meta.member, *id, stored.resource.search_terms());
+            let done = self.transaction(|storage| {
+                if needs_records && !storage.has_all_records {
+                    return storage.index_next_page().map(|()| None);
+                }
+                work.take().map(|work| work(storage)).transpose()
+            })?;
+            if let Some(done) = done {
+                return Ok(done);
             }
-            storage.unindexed_from = page.last().map(|(id, _)| after(*id));
         }
     }
 
@@ -34,13 +38,27 @@ impl PatientRecordStore {
         search: &FhirSearch,
         paging: &PagingOptions,
     ) -> Result<SearchResults> {
-        let storage = self.lock_for_search(true)?;
-        let mut found = Vec::new();
-        for id in storage.matches(context.caller.member, kind, search) {
-            if context.may_see(&storage, id) {
-                found.push((id, self.metadata(&storage, context, kind, id)?));
+        self.search_transaction(true, |storage| {
+            let mut found = Vec::new();
+            for id in storage.matches(context.caller.member, kind, search) {
+                if context.may_see(storage, id) {
+                    found.push((id, storage.visible_metadata(context, kind, id)?));
+                }
             }
+            storage.page_of_records(context, found, paging)
+        })
+    }
+}
+
+impl LockedStore<'_> {
+    fn index_next_page(&mut self) -> Result {
+        let page = self.page(self.indexed_until)?;
+        for (id, meta) in page.iter().filter(|(id, _)| id.is_record()) {
+            let (stored, _) = self.version(*id, meta, meta.version)?;
+            self.add_terms(meta.member, *id, stored.resource.search_terms());
         }
-        self.page_of_records(&storage, context, found, paging)
+        self.indexed_until = page.last().map(|(id, _)| *id);
+        self.has_all_records = page.is_empty();
+        Ok(())
     }
 }

@@ -1,17 +1,19 @@
 //! The records' keys and metadata, and the in-memory search index.
 
 use crate::{
+    damaged,
     epoch::EpochSecrets,
     id::ResourceId,
     kind::FhirResourceType,
     seal::{RowLocation, RowSecret},
     search_terms::{IndexedTerm, SearchParameter, SearchTerms},
     search_value::SearchValue,
+    tables::{EpochSealed, METADATA},
 };
 use medproof_basics::{
     code::Code,
+    db::{Codec, Readable},
     error::{NodeError, Result},
-    rows::{RowChange, RowStore},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use std::{
@@ -37,14 +39,6 @@ pub(crate) struct ResourceMeta {
     pub(crate) lots: u64,
 }
 
-/// One page of resources that can no longer be decrypted.
-pub(crate) struct UndecryptableResourcePage {
-    /// Each resource's ID, with the number of the epoch whose secret encrypted it.
-    pub(crate) lost: Vec<(ResourceId, u32)>,
-    /// The key at which the next page starts.
-    pub(crate) next: Option<Vec<u8>>,
-}
-
 /// An entry of the search index.
 type IndexEntry = (MemberId, SearchParameter, IndexedTerm, ResourceId);
 
@@ -60,8 +54,10 @@ pub(crate) struct RecordStoreState {
     /// The error from loading, if any. It makes all requests fail, because otherwise an unreadable patient would look
     /// like a missing one.
     load_error: Option<NodeError>,
-    /// The key from which records' identifiers have yet to be indexed, or `None` once all of them are.
-    pub(crate) unindexed_from: Option<Vec<u8>>,
+    /// The last resource that the index of records' identifiers covers.
+    pub(crate) indexed_until: Option<ResourceId>,
+    /// Whether that index covers all records.
+    pub(crate) has_all_records: bool,
 }
 
 impl RecordStoreState {
@@ -73,7 +69,8 @@ impl RecordStoreState {
             lot_filters: BTreeMap::new(),
             journal: None,
             load_error: None,
-            unindexed_from: Some(Vec::new()),
+            indexed_until: None,
+            has_all_records: false,
         }
     }
 
@@ -86,7 +83,8 @@ impl RecordStoreState {
     pub(crate) fn clear_index(&mut self) {
         self.index.clear();
         self.lot_filters.clear();
-        self.unindexed_from = Some(Vec::new());
+        self.indexed_until = None;
+        self.has_all_records = false;
     }
 
     /// Loads the epoch secrets from their key files.
@@ -100,60 +98,31 @@ impl RecordStoreState {
     }
 
     /// Returns the metadata of a resource, if it exists.
-    pub(crate) fn metadata(&self, rows: &dyn RowStore, id: ResourceId) -> Result<Option<ResourceMeta>> {
-        let row = rows.get(TABLE, &id.to_bytes())?;
-        row.map(|value| self.open(id, &value)).transpose()
+    pub(crate) fn read_metadata(&self, source: &impl Readable, id: ResourceId) -> Result<Option<ResourceMeta>> {
+        METADATA.get(source, &id)?.map(|sealed| Ok(self.open((id, sealed))?.1)).transpose()
     }
 
-    /// Builds the row that stores a resource's metadata.
-    pub(crate) fn row(&mut self, id: ResourceId, meta: &ResourceMeta) -> Result<RowChange> {
-        self.add_lot_filter(id, meta);
-        self.seal(TABLE, &id.to_bytes(), &meta.to_bytes())
+    /// Decrypts a row of [`METADATA`].
+    pub(crate) fn open(&self, (id, sealed): (ResourceId, EpochSealed)) -> Result<(ResourceId, ResourceMeta)> {
+        let text = self.unseal(METADATA.name(), &id.encoded(), &sealed)?;
+        Ok((id, ResourceMeta::from_bytes(&text).ok_or_else(damaged)?))
     }
 
-    /// Builds a row whose value is `text`, encrypted with the newest epoch's secret.
-    pub(crate) fn seal(&mut self, table: &'static str, key: &[u8], text: &[u8]) -> Result<RowChange> {
+    /// Encrypts a row's value with the newest epoch's secret.
+    pub(crate) fn seal(&mut self, table: &'static str, key: &[u8], text: &[u8]) -> Result<EpochSealed> {
         let (epoch, secret) = self.epochs.newest()?;
-        let sealed = secret.seal(RowLocation { table, key }, text)?;
-        Ok(RowChange { table, key: key.to_vec(), value: Some([&epoch.to_be_bytes()[..], &sealed].concat()) })
+        Ok((epoch, secret.seal(RowLocation { table, key }, text)?))
     }
 
-    /// Decrypts the value of a row that [`Self::seal`] built.
-    pub(crate) fn unseal(&self, table: &'static str, key: &[u8], value: &[u8]) -> Result<Zeroizing<Vec<u8>>> {
-        let (epoch, sealed) = epoch_of(value).ok_or_else(damaged)?;
-        let missing = || NodeError::new(Code::RecordSealed).with("path", self.epochs.file(epoch).display());
-        self.epochs.secret(epoch).ok_or_else(missing)?.open(RowLocation { table, key }, sealed).ok_or_else(damaged)
-    }
-
-    /// Calls `visit` with the metadata of every resource under `prefix`.
-    pub(crate) fn each(
-        &mut self,
-        rows: &dyn RowStore,
-        prefix: &[u8],
-        mut visit: impl FnMut(&mut Self, ResourceId, ResourceMeta) -> Result,
-    ) -> Result {
-        let mut from = prefix.to_vec();
-        loop {
-            let page = self.page(rows, prefix, &from)?;
-            let Some((last, _)) = page.last() else { return Ok(()) };
-            from = after(*last);
-            page.into_iter().try_for_each(|(id, meta)| visit(self, id, meta))?;
-        }
-    }
-
-    /// Returns one page of resource metadata under `prefix`, starting at the key `from`.
-    pub(crate) fn page(
+    /// Decrypts a value from [`Self::seal`].
+    pub(crate) fn unseal(
         &self,
-        rows: &dyn RowStore,
-        prefix: &[u8],
-        from: &[u8],
-    ) -> Result<Vec<(ResourceId, ResourceMeta)>> {
-        let page = rows.from(TABLE, from, PAGE)?.into_iter().take_while(|(key, _)| key.starts_with(prefix));
-        page.map(|(key, value)| {
-            let id = ResourceId::from_bytes(&key).ok_or_else(damaged)?;
-            Ok((id, self.open(id, &value)?))
-        })
-        .collect()
+        table: &'static str,
+        key: &[u8],
+        (epoch, sealed): &EpochSealed,
+    ) -> Result<Zeroizing<Vec<u8>>> {
+        let missing = || NodeError::new(Code::RecordSealed).with("path", self.epochs.file(*epoch).display());
+        self.epochs.secret(*epoch).ok_or_else(missing)?.open(RowLocation { table, key }, sealed).ok_or_else(damaged)
     }
 
     /// Starts the next epoch, with a number above `min`. All further writes use its secret.
@@ -166,34 +135,14 @@ impl RecordStoreState {
         if self.epochs.count() < 2 { Ok(None) } else { self.epochs.newest().map(|(epoch, _)| Some(epoch)) }
     }
 
-    /// Re-encrypts one page of secrets under the newest epoch, starting at `from`. Returns the start of the next page.
-    pub(crate) fn renew(&mut self, rows: &dyn RowStore, from: &[u8]) -> Result<Option<Vec<u8>>> {
-        let page = rows.from(TABLE, from, PAGE)?;
-        let Some((last, _)) = page.last() else { return Ok(None) };
-        let next = [&last[..], &[0]].concat();
-        let renew = |(key, value): &(Vec<u8>, Vec<u8>)| {
-            let id = ResourceId::from_bytes(key).ok_or_else(damaged)?;
-            let meta = self.open(id, value)?;
-            self.row(id, &meta)
-        };
-        rows.put(page.iter().map(renew).collect::<Result<_>>()?)?;
-        Ok(Some(next))
-    }
-
     /// Destroys the secrets of all epochs before `epoch`.
     pub(crate) fn end_before(&mut self, epoch: u32) -> Result {
         self.epochs.end_before(epoch)
     }
 
-    /// Returns one page of resources whose epoch file is missing, starting at `from`.
-    pub(crate) fn lost(&self, rows: &dyn RowStore, from: &[u8]) -> Result<UndecryptableResourcePage> {
-        let page = rows.from(TABLE, from, PAGE)?;
-        let next = page.last().map(|(last, _)| [&last[..], &[0]].concat());
-        let lost = page.iter().filter_map(|(key, value)| Some((ResourceId::from_bytes(key)?, epoch_of(value)?.0)));
-        Ok(UndecryptableResourcePage {
-            lost: lost.filter(|(_, epoch)| self.epochs.secret(*epoch).is_none()).collect(),
-            next,
-        })
+    /// Returns true if the key file of `epoch` is missing.
+    pub(crate) fn is_lost(&self, epoch: u32) -> bool {
+        self.epochs.secret(epoch).is_none()
     }
 
     /// Finds the member's resources of `kind` that match at least one value in each group.
@@ -281,25 +230,26 @@ impl RecordStoreState {
         self.journal = Some(Vec::new());
     }
 
-    /// Ends a transaction, rolling back its index changes unless it was committed.
-    pub(crate) fn end(&mut self, is_committed: bool) {
+    /// Ends a transaction, rolling back its index changes unless it succeeded. Returns true if changes remain.
+    pub(crate) fn end(&mut self, has_succeeded: bool) -> bool {
         let changes = self.journal.take().unwrap_or_default();
-        for (is_added, entry) in changes.into_iter().rev().filter(|_| !is_committed) {
+        if has_succeeded {
+            return !changes.is_empty();
+        }
+        for (is_added, entry) in changes.into_iter().rev() {
             if is_added {
                 self.index.remove(&entry);
             } else {
                 self.index.insert(entry);
             }
         }
-    }
-
-    fn open(&self, id: ResourceId, value: &[u8]) -> Result<ResourceMeta> {
-        ResourceMeta::from_bytes(&self.unseal(TABLE, &id.to_bytes(), value)?).ok_or_else(damaged)
+        false
     }
 }
 
 impl ResourceMeta {
-    fn to_bytes(&self) -> Zeroizing<Vec<u8>> {
+    /// Returns the plaintext of the stored form.
+    pub(crate) fn to_bytes(&self) -> Zeroizing<Vec<u8>> {
         let (version, member) = (self.version.to_be_bytes(), self.member.0.to_be_bytes());
         let (since, lots) = (self.since.0.to_be_bytes(), self.lots.to_be_bytes());
         Zeroizing::new([&self.secret.as_bytes()[..], &[self.kind as u8], &version, &member, &since, &lots].concat())
@@ -338,23 +288,3 @@ fn index_entries(
     let own = (!id.is_record()).then_some(own);
     terms.into_iter().chain(own).map(move |(parameter, word)| (member, parameter, word, id)).chain(reverse)
 }
-
-/// Returns the first key after a resource's row.
-pub(crate) fn after(id: ResourceId) -> Vec<u8> {
-    [&id.to_bytes()[..], &[0]].concat()
-}
-
-fn epoch_of(value: &[u8]) -> Option<(u32, &[u8])> {
-    let (epoch, sealed) = value.split_first_chunk()?;
-    Some((u32::from_be_bytes(*epoch), sealed))
-}
-
-fn damaged() -> NodeError {
-    NodeError::new(Code::RecordDamaged)
-}
-
-/// The table of each resource's secret and metadata.
-pub(crate) const TABLE: &str = "record-key";
-
-/// Number of rows read or written per batch.
-const PAGE: usize = 1_000;

@@ -5,21 +5,25 @@
 use super::*;
 use medproof_basics::{
     caller::PurposeOfUse,
+    db::Codec,
     folder::{self, DataFolder},
-    rows::InMemoryRowStore,
+    rows::{InMemoryRowStore, KeyValuePair, RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use std::{
     fs,
     os::unix::fs::PermissionsExt,
-    sync::Arc,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
     thread,
     time::{Duration, Instant},
 };
 
 const NOW: UnixMillis = UnixMillis(1_800_000_000_000);
 const CONFIG: config::RecordsConfig = config::RecordsConfig { window_minutes: 15, keep_days: 0 };
-const TABLES: [&str; 4] = [storage::TABLE, RECORD, ACCESS, due::TABLE];
+const TABLES: [&str; 4] = ["record-key", "record", "record-access", "record-due"];
 
 struct Fixture {
     dir: tempfile::TempDir,
@@ -206,8 +210,8 @@ fn restoring_a_key_file_restores_access() {
 fn swapped_rows_fail_to_decrypt() {
     let fixture = Fixture::new();
     let (ada, eve) = (fixture.patient("Lovelace"), fixture.patient("Moneypenny"));
-    for table in [storage::TABLE, RECORD] {
-        let row = |id: ResourceId| if table == RECORD { version_key(id, 1) } else { id.to_bytes() };
+    for table in ["record-key", "record"] {
+        let row = |id: ResourceId| if table == "record" { (id, 1_u32).encoded() } else { id.to_bytes() };
         let mine = fixture.rows.get(table, &row(ada)).expect("read");
         let others = fixture.rows.get(table, &row(eve)).expect("read");
         fixture.rows.put(vec![RowChange { table, key: row(ada), value: others }]).expect("written");
@@ -273,4 +277,41 @@ fn the_index_of_records_covers_every_page_and_forgets_erased_patients() {
     assert_eq!(total(), Some(PAGE + 2));
     fixture.records.erase(context(&nurse), patients[0]).expect("erased");
     assert_eq!(total(), Some(PAGE / 2 + 1));
+}
+
+#[test]
+fn a_failed_write_leaves_nothing_in_the_search_index() {
+    let disk = Arc::new(FailingRows::default());
+    let fixture = Fixture::on(Fixture::new().dir, disk.clone());
+    let text = r#"{"resourceType":"Patient","identifier":[{"system":"urn:a","value":"7"}]}"#;
+    let patient = FhirResource::read(FhirResourceType::Patient, text).expect("a patient");
+    disk.is_full.store(true, Ordering::Relaxed);
+    let refused = fixture.records.create(context(&nurse()), &Digest::ZERO, patient).expect_err("not written");
+    assert_eq!(refused.code(), Code::NodeStore);
+    disk.is_full.store(false, Ordering::Relaxed);
+    fixture.enter(FhirResourceType::Patient, text);
+}
+
+#[derive(Default)]
+struct FailingRows {
+    rows: InMemoryRowStore,
+    is_full: AtomicBool,
+}
+
+impl RowStore for FailingRows {
+    fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        self.rows.get(table, key)
+    }
+
+    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {
+        self.rows.from(table, key, limit)
+    }
+
+    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<KeyValuePair>> {
+        self.rows.last(table, end, limit)
+    }
+
+    fn put(&self, changes: Vec<RowChange>) -> Result {
+        if self.is_full.load(Ordering::Relaxed) { Err(NodeError::new(Code::NodeStore)) } else { self.rows.put(changes) }
+    }
 }

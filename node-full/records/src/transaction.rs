@@ -14,7 +14,7 @@ use crate::{
     element::{ScalarElement, shortened},
     resource::{expected_format, invalid_element},
     search_terms::SearchTerms,
-    storage::RecordStoreState,
+    tables::LockedStore,
     write::NewId,
 };
 use medproof_basics::{
@@ -46,9 +46,9 @@ enum Target {
 }
 
 /// A transaction in progress.
-struct Transaction<'a> {
+struct Transaction<'a, 'tx> {
     records: &'a PatientRecordStore,
-    storage: &'a mut RecordStoreState,
+    storage: &'a mut LockedStore<'tx>,
     context: AccessContext<'a>,
     bundle: &'a FhirBundle,
     /// For each name that the caller gave to an entry, the references on this node: `Patient/ID`.
@@ -88,18 +88,13 @@ impl PatientRecordStore {
     ) -> Result<Vec<WriteResult>> {
         // A record's ID contains its patient's, and a condition must see the entries that have none.
         steps.sort_by_key(|step| (step.rank(), step.is_conditional(), step.entry.sort_key()));
-        let mut storage = self.lock_for_search(steps.iter().any(Step::searches_records))?;
-        let staged = self.rows.begin();
-        storage.begin();
-        let done =
-            Transaction { records: self, storage: &mut storage, context, bundle, aliases: BTreeMap::new() }.run(&steps);
-        let done = done.and_then(|done| staged.commit().map(|()| done));
-        storage.end(done.is_ok());
-        done
+        self.search_transaction(steps.iter().any(Step::searches_records), |storage| {
+            Transaction { records: self, storage, context, bundle, aliases: BTreeMap::new() }.run(&steps)
+        })
     }
 }
 
-impl Transaction<'_> {
+impl Transaction<'_, '_> {
     fn run(mut self, steps: &[Step<'_>]) -> Result<Vec<WriteResult>> {
         let mut planned = Vec::new();
         for step in steps {
@@ -123,8 +118,8 @@ impl Transaction<'_> {
         let (kind, member, target) = (step.draft.kind(), self.context.caller.member, self.target(step)?);
         let id = target.id();
         if let Target::Update(..) = target {
-            let meta = self.records.metadata(self.storage, self.context, kind, id)?;
-            let (newest, _) = self.records.version(id, &meta, meta.version)?;
+            let meta = self.storage.visible_metadata(self.context, kind, id)?;
+            let (newest, _) = self.storage.version(id, &meta, meta.version)?;
             self.storage.remove_terms(member, id, terms_without_links(&newest.resource));
         }
         if matches!(target, Target::Update(..) | Target::Create(NewId { is_retry: false, .. })) {
@@ -147,7 +142,7 @@ impl Transaction<'_> {
         {
             return Ok(Target::Existing(id));
         }
-        self.records.new_id(self.storage, self.context, &step.request_id, (kind, patient)).map(Target::Create)
+        self.storage.new_id(self.context, &step.request_id, (kind, patient)).map(Target::Create)
     }
 
     fn write(&mut self, step: &Step<'_>, target: Target, resource: FhirResource) -> Result<WriteResult> {
@@ -160,9 +155,7 @@ impl Transaction<'_> {
                 let kept = records.update_in(self.storage, context, (id, version), resource)?;
                 Ok(WriteResult { kept, is_new: false })
             }
-            Target::Existing(id) => {
-                records.read_existing(self.storage, context, &step.request_id, (resource.kind(), id))
-            }
+            Target::Existing(id) => self.storage.read_existing(context, &step.request_id, (resource.kind(), id)),
         }
     }
 

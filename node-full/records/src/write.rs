@@ -1,18 +1,18 @@
 //! Creates and updates resources. Each version is written atomically with its related rows.
 
 use crate::{
-    AccessAction, AccessContext, FhirResource, FhirResourceType, FhirSearch, PatientRecordStore, RECORD, ResourceId,
+    AccessAction, AccessContext, FhirResource, FhirResourceType, FhirSearch, PatientRecordStore, ResourceId,
     ResourceVersion, SearchValue, StoredResource,
     commitment::CommitmentKey,
     damaged, due, resource,
     seal::{RowLocation, RowSecret},
-    storage::{RecordStoreState, ResourceMeta},
-    version_key,
+    storage::ResourceMeta,
+    tables::{LockedStore, VERSIONS},
 };
 use medproof_basics::{
     code::Code,
+    db::{Codec, Table},
     error::{NodeError, Result},
-    rows::{RowChange, RowStore},
 };
 use medproof_core::hash::Digest;
 use zeroize::Zeroizing;
@@ -44,14 +44,15 @@ impl PatientRecordStore {
         (unless, resource): (Option<&FhirSearch>, FhirResource),
     ) -> Result<WriteResult> {
         let kind = resource.kind();
-        let mut storage = self.lock_for_search(unless.is_some() && kind.is_record())?;
-        if let Some(search) = unless
-            && let Some(id) = storage.existing(context.caller.member, kind, search, resource.subject())?
-        {
-            return self.read_existing(&storage, context, request_id, (kind, id));
-        }
-        let new = self.new_id(&storage, context, request_id, (kind, resource.subject()))?;
-        Ok(WriteResult { kept: self.create_in(&mut storage, context, new, resource)?, is_new: true })
+        self.search_transaction(unless.is_some() && kind.is_record(), |storage| {
+            if let Some(search) = unless
+                && let Some(id) = storage.existing(context.caller.member, kind, search, resource.subject())?
+            {
+                return storage.read_existing(context, request_id, (kind, id));
+            }
+            let new = storage.new_id(context, request_id, (kind, resource.subject()))?;
+            Ok(WriteResult { kept: self.create_in(storage, context, new, resource)?, is_new: true })
+        })
     }
 
     /// Creates a resource. `request_id` is the request's idempotency digest: a retry within 30 days returns the
@@ -73,75 +74,30 @@ impl PatientRecordStore {
         version: u32,
         resource: FhirResource,
     ) -> Result<StoredResource> {
-        let mut storage = self.lock()?;
-        self.update_in(&mut storage, context, (id, version), resource)
-    }
-
-    /// Returns the resource that a conditional create has matched, and logs the access.
-    pub(crate) fn read_existing(
-        &self,
-        storage: &RecordStoreState,
-        context: AccessContext<'_>,
-        request_id: &Digest,
-        (kind, id): (FhirResourceType, ResourceId),
-    ) -> Result<WriteResult> {
-        let meta = self.metadata(storage, context, kind, id)?;
-        let (stored, _) = self.version(id, &meta, meta.version)?;
-        let mut changes = self.access_log_rows(storage, context, &[(id, &meta)], AccessAction::Read)?;
-        if kind == FhirResourceType::Patient && *request_id != Digest::ZERO {
-            changes.push(RowChange {
-                table: FOUND,
-                key: ResourceId::new_patient(request_id)?.to_bytes(),
-                value: Some(id.to_bytes()),
-            });
-        }
-        self.rows.put(changes)?;
-        Ok(WriteResult { kept: stored, is_new: false })
-    }
-
-    /// Chooses the ID of a new resource of `kind`, which is about `patient` if it is a record.
-    pub(crate) fn new_id(
-        &self,
-        storage: &RecordStoreState,
-        context: AccessContext<'_>,
-        request_id: &Digest,
-        (kind, patient): (FhirResourceType, Option<ResourceId>),
-    ) -> Result<NewId> {
-        let derive = |call| match patient {
-            Some(patient) => patient.new_record(call),
-            None if kind == FhirResourceType::Medication => ResourceId::new_medicine(call),
-            None => ResourceId::new_patient(call),
-        };
-        let id = derive(request_id)?;
-        self.refuse_repeat_after_erasure(context, id)?;
-        let earlier = storage.metadata(&self.rows, id)?;
-        let is_retry =
-            earlier.as_ref().is_some_and(|meta| context.now.0 < meta.since.0.saturating_add(IDEMPOTENCY_TTL_MS));
-        let is_taken = !is_retry && (earlier.is_some() || self.was_erased(id)?);
-        Ok(NewId { id: if is_taken { derive(&Digest::ZERO)? } else { id }, is_retry })
+        self.transaction(|storage| self.update_in(storage, context, (id, version), resource))
     }
 
     pub(crate) fn create_in(
         &self,
-        storage: &mut RecordStoreState,
+        storage: &mut LockedStore<'_>,
         context: AccessContext<'_>,
         NewId { id, is_retry }: NewId,
         resource: FhirResource,
     ) -> Result<StoredResource> {
         let patient = resource.subject();
         if let Some(patient) = patient {
-            self.require_patient(storage, context, patient)?;
+            storage.require_patient(context, patient)?;
             if patient != id.patient() {
                 return Err(NodeError::new(Code::RecordPatient));
             }
         }
         if is_retry {
-            let meta = storage.metadata(&self.rows, id)?.ok_or_else(damaged)?;
-            return self.version(id, &meta, 1).map(|(stored, _)| stored);
+            let meta = storage.metadata(id)?.ok_or_else(damaged)?;
+            return storage.version(id, &meta, 1).map(|(stored, _)| stored);
         }
         let (secret, kind) = (RowSecret::generate()?, resource.kind());
         if let Some(patient) = patient.filter(|_| kind != FhirResourceType::Communication && resource.was_given()) {
-            self.require_active(storage, context, patient)?;
+            storage.require_active(context, patient)?;
         }
         let meta =
             ResourceMeta { secret, kind, version: 1, member: context.caller.member, since: context.now, lots: 0 };
@@ -152,19 +108,19 @@ impl PatientRecordStore {
 
     pub(crate) fn update_in(
         &self,
-        storage: &mut RecordStoreState,
+        storage: &mut LockedStore<'_>,
         context: AccessContext<'_>,
         (id, version): (ResourceId, u32),
         resource: FhirResource,
     ) -> Result<StoredResource> {
-        let meta = self.metadata(storage, context, resource.kind(), id)?;
+        let meta = storage.visible_metadata(context, resource.kind(), id)?;
         let kept = |patient| storage.kept(meta.member, patient);
         if resource.subject().is_some_and(|patient| kept(patient) != kept(id.patient())) {
             return Err(NodeError::new(Code::RecordPatient));
         }
         // Store the record's own patient even if the client names the kept one, so that a merge can be undone.
         let resource = resource.with_subject(id.patient())?;
-        let (newest, _) = self.version(id, &meta, meta.version)?;
+        let (newest, _) = storage.version(id, &meta, meta.version)?;
         if meta.version != version {
             // The caller's version is out of date. The request is a retry if the stored resource is exactly one version
             // newer and has the same content. In that case, return the stored resource.
@@ -181,21 +137,90 @@ impl PatientRecordStore {
         Ok(stored)
     }
 
-    /// Fails unless `patient` is the ID of a patient of the caller's member organisation.
-    pub(crate) fn require_patient(
+    /// Writes a version and its related rows. Fails if another patient has one of its identifiers.
+    pub(crate) fn write(
         &self,
-        storage: &RecordStoreState,
+        storage: &mut LockedStore<'_>,
         context: AccessContext<'_>,
-        patient: ResourceId,
-    ) -> Result {
-        let meta = self.metadata(storage, context, FhirResourceType::Patient, patient);
+        (id, meta): (ResourceId, ResourceMeta),
+        resource: FhirResource,
+    ) -> Result<StoredResource> {
+        let meta = ResourceMeta { lots: resource.lot_filter(), ..meta };
+        if id.is_patient() {
+            storage.require_unique_identifiers((id, &meta), &resource)?;
+        }
+        if let Some(medicine) = resource.medicine().filter(|_| resource.was_given()) {
+            storage
+                .visible_metadata(context, FhirResourceType::Medication, medicine)
+                .map_err(|error| map_not_found(error, resource::no_medicine))?;
+        }
+        let committed = if id.is_record() { Some(CommitmentKey::new(&resource)?) } else { None };
+        if id.is_patient() {
+            storage.check_and_log_merge(context, (id, &meta), &resource)?;
+        }
+        if let Some(committed) = &committed {
+            due::enqueue(storage.tx, context, committed, &resource, self.config.window_minutes)?;
+        }
+        let version = ResourceVersion { time_ms: context.now.0, text: resource.text().to_owned(), committed };
+        let text = Zeroizing::new(serde_json::to_vec(&version).map_err(|_| damaged())?);
+        let key = (id, meta.version);
+        let sealed = meta.secret.seal(RowLocation { table: VERSIONS.name(), key: &key.encoded() }, &text)?;
+        VERSIONS.insert(storage.tx, &key, &sealed)?;
+        storage.save_metadata(id, &meta)?;
+        let action = if meta.version == 1 { AccessAction::Create } else { AccessAction::Update };
+        storage.log_access(context, &[(id, &meta)], action)?;
+        Ok(StoredResource { id, version: meta.version, time: context.now, resource })
+    }
+}
+
+impl LockedStore<'_> {
+    /// Returns the resource that a conditional create has matched, and logs the access.
+    pub(crate) fn read_existing(
+        &self,
+        context: AccessContext<'_>,
+        request_id: &Digest,
+        (kind, id): (FhirResourceType, ResourceId),
+    ) -> Result<WriteResult> {
+        let meta = self.visible_metadata(context, kind, id)?;
+        let (stored, _) = self.version(id, &meta, meta.version)?;
+        self.log_access(context, &[(id, &meta)], AccessAction::Read)?;
+        if kind == FhirResourceType::Patient && *request_id != Digest::ZERO {
+            FOUND.insert(self.tx, &ResourceId::new_patient(request_id)?, &id)?;
+        }
+        Ok(WriteResult { kept: stored, is_new: false })
+    }
+
+    /// Chooses the ID of a new resource of `kind`, which is about `patient` if it is a record.
+    pub(crate) fn new_id(
+        &self,
+        context: AccessContext<'_>,
+        request_id: &Digest,
+        (kind, patient): (FhirResourceType, Option<ResourceId>),
+    ) -> Result<NewId> {
+        let derive = |call| match patient {
+            Some(patient) => patient.new_record(call),
+            None if kind == FhirResourceType::Medication => ResourceId::new_medicine(call),
+            None => ResourceId::new_patient(call),
+        };
+        let id = derive(request_id)?;
+        self.refuse_repeat_after_erasure(context, id)?;
+        let earlier = self.metadata(id)?;
+        let is_retry =
+            earlier.as_ref().is_some_and(|meta| context.now.0 < meta.since.0.saturating_add(IDEMPOTENCY_TTL_MS));
+        let is_taken = !is_retry && (earlier.is_some() || self.was_erased(id)?);
+        Ok(NewId { id: if is_taken { derive(&Digest::ZERO)? } else { id }, is_retry })
+    }
+
+    /// Fails unless `patient` is the ID of a patient of the caller's member organisation.
+    pub(crate) fn require_patient(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
+        let meta = self.visible_metadata(context, FhirResourceType::Patient, patient);
         meta.map(drop).map_err(|error| map_not_found(error, || NodeError::new(Code::RecordPatient)))
     }
 
     /// Stops a retried request from recreating an erased patient. Fails if the patient from the earlier attempt
     /// (whether created or matched) was erased in the last 30 days.
     fn refuse_repeat_after_erasure(&self, context: AccessContext<'_>, id: ResourceId) -> Result {
-        let found = self.rows.get(FOUND, &id.to_bytes())?.and_then(|bytes| ResourceId::from_bytes(&bytes));
+        let found = FOUND.get(self.tx, &id)?;
         for patient in [id].into_iter().chain(found) {
             if self.erased_at(patient)?.is_some_and(|time| context.now.0 < time.0.saturating_add(IDEMPOTENCY_TTL_MS)) {
                 return Err(NodeError::new(Code::RecordErased));
@@ -205,15 +230,10 @@ impl PatientRecordStore {
     }
 
     /// Fails if a patient's version adds an identifier that another patient has.
-    fn require_unique_identifiers(
-        &self,
-        storage: &RecordStoreState,
-        (id, meta): (ResourceId, &ResourceMeta),
-        patient: &FhirResource,
-    ) -> Result {
+    fn require_unique_identifiers(&self, (id, meta): (ResourceId, &ResourceMeta), patient: &FhirResource) -> Result {
         for identifier in patient.unique_identifiers() {
             let criteria = [vec![SearchValue::patient_identifier(&identifier)]];
-            let owners = storage.find(meta.member, FhirResourceType::Patient, &criteria);
+            let owners = self.find(meta.member, FhirResourceType::Patient, &criteria);
             let Some(other) = owners.into_iter().find(|other| *other != id) else { continue };
             // Earlier releases accepted identifiers that differ only in padding. Such patients must stay editable.
             let previous = (meta.version > 1).then(|| self.version(id, meta, meta.version - 1)).transpose()?;
@@ -223,40 +243,6 @@ impl PatientRecordStore {
         }
         Ok(())
     }
-
-    /// Atomically writes a version and its related rows. Fails if another patient has one of its identifiers.
-    pub(crate) fn write(
-        &self,
-        storage: &mut RecordStoreState,
-        context: AccessContext<'_>,
-        (id, meta): (ResourceId, ResourceMeta),
-        resource: FhirResource,
-    ) -> Result<StoredResource> {
-        let meta = ResourceMeta { lots: resource.lot_filter(), ..meta };
-        if id.is_patient() {
-            self.require_unique_identifiers(storage, (id, &meta), &resource)?;
-        }
-        if let Some(medicine) = resource.medicine().filter(|_| resource.was_given()) {
-            self.metadata(storage, context, FhirResourceType::Medication, medicine)
-                .map_err(|error| map_not_found(error, resource::no_medicine))?;
-        }
-        let committed = if id.is_record() { Some(CommitmentKey::new(&resource)?) } else { None };
-        let mut changes =
-            if id.is_patient() { self.merge_changes(storage, context, (id, &meta), &resource)? } else { Vec::new() };
-        if let Some(committed) = &committed {
-            changes.push(due::row(context, committed, &resource, self.config.window_minutes)?);
-        }
-        let version = ResourceVersion { time_ms: context.now.0, text: resource.text().to_owned(), committed };
-        let text = Zeroizing::new(serde_json::to_vec(&version).map_err(|_| damaged())?);
-        let key = version_key(id, meta.version);
-        let value = meta.secret.seal(RowLocation { table: RECORD, key: &key }, &text)?;
-        changes.push(RowChange { table: RECORD, key, value: Some(value) });
-        changes.push(storage.row(id, &meta)?);
-        let action = if meta.version == 1 { AccessAction::Create } else { AccessAction::Update };
-        changes.extend(self.access_log_rows(storage, context, &[(id, &meta)], action)?);
-        self.rows.put(changes)?;
-        Ok(StoredResource { id, version: meta.version, time: context.now, resource })
-    }
 }
 
 /// Replaces a not-found error with a more specific one.
@@ -264,7 +250,8 @@ fn map_not_found(error: NodeError, replacement: impl FnOnce() -> NodeError) -> N
     if error.code() == Code::RequestNotFound { replacement() } else { error }
 }
 
-const FOUND: &str = "record-found";
+/// The patient that a conditional create matched, by the ID that it would have given to a new one.
+const FOUND: Table<ResourceId, ResourceId> = Table::new("record-found");
 
 /// The period during which retrying a create request returns the original resource. Other write requests use the same
 /// period.
