@@ -16,6 +16,7 @@
 use crate::{
     access::{Caller, Endpoint},
     api::problem::Problem,
+    audit,
 };
 use axum::{
     body::{Body, HttpBody},
@@ -26,6 +27,7 @@ use axum::{
 use http_body_util::BodyExt;
 use medproof_basics::{
     code::Code,
+    db::{Database, Json, Table, Transaction},
     error::Result,
     rows::{RowChange, RowStore},
 };
@@ -44,7 +46,7 @@ pub struct RequestDigest(pub Digest);
 
 /// A store of responses by idempotency key.
 pub struct IdempotencyStore {
-    rows: Arc<dyn RowStore>,
+    db: Database,
     in_flight: Arc<Mutex<HashMap<Digest, Digest>>>,
 }
 
@@ -130,11 +132,12 @@ impl InFlightRequest {
     pub(crate) async fn cache_rows(&self, response: Response, now: UnixMillis) -> (Response, Vec<RowChange>) {
         let RequestIdentity::Keyed { key, call } = self.identity else { return (response, Vec::new()) };
         let (response, answer) = to_cacheable(response).await;
-        let row = |answer| {
-            let value = serde_json::to_vec(&CacheEntry { call: call.0, time_ms: now.0, answer }).unwrap_or_default();
-            RowChange { table: TABLE, key: key.0.to_vec(), value: Some(value) }
-        };
-        (response, answer.map(row).into_iter().collect())
+        let Some(answer) = answer else { return (response, Vec::new()) };
+        let entry = CacheEntry { call: call.0, time_ms: now.0, answer };
+        match Transaction::collect(&(), |tx| RESPONSES.insert(tx, &key, &entry)) {
+            Ok(rows) => (response, rows),
+            Err(error) => (Problem::from(error).into_response(), Vec::new()),
+        }
     }
 
     /// Returns the digest to store in the event's body.
@@ -157,7 +160,7 @@ impl Drop for InFlightRequest {
 impl IdempotencyStore {
     /// Creates a store backed by `rows`.
     pub fn new(rows: Arc<dyn RowStore>) -> Self {
-        Self { rows, in_flight: Arc::default() }
+        Self { db: Database::new(rows), in_flight: Arc::default() }
     }
 
     /// Starts a request. Returns the cached response if there is one, and fails if the key is in use or belongs to a
@@ -199,25 +202,31 @@ impl IdempotencyStore {
 
     /// Removes responses older than 30 days.
     pub fn remove_expired(&self, now: UnixMillis) -> Result {
-        let mut from = Vec::new();
+        let mut last = None;
         loop {
-            let rows = self.rows.from(TABLE, &from, SWEEP_BATCH_SIZE)?;
-            let Some((last, _)) = rows.last() else { return Ok(()) };
-            from = [&last[..], &[0]].concat();
-            let is_old =
-                |value: &[u8]| serde_json::from_slice(value).map_or(true, |entry: CacheEntry| entry.is_old(now));
-            let old = rows.into_iter().filter(|(_, value)| is_old(value));
-            let gone: Vec<_> = old.map(|(key, _)| RowChange { table: TABLE, key, value: None }).collect();
-            if !gone.is_empty() {
-                self.rows.put(gone)?;
+            let mut expired = Vec::new();
+            for row in RESPONSES.all(&self.db.read()).after(last.take().as_ref()).limit(SWEEP_BATCH_SIZE) {
+                let (key, entry) = row?;
+                expired.extend(entry.is_old(now).then_some(key));
+                last = Some(key);
             }
+            if last.is_none() {
+                return Ok(());
+            }
+            // Check again in the scope in which responses are stored, because a request may have reused the key.
+            self.db.write(audit::service::SCOPE, |tx| -> Result {
+                for key in &expired {
+                    if RESPONSES.get(tx, key)?.is_some_and(|entry| entry.is_old(now)) {
+                        RESPONSES.remove(tx, key)?;
+                    }
+                }
+                Ok(())
+            })?;
         }
     }
 
     fn cached(&self, key: &Digest, now: UnixMillis) -> Result<Option<CacheEntry>> {
-        let Some(value) = self.rows.get(TABLE, &key.0)? else { return Ok(None) };
-        let entry: Option<CacheEntry> = serde_json::from_slice(&value).ok();
-        Ok(entry.filter(|entry| !entry.is_old(now)))
+        Ok(RESPONSES.get(&self.db.read(), key)?.filter(|entry| !entry.is_old(now)))
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<Digest, Digest>> {
@@ -293,7 +302,9 @@ async fn to_cacheable(response: Response) -> (Response, Option<CachedResponse>) 
     (Response::from_parts(parts, Body::from(bytes)), entry)
 }
 
-const TABLE: &str = "answer";
+/// The cached responses, by the hash of their idempotency key.
+const RESPONSES: Table<Digest, Json<CacheEntry>> = Table::new("answer");
+
 const PROBLEM: &str = "application/problem+json";
 const WARNINGS: HeaderName = HeaderName::from_static(crate::api::warning::Warning::HEADER);
 const KEY_HEADER: HeaderName = HeaderName::from_static("idempotency-key");
@@ -347,7 +358,7 @@ mod tests {
         assert!(matches!(again.begin(keyed(1, 1), UnixMillis(later.0 - 1)), Ok(CacheLookup::Known(_))));
         assert!(matches!(again.begin(keyed(1, 2), later), Ok(CacheLookup::New(_))));
         again.remove_expired(later).expect("swept");
-        assert_eq!(rows.get(TABLE, &[1; 32]).expect("read"), None);
+        assert_eq!(rows.get("answer", &[1; 32]).expect("read"), None);
     }
 
     #[test]

@@ -2,8 +2,9 @@
 
 use super::AuditLog;
 use medproof_basics::{
+    db::Table,
     error::{NodeError, Result},
-    rows::{RowChange, RowStore},
+    rows::RowStore,
 };
 use medproof_core::header::UnixMillis;
 use medproof_ledger::{node::Node, pool::EventReceipt};
@@ -21,23 +22,21 @@ pub(crate) async fn anchor(node: &Node, audit: &AuditLog, rows: &dyn RowStore) -
     let Some(role) = node.roles(member)?.pop() else { return Err(NodeError::new(Rule::EventMember)) };
     let receipt =
         node.submit_act(member, role, Act::AuditAnchor(AuditLogCommitment { first, last, head: head.hash })).await?;
-    let value = [node.clock().now().0.to_be_bytes(), head.count.to_be_bytes()].concat();
-    rows.put(vec![RowChange { table: TABLE, key: Vec::new(), value: Some(value) }])?;
+    audit.db.append(|tx| ANCHORED.insert(tx, &(), &(node.clock().now().0, head.count))).await?;
     Ok(Some(receipt))
 }
 
-/// Returns true if a day has passed since the last anchoring.
+/// Returns true if a day has passed since the last anchoring. Also returns true if that is unreadable, so that
+/// [`anchor`] reports the error.
 pub(crate) fn is_due(rows: &dyn RowStore, now: UnixMillis) -> bool {
-    last_anchoring(rows).is_ok_and(|(time_ms, _)| time_ms + DAY_MS <= now.0)
+    last_anchoring(rows).ok().is_none_or(|(time_ms, _)| time_ms + DAY_MS <= now.0)
 }
 
 /// Returns the time at which a hash was last recorded on the ledger, and the number of audit entries at that time.
 fn last_anchoring(rows: &dyn RowStore) -> Result<(u64, u64)> {
-    let row = rows.get(TABLE, &[])?;
-    let numbers = row.and_then(|row| Some((row.get(..8)?.try_into().ok()?, row.get(8..)?.try_into().ok()?)));
-    Ok(numbers.map_or((0, 0), |(time, count)| (u64::from_be_bytes(time), u64::from_be_bytes(count))))
+    Ok(ANCHORED.get(rows, &())?.unwrap_or_default())
 }
 
-const TABLE: &str = "audit-anchored";
+const ANCHORED: Table<(), (u64, u64)> = Table::new("audit-anchored");
 
 const DAY_MS: u64 = 86_400_000;

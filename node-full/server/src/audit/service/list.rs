@@ -1,17 +1,16 @@
 //! Lists and filters audit entries for people.
 
 use super::{
-    AuditEntry, AuditOutcome, DETAILS_TABLE, TABLE, number, parse,
+    AuditEntry, AuditOutcome, BY_TIME, DETAILS, ENTRIES, SCOPE,
     query::{AuditReader, person_and_member},
-    split_value,
 };
 use crate::{
     audit::types::{AuditDetails, AuditPage, AuditRow, Outcome},
     services::Services,
 };
 use medproof_basics::{
-    code::Code,
-    error::{NodeError, Result},
+    db::{Database, Snapshot},
+    error::Result,
     messages::{self, Language},
 };
 use medproof_ledger::index::LedgerIndex;
@@ -29,6 +28,9 @@ pub(crate) struct AuditFilter<'a> {
     pub(crate) len: usize,
 }
 
+/// Entries with their numbers.
+type Candidates<'a> = Box<dyn Iterator<Item = Result<(u64, AuditEntry)>> + 'a>;
+
 /// Flushes the log and returns a page of the entries that `reader` may see, newest first.
 pub(crate) fn page(
     services: &Services,
@@ -37,31 +39,49 @@ pub(crate) fn page(
     language: Language,
 ) -> Result<AuditPage> {
     services.audit.flush(services.node.clock().now())?;
-    let (mut entries, mut end) = (Vec::new(), filter.before.unwrap_or(u64::MAX));
-    for _ in 0..MAX_BATCHES {
-        let rows = services.rows.last(TABLE, Some(&end.to_be_bytes()), BATCH_LEN)?;
-        for (key, value) in &rows {
-            let (position, entry) = (number(key)?, parse(split_value(value)?.1)?);
-            if filter.matches(services, &entry) && reader.may_see(services, &entry) {
-                if entries.len() == filter.len {
-                    return Ok(AuditPage { entries, next: Some(end) });
-                }
-                entries.push(row(services, position, entry, language)?);
-            }
-            end = position;
+    let snapshot = indexed_snapshot(&services.audit.db, &filter.time_ms)?;
+    let mut entries = Vec::new();
+    let mut last = filter.before.unwrap_or(u64::MAX);
+    for (scanned, candidate) in candidates(&snapshot, &filter.time_ms, last)?.enumerate() {
+        let (number, entry) = candidate?;
+        let is_match = filter.matches(services, &entry) && reader.may_see(services, &entry);
+        if scanned == MAX_SCANNED || (is_match && entries.len() == filter.len) {
+            return Ok(AuditPage { entries, next: Some(last) });
         }
-        if rows.len() < BATCH_LEN {
-            return Ok(AuditPage { entries, next: None });
+        if is_match {
+            entries.push(row(services, number, entry, language)?);
         }
+        last = number;
     }
-    Ok(AuditPage { entries, next: Some(end) })
+    Ok(AuditPage { entries, next: None })
+}
+
+/// Returns a snapshot for [`candidates`]. The first search by date indexes the entries of earlier releases.
+fn indexed_snapshot(db: &Database, time_ms: &Range<u64>) -> Result<Snapshot> {
+    if *time_ms != ALL_TIME {
+        ENTRIES.backfill_indexes(db, SCOPE, 1)?;
+    }
+    Ok(db.read())
+}
+
+/// Returns the entries within `time_ms`, newest first, continuing after the entry with the number `before`.
+fn candidates<'a>(snapshot: &'a Snapshot, time_ms: &Range<u64>, before: u64) -> Result<Candidates<'a>> {
+    if *time_ms == ALL_TIME {
+        let rows = ENTRIES.all(snapshot).before(&before).descending();
+        return Ok(Box::new(rows.map(|row| row.map(|(number, stored)| (number, stored.entry)))));
+    }
+    let cursor = ENTRIES.get(snapshot, &before)?.map(|stored| (stored.entry.time_ms, before));
+    let rows = BY_TIME.all(snapshot).from(&time_ms.start).before(&time_ms.end).descending().after(cursor.as_ref());
+    Ok(Box::new(rows.keys().map(|key| {
+        let (_, number) = key?;
+        Ok((number, ENTRIES.require(snapshot, &number)?.entry))
+    })))
 }
 
 impl AuditFilter<'_> {
     fn matches(&self, services: &Services, entry: &AuditEntry) -> bool {
         let is_person = |part: &String| person_and_member(services, entry).0.to_lowercase().contains(part.as_str());
-        self.time_ms.contains(&entry.time_ms)
-            && self.outcome.is_none_or(|wanted| wanted == outcome(entry))
+        self.outcome.is_none_or(|wanted| wanted == outcome(entry))
             && self.actions.is_none_or(|actions| actions.split(',').any(|wanted| wanted == action(entry)))
             && self.person.as_ref().is_none_or(is_person)
     }
@@ -86,11 +106,7 @@ fn row(services: &Services, number: u64, entry: AuditEntry, language: Language) 
 }
 
 fn details(services: &Services, number: u64) -> Result<AuditDetails> {
-    let Some(json) = services.rows.get(DETAILS_TABLE, &number.to_be_bytes())? else {
-        return Ok(AuditDetails::default());
-    };
-    let mut details: AuditDetails =
-        serde_json::from_slice(&json).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))?;
+    let mut details = DETAILS.get(&services.audit.db.read(), &number)?.unwrap_or_default();
     let view = services.node.view();
     for change in &mut details.changes {
         change.add_names(&LedgerIndex::new(&view))?;
@@ -112,7 +128,35 @@ const fn outcome(entry: &AuditEntry) -> Outcome {
     }
 }
 
-const BATCH_LEN: usize = 200;
+const ALL_TIME: Range<u64> = 0..u64::MAX;
 
-/// Limits one request to 20,000 entries. The client continues a longer search with `next`.
-const MAX_BATCHES: usize = 100;
+/// Maximum number of entries that one request examines. The client continues a longer search with `next`.
+const MAX_SCANNED: usize = 20_000;
+
+#[cfg(test)]
+#[expect(clippy::expect_used, reason = "tests")]
+mod tests {
+    use super::*;
+    use crate::audit::service::AuditLog;
+    use medproof_basics::rows::InMemoryRowStore;
+    use std::sync::Arc;
+
+    #[test]
+    fn a_date_is_found_in_an_old_log_even_if_the_clock_was_set_back() {
+        let audit = AuditLog::open(Arc::new(InMemoryRowStore::default())).expect("opened");
+        for time_ms in [10, 20, 90, 21, 21, 30] {
+            audit.refused("", "POST /v1/recalls", "access.token");
+            audit.flush(medproof_core::header::UnixMillis(time_ms)).expect("written");
+        }
+        audit.db.write(SCOPE, |tx| tx.truncate(BY_TIME.name(), 4)).expect("removed");
+        let numbers = |time_ms: Range<u64>, before| -> Vec<u64> {
+            let snapshot = indexed_snapshot(&audit.db, &time_ms).expect("indexed");
+            let found = candidates(&snapshot, &time_ms, before).expect("read");
+            found.map(|candidate| candidate.expect("an entry").0).collect()
+        };
+        assert_eq!(numbers(ALL_TIME, 3), [2, 1, 0]);
+        assert_eq!(numbers(20..30, u64::MAX), [4, 3, 1]);
+        assert_eq!(numbers(20..30, 4), [3, 1]);
+        assert_eq!(numbers(50..u64::MAX, u64::MAX), [2]);
+    }
+}

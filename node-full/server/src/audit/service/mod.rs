@@ -21,12 +21,13 @@ pub use export::{VerifiedExport, VerifyError, verify};
 use crate::{access::Caller, audit::types::AuditDetails};
 use medproof_basics::{
     code::Code,
+    db::{Codec, CodecError, Database, Json, Readable, Scope, Table, Transaction},
     error::{NodeError, Result},
     group_commit::GroupCommit,
     keyring::to_hex,
     rows::{RowChange, RowStore},
 };
-use medproof_core::{hash::Digest, header::UnixMillis};
+use medproof_core::{encoding::Reader, hash::Digest, header::UnixMillis};
 use std::{
     collections::BTreeMap,
     fmt::Write,
@@ -35,8 +36,8 @@ use std::{
 
 /// The audit log of one node.
 pub struct AuditLog {
-    rows: Arc<dyn RowStore>,
-    /// The head of the stored log. It stays locked during a write, so that entries are chained in order.
+    db: Database,
+    /// The head of the durable log.
     head: Mutex<AuditLogHead>,
     pending: GroupCommit<PendingEntry>,
     refused: Mutex<RefusalCounts>,
@@ -58,19 +59,25 @@ type RefusalCounts = BTreeMap<(String, String, String), u32>;
 
 /// An entry that has no place in the chain yet, with the rows to write in the same transaction.
 struct PendingEntry {
-    json: String,
-    details: Option<String>,
+    entry: AuditEntry,
+    details: AuditDetails,
     with: Vec<RowChange>,
+}
+
+/// An entry in the chain, stored as its hash followed by its JSON.
+struct StoredEntry {
+    hash: Digest,
+    /// The exact text that was hashed.
+    json: String,
+    entry: AuditEntry,
 }
 
 impl AuditLog {
     /// Opens the log stored in `rows`.
     pub fn open(rows: Arc<dyn RowStore>) -> Result<Self> {
-        let head = match rows.last(TABLE, None, 1)?.pop() {
-            Some((key, value)) => AuditLogHead { count: number(&key)? + 1, hash: Digest(split_value(&value)?.0) },
-            None => AuditLogHead { count: 0, hash: Digest::ZERO },
-        };
-        Ok(Self { rows, head: Mutex::new(head), pending: GroupCommit::default(), refused: Mutex::default() })
+        let db = Database::new(rows);
+        let head = Mutex::new(read_head(&db.read())?);
+        Ok(Self { db, head, pending: GroupCommit::default(), refused: Mutex::default() })
     }
 
     /// Writes an entry and the related row changes (`with`) in one transaction.
@@ -80,13 +87,16 @@ impl AuditLog {
 
     /// Like [`Self::record`], but also stores the entry's details.
     pub(crate) fn record_details(&self, entry: AuditEntry, details: &AuditDetails, with: Vec<RowChange>) -> Result {
-        self.write(&mut lock(&self.head), [&PendingEntry::new(&entry, details, with)?].into_iter())
+        let pending = PendingEntry { entry, details: details.clone(), with };
+        self.write(|tx, head| pending.append(tx, head))
     }
 
     /// Like [`Self::record_details`], but shares the transaction with concurrent requests.
     pub(crate) async fn record_async(&self, entry: AuditEntry, details: &AuditDetails, with: Vec<RowChange>) -> Result {
-        let entry = PendingEntry::new(&entry, details, with)?;
-        self.pending.submit(entry, |group| self.write(&mut lock(&self.head), group.iter().map(Arc::as_ref))).await
+        let write_group = |group: &[Arc<PendingEntry>]| {
+            self.write(|tx, head| group.iter().try_fold(head, |head, pending| pending.append(tx, head)))
+        };
+        self.pending.submit(PendingEntry { entry, details: details.clone(), with }, write_group).await
     }
 
     /// Counts a rejected request. The next [`Self::flush`] writes it.
@@ -102,12 +112,6 @@ impl AuditLog {
 
     /// Writes the refusals that were counted.
     pub fn flush(&self, now: UnixMillis) -> Result {
-        // Lock the head first, so that a concurrent flush cannot return before these refusals are written.
-        let mut head = lock(&self.head);
-        let refused = std::mem::take(&mut *lock(&self.refused));
-        if refused.is_empty() {
-            return Ok(());
-        }
         let entry = |((actor, action, code), count)| AuditEntry {
             time_ms: now.0,
             actor,
@@ -117,9 +121,11 @@ impl AuditLog {
             count,
             request: String::new(),
         };
-        let pending = |entry| PendingEntry::new(&entry, &AuditDetails::default(), Vec::new());
-        let entries = refused.into_iter().map(entry).map(pending).collect::<Result<Vec<_>>>()?;
-        self.write(&mut head, entries.iter())
+        // Take the refusals inside the transaction, so that a concurrent flush cannot return before they are written.
+        self.write(|tx, head| {
+            let refused = std::mem::take(&mut *lock(&self.refused));
+            refused.into_iter().map(entry).try_fold(head, |head, entry| append(tx, head, entry))
+        })
     }
 
     /// Returns the length and newest hash of the log.
@@ -134,87 +140,100 @@ impl AuditLog {
 
     /// Exports like [`Self::export`], but withholds entries that are not visible. Only their hashes are included.
     pub(crate) fn export_visible(&self, from: u64, is_visible: &dyn Fn(&AuditEntry) -> bool) -> Result<String> {
-        let before = match from.checked_sub(1) {
-            Some(before) => self.rows.get(TABLE, &before.to_be_bytes())?,
-            None => None,
-        };
-        let before = before.map_or(Ok([0; 32]), |value| split_value(&value).map(|(hash, _)| hash))?;
-        let (mut format, mut text) = (export::FORMAT, String::new());
-        for (_, value) in self.rows.from(TABLE, &from.to_be_bytes(), MAX_EXPORT)? {
-            let (hash, mut json) = split_value(&value)?;
-            if !is_visible(&parse(json)?) {
-                (format, json) = (export::PARTIAL_FORMAT, export::WITHHELD);
+        let snapshot = self.db.read();
+        let before = from.checked_sub(1).map(|before| ENTRIES.get(&snapshot, &before)).transpose()?.flatten();
+        let before = before.map_or(Digest::ZERO, |stored| stored.hash);
+        let mut format = export::FORMAT;
+        let mut text = String::new();
+        for stored in ENTRIES.all(&snapshot).from(&from).limit(MAX_EXPORT).values() {
+            let StoredEntry { hash, mut json, entry } = stored?;
+            if !is_visible(&entry) {
+                format = export::PARTIAL_FORMAT;
+                json = export::WITHHELD.into();
             }
             // Writing into a string cannot fail.
-            let _ = writeln!(text, "{} {json}", to_hex(&hash));
+            let _ = writeln!(text, "{} {json}", to_hex(&hash.0));
         }
-        Ok(format!("{format} {from} {}\n{text}", to_hex(&before)))
+        Ok(format!("{format} {from} {}\n{text}", to_hex(&before.0)))
     }
 
     /// Returns the index at which the last `count` visible entries start. Searches back through at most [`MAX_EXPORT`]
     /// entries.
     pub(crate) fn start_of_last(&self, count: u64, is_visible: &dyn Fn(&AuditEntry) -> bool) -> Result<u64> {
         let (mut start, mut missing) = (self.head().count, count);
+        let snapshot = self.db.read();
         let earliest = start.saturating_sub(MAX_EXPORT as u64);
         while missing > 0 && start > earliest {
             start -= 1;
-            let value = self.rows.get(TABLE, &start.to_be_bytes())?.ok_or_else(|| NodeError::new(Code::NodeAudit))?;
-            missing -= u64::from(is_visible(&parse(split_value(&value)?.1)?));
+            missing -= u64::from(is_visible(&ENTRIES.require(&snapshot, &start)?.entry));
         }
         Ok(start)
     }
 
-    /// Appends `entries` in one transaction. The head advances only if that succeeds.
-    fn write<'a>(&self, stored: &mut AuditLogHead, entries: impl Iterator<Item = &'a PendingEntry>) -> Result {
-        let (mut head, mut changes) = (*stored, Vec::new());
-        for PendingEntry { json, details, with } in entries {
-            let key = head.count.to_be_bytes().to_vec();
-            changes.extend_from_slice(with);
-            if let Some(details) = details {
-                changes.push(RowChange { table: DETAILS_TABLE, key: key.clone(), value: Some(details.clone().into()) });
-            }
-            head = AuditLogHead { count: head.count + 1, hash: export::entry_hash(&head.hash, json) };
-            let value = [&head.hash.0[..], json.as_bytes()].concat();
-            changes.push(RowChange { table: TABLE, key, value: Some(value) });
+    /// Runs `work` in a transaction. It receives the head of the log, and returns the head after its entries.
+    fn write(&self, work: impl FnOnce(&Transaction<'_>, AuditLogHead) -> Result<AuditLogHead>) -> Result {
+        let written = self.db.write(SCOPE, |tx| work(tx, read_head(tx)?))?;
+        let mut head = lock(&self.head);
+        if written.count > head.count {
+            *head = written;
         }
-        self.rows.put(changes)?;
-        *stored = head;
         Ok(())
     }
 }
 
 impl PendingEntry {
-    fn new(entry: &AuditEntry, details: &AuditDetails, with: Vec<RowChange>) -> Result<Self> {
-        let details = (*details != AuditDetails::default()).then(|| to_json(details)).transpose()?;
-        Ok(Self { json: to_json(entry)?, details, with })
+    fn append(&self, tx: &Transaction<'_>, head: AuditLogHead) -> Result<AuditLogHead> {
+        tx.apply(self.with.clone());
+        if self.details != AuditDetails::default() {
+            DETAILS.insert(tx, &head.count, &self.details)?;
+        }
+        append(tx, head, self.entry.clone())
     }
+}
+
+impl Codec for StoredEntry {
+    fn encode(&self, out: &mut Vec<u8>) {
+        self.hash.encode(out);
+        self.json.encode(out);
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> std::result::Result<Self, CodecError> {
+        let (hash, json) = <(Digest, String)>::decode(reader)?;
+        Ok(Self { hash, entry: serde_json::from_str(&json)?, json })
+    }
+}
+
+/// Chains `entry` to `head`, and returns the new head.
+fn append(tx: &Transaction<'_>, head: AuditLogHead, entry: AuditEntry) -> Result<AuditLogHead> {
+    let json = serde_json::to_string(&entry).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))?;
+    let hash = export::entry_hash(&head.hash, &json);
+    ENTRIES.insert(tx, &head.count, &StoredEntry { hash, json, entry })?;
+    Ok(AuditLogHead { count: head.count + 1, hash })
+}
+
+fn read_head(source: &impl Readable) -> Result<AuditLogHead> {
+    Ok(match ENTRIES.all(source).descending().first()? {
+        Some((number, stored)) => AuditLogHead { count: number + 1, hash: stored.hash },
+        None => AuditLogHead { count: 0, hash: Digest::ZERO },
+    })
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn to_json(value: &impl serde::Serialize) -> Result<String> {
-    serde_json::to_string(value).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))
-}
+/// The scope in which entries, and the rows that come with them, are written.
+pub(crate) const SCOPE: Scope = Scope::Named("audit");
 
-fn number(key: &[u8]) -> Result<u64> {
-    key.try_into().map(u64::from_be_bytes).map_err(|_| NodeError::new(Code::NodeAudit))
-}
+/// The entries, by number.
+const ENTRIES: Table<u64, StoredEntry> = Table::<u64, StoredEntry>::new("audit")
+    .with_indexes(|number, stored, indexes| indexes.add(BY_TIME, &(stored.entry.time_ms, *number), &()));
 
-fn parse(json: &str) -> Result<AuditEntry> {
-    serde_json::from_str(json).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))
-}
-
-fn split_value(value: &[u8]) -> Result<([u8; 32], &str)> {
-    let (hash, json) = value.split_first_chunk::<32>().ok_or_else(|| NodeError::new(Code::NodeAudit))?;
-    Ok((*hash, std::str::from_utf8(json).map_err(|_| NodeError::new(Code::NodeAudit))?))
-}
-
-const TABLE: &str = "audit";
+/// The time and number of each entry. The two orders differ after the clock was set back.
+const BY_TIME: Table<(u64, u64), ()> = Table::new("audit-time");
 
 /// The details of entries, by entry number. They are not part of the hash chain.
-const DETAILS_TABLE: &str = "audit-details";
+const DETAILS: Table<u64, Json<AuditDetails>> = Table::new("audit-details");
 
 /// Maximum number of entries in one export.
 pub const MAX_EXPORT: usize = 100_000;
@@ -289,7 +308,7 @@ mod tests {
         let verified = verify(&audit.export(0).expect("exported")).expect("whole");
         assert_eq!((verified.count, verified.head), (320, audit.head().hash));
         for (number, entry) in (0_u64..).zip(&verified.entries) {
-            let stored = rows.get(DETAILS_TABLE, &number.to_be_bytes()).expect("read").expect("details");
+            let stored = rows.get("audit-details", &number.to_be_bytes()).expect("read").expect("details");
             let details: AuditDetails = serde_json::from_slice(&stored).expect("JSON");
             assert_eq!(details.target.as_ref(), Some(&entry.action));
         }
