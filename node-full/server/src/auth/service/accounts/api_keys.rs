@@ -1,9 +1,5 @@
 //! API keys for client applications.
 //!
-//! | table | key | value |
-//! |---|---|---|
-//! | api-key | SHA-256 of the secret | [`StoredKey`] as JSON |
-//!
 //! A secret has 256 random bits, so a fast hash is enough to protect it. Revoked keys stay in the table as a record.
 
 use super::{AccountStore, Administrator, MAX_NAME_CHARS, key};
@@ -14,9 +10,9 @@ use crate::{
 use medproof_basics::{
     clock::Clock,
     code::Code,
+    db::{Json, Readable, Table},
     error::{NodeError, Result},
     keyring::{random, to_hex},
-    rows::RowChange,
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use serde::{Deserialize, Serialize};
@@ -35,13 +31,12 @@ struct StoredKey {
 impl AccountStore {
     /// Lists the valid and revoked keys of `member`.
     pub(crate) fn api_keys(&self, member: MemberId) -> Result<Vec<ApiKey>> {
-        Ok(self.stored_keys(member)?.iter().map(|(_, stored)| stored.view()).collect())
+        Ok(stored_keys(&self.db.read(), member)?.iter().map(|(_, stored)| stored.view()).collect())
     }
 
     /// Returns the names of all keys that are not revoked.
     pub fn valid_key_names(&self) -> Result<Vec<String>> {
-        let rows = self.rows.from(TABLE, &[], usize::MAX)?;
-        let keys = rows.iter().map(|(_, value)| decode(value)).collect::<Result<Vec<_>>>()?;
+        let keys = KEYS.all(&self.db.read()).values().collect::<Result<Vec<_>>>()?;
         Ok(keys.into_iter().filter(|stored| stored.revoked.is_none()).map(|stored| stored.name).collect())
     }
 
@@ -57,21 +52,22 @@ impl AccountStore {
 
     /// Revokes the key with this name. Does nothing if it is already revoked.
     pub(crate) fn revoke_api_key(&self, admin: &Administrator<'_>, name: &str) -> Result<ApiKey> {
-        let _held = self.lock_for(admin)?;
-        let named = self.stored_keys(admin.caller.member)?.into_iter().filter(|(_, stored)| stored.is_named(name));
-        let found = named.max_by_key(|(_, stored)| stored.revoked.is_none());
-        let (hash, mut stored) = found.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
-        if stored.revoked.is_none() {
-            stored.revoked = Some(event(admin));
-            self.save_key(hash, &stored)?;
-        }
-        Ok(stored.view())
+        self.write_as(admin, |tx| {
+            let named = stored_keys(tx, admin.caller.member)?.into_iter().filter(|(_, stored)| stored.is_named(name));
+            let found = named.max_by_key(|(_, stored)| stored.revoked.is_none());
+            let (hash, mut stored) = found.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
+            if stored.revoked.is_none() {
+                stored.revoked = Some(event(admin));
+                KEYS.insert(tx, &hash, &stored)?;
+            }
+            Ok(stored.view())
+        })
     }
 
     /// Returns the caller identity for the API key with this secret. Fails if the key is unknown or revoked.
     pub(super) fn key_holder(&self, secret: &str) -> Result<Caller> {
-        let value = self.rows.get(TABLE, &Sha256::digest(secret))?;
-        let stored = decode(&value.ok_or_else(|| NodeError::new(Code::TokenMalformed))?)?;
+        let stored = KEYS.get(&self.db.read(), &Sha256::digest(secret).into())?;
+        let stored = stored.ok_or_else(|| NodeError::new(Code::TokenMalformed))?;
         if stored.revoked.is_some() {
             return Err(NodeError::new(Code::TokenRevoked));
         }
@@ -88,28 +84,15 @@ impl AccountStore {
             created: event(admin),
             revoked: None,
         };
-        let _held = self.lock_for(admin)?;
-        let others = self.stored_keys(admin.caller.member)?;
-        if others.iter().any(|(_, other)| other.revoked.is_none() && other.is_named(&stored.name)) {
-            return Err(NodeError::new(Code::AccountKeyTaken));
-        }
-        let secret = format!("{PREFIX}{}", to_hex(&random()?));
-        self.save_key(Sha256::digest(&secret).to_vec(), &stored)?;
-        Ok(CreatedApiKey { key: stored.view(), secret })
-    }
-
-    /// Returns the keys of `member` with their hashes, sorted by name and then by creation time.
-    fn stored_keys(&self, member: MemberId) -> Result<Vec<(Vec<u8>, StoredKey)>> {
-        let rows = self.rows.from(TABLE, &[], usize::MAX)?.into_iter();
-        let mut keys = rows.map(|(hash, value)| Ok((hash, decode(&value)?))).collect::<Result<Vec<_>>>()?;
-        keys.retain(|(_, stored)| stored.member == member.0);
-        keys.sort_by_cached_key(|(_, stored)| (key(&stored.name), stored.created.time_ms));
-        Ok(keys)
-    }
-
-    fn save_key(&self, hash: Vec<u8>, stored: &StoredKey) -> Result {
-        let value = serde_json::to_vec(stored).map_err(|_| damaged())?;
-        self.rows.put(vec![RowChange { table: TABLE, key: hash, value: Some(value) }])
+        self.write_as(admin, |tx| {
+            let others = stored_keys(tx, admin.caller.member)?;
+            if others.iter().any(|(_, other)| other.revoked.is_none() && other.is_named(&stored.name)) {
+                return Err(NodeError::new(Code::AccountKeyTaken));
+            }
+            let secret = format!("{PREFIX}{}", to_hex(&random()?));
+            KEYS.insert(tx, &Sha256::digest(&secret).into(), &stored)?;
+            Ok(CreatedApiKey { key: stored.view(), secret })
+        })
     }
 }
 
@@ -127,6 +110,14 @@ impl StoredKey {
             revoked: self.revoked.clone(),
         }
     }
+}
+
+/// Returns the keys of `member` with their hashes, sorted by name and then by creation time.
+fn stored_keys(source: &impl Readable, member: MemberId) -> Result<Vec<([u8; 32], StoredKey)>> {
+    let mut keys = KEYS.all(source).collect::<Result<Vec<_>>>()?;
+    keys.retain(|(_, stored)| stored.member == member.0);
+    keys.sort_by_cached_key(|(_, stored)| (key(&stored.name), stored.created.time_ms));
+    Ok(keys)
 }
 
 fn event(admin: &Administrator<'_>) -> ApiKeyChange {
@@ -155,15 +146,8 @@ fn parse_purpose(name: &str) -> Result<PurposeOfUse> {
     purpose.ok_or_else(|| NodeError::new(Code::RequestParameter).with("name", "purpose"))
 }
 
-fn decode(value: &[u8]) -> Result<StoredKey> {
-    serde_json::from_slice(value).map_err(|_| damaged())
-}
-
-fn damaged() -> NodeError {
-    NodeError::new(Code::NodeStore).with("cause", "an API key is damaged")
-}
-
 /// Prefix of every secret. It distinguishes API keys from tokens and lets secret scanners find them.
 pub(super) const PREFIX: &str = "mpk_";
 
-const TABLE: &str = "api-key";
+/// The keys, by the SHA-256 of their secret.
+const KEYS: Table<[u8; 32], Json<StoredKey>> = Table::new("api-key");

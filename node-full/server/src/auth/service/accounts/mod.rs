@@ -29,8 +29,9 @@ use icu_normalizer::ComposingNormalizerBorrowed;
 use medproof_basics::{
     code::Code,
     config::RateLimits,
+    db::{Database, IndexEntries, Json, Readable, Scope, Snapshot, Table, Transaction},
     error::{NodeError, Result},
-    rows::{RowChange, RowStore},
+    rows::RowStore,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
 use openid::OpenIdIdentity;
@@ -39,25 +40,19 @@ use response_cache::ResponseCache;
 use serde::{Deserialize, Serialize};
 use session::SessionStore;
 use std::{
-    collections::HashMap,
-    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
+    sync::{Arc, OnceLock},
     time::Instant,
 };
 use tokio::sync::Semaphore;
 
 /// The accounts of one node.
 pub struct AccountStore {
-    rows: Arc<dyn RowStore>,
-    /// Held while an account is modified.
-    write_lock: Mutex<()>,
+    db: Database,
     changed_accounts: ResponseCache<AccountWithCredentials>,
     created_keys: ResponseCache<CreatedApiKey>,
     backoff: Arc<LoginBackoff>,
     failures: Arc<AuthFailureLimiter>,
     sessions: SessionStore,
-    /// A map from badge hashes to account names, so that a wrong badge can be rejected without a table scan. It is
-    /// cleared on each change and rebuilt on demand.
-    badges: Mutex<Option<HashMap<String, String>>>,
     /// Limits concurrent password hashing, which needs a lot of memory.
     hashing: Arc<Semaphore>,
     /// The hash of the one-time code that creates the first account.
@@ -76,7 +71,7 @@ pub(crate) struct AuthenticatedUser {
 /// An administrator who changes accounts or API keys.
 pub(crate) struct Administrator<'a> {
     pub(crate) caller: &'a Caller,
-    /// A callback that authenticates the request again under the write lock. If the administrator's account was closed
+    /// A callback that authenticates the request again inside the transaction. If the administrator's account was closed
     /// in the meantime, the request fails without changing anything.
     pub(crate) reauthenticate: Box<dyn Fn() -> Result + Send + Sync + 'a>,
 }
@@ -102,14 +97,12 @@ impl AccountStore {
     /// Opens the accounts stored in `rows`.
     pub fn new(rows: Arc<dyn RowStore>) -> Self {
         Self {
-            rows,
-            write_lock: Mutex::new(()),
+            db: Database::new(rows),
             changed_accounts: ResponseCache::new(),
             created_keys: ResponseCache::new(),
             backoff: Arc::default(),
             failures: Arc::new(AuthFailureLimiter::new(RateLimits::default().report)),
             sessions: SessionStore::default(),
-            badges: Mutex::default(),
             hashing: Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)),
             setup_code: OnceLock::new(),
         }
@@ -134,20 +127,23 @@ impl AccountStore {
 
     /// Lists the accounts of `member`, sorted by name.
     pub(crate) fn list(&self, member: MemberId) -> Result<Vec<Account>> {
-        let mut accounts: Vec<Account> =
-            self.all()?.into_iter().filter(|stored| stored.member == member.0).map(|stored| stored.view()).collect();
+        let snapshot = self.indexed_snapshot()?;
+        let mut accounts = Vec::new();
+        for key in BY_MEMBER.under(&snapshot, &member).keys() {
+            accounts.push(ACCOUNTS.require(&snapshot, &key?.1)?.view());
+        }
         accounts.sort_by(|a, b| a.name.cmp(&b.name));
         Ok(accounts)
     }
 
     /// Returns the names of all accounts that are not closed.
     pub fn open_account_names(&self) -> Result<Vec<String>> {
-        Ok(self.all()?.into_iter().filter(|stored| !stored.is_closed).map(|stored| stored.name).collect())
+        Ok(all(&self.db.read())?.into_iter().filter(|stored| !stored.is_closed).map(|stored| stored.name).collect())
     }
 
     /// Returns the member organization that the named account belongs to.
     pub(crate) fn member_of(&self, name: &str) -> Option<MemberId> {
-        self.find(name).ok().flatten().map(|stored| MemberId(stored.member))
+        find(&self.db.read(), name).ok().flatten().map(|stored| MemberId(stored.member))
     }
 
     /// Creates an account with an initial password that the user should change. `call` is the request's idempotency
@@ -175,11 +171,12 @@ impl AccountStore {
             is_closed: false,
             openid: None,
         };
-        let _held = self.lock_for(admin)?;
-        if self.find(name)?.is_some() {
-            return Err(NodeError::new(Code::AccountTaken));
-        }
-        self.save(&stored)?;
+        self.write_as(admin, |tx| {
+            if find(tx, name)?.is_some() {
+                return Err(NodeError::new(Code::AccountTaken));
+            }
+            stored.save(tx)
+        })?;
         Ok(AccountWithCredentials { account: stored.view(), password: Some(first), badge: None })
     }
 
@@ -206,26 +203,28 @@ impl AccountStore {
             None => None,
         };
         let badge = if update.new_badge { Some(new_badge()?) } else { None };
-        let _held = self.lock_for(admin)?;
-        let mut stored = self.managed_by(admin, name)?;
-        if let Some(names) = update.staff {
-            stored.staff = parse_staff(&names)?;
-        }
-        if let Some(hash) = hash {
-            (stored.password, stored.is_initial) = (hash, true);
-        }
-        stored.is_closed = update.closed.unwrap_or(stored.is_closed);
-        stored.badge = badge.as_deref().map(hash_of_badge).or(stored.badge);
-        self.save_and_end_sessions(&stored)?;
-        Ok(AccountWithCredentials { account: stored.view(), password, badge })
+        self.write_as(admin, |tx| {
+            let mut stored = managed_by(tx, admin, name)?;
+            if let Some(names) = update.staff {
+                stored.staff = parse_staff(&names)?;
+            }
+            if let Some(hash) = hash {
+                (stored.password, stored.is_initial) = (hash, true);
+            }
+            stored.is_closed = update.closed.unwrap_or(stored.is_closed);
+            stored.badge = badge.as_deref().map(hash_of_badge).or(stored.badge);
+            self.save_and_end_sessions(tx, &stored)?;
+            Ok(AccountWithCredentials { account: stored.view(), password, badge })
+        })
     }
 
     /// Removes an account's link to a person at the OpenID provider, and ends its sessions.
     pub(crate) fn unlink(&self, admin: &Administrator<'_>, name: &str) -> Result<Account> {
-        let _held = self.lock_for(admin)?;
-        let stored = StoredAccount { openid: None, ..self.managed_by(admin, name)? };
-        self.save_and_end_sessions(&stored)?;
-        Ok(stored.view())
+        self.write_as(admin, |tx| {
+            let stored = StoredAccount { openid: None, ..managed_by(tx, admin, name)? };
+            self.save_and_end_sessions(tx, &stored)?;
+            Ok(stored.view())
+        })
     }
 
     /// Checks a user's credentials. `from` is the client address: wrong passwords increase the delay for that address
@@ -249,21 +248,24 @@ impl AccountStore {
         &self,
         OpenIdIdentity { subject, name }: OpenIdIdentity,
     ) -> Result<AuthenticatedUser> {
-        let _held = self.lock();
-        let linked = self.all()?.into_iter().find(|stored| stored.openid.as_ref() == Some(&subject));
-        let stored = if linked.is_some() { linked } else { self.find(&name)? };
-        let stored = stored.filter(|stored| !stored.is_closed);
-        let mut stored =
-            stored.ok_or_else(|| NodeError::new(Code::AccessLoginAccount).with("name", openid::printable(&name)))?;
-        match &stored.openid {
-            Some(linked) if *linked == subject => {}
-            Some(linked) if linked.issuer == subject.issuer => return Err(NodeError::new(Code::AccessLoginSubject)),
-            _ => {
-                stored.openid = Some(subject);
-                self.save(&stored)?;
+        self.db.write(SCOPE, |tx| {
+            let linked = all(tx)?.into_iter().find(|stored| stored.openid.as_ref() == Some(&subject));
+            let stored = if linked.is_some() { linked } else { find(tx, &name)? };
+            let stored = stored.filter(|stored| !stored.is_closed);
+            let mut stored = stored
+                .ok_or_else(|| NodeError::new(Code::AccessLoginAccount).with("name", openid::printable(&name)))?;
+            match &stored.openid {
+                Some(linked) if *linked == subject => {}
+                Some(linked) if linked.issuer == subject.issuer => {
+                    return Err(NodeError::new(Code::AccessLoginSubject));
+                }
+                _ => {
+                    stored.openid = Some(subject);
+                    stored.save(tx)?;
+                }
             }
-        }
-        Ok(AuthenticatedUser { caller: stored.caller(), is_initial: false, account: stored })
+            Ok(AuthenticatedUser { caller: stored.caller(), is_initial: false, account: stored })
+        })
     }
 
     /// Changes a password for a caller who knows the old one, and ends the account's sessions.
@@ -273,19 +275,24 @@ impl AccountStore {
         let stored = stored.ok_or_else(|| NodeError::new(Code::AccessLogin))?;
         password::check(new, &stored.name, password)?;
         let hash = self.hash(new).await?;
-        let _held = self.lock_if_unchanged(&stored)?;
-        self.save_and_end_sessions(&StoredAccount { password: hash, is_initial: false, ..stored })
+        self.db.write(SCOPE, |tx| {
+            stored.require_unchanged(tx)?;
+            self.save_and_end_sessions(tx, &StoredAccount { password: hash, is_initial: false, ..stored })
+        })
     }
 
     /// Starts a session and returns its renewal secret.
     pub(crate) fn begin(&self, authenticated: &AuthenticatedUser, now_ms: u64) -> Result<String> {
-        let _held = self.lock_if_unchanged(&authenticated.account)?;
-        self.sessions.begin(key(&authenticated.account.name), now_ms)
+        self.db.write(SCOPE, |tx| {
+            authenticated.account.require_unchanged(tx)?;
+            self.sessions.begin(key(&authenticated.account.name), now_ms)
+        })
     }
 
     /// Renews a session and returns its caller, with the account's current roles.
     pub(crate) fn renew(&self, renewal: &str, now_ms: u64) -> Result<Caller> {
-        let stored = self.read(&self.sessions.renew(renewal, now_ms)?)?.filter(|stored| !stored.is_closed);
+        let name = self.sessions.renew(renewal, now_ms)?;
+        let stored = ACCOUNTS.get(&self.db.read(), &name)?.filter(|stored| !stored.is_closed);
         Ok(stored.ok_or_else(|| NodeError::new(Code::TokenExpired))?.caller())
     }
 
@@ -296,7 +303,7 @@ impl AccountStore {
 
     async fn by_password(&self, name: &str, password: &str, from: u64) -> Result<Option<StoredAccount>> {
         let name = key(name);
-        let stored = self.read(&name)?;
+        let stored = ACCOUNTS.get(&self.db.read(), &name)?;
         // Use a dummy hash for unknown names, so that timing does not reveal which accounts exist.
         let hash = stored.as_ref().map_or_else(HashedPassword::dummy, |stored| stored.password.clone());
         let (password, backoff, failures) =
@@ -317,16 +324,16 @@ impl AccountStore {
     }
 
     fn by_badge(&self, badge: &str) -> Result<Option<StoredAccount>> {
-        let (hash, mut badges) = (hash_of_badge(badge), self.badges());
-        if badges.is_none() {
-            *badges = Some(self.all()?.into_iter().filter_map(|stored| Some((stored.badge?, stored.name))).collect());
-        }
-        let Some(name) = badges.as_ref().and_then(|badges| badges.get(&hash)) else { return Ok(None) };
-        Ok(self.find(name)?.filter(|stored| stored.badge.as_ref() == Some(&hash)))
+        let snapshot = self.indexed_snapshot()?;
+        let hash = hash_of_badge(badge);
+        let Some(name) = BY_BADGE.get(&snapshot, &hash)? else { return Ok(None) };
+        Ok(ACCOUNTS.get(&snapshot, &name)?.filter(|stored| stored.badge.as_ref() == Some(&hash)))
     }
 
-    fn badges(&self) -> MutexGuard<'_, Option<HashMap<String, String>>> {
-        self.badges.lock().unwrap_or_else(PoisonError::into_inner)
+    /// Returns a snapshot in which the indexes also cover the accounts of earlier releases.
+    fn indexed_snapshot(&self) -> Result<Snapshot> {
+        ACCOUNTS.backfill_indexes(&self.db, SCOPE, 1)?;
+        Ok(self.db.read())
     }
 
     async fn hash(&self, password: &str) -> Result<HashedPassword> {
@@ -344,59 +351,37 @@ impl AccountStore {
         task.await.map_err(|_| NodeError::new(Code::NodeBusy))?
     }
 
-    fn managed_by(&self, admin: &Administrator<'_>, name: &str) -> Result<StoredAccount> {
-        let stored = self.find(name)?.filter(|stored| stored.member == admin.caller.member.0);
-        stored.ok_or_else(|| NodeError::new(Code::RequestNotFound))
-    }
-
-    fn save_and_end_sessions(&self, stored: &StoredAccount) -> Result {
-        self.save(stored)?;
+    /// Ends the sessions without waiting for the disk, so that the next transaction already refuses their requests.
+    fn save_and_end_sessions(&self, tx: &Transaction<'_>, stored: &StoredAccount) -> Result {
+        stored.save(tx)?;
         self.sessions.end_all(&key(&stored.name));
         Ok(())
     }
 
-    fn all(&self) -> Result<Vec<StoredAccount>> {
-        let rows = self.rows.from(TABLE, &[], usize::MAX)?;
-        rows.iter().map(|(_, value)| decoded(value)).collect()
-    }
-
-    fn find(&self, name: &str) -> Result<Option<StoredAccount>> {
-        self.read(&key(name))
-    }
-
-    fn read(&self, key: &str) -> Result<Option<StoredAccount>> {
-        self.rows.get(TABLE, key.as_bytes())?.as_deref().map(decoded).transpose()
-    }
-
-    fn save(&self, stored: &StoredAccount) -> Result {
-        let value = serde_json::to_vec(stored).map_err(|_| damaged())?;
-        self.rows.put(vec![RowChange { table: TABLE, key: key(&stored.name).into_bytes(), value: Some(value) }])?;
-        *self.badges() = None;
-        Ok(())
-    }
-
-    /// Takes the write lock. Fails if the administrator has lost access since the request began.
-    fn lock_for(&self, admin: &Administrator<'_>) -> Result<MutexGuard<'_, ()>> {
-        let held = self.lock();
-        (admin.reauthenticate)().map(|()| held)
-    }
-
-    /// Takes the write lock. Fails if the account has changed since its credentials were checked.
-    fn lock_if_unchanged(&self, checked: &StoredAccount) -> Result<MutexGuard<'_, ()>> {
-        let held = self.lock();
-        if self.find(&checked.name)?.as_ref() == Some(checked) {
-            Ok(held)
-        } else {
-            Err(NodeError::new(Code::AccessLogin))
-        }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, ()> {
-        self.write_lock.lock().unwrap_or_else(PoisonError::into_inner)
+    /// Runs `work` in a transaction. Fails if the administrator has lost access since the request began.
+    fn write_as<T>(&self, admin: &Administrator<'_>, work: impl FnOnce(&Transaction<'_>) -> Result<T>) -> Result<T> {
+        self.db.write(SCOPE, |tx| (admin.reauthenticate)().and_then(|()| work(tx)))
     }
 }
 
 impl StoredAccount {
+    fn save(&self, tx: &Transaction<'_>) -> Result {
+        ACCOUNTS.insert(tx, &key(&self.name), self)
+    }
+
+    /// Fails if the account has changed since its credentials were checked.
+    fn require_unchanged(&self, tx: &Transaction<'_>) -> Result {
+        if find(tx, &self.name)?.as_ref() == Some(self) { Ok(()) } else { Err(NodeError::new(Code::AccessLogin)) }
+    }
+
+    fn index(&self, entries: &mut IndexEntries) {
+        let name = key(&self.name);
+        if let Some(badge) = &self.badge {
+            entries.add(BY_BADGE, badge, &name);
+        }
+        entries.add(BY_MEMBER, &(MemberId(self.member), name), &());
+    }
+
     fn view(&self) -> Account {
         Account {
             name: self.name.clone(),
@@ -434,12 +419,17 @@ fn parse_staff(names: &[String]) -> Result<Vec<StaffRole>> {
     staff.filter(fits).ok_or_else(|| NodeError::new(Code::AccountStaff))
 }
 
-fn decoded(value: &[u8]) -> Result<StoredAccount> {
-    serde_json::from_slice(value).map_err(|_| damaged())
+fn all(source: &impl Readable) -> Result<Vec<StoredAccount>> {
+    ACCOUNTS.all(source).values().collect()
 }
 
-fn damaged() -> NodeError {
-    NodeError::new(Code::NodeStore).with("cause", "an account is damaged")
+fn find(source: &impl Readable, name: &str) -> Result<Option<StoredAccount>> {
+    ACCOUNTS.get(source, &key(name))
+}
+
+fn managed_by(tx: &Transaction<'_>, admin: &Administrator<'_>, name: &str) -> Result<StoredAccount> {
+    let stored = find(tx, name)?.filter(|stored| stored.member == admin.caller.member.0);
+    stored.ok_or_else(|| NodeError::new(Code::RequestNotFound))
 }
 
 /// Normalizes a name for lookup, ignoring letter case and Unicode composition.
@@ -452,7 +442,18 @@ fn normalize_password(password: &str) -> String {
     ComposingNormalizerBorrowed::new_nfc().normalize(password).into_owned()
 }
 
-const TABLE: &str = "account";
+/// The scope of transactions over accounts and API keys.
+const SCOPE: Scope = Scope::Named("accounts");
+
+/// The accounts, by normalized name.
+const ACCOUNTS: Table<String, Json<StoredAccount>> =
+    Table::<String, Json<StoredAccount>>::new("account").with_indexes(|_, account, entries| account.index(entries));
+
+/// The normalized names of each member's accounts.
+const BY_MEMBER: Table<(MemberId, String), ()> = Table::new("account-member");
+
+/// The normalized account name for each badge hash.
+const BY_BADGE: Table<String, String> = Table::new("account-badge");
 
 /// Maximum name length, in characters.
 const MAX_NAME_CHARS: usize = 64;

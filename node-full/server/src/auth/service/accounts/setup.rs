@@ -1,9 +1,10 @@
 //! Creates a node's first administrator with a one-time code.
 
-use super::{AccountStore, AuthenticatedUser, StoredAccount, TABLE, check_name, parse_staff, password};
+use super::{ACCOUNTS, AccountStore, AuthenticatedUser, SCOPE, StoredAccount, check_name, parse_staff, password};
 use crate::{access::StaffRole, auth::types::setup::SetupRequest};
 use medproof_basics::{
     code::Code,
+    db::Readable,
     error::{NodeError, Result},
     keyring::random_readable_text,
 };
@@ -13,7 +14,7 @@ use sha2::{Digest, Sha256};
 impl AccountStore {
     /// Generates the set-up code, unless an account exists. Only its hash is kept, in memory, so a restart replaces it.
     pub(crate) fn open_setup(&self) -> Result<Option<String>> {
-        if self.has_accounts()? {
+        if has_accounts(&self.db.read())? {
             return Ok(None);
         }
         let code = random_readable_text(CODE_CHARS)?;
@@ -22,12 +23,12 @@ impl AccountStore {
 
     /// Returns true if a set-up code exists and can still be used.
     pub(crate) fn is_setup_open(&self) -> Result<bool> {
-        Ok(self.setup_code.get().is_some() && !self.has_accounts()?)
+        Ok(self.setup_code.get().is_some() && !has_accounts(&self.db.read())?)
     }
 
     /// Creates the first account, as an administrator of `member`.
     pub(crate) async fn add_first(&self, member: MemberId, request: &SetupRequest) -> Result<AuthenticatedUser> {
-        self.check_setup_code(&request.code)?;
+        self.check_setup_code(&self.db.read(), &request.code)?;
         let name = check_name(&request.name)?;
         password::check(&request.password, name, "")?;
         let mut staff = parse_staff(&[&request.staff[..], &[StaffRole::Admin.name().to_owned()]].concat())?;
@@ -43,26 +44,24 @@ impl AccountStore {
             is_closed: false,
             openid: None,
         };
-        // Check again under the lock, so that only one of several concurrent requests succeeds.
-        let _held = self.lock();
-        self.check_setup_code(&request.code)?;
-        self.save(&account)?;
+        // Check again in the transaction, so that only one of several concurrent requests succeeds.
+        self.db.write(SCOPE, |tx| self.check_setup_code(tx, &request.code).and_then(|()| account.save(tx)))?;
         Ok(AuthenticatedUser { caller: account.caller(), is_initial: false, account })
     }
 
-    fn check_setup_code(&self, code: &str) -> Result {
-        if self.has_accounts()? {
+    fn check_setup_code(&self, source: &impl Readable, code: &str) -> Result {
+        if has_accounts(source)? {
             return Err(NodeError::new(Code::AccountSetupDone));
         }
         // Compare hashes, so that timing reveals nothing about the code.
         let is_correct = self.setup_code.get() == Some(&hash_of_code(code));
         if is_correct { Ok(()) } else { Err(NodeError::new(Code::AccountSetupCode)) }
     }
+}
 
-    /// Returns true if any account exists. Accounts are closed but never deleted, so this never becomes false again.
-    fn has_accounts(&self) -> Result<bool> {
-        Ok(!self.rows.from(TABLE, &[], 1)?.is_empty())
-    }
+/// Returns true if any account exists. Accounts are closed but never deleted, so this never becomes false again.
+fn has_accounts(source: &impl Readable) -> Result<bool> {
+    Ok(ACCOUNTS.all(source).first()?.is_some())
 }
 
 fn hash_of_code(code: &str) -> [u8; 32] {
