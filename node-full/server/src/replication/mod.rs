@@ -1,12 +1,12 @@
 //! Replicates the ledger to PostgreSQL and object storage. An unavailable server delays only its own copy.
 
+mod compat;
 pub mod objects;
 pub mod postgres;
 mod sealed_events;
-mod shared_events;
 mod stock_journal;
 
-pub(crate) use shared_events::events;
+pub(crate) use compat::events;
 
 use crate::epcis::service::capture::{self, CapturedEvent};
 use medproof_basics::{error::Result, rows::RowStore};

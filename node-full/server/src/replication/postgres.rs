@@ -7,6 +7,7 @@ use medproof_basics::{
     blocking,
     code::Code,
     config::ServerRole,
+    db::Transaction,
     error::{NodeError, Result},
 };
 use medproof_core::{header::Height, identity::MemberId};
@@ -95,7 +96,7 @@ async fn session(node: &Node, database: &Arc<PostgresDatabase>) -> Result<Infall
 fn events_to_upload(node: &Node, member: MemberId, last: u64) -> Result<Vec<EpcisEventRecord>> {
     let mut events = Vec::new();
     for (place, stored) in arrived_after(&**node.ledger(), member, last)? {
-        let rows = stored.rows(member, &place.1)?;
+        let rows = Transaction::collect(&(), |tx| stored.save(tx, member, &place.1))?;
         events.push(EpcisEventRecord {
             cursor: place,
             id: stored.id,

@@ -9,8 +9,9 @@ use super::arrived_after;
 use crate::epcis::service::capture::{self, CapturedEvent};
 use medproof_basics::{
     code::Code,
+    db::{Codec, Database, Table},
     error::Result,
-    rows::{RowChange, RowStore},
+    rows::RowStore,
 };
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
@@ -22,6 +23,7 @@ use std::collections::HashSet;
 
 pub(super) struct EncryptedEventArchive<'a> {
     rows: &'a dyn RowStore,
+    db: &'a Database,
     objects: &'a ObjectStorageClient,
     seal: ObjectCipher,
     folder: String,
@@ -32,6 +34,7 @@ impl<'a> EncryptedEventArchive<'a> {
         let seal = ObjectCipher::new(store_key(node.folder())?.as_bytes(), node.ledger().chain_id());
         Ok(Self {
             rows: &**node.ledger(),
+            db: node.db(),
             objects: &archive.objects,
             folder: format!("epcis/{}", seal.name(&[])),
             seal,
@@ -41,25 +44,23 @@ impl<'a> EncryptedEventArchive<'a> {
     /// Stores the events that arrived since the last run.
     pub(super) fn store(&self) -> Result {
         for member in capture::owners(self.rows)? {
-            let (owner, end) = (member.0.to_be_bytes(), capture::next_arrival(self.rows, member)?);
-            let mut last =
-                self.rows.get(SENT_TABLE, &owner)?.and_then(|last| last.try_into().ok()).map_or(0, u64::from_be_bytes);
+            let owner = member.encoded();
+            let end = capture::next_arrival(self.rows, member)?;
+            let mut last = SENT.get(&self.db.read(), &member)?.unwrap_or(0);
             while last < end
                 && let events @ [.., ((number, _), _)] = &arrived_after(self.rows, member, last)?[..]
             {
                 let mut objects = Vec::new();
                 for ((_, key), stored) in events {
                     let (name, json) = (self.name(member, key), serde_json::json!(stored).to_string());
-                    objects
-                        .push((name.clone(), self.seal.encrypt(&name, &[&owner, &key[..], json.as_bytes()].concat())?));
+                    objects.push((
+                        name.clone(),
+                        self.seal.encrypt(&name, &[&owner[..], &key[..], json.as_bytes()].concat())?,
+                    ));
                 }
                 self.objects.create_all(&objects)?;
                 last = *number;
-                self.rows.put(vec![RowChange {
-                    table: SENT_TABLE,
-                    key: owner.to_vec(),
-                    value: Some(last.to_be_bytes().to_vec()),
-                }])?;
+                self.db.write(SENT_TABLE, |tx| SENT.insert(tx, &member, &last))?;
             }
         }
         Ok(())
@@ -70,17 +71,18 @@ impl<'a> EncryptedEventArchive<'a> {
         let mut missing: HashSet<String> = self.objects.list(&self.folder, "")?.into_iter().collect();
         missing.retain(|name| self.is_event_name(name));
         for member in capture::owners(self.rows)? {
-            for (_, key) in capture::list_event_keys(self.rows, member, None, 0, usize::MAX)? {
-                missing.remove(&self.name(member, &key));
+            for key in capture::event_keys(self.rows, member) {
+                missing.remove(&self.name(member, &key?));
             }
         }
         for name in &missing {
             let opened = self.objects.get(name)?.and_then(|object| read(&self.seal.open(name, &object)?));
             let (member, key, mut stored) = opened.ok_or_else(|| self.objects.error(Code::NodeObjectsSealed, name))?;
-            let arrival = *stored.arrival.insert(capture::next_arrival(self.rows, member)?);
-            let mut rows = stored.rows(member, &key)?;
-            rows.push(capture::arrival_row(member, arrival, &key));
-            self.rows.put(rows)?;
+            self.db.write(capture::EVENT_SCOPE, |tx| {
+                let arrival = *stored.arrival.insert(capture::next_arrival(tx, member)?);
+                stored.save(tx, member, &key)?;
+                capture::assign_arrival(tx, member, arrival, &key)
+            })?;
         }
         Ok(missing.len())
     }
@@ -101,3 +103,6 @@ fn read(object: &[u8]) -> Option<(MemberId, [u8; 32], CapturedEvent)> {
     let (key, stored) = rest.split_first_chunk()?;
     Some((MemberId(u32::from_be_bytes(*member)), *key, serde_json::from_slice(stored).ok()?))
 }
+
+/// The arrival number of each member's last archived event.
+const SENT: Table<MemberId, u64> = Table::new(SENT_TABLE);

@@ -2,8 +2,9 @@
 
 use medproof_basics::{
     code::Code,
+    db::{self, Json, Readable, Scope, Table, Transaction},
     error::{NodeError, Result},
-    rows::{RowChange, RowStore},
+    rows::RowStore,
 };
 use medproof_core::identity::MemberId;
 use serde::{Deserialize, Serialize};
@@ -39,53 +40,35 @@ fn format_value(value: &Value) -> Option<String> {
 }
 
 /// Lists the named queries of `member`, sorted by name.
-pub(crate) fn all(rows: &dyn RowStore, member: MemberId) -> Result<Vec<NamedQuery>> {
-    let prefix = member.0.to_be_bytes();
-    let own = rows.from(TABLE, &prefix, MAX_QUERIES)?.into_iter().take_while(|(key, _)| key.starts_with(&prefix));
-    own.map(|(_, value)| read(&value)).collect()
+pub(crate) fn all(source: &(impl Readable + ?Sized), member: MemberId) -> Result<Vec<NamedQuery>> {
+    QUERIES.under(source, &member).values().collect()
 }
 
 /// Finds a query by name.
-pub(crate) fn find(rows: &dyn RowStore, member: MemberId, name: &str) -> Result<Option<NamedQuery>> {
-    rows.get(TABLE, &key(member, name))?.as_deref().map(read).transpose()
+pub(crate) fn find(source: &(impl Readable + ?Sized), member: MemberId, name: &str) -> Result<Option<NamedQuery>> {
+    QUERIES.get(source, &(member, name.to_owned()))
 }
 
 /// Saves a query. Saving the same query again changes nothing; a different query with the same name is rejected.
 pub(crate) fn create(rows: &dyn RowStore, member: MemberId, query: &NamedQuery) -> Result {
-    match find(rows, member, &query.name)? {
+    db::write_to(rows, SCOPE, |tx| match find(tx, member, &query.name)? {
         Some(existing) if existing != *query => Err(NodeError::new(Code::RequestQueryTaken)),
         Some(_) => Ok(()),
-        None => save(rows, member, query),
-    }
-}
-
-/// Saves a query.
-pub(crate) fn save(rows: &dyn RowStore, member: MemberId, query: &NamedQuery) -> Result {
-    if all(rows, member)?.len() >= MAX_QUERIES {
-        return Err(NodeError::new(Code::RequestTooLarge));
-    }
-    let value = serde_json::to_vec(query).map_err(|cause| damaged().with_source(cause))?;
-    rows.put(vec![RowChange { table: TABLE, key: key(member, &query.name), value: Some(value) }])
+        None if QUERIES.under(tx, &member).total()? >= MAX_QUERIES => Err(NodeError::new(Code::RequestTooLarge)),
+        None => QUERIES.insert(tx, &(member, query.name.clone()), query),
+    })
 }
 
 /// Deletes a query.
-pub(crate) fn delete(rows: &dyn RowStore, member: MemberId, name: &str) -> Result {
-    rows.put(vec![RowChange { table: TABLE, key: key(member, name), value: None }])
+pub(super) fn delete(tx: &Transaction<'_>, member: MemberId, name: &str) -> Result {
+    QUERIES.remove(tx, &(member, name.to_owned()))
 }
 
-fn key(member: MemberId, name: &str) -> Vec<u8> {
-    [&member.0.to_be_bytes()[..], name.as_bytes()].concat()
-}
+/// The scope of transactions over named queries and their subscriptions.
+pub(super) const SCOPE: Scope = Scope::Named("epcis-queries");
 
-fn read(value: &[u8]) -> Result<NamedQuery> {
-    serde_json::from_slice(value).map_err(|cause| damaged().with_source(cause))
-}
-
-fn damaged() -> NodeError {
-    NodeError::new(Code::NodeStore).with("cause", "a named query is damaged")
-}
-
-const TABLE: &str = "epcis-query";
+/// The queries, by member and name.
+pub(super) const QUERIES: Table<(MemberId, String), Json<NamedQuery>> = Table::new("epcis-query");
 
 /// Maximum named queries per member.
 const MAX_QUERIES: usize = 1_000;

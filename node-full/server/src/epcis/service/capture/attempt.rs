@@ -3,30 +3,32 @@
 //! The count is incremented on disk before the work starts, and decremented when the work ends or is cancelled. Only a
 //! crash, a kill or a panic leaves it incremented.
 
-use super::{request::CaptureRequest, storage};
-use medproof_basics::{
-    error::Result,
-    rows::{RowChange, RowStore},
+use super::{
+    job::CaptureJob,
+    request::CaptureRequest,
+    storage::{self, JOB_SCOPE},
 };
+use medproof_basics::{db::Database, error::Result};
 
 /// One run of a capture job. Starting the run increments the job's crash count on disk. The increment is undone when
 /// the run finishes, or is dropped without a panic.
 pub(super) struct JobAttempt<'r> {
-    rows: &'r dyn RowStore,
-    /// The row that restores the earlier count.
-    restore: Option<RowChange>,
+    db: &'r Database,
+    request: &'r CaptureRequest,
+    /// The earlier count, until the job has ended.
+    restore: Option<u8>,
 }
 
 impl<'r> JobAttempt<'r> {
     /// Records one more run of a job that has crashed `crashes` times.
-    pub(super) fn begin(rows: &'r dyn RowStore, request: &CaptureRequest, crashes: u8) -> Result<Self> {
-        rows.put(vec![storage::crashes_row(request, crashes.saturating_add(1))])?;
-        Ok(Self { rows, restore: Some(storage::crashes_row(request, crashes)) })
+    pub(super) fn begin(db: &'r Database, request: &'r CaptureRequest, crashes: u8) -> Result<Self> {
+        db.write(JOB_SCOPE, |tx| storage::set_crashes(tx, request, crashes.saturating_add(1)))?;
+        Ok(Self { db, request, restore: Some(crashes) })
     }
 
-    /// Writes the changes that end the job. They must include the removal of its crash count.
-    pub(super) fn finish(mut self, changes: Vec<RowChange>) -> Result {
-        self.rows.put(changes)?;
+    /// Stores the ended job, and removes its crash count.
+    pub(super) fn finish(mut self, job: &CaptureJob) -> Result {
+        self.db.write(JOB_SCOPE, |tx| storage::end_job(tx, self.request, job))?;
         self.restore = None;
         Ok(())
     }
@@ -35,7 +37,7 @@ impl<'r> JobAttempt<'r> {
 impl Drop for JobAttempt<'_> {
     fn drop(&mut self) {
         let Some(restore) = self.restore.take().filter(|_| !std::thread::panicking()) else { return };
-        if let Err(error) = self.rows.put(vec![restore]) {
+        if let Err(error) = self.db.write(JOB_SCOPE, |tx| storage::set_crashes(tx, self.request, restore)) {
             tracing::error!(code = error.code().as_str(), "a stopped capture job will count as a crash");
         }
     }

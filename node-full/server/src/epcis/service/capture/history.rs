@@ -2,16 +2,13 @@
 //!
 //! The ledger's rules refuse to register, ship or dispense expired packs, so such events are only stored. The node
 //! remembers their items, because later events name the packs without an expiry date.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | epcis-expired | member u32 ‖ pack or unit, as JSON | expiry day u32 |
 
-use super::{prepared::item, registry::IndexedLedgerLookup};
+use super::{prepared::item, registry::IndexedLedgerLookup, storage::JOB_SCOPE};
 use crate::packs::service::scanned::item_view;
 use medproof_basics::{
+    db::{self, Table},
     error::Result,
-    rows::{RowChange, RowStore},
+    rows::RowStore,
 };
 use medproof_core::{
     header::UnixMillis,
@@ -61,12 +58,9 @@ impl<'a> ExpiredItems<'a> {
 
     /// Saves the items that were added.
     pub(super) fn save(self) -> Result {
-        let row = |(item, day): (&ItemReference, &Day)| RowChange {
-            table: TABLE,
-            key: self.key(item),
-            value: Some(day.0.to_be_bytes().to_vec()),
-        };
-        if self.added.is_empty() { Ok(()) } else { self.rows.put(self.added.iter().map(row).collect()) }
+        db::write_to(self.rows, JOB_SCOPE, |tx| {
+            self.added.iter().try_for_each(|(item, day)| EXPIRED.insert(tx, &self.key(item), day))
+        })
     }
 
     fn remembered(&self, identifier: &Identifier<'_>, ledger: &IndexedLedgerLookup<'_>) -> Result<Option<Day>> {
@@ -80,13 +74,13 @@ impl<'a> ExpiredItems<'a> {
         if let Some(day) = self.added.get(&item) {
             return Ok(Some(*day));
         }
-        let value = self.rows.get(TABLE, &self.key(&item))?;
-        Ok(value.and_then(|value| value.first_chunk().copied()).map(|bytes| Day(u32::from_be_bytes(bytes))))
+        EXPIRED.get(self.rows, &self.key(&item))
     }
 
-    fn key(&self, item: &ItemReference) -> Vec<u8> {
-        [&self.member.0.to_be_bytes()[..], item_view(item).to_string().as_bytes()].concat()
+    fn key(&self, item: &ItemReference) -> (MemberId, String) {
+        (self.member, item_view(item).to_string())
     }
 }
 
-const TABLE: &str = "epcis-expired";
+/// Expiry dates, by member and by pack or unit as JSON.
+const EXPIRED: Table<(MemberId, String), Day> = Table::new("epcis-expired");

@@ -6,9 +6,8 @@ use super::{
 };
 use medproof_basics::{
     clock,
-    code::Code,
+    db::Transaction,
     error::{NodeError, Result},
-    rows::RowChange,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_epcis::{
@@ -33,11 +32,11 @@ impl CapturedEvent {
         Ok(query.matches(&RecordedEvent { event: &event, event_id: &self.id, record_time }))
     }
 
-    /// Returns the rows that store the event under `key` and index it.
-    pub(crate) fn rows(&self, member: MemberId, key: &[u8]) -> Result<Vec<RowChange>> {
+    /// Stores the event under `key` and indexes it.
+    pub(crate) fn save(&self, tx: &Transaction<'_>, member: MemberId, key: &[u8]) -> Result {
         let context = self.context()?;
         let event = Document::read_event(&self.bytes, &context, &limits()).map_err(|_| corrupt_event())?;
-        storage::rows(member, key.try_into().map_err(|_| corrupt_event())?, &event, &self.id, self)
+        storage::insert_event(tx, member, key, &event, self)
     }
 
     /// Returns the record time, formatted for responses.
@@ -48,5 +47,5 @@ impl CapturedEvent {
 
 /// Returns the error for a stored event that can no longer be parsed.
 pub(crate) fn corrupt_event() -> NodeError {
-    NodeError::new(Code::NodeIndex).with("table", "epcis-event")
+    storage::EVENTS.damaged()
 }

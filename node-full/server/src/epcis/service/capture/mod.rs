@@ -36,21 +36,22 @@ mod storage;
 mod suspect;
 
 pub use anchored::{EventCommitmentProof, VerifiedEventCommitment};
-pub(crate) use arrival::{events_since, next_arrival, number_legacy_events, row as arrival_row};
+pub(crate) use arrival::{assign as assign_arrival, events_since, next_arrival, number_legacy_events};
 pub use job::{CaptureJob, EventOutcome};
 pub(crate) use matching::corrupt_event;
 pub use request::CaptureRequest;
-pub(crate) use storage::owners;
 pub use storage::{CapturedEvent, event_key, job as find_job, list_event_keys, load_event};
+pub(crate) use storage::{EVENT_SCOPE, event_keys, owners};
 
 use crate::{access::Caller, api::problem::Problem};
 use attempt::{JobAttempt, MAX_CRASHES};
 use medproof_basics::{
     clock,
     code::Code,
+    db::{Database, Transaction},
     error::{NodeError, Result},
     keyring,
-    rows::{RowChange, RowStore},
+    rows::RowStore,
 };
 use medproof_core::{hash::Digest, identity::MemberId, log::LeafIndex};
 use medproof_epcis::{
@@ -70,12 +71,14 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
+use storage::JOB_SCOPE;
 use tokio::{sync::Mutex as AsyncMutex, task::block_in_place};
 
 /// The capture service. It processes each member's documents one at a time.
 pub struct CaptureService {
     node: Arc<Node>,
     rows: Arc<dyn RowStore>,
+    db: Database,
     member_locks: Mutex<HashMap<MemberId, Arc<AsyncMutex<()>>>>,
     /// A lock held while retrying a job that was running when the node crashed. Such jobs are retried one at a time, so
     /// that a second crash is blamed only on the job that caused it.
@@ -85,7 +88,13 @@ pub struct CaptureService {
 impl CaptureService {
     /// Creates the service for `node`, with storage in `rows`.
     pub fn new(node: Arc<Node>, rows: Arc<dyn RowStore>) -> Self {
-        Self { node, rows, member_locks: Mutex::default(), retry_lock: AsyncMutex::new(()) }
+        Self {
+            node,
+            db: Database::new(Arc::clone(&rows)),
+            rows,
+            member_locks: Mutex::default(),
+            retry_lock: AsyncMutex::new(()),
+        }
     }
 
     /// Parses a document. If `proceed` is set, the document is accepted even if individual events have errors.
@@ -108,10 +117,7 @@ impl CaptureService {
     /// Accepts and saves a capture request. From here on the job survives a restart or crash.
     pub fn begin(&self, caller: &Caller, proceed: bool, bytes: &[u8]) -> Result<CaptureRequest> {
         let request = CaptureRequest::new(caller, proceed, self.now_text())?;
-        self.rows.put(vec![
-            storage::job_row(request.member(), &request.job, request.initial_job().to_json().to_string().into_bytes()),
-            storage::request_row(&request, bytes)?,
-        ])?;
+        self.db.write(JOB_SCOPE, |tx| storage::begin_job(tx, &request, bytes))?;
         Ok(request)
     }
 
@@ -135,7 +141,7 @@ impl CaptureService {
 
     /// Resumes the jobs that were interrupted when the node stopped.
     pub fn resume(self: &Arc<Self>) -> Result {
-        for request in storage::pending_requests(&*self.rows)? {
+        for request in storage::pending_requests(&self.db.read())? {
             tracing::info!(job = request.job, "a capture job is taken up again");
             let captures = Arc::clone(self);
             tokio::spawn(async move { captures.run_to_end(request).await });
@@ -148,7 +154,8 @@ impl CaptureService {
     pub async fn run_to_end(&self, request: CaptureRequest) {
         let lock = self.member_lock(request.member());
         let lock = lock.lock().await;
-        let done = match storage::document(&*self.rows, &request) {
+        let document = storage::document(&self.db.read(), &request);
+        let done = match document {
             Ok(bytes) => self.run_locked(request, &bytes).await.map(|_| ()),
             Err(error) => Err(error),
         };
@@ -167,13 +174,13 @@ impl CaptureService {
 
     async fn run_locked(&self, request: CaptureRequest, bytes: &[u8]) -> Result<CaptureJob> {
         let mut job = request.initial_job();
-        let crashes = storage::crashes(&*self.rows, &request)?;
+        let crashes = storage::crashes(&self.db.read(), &request)?;
         if crashes >= MAX_CRASHES {
             job.refuse("", NodeError::new(Code::NodeCaptureCrashed));
             return self.abandon(&request, bytes, job);
         }
         let _retry_guard = if crashes > 0 { Some(self.retry_lock.lock().await) } else { None };
-        let attempt = JobAttempt::begin(&*self.rows, &request, crashes)?;
+        let attempt = JobAttempt::begin(&self.db, &request, crashes)?;
         let document = match block_in_place(|| Self::check(bytes, request.proceed)) {
             Ok(document) => document,
             // The saved document no longer passes validation. This can happen if an earlier version of the node, with
@@ -200,7 +207,8 @@ impl CaptureService {
             Err(error) => job.fail("", error),
             Ok(()) => {}
         }
-        attempt.finish(self.end(&request, &mut job))?;
+        self.end(&mut job);
+        attempt.finish(&job)?;
         Ok(job)
     }
 
@@ -208,20 +216,19 @@ impl CaptureService {
     fn abandon(&self, request: &CaptureRequest, bytes: &[u8], mut job: CaptureJob) -> Result<CaptureJob> {
         let code = job.refused.as_ref().map(|error| error.code().as_str());
         tracing::error!(job = job.id, code, "a capture job was set aside");
-        let mut rows = self.end(request, &mut job);
-        rows.push(storage::abandoned_row(request, bytes)?);
-        self.rows.put(rows)?;
+        self.end(&mut job);
+        self.db.write(JOB_SCOPE, |tx| {
+            storage::end_job(tx, request, &job)?;
+            storage::save_abandoned(tx, request, bytes)
+        })?;
         Ok(job)
     }
 
-    /// Marks `job` as ended, and returns the rows that record this.
-    fn end(&self, request: &CaptureRequest, job: &mut CaptureJob) -> Vec<RowChange> {
+    /// Marks `job` as ended.
+    fn end(&self, job: &mut CaptureJob) {
         job.is_running = false;
         job.sort_events();
         job.finished = Some(self.now_text());
-        let mut rows = storage::delete_request(request);
-        rows.push(storage::job_row(request.member(), &job.id, job.to_json().to_string().into_bytes()));
-        rows
     }
 
     /// Returns the events to plan. If an event's ID is already in use, the result depends on the error behaviour. With
@@ -251,11 +258,14 @@ impl CaptureService {
         job: &mut CaptureJob,
     ) -> Result {
         let mut from = 0;
-        if let Some((plan, bundle)) = storage::plan(&*self.rows, request)? {
+        let interrupted = storage::plan(&self.db.read(), request)?;
+        if let Some((plan, bundle)) = interrupted {
             // An interrupted run of this job left signed events behind. Resend them unchanged, because other validators
             // may already have them.
             if let Some(receipts) = self.send(bundle, true).await? {
-                block_in_place(|| self.store_part(request, prepared, plan, &receipts, &mut request.initial_job()))?;
+                self.db.write(EVENT_SCOPE, |tx| {
+                    self.store_part(tx, request, prepared, plan, &receipts, &mut request.initial_job())
+                })?;
             }
         }
         let mut tries = 0;
@@ -273,7 +283,7 @@ impl CaptureService {
                 }
                 continue;
             };
-            block_in_place(|| self.store_part(request, prepared, plan, &receipts, job))?;
+            self.db.write(EVENT_SCOPE, |tx| self.store_part(tx, request, prepared, plan, &receipts, job))?;
             (from, tries) = (end, 0);
         }
         Ok(())
@@ -288,7 +298,7 @@ impl CaptureService {
     ) -> Result<(CapturePlan, EventBundle)> {
         let (plan, bundle) = plan::build(&self.node, &*self.rows, request, prepared, from)?;
         if !bundle.events().is_empty() && plan.refused.is_none() {
-            self.rows.put(vec![storage::plan_row(request, &plan, &bundle)?])?;
+            self.db.write(JOB_SCOPE, |tx| storage::save_plan(tx, request, &plan, &bundle))?;
         }
         Ok((plan, bundle))
     }
@@ -327,6 +337,7 @@ impl CaptureService {
     /// Stores the events of one part with their outcomes.
     fn store_part(
         &self,
+        tx: &Transaction<'_>,
         request: &CaptureRequest,
         prepared: &[PreparedEvent<'_>],
         plan: CapturePlan,
@@ -334,7 +345,7 @@ impl CaptureService {
         job: &mut CaptureJob,
     ) -> Result {
         let now = self.node.clock().now();
-        let (mut changes, mut arrival) = (Vec::new(), next_arrival(&*self.rows, request.member())?);
+        let mut arrival = next_arrival(tx, request.member())?;
         for planned in plan.events {
             let Some(event) = prepared.get(planned.place) else { continue };
             let (known_as, retried_key, has_failed) =
@@ -345,19 +356,15 @@ impl CaptureService {
                 job.fail_unapplied(event.pointer, &done);
             }
             if let Some(key) = retried_key {
-                let stored = load_event(&*self.rows, request.member(), &key)?.ok_or_else(corrupt_event)?;
-                if stored.done != done {
-                    changes.push(storage::event_row(request.member(), &key, &CapturedEvent { done, ..stored })?);
-                }
+                storage::update_outcome(tx, request.member(), &key, done)?;
             } else if known_as.is_none() {
                 let stored = event.to_stored(now, done, arrival);
-                changes.extend(storage::rows(request.member(), &event.key, event.event, &event.id, &stored)?);
-                changes.push(arrival::row(request.member(), arrival, &event.key));
+                storage::insert_event(tx, request.member(), &event.key, event.event, &stored)?;
+                assign_arrival(tx, request.member(), arrival, &event.key)?;
                 arrival += 1;
             }
         }
-        changes.push(storage::delete_plan(request));
-        self.rows.put(changes)
+        storage::delete_plan(tx, request)
     }
 
     /// Returns the lock that serializes a member's documents.

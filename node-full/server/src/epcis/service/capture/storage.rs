@@ -1,21 +1,14 @@
 //! Storage for EPCIS events as received, each with the salt of its commitment.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | epcis-event | member u32 ‖ event key 32 | [`CapturedEvent`] as JSON |
-//! | epcis-time | member u32 ‖ event time, ms, u64 ‖ event key | nothing |
-//! | epcis-key | member u32 ‖ hash of field and key 32 ‖ event time ‖ event key | nothing |
-//! | epcis-job | member u32 ‖ job | the job as JSON |
-//! | epcis-order | member u32 ‖ job | request JSON, line feed, document; until the job has ended |
-//! | epcis-plan | member u32 ‖ job | plan JSON, line feed, signed events; until the events are stored |
-//! | epcis-crashes | member u32 ‖ job | number of unfinished runs, u8; until the job has ended |
-//! | epcis-set-aside | member u32 ‖ job | the request and document of an abandoned job |
 
-use super::{job::EventOutcome, plan::CapturePlan, request::CaptureRequest};
+use super::{
+    job::{CaptureJob, EventOutcome},
+    plan::CapturePlan,
+    request::CaptureRequest,
+};
 use medproof_basics::{
-    code::Code,
-    error::{NodeError, Result},
-    rows::{RowChange, RowStore},
+    db::{Json, Readable, Scope, Table, Transaction},
+    error::Result,
+    rows::RowStore,
 };
 use medproof_core::identity::MemberId;
 use medproof_epcis::{
@@ -24,7 +17,7 @@ use medproof_epcis::{
     query::{IndexField, index_keys},
 };
 use medproof_ledger::{block, pool::EventBundle};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use sha2::{Digest, Sha256};
 
 /// A stored EPCIS event.
@@ -78,37 +71,32 @@ fn key_of(event: &Event<'_>, event_hash: &str) -> [u8; 32] {
     hash(&[if event.error.is_some() { of_error } else { of_event }, event_hash.as_bytes()])
 }
 
-/// Builds the rows that store and index `event`.
-pub(super) fn rows(
+/// Stores and indexes `event`.
+pub(super) fn insert_event(
+    tx: &Transaction<'_>,
     member: MemberId,
-    key: &[u8; 32],
+    key: &[u8],
     event: &Event<'_>,
-    id: &str,
     stored: &CapturedEvent,
-) -> Result<Vec<RowChange>> {
-    let time = stored.event_ms.to_be_bytes();
-    let owner = member.0.to_be_bytes();
-    let mark = |table, parts: &[&[u8]]| RowChange { table, key: parts.concat(), value: Some(Vec::new()) };
-    let mut rows = vec![event_row(member, key, stored)?, mark(TIME, &[&owner, &time, key])];
-    for (field, text) in index_keys(event, id) {
-        rows.push(mark(KEY, &[&owner, &field_hash(field, &text), &time, key]));
+) -> Result {
+    EVENTS.insert(tx, &(member, key.to_vec()), stored)?;
+    BY_TIME.insert(tx, &(member, stored.event_ms, key.to_vec()), &())?;
+    for (field, text) in index_keys(event, &stored.id) {
+        BY_FIELD.insert(tx, &(member, field_hash(field, &text), stored.event_ms, key.to_vec()), &())?;
     }
-    Ok(rows)
+    Ok(())
 }
 
-/// Builds the row that stores an event, without its index rows.
-pub(super) fn event_row(member: MemberId, key: &[u8; 32], stored: &CapturedEvent) -> Result<RowChange> {
-    let value = serde_json::to_vec(stored).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
-    Ok(RowChange { table: EVENT, key: [&member.0.to_be_bytes()[..], key].concat(), value: Some(value) })
+/// Replaces the outcome of a stored event.
+pub(super) fn update_outcome(tx: &Transaction<'_>, member: MemberId, key: &[u8], done: EventOutcome) -> Result {
+    let key = (member, key.to_vec());
+    let stored = EVENTS.require(tx, &key)?;
+    if stored.done == done { Ok(()) } else { EVENTS.insert(tx, &key, &CapturedEvent { done, ..stored }) }
 }
 
 /// Loads the event with this key.
 pub fn load_event(rows: &dyn RowStore, member: MemberId, key: &[u8]) -> Result<Option<CapturedEvent>> {
-    let value = rows.get(EVENT, &[&member.0.to_be_bytes()[..], key].concat())?;
-    let read = |value: Vec<u8>| {
-        serde_json::from_slice(&value).map_err(|_| NodeError::new(Code::NodeIndex).with("table", EVENT))
-    };
-    value.map(read).transpose()
+    EVENTS.get(rows, &(member, key.to_vec()))
 }
 
 /// Returns the time and key of up to `limit` of the member's events, in ascending order from `from_ms`. If `under`
@@ -120,130 +108,132 @@ pub fn list_event_keys(
     from_ms: u64,
     limit: usize,
 ) -> Result<Vec<(u64, Vec<u8>)>> {
-    let owner = member.0.to_be_bytes();
-    let (table, prefix) = match under {
-        None => (TIME, owner.to_vec()),
-        Some((field, text)) => (KEY, [&owner[..], &field_hash(field, text)].concat()),
+    let Some((field, text)) = under else {
+        let found = BY_TIME.under(rows, &member).from(&(member, from_ms)).limit(limit);
+        return found.keys().map(|key| key.map(|(_, time, event)| (time, event))).collect();
     };
-    let found = rows.under(table, &prefix, &[&prefix[..], &from_ms.to_be_bytes()].concat(), limit)?;
-    let place = |(key, _): (Vec<u8>, Vec<u8>)| {
-        let (time, event) = key.strip_prefix(prefix.as_slice())?.split_first_chunk::<8>()?;
-        Some((u64::from_be_bytes(*time), event.to_vec()))
-    };
-    Ok(found.into_iter().map_while(place).collect())
+    let hash = field_hash(field, text);
+    let found = BY_FIELD.under(rows, &(member, hash)).from(&(member, hash, from_ms)).limit(limit);
+    found.keys().map(|key| key.map(|(_, _, time, event)| (time, event))).collect()
+}
+
+/// Iterates over the keys of all the member's events.
+pub(crate) fn event_keys<S: Readable + ?Sized>(source: &S, member: MemberId) -> impl Iterator<Item = Result<Vec<u8>>> {
+    BY_TIME.under(source, &member).keys().map(|key| Ok(key?.2))
 }
 
 /// Returns the members that have stored events.
-pub(crate) fn owners(rows: &dyn RowStore) -> Result<Vec<MemberId>> {
-    let (mut owners, mut next) = (Vec::new(), Some(0_u32));
+pub(crate) fn owners(source: &(impl Readable + ?Sized)) -> Result<Vec<MemberId>> {
+    let mut owners = Vec::new();
+    let mut next = Some(MemberId(0));
     while let Some(from) = next
-        && let Some((key, _)) = rows.from(TIME, &from.to_be_bytes(), 1)?.pop()
+        && let Some(((owner, _, _), ())) = BY_TIME.all(source).from(&from).first()?
     {
-        let owner = u32::from_be_bytes(*key.first_chunk().ok_or_else(|| corrupt_table(TIME))?);
-        owners.push(MemberId(owner));
-        next = owner.checked_add(1);
+        owners.push(owner);
+        next = owner.0.checked_add(1).map(MemberId);
     }
     Ok(owners)
 }
 
 /// Loads the last saved state of a job.
 pub fn job(rows: &dyn RowStore, member: MemberId, job: &str) -> Result<Option<Vec<u8>>> {
-    rows.get(JOB, &job_key(member, job))
+    JOBS.get(rows, &(member, job.to_owned()))
 }
 
-/// Builds the row for a job.
-pub(super) fn job_row(member: MemberId, job: &str, value: Vec<u8>) -> RowChange {
-    RowChange { table: JOB, key: job_key(member, job), value: Some(value) }
+/// Stores a new job, with its request and document.
+pub(super) fn begin_job(tx: &Transaction<'_>, request: &CaptureRequest, bytes: &[u8]) -> Result {
+    save_job(tx, request, &request.initial_job())?;
+    insert_with_header(tx, REQUESTS, request, request, bytes)
 }
 
-/// Builds the row that holds a request and its document until the job ends.
-pub(super) fn request_row(request: &CaptureRequest, bytes: &[u8]) -> Result<RowChange> {
-    Ok(RowChange {
-        table: REQUEST,
-        key: job_key(request.member(), &request.job),
-        value: Some(encode_with_header(request, bytes)?),
-    })
+/// Stores the result of a job, and deletes its request, plan and crash count.
+pub(super) fn end_job(tx: &Transaction<'_>, request: &CaptureRequest, job: &CaptureJob) -> Result {
+    REQUESTS.remove(tx, &job_key(request))?;
+    delete_plan(tx, request)?;
+    set_crashes(tx, request, 0)?;
+    save_job(tx, request, job)
+}
+
+/// Preserves the document of a job that will not be run again.
+pub(super) fn save_abandoned(tx: &Transaction<'_>, request: &CaptureRequest, bytes: &[u8]) -> Result {
+    insert_with_header(tx, ABANDONED, request, request, bytes)
 }
 
 /// Returns the unfinished requests. Reads one row at a time, because each row includes its document.
-pub(super) fn pending_requests(rows: &dyn RowStore) -> Result<Vec<CaptureRequest>> {
-    let (mut orders, mut start) = (Vec::new(), Vec::new());
-    while let Some((key, value)) = rows.from(REQUEST, &start, 1)?.pop() {
-        orders.push(decode_with_header(REQUEST, &value)?.0);
-        // Continue after this key.
-        start = [key.as_slice(), &[0]].concat();
+pub(super) fn pending_requests(source: &impl Readable) -> Result<Vec<CaptureRequest>> {
+    let mut requests = Vec::new();
+    let mut last = None;
+    while let Some((key, value)) = REQUESTS.all(source).after(last.as_ref()).first()? {
+        requests.push(split_header(REQUESTS, value)?.0);
+        last = Some(key);
     }
-    Ok(orders)
+    Ok(requests)
 }
 
 /// Loads the document of a request.
-pub(super) fn document(rows: &dyn RowStore, request: &CaptureRequest) -> Result<Vec<u8>> {
-    let value = rows.get(REQUEST, &job_key(request.member(), &request.job))?.ok_or_else(|| corrupt_table(REQUEST))?;
-    decode_with_header::<CaptureRequest>(REQUEST, &value).map(|(_, bytes)| bytes)
+pub(super) fn document(source: &impl Readable, request: &CaptureRequest) -> Result<Vec<u8>> {
+    Ok(split_header::<CaptureRequest>(REQUESTS, REQUESTS.require(source, &job_key(request))?)?.1)
 }
 
-/// Builds the row that holds a plan and its signed events.
-pub(super) fn plan_row(request: &CaptureRequest, plan: &CapturePlan, bundle: &EventBundle) -> Result<RowChange> {
-    let value = encode_with_header(plan, &block::join(bundle.events()))?;
-    Ok(RowChange { table: PLAN, key: job_key(request.member(), &request.job), value: Some(value) })
+/// Stores a plan and its signed events.
+pub(super) fn save_plan(
+    tx: &Transaction<'_>,
+    request: &CaptureRequest,
+    plan: &CapturePlan,
+    bundle: &EventBundle,
+) -> Result {
+    insert_with_header(tx, PLANS, request, plan, &block::join(bundle.events()))
 }
 
 /// Loads the plan that was in flight when the node stopped.
-pub(super) fn plan(rows: &dyn RowStore, request: &CaptureRequest) -> Result<Option<(CapturePlan, EventBundle)>> {
-    let Some(value) = rows.get(PLAN, &job_key(request.member(), &request.job))? else { return Ok(None) };
-    let (plan, events) = decode_with_header(PLAN, &value)?;
-    let events = block::split(&events).map_err(|_| corrupt_table(PLAN))?;
+pub(super) fn plan(source: &impl Readable, request: &CaptureRequest) -> Result<Option<(CapturePlan, EventBundle)>> {
+    let Some(value) = PLANS.get(source, &job_key(request))? else { return Ok(None) };
+    let (plan, events) = split_header(PLANS, value)?;
+    let events = block::split(&events).map_err(|_| PLANS.damaged())?;
     Ok(Some((plan, EventBundle::new(events))))
 }
 
-/// Builds the change that deletes a plan.
-pub(super) fn delete_plan(request: &CaptureRequest) -> RowChange {
-    RowChange { table: PLAN, key: job_key(request.member(), &request.job), value: None }
-}
-
-/// Builds the changes that delete a request, its plan and its crash count.
-pub(super) fn delete_request(request: &CaptureRequest) -> Vec<RowChange> {
-    let gone = RowChange { table: REQUEST, key: job_key(request.member(), &request.job), value: None };
-    vec![gone, delete_plan(request), crashes_row(request, 0)]
+/// Deletes a plan.
+pub(super) fn delete_plan(tx: &Transaction<'_>, request: &CaptureRequest) -> Result {
+    PLANS.remove(tx, &job_key(request))
 }
 
 /// Returns how often the node crashed while running the job.
-pub(super) fn crashes(rows: &dyn RowStore, request: &CaptureRequest) -> Result<u8> {
-    let value = rows.get(CRASHES, &job_key(request.member(), &request.job))?;
-    Ok(value.and_then(|value| value.first().copied()).unwrap_or(0))
+pub(super) fn crashes(source: &impl Readable, request: &CaptureRequest) -> Result<u8> {
+    Ok(CRASHES.get(source, &job_key(request))?.unwrap_or(0))
 }
 
-/// Builds the row that holds the crash count.
-pub(super) fn crashes_row(request: &CaptureRequest, count: u8) -> RowChange {
-    RowChange { table: CRASHES, key: job_key(request.member(), &request.job), value: (count > 0).then(|| vec![count]) }
+/// Stores the crash count.
+pub(super) fn set_crashes(tx: &Transaction<'_>, request: &CaptureRequest, count: u8) -> Result {
+    if count == 0 { CRASHES.remove(tx, &job_key(request)) } else { CRASHES.insert(tx, &job_key(request), &count) }
 }
 
-/// Builds the row that preserves the document of a job that will not be run again.
-pub(super) fn abandoned_row(request: &CaptureRequest, bytes: &[u8]) -> Result<RowChange> {
-    Ok(RowChange { table: ABANDONED, ..request_row(request, bytes)? })
+fn save_job(tx: &Transaction<'_>, request: &CaptureRequest, job: &CaptureJob) -> Result {
+    JOBS.insert(tx, &job_key(request), &job.to_json().to_string().into_bytes())
 }
 
-fn job_key(member: MemberId, job: &str) -> Vec<u8> {
-    [&member.0.to_be_bytes()[..], job.as_bytes()].concat()
+fn job_key(request: &CaptureRequest) -> (MemberId, String) {
+    (request.member(), request.job.clone())
 }
 
-/// Encodes `head` as JSON, followed by a line feed and `bytes`.
-fn encode_with_header(head: &impl Serialize, bytes: &[u8]) -> Result<Vec<u8>> {
-    let mut value = serde_json::to_vec(head).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
+/// Stores `header` as JSON, followed by a line feed and `bytes`.
+fn insert_with_header(
+    tx: &Transaction<'_>,
+    table: JobTable,
+    request: &CaptureRequest,
+    header: &impl Serialize,
+    bytes: &[u8],
+) -> Result {
+    let mut value = serde_json::to_vec(header).map_err(|cause| table.damaged().with_source(cause))?;
     value.push(b'\n');
     value.extend_from_slice(bytes);
-    Ok(value)
+    table.insert(tx, &job_key(request), &value)
 }
 
-fn decode_with_header<T: serde::de::DeserializeOwned>(table: &'static str, value: &[u8]) -> Result<(T, Vec<u8>)> {
-    let end = value.iter().position(|byte| *byte == b'\n').ok_or_else(|| corrupt_table(table))?;
-    let (head, rest) = value.split_at(end);
-    let head = serde_json::from_slice(head).map_err(|_| corrupt_table(table))?;
-    Ok((head, rest.get(1..).unwrap_or_default().to_vec()))
-}
-
-fn corrupt_table(table: &'static str) -> NodeError {
-    NodeError::new(Code::NodeIndex).with("table", table)
+fn split_header<T: DeserializeOwned>(table: JobTable, mut value: Vec<u8>) -> Result<(T, Vec<u8>)> {
+    let end = value.iter().position(|byte| *byte == b'\n').ok_or_else(|| table.damaged())?;
+    let header = serde_json::from_slice(value.drain(..=end).as_slice());
+    Ok((header.map_err(|cause| table.damaged().with_source(cause))?, value))
 }
 
 fn field_hash(field: IndexField, text: &str) -> [u8; 32] {
@@ -257,11 +247,37 @@ fn hash(parts: &[&[u8]]) -> [u8; 32] {
 /// Key prefixes for an event and for its error declaration.
 const KEY_PREFIXES: [&[u8]; 2] = [b"event", b"error"];
 
-const EVENT: &str = "epcis-event";
-const TIME: &str = "epcis-time";
-const KEY: &str = "epcis-key";
-const JOB: &str = "epcis-job";
-const REQUEST: &str = "epcis-order";
-const PLAN: &str = "epcis-plan";
-const CRASHES: &str = "epcis-crashes";
-const ABANDONED: &str = "epcis-set-aside";
+/// The scope of transactions that store events and assign their arrival numbers.
+pub(crate) const EVENT_SCOPE: Scope = Scope::Named("epcis-events");
+
+/// The scope of the other capture transactions, so that accepting a document does not wait for a large one.
+pub(super) const JOB_SCOPE: Scope = Scope::Named("epcis-jobs");
+
+/// The events, by member and event key.
+pub(super) const EVENTS: Table<(MemberId, Vec<u8>), Json<CapturedEvent>> = Table::new("epcis-event");
+
+/// Member, event time and event key.
+const BY_TIME: Table<(MemberId, u64, Vec<u8>), ()> = Table::new("epcis-time");
+
+const BY_FIELD: Table<FieldKey, ()> = Table::new("epcis-key");
+
+/// Member, [`field_hash`], event time and event key.
+type FieldKey = (MemberId, [u8; 32], u64, Vec<u8>);
+
+/// Bytes by member and job ID.
+type JobTable = Table<(MemberId, String), Vec<u8>>;
+
+/// The jobs, as the JSON that the API returns.
+const JOBS: JobTable = Table::new("epcis-job");
+
+/// The request and document of each job that has not ended.
+const REQUESTS: JobTable = Table::new("epcis-order");
+
+/// A job's plan and signed events, until the events are stored.
+const PLANS: JobTable = Table::new("epcis-plan");
+
+/// The request and document of each abandoned job.
+const ABANDONED: JobTable = Table::new("epcis-set-aside");
+
+/// The number of unfinished runs of each job that has not ended.
+const CRASHES: Table<(MemberId, String), u8> = Table::new("epcis-crashes");

@@ -1,9 +1,5 @@
 //! Subscriptions to EPCIS 2.0 named queries: the node pushes new events to a member's other systems.
 //!
-//! | table | key | value |
-//! |---|---|---|
-//! | epcis-subscription | member u32 ‖ subscription ID | [`Subscription`] as JSON |
-//!
 //! Only a 2xx status counts as delivered. After any other response the events are sent again. The one exception is an
 //! event that the receiver repeatedly rejects as too large: it is skipped and listed in the subscription.
 
@@ -14,15 +10,16 @@ mod webhook;
 pub use cursor::{DeliveryTrigger, SubscribedQuery, SubscriptionCursor};
 pub use schedule::Schedule;
 
-use super::named_queries::{self, NamedQuery};
+use super::named_queries::{self, NamedQuery, QUERIES, SCOPE};
 use cursor::{EventBatch, MAX_BATCH_BYTES};
 use medproof_basics::{
     clock,
     code::Code,
+    db::{Database, Json, Table},
     error::{NodeError, Result},
     http_client,
     keyring::{random, to_hex},
-    rows::{RowChange, RowStore},
+    rows::RowStore,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_epcis::{query::EventQuery, response::EpcFormat};
@@ -40,10 +37,12 @@ use webhook::{DeliveryError, Webhook};
 pub struct SubscriptionService {
     node: Arc<Node>,
     rows: Arc<dyn RowStore>,
-    /// Held while writing, so that a deleted subscription cannot be written back.
-    writing: Mutex<()>,
-    deliveries: Mutex<HashMap<Vec<u8>, DeliveryState>>,
+    db: Database,
+    deliveries: Mutex<HashMap<SubscriptionKey, DeliveryState>>,
 }
+
+/// The member and the subscription ID.
+type SubscriptionKey = (MemberId, String);
 
 /// A subscription.
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -119,7 +118,7 @@ impl Subscription {
 impl SubscriptionService {
     /// Opens the subscriptions stored in `rows`.
     pub fn new(node: Arc<Node>, rows: Arc<dyn RowStore>) -> Self {
-        Self { node, rows, writing: Mutex::new(()), deliveries: Mutex::default() }
+        Self { node, db: Database::new(Arc::clone(&rows)), rows, deliveries: Mutex::default() }
     }
 
     /// Creates a subscription to a query of `member`.
@@ -144,34 +143,36 @@ impl SubscriptionService {
             skipped_count: 0,
             skipped_ids: Vec::new(),
         };
-        let _held = self.hold();
-        if self.all(member)?.len() >= MAX_SUBSCRIPTIONS {
-            return Err(NodeError::new(Code::RequestTooLarge));
-        }
-        self.rows.put(vec![row(member, &subscription)?])?;
+        self.db.write(SCOPE, |tx| {
+            if SUBSCRIPTIONS.under(tx, &member).total()? >= MAX_SUBSCRIPTIONS {
+                return Err(NodeError::new(Code::RequestTooLarge));
+            }
+            SUBSCRIPTIONS.insert(tx, &(member, subscription.id.clone()), &subscription)
+        })?;
         Ok(subscription)
     }
 
     /// Lists the subscriptions of `member`.
     pub(crate) fn all(&self, member: MemberId) -> Result<Vec<Subscription>> {
-        let prefix = member.0.to_be_bytes();
-        let own = self.rows.from(TABLE, &prefix, usize::MAX)?.into_iter();
-        own.take_while(|(key, _)| key.starts_with(&prefix)).map(|(_, value)| read(&value)).collect()
+        SUBSCRIPTIONS.under(&self.db.read(), &member).values().collect()
     }
 
     /// Deletes a subscription.
     pub(crate) fn delete(&self, member: MemberId, id: &str) -> Result {
-        let _held = self.hold();
-        self.rows.put(vec![RowChange { table: TABLE, key: key(member, id), value: None }])
+        self.db.write(SCOPE, |tx| SUBSCRIPTIONS.remove(tx, &(member, id.to_owned())))
     }
 
     /// Deletes a named query and ends its subscriptions.
     pub(crate) fn delete_query(&self, member: MemberId, name: &str) -> Result {
-        named_queries::delete(&*self.rows, member, name)?;
-        for subscription in self.all(member)?.iter().filter(|subscription| subscription.query == name) {
-            self.delete(member, &subscription.id)?;
-        }
-        Ok(())
+        self.db.write(SCOPE, |tx| {
+            for row in SUBSCRIPTIONS.under(tx, &member) {
+                let (key, subscription) = row?;
+                if subscription.query == name {
+                    SUBSCRIPTIONS.remove(tx, &key)?;
+                }
+            }
+            named_queries::delete(tx, member, name)
+        })
     }
 
     /// Delivers new events until the node stops.
@@ -183,37 +184,39 @@ impl SubscriptionService {
             let all = Arc::clone(&self);
             // Each delivery gets its own thread, so that a slow receiver does not delay the others.
             let due = spawn_blocking(move || all.due()).await;
-            for (key, member, subscription) in due.unwrap_or_default() {
+            for (key, subscription) in due.unwrap_or_default() {
                 let all = Arc::clone(&self);
-                spawn_blocking(move || all.attempt(key, member, subscription));
+                spawn_blocking(move || all.attempt(key, subscription));
             }
         }
     }
 
-    /// Returns the subscriptions that are due, and marks them as running.
-    fn due(&self) -> Vec<(Vec<u8>, MemberId, Subscription)> {
-        let found = self.rows.from(TABLE, &[], usize::MAX).unwrap_or_else(|error| {
-            tracing::error!(code = error.code().as_str(), "subscriptions could not be read");
-            Vec::new()
-        });
-        let (now, mut due) = (self.node.clock().now(), Vec::new());
-        for (key, value) in found {
-            let mut deliveries = self.deliveries();
-            if deliveries.get(&key).is_some_and(|last| last.is_running || last.next > Instant::now()) {
-                continue;
-            }
-            let Some(member) = key.first_chunk().map(|member| MemberId(u32::from_be_bytes(*member))) else { continue };
-            let Ok(subscription) = read(&value) else { continue };
-            if subscription.place.is_due(&*self.rows, member, now).unwrap_or_default() {
-                let last = deliveries.entry(key.clone()).or_insert_with(DeliveryState::new);
-                last.is_running = true;
-                due.push((key, member, subscription));
+    /// Returns the subscriptions that are due, and marks them as running. An unreadable one does not stop the others.
+    fn due(&self) -> Vec<(SubscriptionKey, Subscription)> {
+        let mut due = Vec::new();
+        for row in SUBSCRIPTIONS.all(&self.db.read()) {
+            match row.and_then(|(key, subscription)| {
+                Ok(self.start_if_due(&key, &subscription)?.then_some((key, subscription)))
+            }) {
+                Ok(started) => due.extend(started),
+                Err(error) => tracing::error!(code = error.code().as_str(), "a subscription could not be read"),
             }
         }
         due
     }
 
-    fn attempt(&self, key: Vec<u8>, member: MemberId, mut subscription: Subscription) {
+    fn start_if_due(&self, key: &SubscriptionKey, subscription: &Subscription) -> Result<bool> {
+        let mut deliveries = self.deliveries();
+        let is_waiting = deliveries.get(key).is_some_and(|last| last.is_running || last.next > Instant::now());
+        if is_waiting || !subscription.place.is_due(&*self.rows, key.0, self.node.clock().now())? {
+            return Ok(false);
+        }
+        deliveries.entry(key.clone()).or_insert_with(DeliveryState::new).is_running = true;
+        Ok(true)
+    }
+
+    fn attempt(&self, key: SubscriptionKey, mut subscription: Subscription) {
+        let member = key.0;
         let start = subscription.place.clone();
         let done = self.notify(member, &mut subscription);
         if let Err(cause) = &done {
@@ -237,7 +240,7 @@ impl SubscriptionService {
     }
 
     fn notify(&self, member: MemberId, subscription: &mut Subscription) -> std::result::Result<(), DeliveryError> {
-        let Some(named) = named_queries::find(&*self.rows, member, &subscription.query)? else {
+        let Some(named) = named_queries::find(&self.db.read(), member, &subscription.query)? else {
             return Ok(self.delete(member, &subscription.id)?);
         };
         // Check the destination again, because the list of allowed hosts may have changed since the subscription was
@@ -285,11 +288,10 @@ impl SubscriptionService {
 
     /// Saves a subscription unless it has been deleted.
     fn write(&self, member: MemberId, subscription: &Subscription) -> Result {
-        let _held = self.hold();
-        match self.rows.get(TABLE, &key(member, &subscription.id))? {
-            Some(_) => self.rows.put(vec![row(member, subscription)?]),
-            None => Ok(()),
-        }
+        let key = (member, subscription.id.clone());
+        self.db.write(SCOPE, |tx| {
+            if SUBSCRIPTIONS.contains(tx, &key)? { SUBSCRIPTIONS.insert(tx, &key, subscription) } else { Ok(()) }
+        })
     }
 
     /// Returns true if the configuration allows sending to this URL.
@@ -301,12 +303,8 @@ impl SubscriptionService {
         is_plain && allowed.iter().any(|allowed| allowed.eq_ignore_ascii_case(host))
     }
 
-    fn deliveries(&self) -> MutexGuard<'_, HashMap<Vec<u8>, DeliveryState>> {
+    fn deliveries(&self) -> MutexGuard<'_, HashMap<SubscriptionKey, DeliveryState>> {
         self.deliveries.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn hold(&self) -> MutexGuard<'_, ()> {
-        self.writing.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -323,26 +321,9 @@ fn backoff(failures: u32) -> Duration {
 
 /// Parses a stored named query, which was validated before it was saved.
 pub(crate) fn parsed(named: &NamedQuery) -> Result<EventQuery> {
-    let pairs = named.pairs().ok_or_else(damaged)?;
+    let pairs = named.pairs().ok_or_else(|| QUERIES.damaged())?;
     EventQuery::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str())))
-        .map_err(|cause| damaged().with_source(cause))
-}
-
-fn row(member: MemberId, subscription: &Subscription) -> Result<RowChange> {
-    let value = serde_json::to_vec(subscription).map_err(|cause| damaged().with_source(cause))?;
-    Ok(RowChange { table: TABLE, key: key(member, &subscription.id), value: Some(value) })
-}
-
-fn key(member: MemberId, id: &str) -> Vec<u8> {
-    [&member.0.to_be_bytes()[..], id.as_bytes()].concat()
-}
-
-fn read(value: &[u8]) -> Result<Subscription> {
-    serde_json::from_slice(value).map_err(|cause| damaged().with_source(cause))
-}
-
-fn damaged() -> NodeError {
-    NodeError::new(Code::NodeStore).with("cause", "a subscription is damaged")
+        .map_err(|cause| QUERIES.damaged().with_source(cause))
 }
 
 /// Formats a timestamp for EPCIS responses.
@@ -350,7 +331,7 @@ pub(crate) fn format_time(time_ms: u64) -> String {
     clock::format_time(UnixMillis(time_ms))
 }
 
-const TABLE: &str = "epcis-subscription";
+const SUBSCRIPTIONS: Table<SubscriptionKey, Json<Subscription>> = Table::new("epcis-subscription");
 
 /// Maximum subscriptions per member.
 const MAX_SUBSCRIPTIONS: usize = 100;

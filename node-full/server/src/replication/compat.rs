@@ -1,5 +1,5 @@
 //! Lets a node with the PostgreSQL read role answer EPCIS queries from both its own events and those that other nodes
-//! uploaded.
+//! uploaded. The released field `Services::events` is a [`RowStore`], so the merged rows implement that trait.
 
 use medproof_basics::{
     config::ServerRole,
