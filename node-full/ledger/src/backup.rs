@@ -3,6 +3,7 @@
 use medproof_basics::{
     clock::Clock,
     code::Code,
+    db::{Codec, Table},
     error::{NodeError, Result},
     folder::folder_of,
     rows::RowStore,
@@ -41,23 +42,20 @@ fn require_writable_parent(to: &Path) -> Result {
 /// Records that a backup finished at `time`. The record is written after the copy, so a node restored from that backup
 /// does not have it.
 pub fn record_time(store: &Store, time: UnixMillis) -> Result {
-    store.put_rows(&[RowWrite { table: TABLE, key: KEY.to_vec(), value: Some(time.0.to_be_bytes().to_vec()) }])?;
+    store.put_rows(&[RowWrite { table: BACKUPS.name(), key: LAST.encoded(), value: Some(time.encoded()) }])?;
     Ok(())
 }
 
 /// Returns the time of the last backup, if any.
 pub fn last(rows: &dyn RowStore) -> Result<Option<UnixMillis>> {
-    Ok(rows.get(TABLE, KEY)?.and_then(decode_time))
+    BACKUPS.get(rows, &LAST)
 }
 
 /// Returns the time of the last backup in `view`, if any.
 pub fn last_in(view: &StoreView) -> Result<Option<UnixMillis>> {
-    Ok(view.row(TABLE, KEY)?.and_then(decode_time))
+    BACKUPS.get(view, &LAST)
 }
 
-fn decode_time(bytes: Vec<u8>) -> Option<UnixMillis> {
-    bytes.try_into().ok().map(|bytes| UnixMillis(u64::from_be_bytes(bytes)))
-}
-
-const TABLE: &str = "copies";
-const KEY: &[u8] = b"last";
+/// The time of the last backup, under the key [`LAST`].
+const BACKUPS: Table<[u8; 4], UnixMillis> = Table::new("copies");
+const LAST: [u8; 4] = *b"last";

@@ -27,7 +27,8 @@ use medproof_store::StoreView;
 use storage::StoredCatalogue;
 use tokio::{sync::Mutex, task::block_in_place};
 
-/// A lock that allows one import or removal at a time. It also bounds the memory used for parsing.
+/// A lock that allows one import or removal at a time, because each takes many transactions. It also bounds the memory
+/// used for parsing.
 static WRITE_LOCK: Mutex<()> = Mutex::const_new(());
 
 /// Parameters of a search.
@@ -130,7 +131,7 @@ pub(crate) async fn import(
             imported_ms: services.node.clock().now().0,
         };
         if !is_dry_run {
-            storage::save(&*services.rows, member, catalogue.clone(), &parsed.rows)?;
+            storage::save(services.node.db(), member, catalogue.clone(), &parsed.rows)?;
         }
         let first = parsed.rows.iter().take(DEFAULT_RESULTS);
         let render = |errors: &[ListError]| errors.iter().map(|error| message(error, language)).collect::<Vec<_>>();
@@ -153,7 +154,7 @@ pub(crate) async fn import(
 pub(crate) async fn remove(services: &Services, member: MemberId, name: &str) -> Result<CatalogueSummary, Problem> {
     let _writing = WRITE_LOCK.lock().await;
     let summary = named(storage::of_member(&services.node.view(), member)?, name)?.summary;
-    block_in_place(|| storage::delete(&*services.rows, member, &summary.name))?;
+    block_in_place(|| storage::delete(services.node.db(), member, &summary.name))?;
     Ok(summary)
 }
 

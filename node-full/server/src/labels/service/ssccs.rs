@@ -9,11 +9,13 @@ use crate::{
     labels::types::{GenerateSsccs, GeneratedSsccs},
     services::Services,
 };
-use medproof_basics::{code::Code, keyring, rows::RowChange};
+use medproof_basics::{
+    db::{Json, Table},
+    keyring,
+};
 use medproof_core::identity::{MemberId, Sscc};
 use medproof_ledger::index::LedgerIndex;
 use serde::{Deserialize, Serialize};
-use std::sync::{Mutex, PoisonError};
 
 /// The references that this node has used for one member, extension digit and prefix.
 #[derive(Deserialize, Serialize)]
@@ -21,9 +23,6 @@ struct Counter {
     start: u64,
     used: u64,
 }
-
-/// A lock around reading and advancing a counter.
-static COUNTER_LOCK: Mutex<()> = Mutex::new(());
 
 /// Returns SSCCs that this node has not returned to `member` before and that are not on the ledger.
 pub(crate) fn generate(
@@ -42,34 +41,36 @@ pub(crate) fn generate(
     let stem = format!("{extension}{company_prefix}");
     let digits = 17 - stem.len();
     let capacity = (0..digits).fold(1_u64, |capacity, _| capacity * 10);
-    let key = [&member.0.to_be_bytes()[..], stem.as_bytes()].concat();
-    let _counting = COUNTER_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
-    let mut counter = match services.rows.get(TABLE, &key)? {
-        Some(value) => serde_json::from_slice(&value).map_err(|_| Problem::new(Code::NodeIndex))?,
-        None => {
-            let start = keyring::random()?.iter().fold(0, |start, byte| (start * 256 + u64::from(*byte)) % capacity);
-            Counter { start, used: 0 }
+    let key = (member, stem.clone());
+    services.node.db().write(COUNTERS.name(), |tx| {
+        let mut counter = match COUNTERS.get(tx, &key)? {
+            Some(counter) => counter,
+            None => {
+                let start =
+                    keyring::random()?.iter().fold(0, |start, byte| (start * 256 + u64::from(*byte)) % capacity);
+                Counter { start, used: 0 }
+            }
+        };
+        let view = services.node.view();
+        let index = LedgerIndex::new(&view);
+        let mut ssccs = Vec::with_capacity(*count);
+        while ssccs.len() < *count {
+            if counter.used >= capacity {
+                return Err(invalid::value("count", company_prefix, "invalid.ssccs-used").with("found", ssccs.len()));
+            }
+            let reference = (counter.start + counter.used) % capacity;
+            counter.used += 1;
+            let sscc = (0..10).find_map(|check| Sscc::new(&format!("{stem}{reference:0digits$}{check}")).ok());
+            if let Some(sscc) = sscc
+                && index.unit(sscc)?.is_none()
+            {
+                ssccs.push(sscc.digits());
+            }
         }
-    };
-    let view = services.node.view();
-    let index = LedgerIndex::new(&view);
-    let mut ssccs = Vec::with_capacity(*count);
-    while ssccs.len() < *count {
-        if counter.used >= capacity {
-            return Err(invalid::value("count", company_prefix, "invalid.ssccs-used").with("found", ssccs.len()));
-        }
-        let reference = (counter.start + counter.used) % capacity;
-        counter.used += 1;
-        let sscc = (0..10).find_map(|check| Sscc::new(&format!("{stem}{reference:0digits$}{check}")).ok());
-        if let Some(sscc) = sscc
-            && index.unit(sscc)?.is_none()
-        {
-            ssccs.push(sscc.digits());
-        }
-    }
-    let value = serde_json::to_vec(&counter).map_err(|_| Problem::new(Code::NodeIndex))?;
-    services.rows.put(vec![RowChange { table: TABLE, key, value: Some(value) }])?;
-    Ok(GeneratedSsccs { ssccs })
+        COUNTERS.insert(tx, &key, &counter)?;
+        Ok(GeneratedSsccs { ssccs })
+    })
 }
 
-const TABLE: &str = "sscc-counter";
+/// The counters, by member and by extension digit followed by company prefix.
+const COUNTERS: Table<(MemberId, String), Json<Counter>> = Table::new("sscc-counter");
