@@ -2,9 +2,11 @@
 //! salt.
 
 use medproof_basics::{
+    db,
+    db::{Codec, Readable, Table, Transaction},
     error::Result,
     keyring,
-    rows::{RowChange, RowStore},
+    rows::RowStore,
 };
 use medproof_core::hash::Digest;
 use medproof_rules::body;
@@ -12,37 +14,51 @@ use serde_json::Value;
 
 /// Stores a document and returns its commitment.
 pub fn store(rows: &dyn RowStore, document: &Value) -> Result<Digest> {
-    let (salt, text): ([u8; 32], _) = (keyring::random()?, document.to_string());
-    let commitment = body::document(&salt, text.as_bytes());
-    let value = [&salt[..], text.as_bytes()].concat();
-    rows.put(vec![RowChange { table: TABLE, key: commitment.0.to_vec(), value: Some(value) }])?;
+    db::write_to(rows, SCOPE, |tx| insert(tx, document))
+}
+
+/// Like [`store`], as a part of a transaction.
+pub fn insert(tx: &Transaction<'_>, document: &Value) -> Result<Digest> {
+    let salt: [u8; 32] = keyring::random()?;
+    let text = document.to_string().into_bytes();
+    let commitment = body::document(&salt, &text);
+    DOCUMENTS.insert(tx, &commitment, &(salt, text))?;
     Ok(commitment)
 }
 
 /// Returns the document for a commitment, if this node has it.
 pub fn find(rows: &dyn RowStore, commitment: &Digest) -> Result<Option<Value>> {
-    let row = rows.get(TABLE, &commitment.0)?;
-    Ok(row.as_deref().and_then(|row| row.get(SALT_BYTES..)).and_then(|text| serde_json::from_slice(text).ok()))
+    read(rows, commitment)
+}
+
+/// Like [`find`], for any source. Another node's document that is not JSON counts as absent.
+pub fn read(rows: &(impl Readable + ?Sized), commitment: &Digest) -> Result<Option<Value>> {
+    Ok(DOCUMENTS.get(rows, commitment)?.and_then(|(_, text)| serde_json::from_slice(&text).ok()))
 }
 
 /// Returns the salt and text of a document, for sending to the other party.
 pub fn export(rows: &dyn RowStore, commitment: &Digest) -> Result<Option<Vec<u8>>> {
-    rows.get(TABLE, &commitment.0)
+    Ok(DOCUMENTS.get(rows, commitment)?.map(|row| row.encoded()))
 }
 
 /// Stores the result of another node's [`export`]. Returns false, and stores nothing, unless it matches `commitment`.
 pub fn import(rows: &dyn RowStore, commitment: &Digest, exported: Vec<u8>) -> Result<bool> {
-    let parts = exported.split_first_chunk::<SALT_BYTES>();
-    if parts.is_none_or(|(salt, text)| body::document(salt, text) != *commitment) {
-        return Ok(false);
+    db::write_to(rows, SCOPE, |tx| insert_exported(tx, commitment, &exported))
+}
+
+/// Like [`import`], as a part of a transaction.
+pub fn insert_exported(tx: &Transaction<'_>, commitment: &Digest, exported: &[u8]) -> Result<bool> {
+    match Codec::decode_exact(exported) {
+        Ok((salt, text)) if body::document(&salt, Vec::as_slice(&text)) == *commitment => {
+            DOCUMENTS.insert(tx, commitment, &(salt, text)).map(|()| true)
+        }
+        _ => Ok(false),
     }
-    rows.put(vec![RowChange { table: TABLE, key: commitment.0.to_vec(), value: Some(exported) }])?;
-    Ok(true)
 }
 
 /// Removes a document whose event was refused.
 pub fn remove(rows: &dyn RowStore, commitment: &Digest) -> Result {
-    rows.put(vec![RowChange { table: TABLE, key: commitment.0.to_vec(), value: None }])
+    db::write_to(rows, SCOPE, |tx| DOCUMENTS.remove(tx, commitment))
 }
 
 /// The first bytes of the messages with which nodes exchange documents. Older versions of this software read them as an
@@ -50,9 +66,9 @@ pub fn remove(rows: &dyn RowStore, commitment: &Digest) -> Result {
 pub const MESSAGE_PREFIX: &[u8] = b"MPDX";
 
 /// The table that maps each commitment to its salt and document.
-const TABLE: &str = "trade-document";
+const DOCUMENTS: Table<Digest, ([u8; 32], Vec<u8>)> = Table::new("trade-document");
 
-const SALT_BYTES: usize = 32;
+const SCOPE: &str = "documents";
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]

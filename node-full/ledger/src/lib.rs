@@ -25,6 +25,7 @@ pub mod joining;
 mod key_files;
 pub mod lag;
 pub mod leaflets;
+pub mod local_changes;
 pub mod network_file;
 pub mod node;
 pub mod notices;

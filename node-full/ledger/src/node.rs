@@ -3,7 +3,6 @@
 pub use crate::key_files::{
     mark_validator_key_used, new_validator_key, replace_validator_key, store_key, validator_key,
 };
-
 use crate::{
     anchors::AnchorTracker,
     archive::ArchiveClient,
@@ -16,6 +15,7 @@ use crate::{
     index::{LedgerIndex, tables},
     key_files::{self, STORE_KEY, VALIDATOR_KEY},
     lag::ReplicationLag,
+    local_changes::LocalChanges,
     peer_list,
     pool::{BundleOutcome, EventBundle, EventReceipt},
     postgres::PostgresDatabase,
@@ -66,6 +66,7 @@ pub struct Node {
     clock: Clock,
     ledger: Arc<Ledger>,
     tables: Database,
+    local_changes: LocalChanges,
     author: EventSigner,
     /// None until the node has had a peer.
     peers: Mutex<Option<Vec<PeerAddress>>>,
@@ -208,6 +209,7 @@ impl Node {
             anchor,
             clock,
             tables: Database::new(Arc::<Ledger>::clone(&ledger)),
+            local_changes: LocalChanges::default(),
             ledger,
             author,
             peers: Mutex::new(Some(peers).filter(|peers| !peers.is_empty())),
@@ -281,6 +283,11 @@ impl Node {
     /// Returns the node's own tables, which are not part of any block.
     pub const fn db(&self) -> &Database {
         &self.tables
+    }
+
+    /// Returns the notifications of changes to the node's own tables.
+    pub const fn local_changes(&self) -> &LocalChanges {
+        &self.local_changes
     }
 
     /// Returns the PostgreSQL database, if configured.

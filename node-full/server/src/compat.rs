@@ -108,7 +108,15 @@ impl Outbox {
         self.find_by_request(member, call)
     }
 
-    #[deprecated(note = "renamed to `retry_all`")]
+    /// Like [`Self::retry`], with a function that returns raw rows.
+    pub async fn retry_all(
+        &self,
+        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<RowChange>>,
+    ) -> Result<Vec<(Event, NodeError)>> {
+        self.retry(|tx, event, error| on_refusal(event, error).map(|changes| tx.apply(changes))).await
+    }
+
+    #[deprecated(note = "renamed to `retry`")]
     pub async fn tend(
         &self,
         on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<RowChange>>,
@@ -165,6 +173,23 @@ impl WitnessClient {
         self.run().await
     }
 }
+
+/// Has no state: wards, reorder levels and the stock book are tables of the node.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Inventory;
+
+impl Inventory {
+    /// Creates the placeholder.
+    pub fn new(_: Arc<dyn RowStore>) -> Self {
+        Self
+    }
+}
+
+/// Has no state: the indexes of trade steps and orders are tables of the node.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct TradeIndex;
 
 /// The released pack actions: each path with the kind of event it records. New actions do not belong here.
 pub const PACK_ACTIONS: [(&str, EventKind); 18] = [

@@ -5,18 +5,27 @@ use crate::{
     audit::service::{AuditLog, anchor},
     auth::service::accounts::{AccountStore, openid::OpenIdClient},
     bulk, contracts,
+    contracts::service::alerts::ContractAlerts,
     dispensing::service::counted,
     epcis::service::{capture::CaptureService, subscriptions::SubscriptionService},
     events::service::{in_flight::InFlightEvents, outbox::Outbox, queued},
     explorer::service::hashes,
     fhir::service::commitments,
-    inventory::service::{Inventory, InventoryGuard},
+    goods_in::service::execution::Receiving,
+    inventory::service::{Inventory, book, holds::HoldNotes, opened::OpenedPackList},
+    items::service::goods_history::GoodsEvents,
+    job, projection,
+    projection::Projection,
     public::service::witnesses::WitnessClient,
+    readings::service::lookup::ReadingEvents,
     recalls::service::enforcement,
     replication,
     stocktakes::service::booking,
     suspects,
-    trade::service::parties::TradeIndex,
+    trade::service::{
+        orders::index::OrderIndex,
+        parties::{StepsByMember, TradeIndex},
+    },
 };
 use medproof_basics::{error::Result, rows::RowStore};
 use medproof_core::header::UnixMillis;
@@ -44,14 +53,14 @@ pub struct Services {
     pub audit: Arc<AuditLog>,
     /// The EPCIS capture service.
     pub captures: Arc<CaptureService>,
-    /// Wards, reorder levels and dispensing totals.
+    /// Has no state.
     #[deprecated(note = "use `inventory()`")]
     pub house: Inventory,
     /// The queue of dispense, quarantine and lock events that are waiting for a validator quorum.
     pub outbox: Outbox,
     /// Submitted events that are not in a block yet.
     pub sent: InFlightEvents,
-    /// Trade steps by member.
+    /// Has no state.
     pub parties: TradeIndex,
     /// Patients and their records.
     pub records: Arc<PatientRecordStore>,
@@ -75,7 +84,7 @@ impl Services {
             house: Inventory::new(Arc::clone(&rows)),
             outbox: Outbox::new(Arc::clone(&node), Arc::clone(&rows)),
             sent: InFlightEvents::default(),
-            parties: TradeIndex::default(),
+            parties: TradeIndex,
             subscriptions: Arc::new(SubscriptionService::new(Arc::clone(&node), Arc::clone(&rows))),
             records: PatientRecordStore::open(node.folder(), Arc::clone(&rows), node.config().records.clone()),
             witnesses: Arc::new(WitnessClient::new(Arc::clone(&node))?),
@@ -84,14 +93,14 @@ impl Services {
         })
     }
 
-    /// Returns the members' wards, reorder levels and monthly totals.
+    /// Returns a placeholder without state.
     #[expect(deprecated, reason = "the field keeps its released name")]
     pub const fn inventory(&self) -> &Inventory {
         &self.house
     }
 
     /// Resumes interrupted capture jobs. Then, until the node stops, periodically flushes and anchors the audit log,
-    /// retries the outbox, updates the inventory, anchors the stock journals and erases expired parts of reports.
+    /// retries the outbox, resumes jobs, updates projections, anchors the stock journals and erases expired parts of reports.
     pub async fn run_maintenance(self: Arc<Self>) {
         if let Err(error) = self.captures.resume() {
             tracing::error!(code = error.code().as_str(), "capture jobs were not taken up again");
@@ -101,10 +110,10 @@ impl Services {
             tick.tick().await;
             let now = self.node.clock().now();
             let mut done = self.audit.flush(now).and(queued::retry_outbox(&self).await);
-            done = done.and(block_in_place(|| InventoryGuard::new(&self).refresh()));
-            done = done.and(timeout(BOOKING_TIMEOUT, self.resume_stocktakes()).await.unwrap_or(Ok(())));
+            done = done.and(block_in_place(|| self.refresh_projections()));
+            drop(timeout(JOB_TIMEOUT, self.resume_jobs()).await);
             done = done.and(block_in_place(|| counted::catch_up(&self)));
-            done = done.and(block_in_place(|| hashes::catch_up(&self.node.view(), &*self.rows)));
+
             if round % HOURLY_ROUNDS == 0 {
                 // Erasure is final, and a node with peers starts even with a doubtful clock.
                 let newest = self.node.ledger().tip().borrow().time();
@@ -147,15 +156,7 @@ impl Services {
 
     /// Raises contracts' alerts after each block, until the node stops.
     pub async fn run_contract_alerts(self: Arc<Self>) {
-        let mut tip = self.node.ledger().tip();
-        loop {
-            if let Err(error) = block_in_place(|| contracts::service::alerts::catch_up(&self)) {
-                tracing::error!(code = error.code().as_str(), "the alerts of contracts are delayed");
-            }
-            if tip.changed().await.is_err() {
-                return;
-            }
-        }
+        projection::follow(&self.node, &ContractAlerts(&self.node), Duration::ZERO).await;
     }
 
     /// Runs the members' node contracts on their triggers and timers, until the node stops.
@@ -192,7 +193,25 @@ impl Services {
 
     /// Books the differences of approved stocktakes that a crash or a missing quorum interrupted.
     pub async fn resume_stocktakes(&self) -> Result {
-        booking::resume_all(self).await
+        job::resume_all(self.node.db(), &booking::StocktakeBooking(self)).await;
+        Ok(())
+    }
+
+    /// Completes the goods receipts and stocktakes that a crash or a missing quorum interrupted.
+    pub async fn resume_jobs(&self) {
+        let db = self.node.db();
+        let receiving = Receiving::new(self);
+        let booking = booking::StocktakeBooking(self);
+        tokio::join!(job::resume_all(db, &receiving), job::resume_all(db, &booking));
+    }
+
+    /// Reads new events into the projections that are in use, so that the next query has little to catch up on.
+    fn refresh_projections(&self) -> Result {
+        let shared: [&dyn Projection; 6] =
+            [&HoldNotes, &OpenedPackList, &OrderIndex, &StepsByMember, &GoodsEvents, &ReadingEvents];
+        shared.into_iter().try_for_each(|shared| projection::refresh_if_used(&self.node, shared))?;
+        projection::refresh(&self.node, &hashes::BlockHashes)?;
+        book::refresh(&self.node)
     }
 
     /// Records the audit log's newest hash on the ledger. Does nothing if there are no new entries.
@@ -204,8 +223,8 @@ impl Services {
 /// Timeout for anchoring the audit log or the stock journals.
 const ANCHOR_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Time that one round may spend on booking stocktakes. The next round continues.
-const BOOKING_TIMEOUT: Duration = Duration::from_secs(10);
+/// Time that one round may spend on interrupted jobs. The next round continues.
+const JOB_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Interval of the background tasks.
 const TICK: Duration = Duration::from_secs(10);

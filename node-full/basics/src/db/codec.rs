@@ -60,6 +60,11 @@ pub trait Value {
 #[derive(Debug)]
 pub struct Json<T>(PhantomData<T>);
 
+/// A text without zero bytes, followed by one. Unlike a `String`, it can have more parts after it in a key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "a newtype")]
+pub struct Terminated(pub String);
+
 /// The key `K` itself, or its leading parts.
 pub trait Prefix<K>: Codec {}
 
@@ -97,6 +102,28 @@ impl Codec for () {
     }
 }
 
+impl Codec for bool {
+    fn encode(&self, out: &mut Vec<u8>) {
+        out.push((*self).into());
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, CodecError> {
+        Ok(reader.flag()?)
+    }
+}
+
+/// A flag byte, followed by the value if there is one.
+impl<T: Codec> Codec for Option<T> {
+    fn encode(&self, out: &mut Vec<u8>) {
+        self.is_some().encode(out);
+        self.iter().for_each(|value| value.encode(out));
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, CodecError> {
+        reader.flag()?.then(|| T::decode(reader)).transpose()
+    }
+}
+
 impl<const N: usize> Codec for [u8; N] {
     fn encode(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(self);
@@ -124,6 +151,20 @@ impl Codec for String {
 
     fn decode(reader: &mut Reader<'_>) -> Result<Self, CodecError> {
         Ok(Self::from_utf8(Vec::decode(reader)?)?)
+    }
+}
+
+impl Codec for Terminated {
+    fn encode(&self, out: &mut Vec<u8>) {
+        self.0.encode(out);
+        out.push(0);
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, CodecError> {
+        let len = reader.rest().iter().position(|byte| *byte == 0).ok_or("the text has no terminator")?;
+        let text = String::decode_exact(reader.take(len)?)?;
+        reader.u8()?;
+        Ok(Self(text))
     }
 }
 

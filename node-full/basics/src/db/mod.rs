@@ -24,6 +24,8 @@
 //! ```
 
 mod codec;
+mod keyed_mutex;
+mod overlay;
 mod queue;
 mod range;
 mod source;
@@ -33,18 +35,19 @@ mod tests;
 mod transaction;
 mod write_set;
 
-pub use codec::{Codec, CodecError, Json, Prefix, Value};
-pub use queue::{CommitQueue, Scope};
-pub use range::Rows;
-pub use source::{KeyRange, Readable, Snapshot};
-pub use table::{IndexEntries, Table};
-pub use transaction::Transaction;
-
 use crate::{
     error::{NodeError, Result},
     rows::RowStore,
 };
+pub use codec::{Codec, CodecError, Json, Prefix, Terminated, Value};
+pub use keyed_mutex::AsyncMutex;
+pub use overlay::Overlay;
+pub use queue::{CommitQueue, Scope};
+pub use range::Rows;
+pub use source::{KeyRange, Readable, Snapshot};
 use std::{fmt, sync::Arc};
+pub use table::{IndexEntries, Table};
+pub use transaction::Transaction;
 
 /// A handle to the node's tables. It is cheap to clone.
 #[derive(Clone)]
@@ -75,6 +78,11 @@ impl Database {
         work: impl FnOnce(&Transaction<'_>) -> std::result::Result<T, E>,
     ) -> std::result::Result<T, E> {
         self.queue.run(&*self.rows, scope.into(), work)
+    }
+
+    /// Returns the mutex for `key`, for work that spans several transactions or waits for the ledger.
+    pub fn mutex(&self, name: &'static str, key: &impl Codec) -> AsyncMutex {
+        self.queue.mutexes.get((name, key.encoded()))
     }
 
     /// Writes rows that no concurrent caller changes, such as those under a request's own ID. Takes no lock, and waits

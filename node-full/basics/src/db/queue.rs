@@ -34,6 +34,7 @@ pub struct CommitQueue {
     state: Mutex<State>,
     scope_released: Condvar,
     group_written: Condvar,
+    pub(super) mutexes: super::keyed_mutex::KeyedMutexes,
 }
 
 #[derive(Debug, Default)]

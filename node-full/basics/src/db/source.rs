@@ -20,6 +20,8 @@ pub trait Readable {
     fn raw_rows(&self, table: &'static str, range: &KeyRange, limit: usize) -> Result<Vec<KeyValuePair>>;
 }
 
+type KeyBound = Bound<Vec<u8>>;
+
 /// The durable rows at one moment.
 #[derive(Clone)]
 pub struct Snapshot(Arc<dyn Readable + Send + Sync>);
@@ -80,7 +82,7 @@ impl KeyRange {
     }
 
     /// Returns the bounds, or `None` if the range is empty.
-    pub(super) fn bounds(&self) -> Option<(Bound<Vec<u8>>, Bound<Vec<u8>>)> {
+    pub(super) fn bounds(&self) -> Option<(KeyBound, KeyBound)> {
         let end = self.end.clone().map_or(Bound::Unbounded, Bound::Excluded);
         self.contains(&self.start).then(|| (Bound::Included(self.start.clone()), end))
     }

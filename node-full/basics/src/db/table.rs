@@ -72,6 +72,11 @@ impl<K: Codec, V: Value> Table<K, V> {
         Ok(())
     }
 
+    /// Inserts the row if there is a value, and removes it otherwise.
+    pub fn set(self, tx: &Transaction<'_>, key: &K, value: Option<&V::Item>) -> Result {
+        value.map_or_else(|| self.remove(tx, key), |value| self.insert(tx, key, value))
+    }
+
     /// Removes a row, if it exists.
     pub fn remove(self, tx: &Transaction<'_>, key: &K) -> Result {
         self.update_indexes(tx, key, None)?;

@@ -44,14 +44,9 @@ impl<'a> Transaction<'a> {
         Ok(value)
     }
 
-    /// Removes up to `limit` rows from the named table, whatever their format. Returns false if it was empty.
-    pub fn truncate(&self, table: &'static str, limit: usize) -> Result<bool> {
-        let rows = self.raw_rows(table, &KeyRange::with_prefix(Vec::new()), limit)?;
-        let has_rows = !rows.is_empty();
-        for (key, _) in rows {
-            self.set(table, key, None);
-        }
-        Ok(has_rows)
+    /// Returns the number of rows that were written or removed so far.
+    pub fn write_count(&self) -> usize {
+        self.writes.borrow().len()
     }
 
     pub(super) fn new(base: &'a dyn Readable) -> Self {

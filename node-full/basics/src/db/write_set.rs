@@ -18,6 +18,10 @@ impl WriteSet {
         self.0.is_empty()
     }
 
+    pub(super) fn len(&self) -> usize {
+        self.0.values().map(BTreeMap::len).sum()
+    }
+
     pub(super) fn touches(&self, table: &str) -> bool {
         self.0.contains_key(table)
     }

@@ -45,6 +45,16 @@ impl OverrideRequest {
         OVERRIDE.scope(request, work).await
     }
 
+    /// Returns the current task's override, if it has one.
+    pub fn current() -> Option<Self> {
+        OVERRIDE.try_with(Clone::clone).ok()?
+    }
+
+    /// Returns the contracts and the reason, as [`Self::new`] takes them.
+    pub fn into_parts(self) -> (Vec<ContractId>, String) {
+        (self.contracts, self.reason)
+    }
+
     /// Returns the reason of the current task's override, if it has one.
     pub fn current_reason() -> Option<String> {
         OVERRIDE.try_with(|request| Some(request.as_ref()?.reason.clone())).ok()?
@@ -52,7 +62,7 @@ impl OverrideRequest {
 
     /// Returns the current task's reason for overriding `contract`, if it does.
     pub fn reason_for(contract: ContractId) -> Option<String> {
-        let request = OVERRIDE.try_with(Clone::clone).ok()??;
+        let request = Self::current()?;
         request.contracts.contains(&contract).then_some(request.reason)
     }
 }

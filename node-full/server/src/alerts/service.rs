@@ -8,17 +8,12 @@ use crate::{
     suspects::{service as suspects, types::AlertDetails},
 };
 use medproof_basics::{
-    alert::{
-        Alert, AlertList, AlertOutcomeKind,
-        storage::{self as alert, TABLE},
-    },
+    alert::{Alert, AlertList, AlertOutcomeKind, storage as alert, storage::AlertFilter},
     code::Code,
-    error::{self, NodeError},
-    rows::RowStore,
+    db::Readable,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_ledger::node::Node;
-use tokio::task::block_in_place;
 
 /// Filters and paging for a list of alerts.
 pub(crate) struct AlertQuery<'a> {
@@ -33,20 +28,18 @@ pub(crate) struct AlertQuery<'a> {
 
 /// Returns one page of a member's alerts, newest first.
 pub(crate) fn list(services: &Services, member: MemberId, query: &AlertQuery<'_>) -> Result<AlertList, Problem> {
-    let wanted = |alert: &Alert| query.cause.is_none_or(|cause| alert.cause == cause) && alert.is_visible_to(member);
     let limit = query.limit.unwrap_or(MAX_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
-    let (rows, end) = (&*services.rows, query.before.map(str::as_bytes));
-    let AlertList { alerts, next } = if query.only_open {
-        read_unresolved_page(rows, end, &wanted, limit)?
-    } else {
-        read_page(rows, end, &wanted, limit)?
-    };
+    let filter = AlertFilter { member, cause: query.cause, only_open: query.only_open, before: query.before };
+    let mut alerts = alert::newest(services.node.db(), filter, limit + 1)?;
+    let has_more = alerts.len() > limit;
+    alerts.truncate(limit);
+    let next = alerts.last().filter(|_| has_more).map(|alert| alert.id.clone());
     Ok(AlertList { alerts: alerts.into_iter().map(|alert| redact_for(&services.node, member, alert)).collect(), next })
 }
 
 /// Returns an alert with the state of its packs.
 pub(crate) fn details(services: &Services, member: MemberId, id: &str) -> Result<AlertDetails, Problem> {
-    let alert = redact_for(&services.node, member, find(services, member, id)?);
+    let alert = redact_for(&services.node, member, find(&services.node.view(), member, id)?);
     Ok(suspects::details(services, member, alert)?)
 }
 
@@ -58,75 +51,21 @@ pub(crate) async fn resolve(
     outcome: AlertOutcomeKind,
     now: UnixMillis,
 ) -> Result<Alert, Problem> {
-    let alert = block_in_place(|| {
-        let _lock = suspects::lock_alerts();
-        let alert = find(services, caller.member, id)?;
+    let alert = services.node.db().write(alert::SCOPE, |tx| {
+        let alert = find(tx, caller.member, id)?;
         let by = if alert.member.is_some() { caller.subject.clone() } else { audit::actor(caller) };
         let alert = alert.resolve(outcome, &by, now)?;
-        services.rows.put([alert.changes()?, suspects::outcome_rows(services, caller.member, &alert)?].concat())?;
+        alert.save(tx)?;
+        suspects::note_outcome(services, tx, caller.member, &alert)?;
         Ok::<_, Problem>(alert)
     })?;
     suspects::act_on(services, caller.member, &alert).await?;
     Ok(redact_for(&services.node, caller.member, alert))
 }
 
-/// Reads an alert, whichever member it belongs to.
-pub(crate) fn load(rows: &dyn RowStore, id: &[u8]) -> error::Result<Option<Alert>> {
-    let decode =
-        |json: Vec<u8>| serde_json::from_slice(&json).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause));
-    rows.get(TABLE, id)?.map(decode).transpose()
-}
-
-fn find(services: &Services, member: MemberId, id: &str) -> Result<Alert, Problem> {
-    let alert = load(&*services.rows, id.as_bytes())?.filter(|alert| alert.is_visible_to(member));
+fn find(rows: &impl Readable, member: MemberId, id: &str) -> Result<Alert, Problem> {
+    let alert = Alert::load(rows, id)?.filter(|alert| alert.is_visible_to(member));
     alert.ok_or_else(|| Problem::new(Code::RequestNotFound).advise("advice.own-alerts"))
-}
-
-/// Reads a page of alerts, whether resolved or not.
-fn read_page(
-    rows: &dyn RowStore,
-    end: Option<&[u8]>,
-    wanted: &dyn Fn(&Alert) -> bool,
-    limit: usize,
-) -> Result<AlertList, Problem> {
-    let mut end = end.map(<[u8]>::to_vec);
-    let mut alerts: Vec<Alert> = Vec::new();
-    let mut is_more = true;
-    while is_more && alerts.len() < limit {
-        let batch = rows.last(TABLE, end.as_deref(), MAX_PAGE_SIZE)?;
-        is_more = batch.len() == MAX_PAGE_SIZE;
-        for (key, value) in batch {
-            if alerts.len() == limit {
-                is_more = true;
-                break;
-            }
-            let alert = serde_json::from_slice::<Alert>(&value).ok();
-            alerts.extend(alert.filter(wanted));
-            end = Some(key);
-        }
-    }
-    let next = alerts.last().filter(|_| is_more).map(|alert| alert.id.clone());
-    Ok(AlertList { alerts, next })
-}
-
-/// Reads a page of alerts without an outcome.
-fn read_unresolved_page(
-    rows: &dyn RowStore,
-    end: Option<&[u8]>,
-    wanted: &dyn Fn(&Alert) -> bool,
-    limit: usize,
-) -> Result<AlertList, Problem> {
-    let (mut alerts, mut next): (Vec<Alert>, _) = (Vec::new(), None);
-    for name in alert::unresolved_ids(rows)?.iter().filter(|name| end.is_none_or(|end| name.as_slice() < end)) {
-        let alert = rows.get(TABLE, name)?.and_then(|value| serde_json::from_slice::<Alert>(&value).ok());
-        let Some(alert) = alert.filter(wanted) else { continue };
-        if alerts.len() == limit {
-            next = alerts.last().map(|alert| alert.id.clone());
-            break;
-        }
-        alerts.push(alert);
-    }
-    Ok(AlertList { alerts, next })
 }
 
 /// Hides the names of other members' staff in an alert that all members can see. For example, `name@13` is shown as

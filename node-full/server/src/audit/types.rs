@@ -1,6 +1,6 @@
 //! The audit log, as people read it.
 
-use crate::{auth::types::account::AccountUpdate, explorer::types::ChangeSummary};
+use crate::{audit::summary::ChangeSummary, auth::types::account::AccountUpdate};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -24,7 +24,8 @@ type HandlerResult = Result<Response, Problem>;
 
 /// Books a receipt.
 pub(crate) async fn receive(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    book(&app, &context, &bytes, requests::receive)
+    let request = request::json(&context, &bytes)?;
+    Ok(created(requests::receive(&app, booking(&context)?, &request).await?))
 }
 
 /// Books a move.
@@ -102,10 +103,17 @@ fn book<R: DeserializeOwned>(
     bytes: &[u8],
     perform: impl FnOnce(&Services, Booking<'_>, &R) -> Result<Vec<JournalEntry>, Problem>,
 ) -> HandlerResult {
-    let (request, caller) = (request::json(context, bytes)?, context.caller()?);
-    let booking = Booking { member: caller.member, staff: &caller.subject, request: context.call };
-    let entries = block_in_place(|| perform(services, booking, &request))?;
-    Ok(response::with_status(StatusCode::CREATED, &JournalPage { entries, next: None }))
+    let request = request::json(context, bytes)?;
+    Ok(created(block_in_place(|| perform(services, booking(context)?, &request))?))
+}
+
+fn booking(context: &RequestContext) -> Result<Booking<'_>, Problem> {
+    let caller = context.caller()?;
+    Ok(Booking { member: caller.member, staff: &caller.subject, request: context.call })
+}
+
+fn created(entries: Vec<JournalEntry>) -> Response {
+    response::with_status(StatusCode::CREATED, &JournalPage { entries, next: None })
 }
 
 fn filter(query: &BatchParams) -> Result<overview::Filter, Problem> {

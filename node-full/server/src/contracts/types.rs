@@ -1,5 +1,6 @@
 //! Requests and responses about contracts.
 
+pub use crate::contract_log::types::{ActivityEntry, ActivityKind};
 use crate::{
     events::types::LedgerReceipt,
     trade::types::orders::{OrderLine, Supplier},
@@ -194,51 +195,6 @@ pub struct ContractActivity {
     pub has_more: bool,
 }
 
-/// One thing that a contract did, and why.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[schemars(rename = "ContractActivityEntry")]
-pub struct ActivityEntry {
-    /// The time, in Unix ms.
-    pub time_ms: u64,
-    /// The kind of entry.
-    pub kind: ActivityKind,
-    /// The member for which the contract ran.
-    pub member: u32,
-    /// The contract's sentence, or the cause of its failure.
-    pub text: BilingualText,
-    /// A person's reason for overriding the contract or declining its proposal.
-    pub reason: Option<String>,
-    /// The log index of the event, if it is on the ledger.
-    pub event_index: Option<u64>,
-    /// The number of the order that the contract placed.
-    pub order: Option<String>,
-}
-
-/// The kinds of a contract's activity.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-#[schemars(rename = "ContractActivityKind")]
-pub enum ActivityKind {
-    /// It refused an event.
-    Refused,
-    /// It trapped or exceeded a limit, or its action was rejected.
-    Failed,
-    /// A person overrode its refusal or failure.
-    Overridden,
-    /// It quarantined packs.
-    Quarantined,
-    /// It made a note.
-    Note,
-    /// It raised an alert.
-    Alert,
-    /// It proposed an action.
-    Proposed,
-    /// Its action was sent, by itself or after a person accepted it.
-    Sent,
-    /// A person declined its proposal.
-    Declined,
-}
-
 /// The open proposals of the member's node contracts.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ContractProposalList {
@@ -320,11 +276,4 @@ pub struct ContractTrial {
     pub entries: Vec<ActivityEntry>,
     /// Whether the trial stopped early, after 1,000 entries or 20 seconds.
     pub is_truncated: bool,
-}
-
-impl ActivityEntry {
-    /// Creates an entry without a reason, event or order.
-    pub(crate) const fn new(time_ms: u64, kind: ActivityKind, member: u32, text: BilingualText) -> Self {
-        Self { time_ms, kind, member, text, reason: None, event_index: None, order: None }
-    }
 }

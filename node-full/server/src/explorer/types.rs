@@ -1,5 +1,6 @@
 //! Blocks and events, as the ledger explorer shows them.
 
+pub use crate::audit::summary::{ChangeSummary, ChangedMedicine, NamedMember};
 use crate::{packs::types::ItemIdentifier, public::types::proof::PublicLogEntry};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -101,57 +102,6 @@ pub struct OwnEvent {
     pub change: ChangeSummary,
     /// Its first five packs and units.
     pub items: Vec<ItemIdentifier>,
-}
-
-/// A change to the ledger or the stock journal. It has no serials and nothing about patients.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[non_exhaustive]
-pub struct ChangeSummary {
-    /// The event kind's name, or `stock-` and the kind of a journal entry.
-    pub kind: String,
-    /// Up to 20 medicines and lots.
-    pub medicines: Vec<ChangedMedicine>,
-    /// Whether the change concerns more medicines or lots than are listed.
-    pub has_more: bool,
-    /// Number of cases and pallets.
-    pub units: u64,
-    /// The consignee, the trading partner, or the member that was changed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub member: Option<NamedMember>,
-}
-
-/// A medicine in a change.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[non_exhaustive]
-pub struct ChangedMedicine {
-    /// The product, as `scheme:code`.
-    pub product: String,
-    /// Its name in Chinese.
-    pub name_zh: String,
-    /// Its name in English.
-    pub name_en: String,
-    /// Its strength.
-    pub strength: String,
-    /// The lot, if the change names one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub lot: Option<String>,
-    /// Number of packs; 0 for a change to the product or lot itself, and negative for a stocktake's shortage.
-    pub packs: i64,
-    /// The quantity, such as tablets, that was dispensed from opened packs; otherwise 0.
-    pub amount: u64,
-}
-
-/// A member with its names.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[schemars(rename = "LedgerMember")]
-#[non_exhaustive]
-pub struct NamedMember {
-    /// The member's number.
-    pub number: u32,
-    /// Its name in Chinese.
-    pub name_zh: String,
-    /// Its name in English.
-    pub name_en: String,
 }
 
 /// Proofs that events are in the log (RFC 6962).

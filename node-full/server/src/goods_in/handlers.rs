@@ -6,10 +6,10 @@ use crate::{
     http::{
         app_state::SharedState,
         query::Query,
-        request::{self, MemberContext, RequestContext},
+        request,
+        request::{MemberContext, RequestContext},
         response, warnings,
     },
-    packs::handlers::action_params::ActionQueryParams,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use schemars::JsonSchema;
@@ -36,9 +36,7 @@ pub(crate) async fn receive(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (delivery, call): (NewDelivery, _) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-    let params = ActionQueryParams::new(&app, call.caller.member);
-    let params = params.with_order(delivery.order.as_deref().map(str::trim), delivery.override_reason.as_deref());
-    let receipt = service::receive(&app, call, params, &delivery, context.language).await?;
+    let receipt = service::receive(&app, call, &delivery, context.language).await?;
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), receipt.warnings))
 }
 
@@ -61,6 +59,6 @@ pub(crate) async fn list(
 ) -> Result<Response, Problem> {
     let before = query.before;
     let limit = query.most.or(query.limit);
-    let page = service::receipts::page(&*app.rows, context.caller()?.member, before, limit)?;
+    let page = service::receipts::page(&app.node.db().read(), context.caller()?.member, before, limit)?;
     Ok(response::with_status(StatusCode::OK, &page))
 }

@@ -76,7 +76,7 @@ pub(crate) async fn list_notices(
     context: RequestContext,
     query: Query<NoticeParams>,
 ) -> Result<Response, Problem> {
-    Ok(response::json(&notices::list(&*app.rows, context.caller()?.member, query.before.as_deref())?))
+    Ok(response::json(&notices::list(&app.node.db().read(), context.caller()?.member, query.before.as_deref())?))
 }
 
 /// Enters a recall notice for the member's own stock.

@@ -13,7 +13,7 @@ use crate::{
 };
 use bytes::Bytes;
 use medproof_basics::{
-    alert::{Alert, storage::TABLE},
+    alert::Alert,
     code::Code,
     error::{NodeError, Result},
     keyring, text,
@@ -83,7 +83,7 @@ pub(crate) fn erase(services: &Services, caller: &Caller, id: &str, now: UnixMil
     if store(services).erase(authorize(services, caller, "erase report", id)?)? {
         return audit(services, caller, format!("erase report {id}"), now);
     }
-    let alert = services.rows.get(TABLE, id.as_bytes())?.and_then(|json| serde_json::from_slice::<Alert>(&json).ok());
+    let alert = Alert::load(&services.node.view(), id)?;
     if alert.is_some_and(|alert| alert.cause == "report") { Ok(()) } else { Err(not_found()) }
 }
 

@@ -3,10 +3,11 @@
 use crate::{
     access::{Caller, permission::READ_ORDERS},
     api::{names::parameter, problem::Problem},
-    inventory::service::InventoryGuard,
+    inventory::service::book::StockBook,
     items::service::Viewer,
     medicines::service as medicines,
-    members::{self, types::Member},
+    members,
+    members::types::Member,
     search::types::SearchHits,
     services::Services,
     trade::service::orders::view as orders,
@@ -108,8 +109,7 @@ fn is_visible(viewer: &Viewer<'_>, pack: &PackId) -> error::Result<bool> {
     if viewer.oversees(&pack.product)? || viewer.holder(&CanonicalItem::Pack(pack.clone()))? == viewer.member() {
         return Ok(true);
     }
-    let guard = InventoryGuard::new(viewer.services);
-    Ok(guard.book(viewer.member())?.pack(pack)?.is_some())
+    Ok(StockBook::open(&viewer.services.node, viewer.member())?.pack(pack)?.is_some())
 }
 
 /// Returns true if each word of `text` is in one of the member's names, or is its GLN.

@@ -4,10 +4,8 @@
 //! a change without every service passing it back. Outside a request, the `note` functions do nothing.
 
 use crate::{
-    audit::types::AuditDetails,
+    audit::{summary, summary::ChangeSummary, types::AuditDetails},
     auth::types::account::AccountUpdate,
-    bulk::types::JournalEntry,
-    explorer::{service::summary, types::ChangeSummary},
 };
 use medproof_rules::body::Act;
 use std::cell::RefCell;
@@ -32,9 +30,9 @@ pub(crate) fn note_queued(act: &Act) {
     update(|details| details.was_queued = true);
 }
 
-/// Notes new entries of the stock journal.
-pub(crate) fn note_journal(entries: &[JournalEntry]) {
-    update(|details| entries.iter().filter_map(summary::of_journal_entry).for_each(|change| add(details, change)));
+/// Notes a change that is not on the ledger, such as an entry of the stock journal.
+pub(crate) fn note_change(change: ChangeSummary) {
+    update(|details| add(details, change));
 }
 
 /// Notes the name of the account or API key that the request created.

@@ -148,7 +148,10 @@ mod tests {
             audit.refused("", "POST /v1/recalls", "access.token");
             audit.flush(medproof_core::header::UnixMillis(time_ms)).expect("written");
         }
-        audit.db.write(SCOPE, |tx| tx.truncate(BY_TIME.name(), 4)).expect("removed");
+        audit
+            .db
+            .write(SCOPE, |tx| [(10, 0), (20, 1), (21, 3), (21, 4)].iter().try_for_each(|key| BY_TIME.remove(tx, key)))
+            .expect("removed");
         let numbers = |time_ms: Range<u64>, before| -> Vec<u64> {
             let snapshot = indexed_snapshot(&audit.db, &time_ms).expect("indexed");
             let found = candidates(&snapshot, &time_ms, before).expect("read");

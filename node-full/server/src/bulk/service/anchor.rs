@@ -7,17 +7,14 @@
 //!
 //! The random salt hides the number of entries. The request IDs let the node find all of a journal's anchors from the
 //! ledger alone, so removing an anchor's row together with the entries that it covers is detected.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | stock-anchor | member u32 ‖ sequence u64, from 0 | salt 32 ‖ time u64 ‖ number of entries u64 ‖ hash 32 |
 
-use super::journal::{self, Head, damaged, decode_u64};
+use super::{journal, journal::Head};
 use crate::{events::service::call::commit_timeout, services::Services};
 use medproof_basics::{
+    db::{Codec, Readable, Table},
     error::{NodeError, Result},
     keyring::random,
-    rows::{RowChange, RowStore},
+    struct_codec,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId, log::LeafIndex};
 use medproof_ledger::index::LedgerIndex;
@@ -38,7 +35,7 @@ pub(super) struct Opening {
 
 /// Anchors the journal of `member` unless its newest entry is anchored. Returns the number of anchored entries.
 pub async fn anchor(services: &Services, member: MemberId) -> Result<u64> {
-    let wanted = Head::read(&*services.rows, member)?.count;
+    let wanted = Head::read(&services.node.view(), member)?.count;
     // An earlier attempt may have left an older anchor unsent, so this can take two rounds.
     loop {
         let (sequence, newest) = block_in_place(|| progress(services, member))?;
@@ -56,7 +53,7 @@ pub async fn anchor(services: &Services, member: MemberId) -> Result<u64> {
 /// Anchors each journal that has new entries and was last anchored at least a day ago.
 pub(crate) async fn anchor_due(services: &Services, now: UnixMillis) -> Result {
     let mut done = Ok(());
-    for member in journal::members(&*services.rows)? {
+    for member in journal::members(&services.node.view())? {
         let (_, newest) = block_in_place(|| progress(services, member))?;
         if newest.is_none_or(|opening| opening.time.0 + DAY_MS <= now.0) {
             done = done.and(anchor(services, member).await.map(drop));
@@ -74,33 +71,30 @@ pub(super) fn on_ledger(services: &Services, index: &LedgerIndex<'_>, member: Me
 /// Returns the next free sequence number, and the opening of the newest anchor on the ledger.
 fn progress(services: &Services, member: MemberId) -> Result<(u64, Option<Opening>)> {
     let count = on_ledger(services, &LedgerIndex::new(&services.node.view()), member)?.len() as u64;
-    let newest = count.checked_sub(1).map(|last| Opening::read(&*services.rows, member, last)).transpose()?;
+    let newest = count.checked_sub(1).map(|last| Opening::read(&services.node.view(), member, last)).transpose()?;
     Ok((count, newest.flatten()))
 }
 
 /// Stores an opening for the journal's head. Keeps an existing one, because its event may still reach the ledger.
 fn prepare(services: &Services, member: MemberId, sequence: u64) -> Result<Opening> {
-    let (_lock, rows) = (services.inventory().lock_journal(), &*services.rows);
-    if let Some(opening) = Opening::read(rows, member, sequence)? {
-        return Ok(opening);
-    }
-    let opening = Opening { salt: random()?, time: services.node.clock().now(), head: Head::read(rows, member)? };
-    let value = [&opening.salt[..], &opening.time.0.to_be_bytes(), &opening.head.encode()].concat();
-    rows.put(vec![RowChange { table: ANCHORS, key: journal::entry_key(member, sequence), value: Some(value) }])?;
-    Ok(opening)
+    services.node.db().write(member, |tx| {
+        if let Some(opening) = Opening::read(tx, member, sequence)? {
+            return Ok(opening);
+        }
+        let opening = Opening { salt: random()?, time: services.node.clock().now(), head: Head::read(tx, member)? };
+        OPENINGS.insert(tx, &(member, sequence), &opening)?;
+        Ok(opening)
+    })
 }
 
 impl Opening {
-    pub(super) fn read(rows: &dyn RowStore, member: MemberId, sequence: u64) -> Result<Option<Self>> {
-        let Some(value) = rows.get(ANCHORS, &journal::entry_key(member, sequence))? else { return Ok(None) };
-        let (salt, rest) = value.split_first_chunk::<32>().ok_or_else(damaged)?;
-        let (time, head) = rest.split_at_checked(size_of::<u64>()).ok_or_else(damaged)?;
-        Ok(Some(Self { salt: *salt, time: UnixMillis(decode_u64(time)?), head: Head::decode(head)? }))
+    pub(super) fn read(rows: &impl Readable, member: MemberId, sequence: u64) -> Result<Option<Self>> {
+        OPENINGS.get(rows, &(member, sequence))
     }
 
     /// Builds the action that commits to this opening.
     pub(super) fn act(&self, member: MemberId) -> Act {
-        let parts = [COMMITMENT_DOMAIN, &member.0.to_be_bytes(), &self.salt, &self.head.encode()].concat();
+        let parts = [COMMITMENT_DOMAIN, &member.0.to_be_bytes(), &self.salt, &self.head.encoded()].concat();
         Act::DocumentStore(DocumentStore { documents: vec![Digest(Sha256::digest(parts).into())] })
     }
 }
@@ -112,7 +106,10 @@ fn request_id(services: &Services, member: MemberId, sequence: u64) -> Digest {
     Digest(Sha256::digest(parts).into())
 }
 
-const ANCHORS: &str = "stock-anchor";
+struct_codec!(Opening { salt, time, head });
+
+/// Openings by sequence number, from 0.
+const OPENINGS: Table<(MemberId, u64), Opening> = Table::new("stock-anchor");
 
 const COMMITMENT_DOMAIN: &[u8] = b"medproof stock anchor 1";
 const ID_DOMAIN: &[u8] = b"medproof stock anchor id 1";

@@ -1,15 +1,14 @@
 //! Looks up a batch on the ledger and decides whether it may be used.
 
-use super::journal::RECEIVED;
+use super::journal::{BALANCES, RECEIVED};
 use crate::{api::problem::Problem, recalls::service::require_no_notice, services::Services};
-use medproof_basics::{clock::format_day, code::Code, rows::RowStore};
+use medproof_basics::{clock::format_day, code::Code, db::Readable, error::NodeError};
 use medproof_core::{
-    encoding::WireFormat,
     identity::{Day, Lot, MemberId, ProductCode},
     leaf::{Leaf, State, StateCode},
 };
 use medproof_ledger::index::LedgerIndex;
-use medproof_rules::{RefusedObjectKind, Rule};
+use medproof_rules::{RefusedObjectKind, Rule, body::SiteId};
 
 /// A batch that is on the ledger.
 #[derive(Clone, Debug)]
@@ -61,13 +60,18 @@ impl Batch {
     }
 
     /// Returns true if `member` has ever received packs of the batch without serials.
-    pub(crate) fn was_received(&self, rows: &dyn RowStore, member: MemberId) -> Result<bool, Problem> {
-        Ok(rows.get(RECEIVED, &self.key(member))?.is_some())
+    pub(crate) fn was_received(&self, rows: &impl Readable, member: MemberId) -> Result<bool, Problem> {
+        Ok(RECEIVED.contains(rows, &self.key(member))?)
     }
 
-    /// Returns the prefix of the keys of this batch's rows: member ‖ product ‖ lot.
-    pub(super) fn key(&self, member: MemberId) -> Vec<u8> {
-        [&member.0.to_be_bytes()[..], &self.product.to_wire(), &self.lot.to_wire()].concat()
+    /// Returns the number of packs without serials at a location.
+    pub(super) fn balance(&self, rows: &impl Readable, member: MemberId, site: SiteId) -> Result<u64, NodeError> {
+        Ok(BALANCES.get(rows, &(member, self.product.clone(), self.lot.clone(), site))?.unwrap_or(0))
+    }
+
+    /// Returns the start of the keys of this batch's rows.
+    pub(super) fn key(&self, member: MemberId) -> (MemberId, ProductCode, Lot) {
+        (member, self.product.clone(), self.lot.clone())
     }
 }
 

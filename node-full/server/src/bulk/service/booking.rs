@@ -5,7 +5,7 @@
 use super::{
     batch::Batch,
     delivery_note, location,
-    transaction::{self, Booking, Transaction},
+    writer::{self, Booking, JournalWriter},
 };
 use crate::{
     api::{invalid, problem::Problem},
@@ -59,14 +59,26 @@ pub struct Delivery {
 /// Books a receipt for each line. Refuses a batch that is not on the ledger, must not be used, or has already been
 /// received under the delivery note.
 pub fn receive(services: &Services, booking: Booking<'_>, delivery: &Delivery, lines: &[StockLine]) -> Booked {
+    delivery.checked()?;
+    writer::commit(services, booking, EntryKind::Receipt, |journal| append_receipt(services, journal, delivery, lines))
+}
+
+/// Like [`receive`], as a part of a larger transaction.
+pub(crate) fn append_receipt(
+    services: &Services,
+    journal: &mut JournalWriter<'_>,
+    delivery: &Delivery,
+    lines: &[StockLine],
+) -> Result<(), Problem> {
     let details = delivery.details()?;
-    book_lines(services, booking, EntryKind::Receipt, lines, |transaction, index, line| {
-        let (batch, packs) = receivable(services, index, booking.member, line)?;
+    let member = journal.booking.member;
+    append_lines(services, journal, lines, |journal, index, line| {
+        let (batch, packs) = receivable(services, index, member, line)?;
         if let Some(note) = &details.delivery_note {
-            delivery_note::require_unused_note(&*services.rows, booking.member, note, &batch.product, &batch.lot)?;
-            delivery_note::mark_used(transaction, booking.member, note, &batch);
+            delivery_note::require_unused_note(journal.tx, member, note, &batch.product, &batch.lot)?;
+            delivery_note::mark_used(journal.tx, member, note, &batch)?;
         }
-        transaction.append(EntryKind::Receipt, &batch, line.site, packs, details.clone()).map(drop)
+        journal.append(EntryKind::Receipt, &batch, line.site, packs, details.clone()).map(drop)
     })
 }
 
@@ -77,7 +89,7 @@ pub fn check_receipt(services: &Services, member: MemberId, line: &StockLine) ->
 
 /// Moves each line from its location to `to`. A batch that must not be used can move only to the store.
 pub fn transfer(services: &Services, booking: Booking<'_>, to: SiteId, lines: &[StockLine]) -> Booked {
-    book_lines(services, booking, EntryKind::Move, lines, |transaction, index, line| {
+    book_lines(services, booking, EntryKind::Move, lines, |journal, index, line| {
         let (batch, packs) = line.resolve(index)?;
         if line.site == to {
             return Err(invalid::parameter("to").because("invalid.same-location"));
@@ -87,14 +99,17 @@ pub fn transfer(services: &Services, booking: Booking<'_>, to: SiteId, lines: &[
             batch.require_usable(services, booking.member, line.expiry)?;
         }
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
-        transaction.append(EntryKind::Move, &batch, line.site, -packs, other(to))?;
-        transaction.append(EntryKind::Move, &batch, to, packs, other(line.site)).map(drop)
+        journal.append(EntryKind::Move, &batch, line.site, -packs, other(to))?;
+        journal.append(EntryKind::Move, &batch, to, packs, other(line.site)).map(drop)
     })
 }
 
 /// Writes off each line, whatever the state of its batch.
 pub fn write_off(services: &Services, booking: Booking<'_>, reason: &str, lines: &[StockLine]) -> Booked {
-    remove(services, booking, EntryKind::WriteOff, &with_reason(reason)?, lines)
+    let details = with_reason(reason)?;
+    writer::commit(services, booking, EntryKind::WriteOff, |journal| {
+        remove(services, journal, EntryKind::WriteOff, &details, lines)
+    })
 }
 
 /// Returns each line to the supplier, whatever the state of its batch.
@@ -105,23 +120,36 @@ pub fn return_to_supplier(
     reason: Option<&str>,
     lines: &[StockLine],
 ) -> Booked {
+    writer::commit(services, booking, EntryKind::SupplierReturn, |journal| {
+        append_return(services, journal, delivery, reason, lines)
+    })
+}
+
+/// Like [`return_to_supplier`], as a part of a larger transaction.
+pub(super) fn append_return(
+    services: &Services,
+    journal: &mut JournalWriter<'_>,
+    delivery: &Delivery,
+    reason: Option<&str>,
+    lines: &[StockLine],
+) -> Result<(), Problem> {
     let details = EntryDetails { reason: text("reason", reason)?, ..delivery.details()? };
-    remove(services, booking, EntryKind::SupplierReturn, &details, lines)
+    remove(services, journal, EntryKind::SupplierReturn, &details, lines)
 }
 
 /// Corrects balances, whatever the state of their batches.
 pub fn adjust(services: &Services, booking: Booking<'_>, reason: &str, adjustments: &[Adjustment]) -> Booked {
     let details = with_reason(reason)?;
-    book_lines(services, booking, EntryKind::Adjustment, adjustments, |transaction, index, line| {
+    book_lines(services, booking, EntryKind::Adjustment, adjustments, |journal, index, line| {
         if line.change == 0 {
             return Ok(());
         }
         let batch = Batch::find(index, &line.product, &line.lot)?;
         checked_quantity(line.change.unsigned_abs())?;
-        if transaction.balance(&batch, line.site)? == 0 {
+        if journal.balance(&batch, line.site)? == 0 {
             location::require_known(services, booking.member, line.site)?;
         }
-        transaction.append(EntryKind::Adjustment, &batch, line.site, line.change, details.clone()).map(drop)
+        journal.append(EntryKind::Adjustment, &batch, line.site, line.change, details.clone()).map(drop)
     })
 }
 
@@ -164,14 +192,14 @@ fn receivable(
 
 fn remove(
     services: &Services,
-    booking: Booking<'_>,
+    journal: &mut JournalWriter<'_>,
     kind: EntryKind,
     details: &EntryDetails,
     lines: &[StockLine],
-) -> Booked {
-    book_lines(services, booking, kind, lines, |transaction, index, line| {
+) -> Result<(), Problem> {
+    append_lines(services, journal, lines, |journal, index, line| {
         let (batch, packs) = line.resolve(index)?;
-        transaction.append(kind, &batch, line.site, -packs, details.clone()).map(drop)
+        journal.append(kind, &batch, line.site, -packs, details.clone()).map(drop)
     })
 }
 
@@ -180,16 +208,23 @@ fn book_lines<L>(
     booking: Booking<'_>,
     operation: EntryKind,
     lines: &[L],
-    book: impl Fn(&mut Transaction<'_>, &LedgerIndex<'_>, &L) -> Result<(), Problem>,
+    book: impl Fn(&mut JournalWriter<'_>, &LedgerIndex<'_>, &L) -> Result<(), Problem>,
 ) -> Booked {
-    transaction::commit(services, booking, operation, |transaction| {
-        let view = services.node.view();
-        let index = LedgerIndex::new(&view);
-        for (item, line) in lines.iter().enumerate() {
-            book(transaction, &index, line).map_err(|problem| problem.extra("item", item))?;
-        }
-        Ok(())
-    })
+    writer::commit(services, booking, operation, |journal| append_lines(services, journal, lines, book))
+}
+
+fn append_lines<L>(
+    services: &Services,
+    journal: &mut JournalWriter<'_>,
+    lines: &[L],
+    book: impl Fn(&mut JournalWriter<'_>, &LedgerIndex<'_>, &L) -> Result<(), Problem>,
+) -> Result<(), Problem> {
+    let view = services.node.view();
+    let index = LedgerIndex::new(&view);
+    for (item, line) in lines.iter().enumerate() {
+        book(journal, &index, line).map_err(|problem| problem.extra("item", item))?;
+    }
+    Ok(())
 }
 
 fn checked_quantity(quantity: u64) -> Result<i64, Problem> {

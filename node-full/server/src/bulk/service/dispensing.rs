@@ -1,17 +1,6 @@
-//! Dispensings and their reversals in the journal. The patient's record is written by [`crate::dispensing`].
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | stock-dispensing | member u32 ‖ dispensing id 32 | [`Dispensing`] as JSON |
-//! | stock-record-due | member u32 ‖ dispensing id 32 ‖ packs returned u16 | nothing; removed once the record is written |
+//! Dispensings and their reversals in the journal.  The dispensing workflow writes the patient's record.
 
-use super::{
-    batch::Batch,
-    journal::{self, damaged},
-    location, overview,
-    scan::NamedBatch,
-    transaction::{self, Booking, Transaction},
-};
+use super::{batch::Batch, journal, location, overview, scan::NamedBatch, writer, writer::Booking};
 use crate::{
     api::{
         names::{self, product_text},
@@ -23,9 +12,9 @@ use crate::{
 use medproof_basics::{
     alert::Alert,
     code::Code,
+    db::{Database, Json, Readable, Table, Transaction},
     error::NodeError,
     keyring::{from_hex, to_hex},
-    rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use medproof_ledger::index::LedgerIndex;
@@ -62,32 +51,48 @@ pub(crate) fn dispense(
     link: impl FnOnce() -> Result<(), Problem>,
 ) -> Result<Dispensing, Problem> {
     let (member, batch, amount) = (booking.member, &named.batch, amount.get());
-    transaction::commit(services, booking, EntryKind::Dispense, |transaction| {
-        batch.require_usable(services, member, named.printed_expiry)?;
-        let has_receipt = batch.was_received(&*services.rows, member)?;
-        if !has_receipt && batch.has_serials(&LedgerIndex::new(&services.node.view()))? {
-            return Err(Problem::new(Code::RequestSerialNeeded));
-        }
-        let on_hand = transaction.balance(batch, site)?;
-        if on_hand == 0 {
-            location::require_known(services, member, site)?;
-        }
+    let view = services.node.view();
+    if writer::booked_under(&view, member, &booking.request, EntryKind::Dispense)?.is_empty() {
+        check_dispensable(services, &view, member, named, site)?;
         link()?;
+    }
+    writer::commit(services, booking, EntryKind::Dispense, |writer| {
+        let on_hand = check_dispensable(services, writer.tx, member, named, site)?;
         let shortfall = amount.saturating_sub(u16::try_from(on_hand).unwrap_or(u16::MAX));
         if shortfall > 0 {
             let details = shortfall_details(&booking.request);
-            let entry = transaction.append(EntryKind::Adjustment, batch, site, shortfall.into(), details)?;
+            let entry = writer.append(EntryKind::Adjustment, batch, site, shortfall.into(), details)?;
             let item = json!({ "product": product_text(&batch.product), "lot": batch.lot.as_str() });
             let details = json!({ "item": item, "site": site.0, "shortfall": shortfall, "entry": entry, "subject": booking.staff });
             let alert = Alert::new("stock", Code::NodeStockShortfall.as_str(), services.node.clock().now(), details)?;
-            transaction.extend(alert.for_member(member).changes()?);
+            alert.for_member(member).save(writer.tx)?;
         }
         let (id, change) = (booking.request.0, -i64::from(amount));
-        let entry = transaction.append(EntryKind::Dispense, batch, site, change, details(&booking.request))?;
+        let entry = writer.append(EntryKind::Dispense, batch, site, change, details(&booking.request))?;
         Dispensing { member: member.0, id, entry, amount, shortfall, returned: 0, returned_by: None, is_mistake: false }
-            .save(transaction)
+            .save(writer.tx)
     })?;
-    Dispensing::read(&*services.rows, member, &booking.request)
+    Dispensing::read(&services.node.view(), member, &booking.request)
+}
+
+/// Checks that the batch may be dispensed from `site`, and returns the number of packs there.
+fn check_dispensable(
+    services: &Services,
+    rows: &impl Readable,
+    member: MemberId,
+    named: &NamedBatch,
+    site: SiteId,
+) -> Result<u64, Problem> {
+    let batch = &named.batch;
+    batch.require_usable(services, member, named.printed_expiry)?;
+    if !batch.was_received(rows, member)? && batch.has_serials(&LedgerIndex::new(&services.node.view()))? {
+        return Err(Problem::new(Code::RequestSerialNeeded));
+    }
+    let on_hand = batch.balance(rows, member, site)?;
+    if on_hand == 0 {
+        location::require_known(services, member, site)?;
+    }
+    Ok(on_hand)
 }
 
 /// Books the return of `amount` packs, or undoes the rest of a dispensing as a mistake. The packs go to `site`, or else
@@ -100,8 +105,8 @@ pub(crate) fn reverse(
     amount: Option<NonZeroU16>,
 ) -> Result<Dispensing, Problem> {
     let kind = if amount.is_some() { EntryKind::PatientReturn } else { EntryKind::Undo };
-    transaction::commit(services, booking, kind, |transaction| {
-        let dispensing = Dispensing::read(&*services.rows, booking.member, id)?;
+    writer::commit(services, booking, kind, |writer| {
+        let dispensing = Dispensing::read(writer.tx, booking.member, id)?;
         let (entry, batch) = dispensing.entry_and_batch(services)?;
         let outstanding = dispensing.amount - dispensing.returned;
         let packs = amount.map_or(outstanding, NonZeroU16::get);
@@ -110,21 +115,21 @@ pub(crate) fn reverse(
         }
         site.map(|site| location::require_known(services, booking.member, site)).transpose()?;
         let site = site.unwrap_or(SiteId(entry.site));
-        transaction.append(kind, &batch, site, packs.into(), details(id))?;
+        writer.append(kind, &batch, site, packs.into(), details(id))?;
         // A mistaken dispensing is no evidence that the missing packs existed, so its adjustment goes too.
         let invented = if amount.is_none() { dispensing.shortfall.min(packs) } else { 0 };
         if invented > 0 {
-            transaction.append(EntryKind::Adjustment, &batch, site, -i64::from(invented), shortfall_details(id))?;
+            writer.append(EntryKind::Adjustment, &batch, site, -i64::from(invented), shortfall_details(id))?;
         }
         let (returned, returned_by) = (dispensing.returned + packs, Some(booking.request.0));
-        Dispensing { returned, returned_by, is_mistake: amount.is_none(), ..dispensing }.save(transaction)
+        Dispensing { returned, returned_by, is_mistake: amount.is_none(), ..dispensing }.save(writer.tx)
     })?;
-    Dispensing::read(&*services.rows, booking.member, id)
+    Dispensing::read(&services.node.view(), booking.member, id)
 }
 
 /// Returns a page of the dispensings from a batch, newest first, and the `before` value for the next page.
 pub(crate) fn of_batch(
-    rows: &dyn RowStore,
+    rows: &impl Readable,
     member: MemberId,
     batch: &Batch,
     before: Option<u64>,
@@ -132,55 +137,49 @@ pub(crate) fn of_batch(
     let is_dispensing = |entry: &JournalEntry| entry.kind == EntryKind::Dispense;
     let page = overview::page(rows, member, Some(batch), before, overview::DEFAULT_LIMIT, is_dispensing)?;
     let read = |entry: &JournalEntry| -> Result<Dispensing, Problem> {
-        let id = entry.details.dispensing.as_deref().and_then(from_hex).ok_or_else(damaged)?;
+        let id = entry.details.dispensing.as_deref().and_then(from_hex).ok_or_else(|| DISPENSINGS.damaged())?;
         Dispensing::read(rows, member, &Digest(id))
     };
     Ok((page.entries.iter().map(read).collect::<Result<_, _>>()?, page.next))
 }
 
 /// Lists the dispensings whose patients' records may lag behind the journal.
-pub(crate) fn with_record_due(rows: &dyn RowStore) -> Result<Vec<Dispensing>, NodeError> {
-    let read = |key: &[u8]| -> Result<Dispensing, NodeError> {
-        let (key, _) = key.split_last_chunk::<2>().ok_or_else(damaged)?;
-        decode(&rows.get(DISPENSINGS, key)?.ok_or_else(damaged)?)
-    };
-    rows.from(RECORDS_DUE, &[], usize::MAX)?.iter().map(|(key, _)| read(key)).collect()
+pub(crate) fn with_record_due(rows: &impl Readable) -> Result<Vec<Dispensing>, NodeError> {
+    RECORDS_DUE
+        .all(rows)
+        .keys()
+        .map(|key| key.and_then(|(member, id, _)| DISPENSINGS.require(rows, &(member, id))))
+        .collect()
 }
 
 impl Dispensing {
     /// Returns the dispensing `id`, if `member` made it from stock without serials.
-    pub(crate) fn find(rows: &dyn RowStore, member: MemberId, id: &Digest) -> Result<Option<Self>, NodeError> {
-        rows.get(DISPENSINGS, &key(member.0, &id.0))?.map(|value| decode(&value)).transpose()
+    pub(crate) fn find(rows: &impl Readable, member: MemberId, id: &Digest) -> Result<Option<Self>, NodeError> {
+        DISPENSINGS.get(rows, &(member.0, id.0))
     }
 
     /// Reads the dispensing's journal entry, and its batch from the ledger.
     pub(crate) fn entry_and_batch(&self, services: &Services) -> Result<(JournalEntry, Batch), Problem> {
-        let entry = journal::entry(&*services.rows, MemberId(self.member), self.entry)?;
+        let entry = journal::entry(&services.node.view(), MemberId(self.member), self.entry)?;
         let (product, lot) = (names::product(&entry.product)?, names::lot(&entry.lot)?);
         Ok((entry, Batch::find(&LedgerIndex::new(&services.node.view()), &product, &lot)?))
     }
 
     /// Notes that the patient's record shows this state. A later reversal stays due.
-    pub(crate) fn mark_recorded(&self, rows: &dyn RowStore) -> Result<(), NodeError> {
-        let (prefix, last) = (key(self.member, &self.id), self.due_key());
-        let done = rows.under(RECORDS_DUE, &prefix, &prefix, usize::MAX)?.into_iter().filter(|(key, _)| *key <= last);
-        let changes: Vec<_> = done.map(|(key, _)| RowChange { table: RECORDS_DUE, key, value: None }).collect();
-        if changes.is_empty() { Ok(()) } else { rows.put(changes) }
+    pub(crate) fn mark_recorded(&self, db: &Database) -> Result<(), NodeError> {
+        db.write(MemberId(self.member), |tx| {
+            let due = RECORDS_DUE.under(tx, &(self.member, self.id)).keys().collect::<Result<Vec<_>, _>>()?;
+            due.iter().filter(|key| key.2 <= self.returned).try_for_each(|key| RECORDS_DUE.remove(tx, key))
+        })
     }
 
-    fn read(rows: &dyn RowStore, member: MemberId, id: &Digest) -> Result<Self, Problem> {
+    fn read(rows: &impl Readable, member: MemberId, id: &Digest) -> Result<Self, Problem> {
         Self::find(rows, member, id)?.ok_or_else(|| Problem::new(Code::NodeUndoUnknown))
     }
 
-    fn save(&self, transaction: &mut Transaction<'_>) -> Result<(), Problem> {
-        let value = serde_json::to_vec(self).map_err(|cause| damaged().with_source(cause))?;
-        transaction.put(DISPENSINGS, key(self.member, &self.id), value);
-        transaction.put(RECORDS_DUE, self.due_key(), Vec::new());
-        Ok(())
-    }
-
-    fn due_key(&self) -> Vec<u8> {
-        [&key(self.member, &self.id)[..], &self.returned.to_be_bytes()].concat()
+    fn save(&self, tx: &Transaction<'_>) -> Result<(), Problem> {
+        DISPENSINGS.insert(tx, &(self.member, self.id), self)?;
+        Ok(RECORDS_DUE.insert(tx, &(self.member, self.id, self.returned), &())?)
     }
 }
 
@@ -192,16 +191,11 @@ fn shortfall_details(id: &Digest) -> EntryDetails {
     EntryDetails { reason: Some(SHORTFALL_REASON.to_owned()), ..details(id) }
 }
 
-fn key(member: u32, id: &[u8; 32]) -> Vec<u8> {
-    [&member.to_be_bytes()[..], id].concat()
-}
+/// Dispensings by member and ID.
+const DISPENSINGS: Table<(u32, [u8; 32]), Json<Dispensing>> = Table::new("stock-dispensing");
 
-fn decode(value: &[u8]) -> Result<Dispensing, NodeError> {
-    serde_json::from_slice(value).map_err(|cause| damaged().with_source(cause))
-}
-
-const DISPENSINGS: &str = "stock-dispensing";
-const RECORDS_DUE: &str = "stock-record-due";
+/// The states of dispensings that the patient's record does not show yet. The last part is the number of returned packs.
+const RECORDS_DUE: Table<(u32, [u8; 32], u16), ()> = Table::new("stock-record-due");
 
 /// The reason of the adjustment that covers a shortfall.
 const SHORTFALL_REASON: &str = "shortfall";

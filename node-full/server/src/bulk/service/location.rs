@@ -2,6 +2,7 @@
 
 use crate::{
     api::{invalid, problem::Problem, warning::Warning},
+    inventory::service::wards,
     services::Services,
 };
 use medproof_basics::{messages::Language, phrases::phrase};
@@ -11,7 +12,7 @@ use medproof_rules::body::SiteId;
 /// Resolves a ward's name or a site number. Returns the store for `None`, and for the store's name.
 pub fn location(services: &Services, member: MemberId, text: Option<&str>) -> Result<SiteId, Problem> {
     let Some(text) = text.map(str::trim) else { return Ok(store(services)) };
-    let wards = services.inventory().wards(member)?;
+    let wards = wards::list(&services.node.view(), member)?;
     let exact = wards.iter().find(|ward| ward.name == text);
     let similar: Vec<_> = wards.iter().filter(|ward| ward.name.eq_ignore_ascii_case(text)).collect();
     let named = exact.or(if let [only] = similar.as_slice() { Some(*only) } else { None });
@@ -49,7 +50,7 @@ pub(super) fn require_known(services: &Services, member: MemberId, site: SiteId)
 }
 
 fn is_ward(services: &Services, member: MemberId, site: SiteId) -> Result<bool, Problem> {
-    Ok(services.inventory().wards(member)?.iter().any(|ward| ward.site == site.0))
+    Ok(wards::list(&services.node.view(), member)?.iter().any(|ward| ward.site == site.0))
 }
 
 fn unknown(text: &str) -> Problem {

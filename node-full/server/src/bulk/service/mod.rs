@@ -16,19 +16,19 @@ pub(crate) mod overview;
 pub(crate) mod requests;
 pub(crate) mod scan;
 pub(crate) mod totals;
-mod transaction;
 mod verify;
+mod writer;
 
 pub use anchor::anchor;
 pub(crate) use anchor::anchor_due;
-pub(crate) use booking::text as checked_text;
 pub use booking::{
     Adjustment, Delivery, StockLine, adjust, check_receipt, receive, return_to_supplier, transfer, write_off,
 };
+pub(crate) use booking::{append_receipt, text as checked_text};
 pub(crate) use delivery_note::require_unused_note;
 pub use journal::{Balance, balances, entries};
 pub use location::location;
 pub(crate) use location::{ward, ward_warning};
-pub use transaction::Booking;
-pub(crate) use transaction::received_under;
 pub use verify::verify;
+pub use writer::Booking;
+pub(crate) use writer::{append_once, received_under};

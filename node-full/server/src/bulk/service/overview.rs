@@ -2,7 +2,8 @@
 
 use super::{
     batch::Batch,
-    journal::{self, BATCH_ENTRIES, ENTRIES, PAGE_SIZE, damaged},
+    journal,
+    journal::{BATCH_ENTRIES, PAGE_SIZE},
     location,
 };
 use crate::{
@@ -14,7 +15,7 @@ use crate::{
     inventory::types::stock::StockRow,
     services::Services,
 };
-use medproof_basics::{clock::format_day, rows::RowStore};
+use medproof_basics::{clock::format_day, db::Readable, error};
 use medproof_core::identity::{Lot, MemberId, ProductCode};
 use medproof_ledger::index::{LedgerIndex, StockStatus};
 use medproof_rules::Rule;
@@ -112,7 +113,7 @@ pub(crate) fn journal_page(
     let both = filter.product.as_ref().zip(filter.lot.as_ref());
     let batch = both.map(|(product, lot)| Batch::find(&index, product, lot)).transpose()?;
     let limit = limit.unwrap_or(DEFAULT_LIMIT).clamp(1, PAGE_SIZE);
-    page(&*services.rows, member, batch.as_ref(), before, limit, |entry| {
+    page(&services.node.view(), member, batch.as_ref(), before, limit, |entry| {
         product.as_ref().is_none_or(|product| *product == entry.product)
             && filter.lot.as_ref().is_none_or(|lot| lot.as_str() == entry.lot)
     })
@@ -121,36 +122,35 @@ pub(crate) fn journal_page(
 /// Returns up to `limit` entries that `keep` accepts, newest first. It reads a limited number of entries, so a short
 /// page may have a next one.
 pub(super) fn page(
-    rows: &dyn RowStore,
+    rows: &impl Readable,
     member: MemberId,
     batch: Option<&Batch>,
     before: Option<u64>,
     limit: usize,
     keep: impl Fn(&JournalEntry) -> bool,
 ) -> Result<JournalPage, Problem> {
-    let (table, prefix) = match batch {
-        Some(batch) => (BATCH_ENTRIES, batch.key(member)),
-        None => (ENTRIES, member.0.to_be_bytes().to_vec()),
+    let mut before = before.unwrap_or(u64::MAX);
+    let numbers: Box<dyn Iterator<Item = error::Result<u64>>> = match batch {
+        Some(batch) => {
+            let end = (member, batch.product.clone(), batch.lot.clone(), before);
+            Box::new(
+                BATCH_ENTRIES.under(rows, &batch.key(member)).before(&end).descending().keys().map(|key| Ok(key?.3)),
+            )
+        }
+        None => Box::new((1..before.min(journal::Head::read(rows, member)?.count + 1)).rev().map(Ok)),
     };
-    let (mut entries, mut before) = (Vec::new(), before.unwrap_or(u64::MAX));
-    for _ in 0..MAX_PAGES {
-        let found = rows.last(table, Some(&[&prefix[..], &before.to_be_bytes()].concat()), PAGE_SIZE)?;
-        let own: Vec<_> = found.iter().filter_map(|(key, _)| key.strip_prefix(&prefix[..])).collect();
-        for number in &own {
-            if entries.len() == limit {
-                return Ok(JournalPage { entries, next: Some(before) });
-            }
-            before = u64::from_be_bytes(*number.first_chunk().ok_or_else(damaged)?);
-            entries.extend(Some(journal::entry(rows, member, before)?).filter(&keep));
+    let mut entries = Vec::new();
+    for (examined, number) in numbers.enumerate() {
+        if entries.len() == limit || examined == MAX_EXAMINED {
+            return Ok(JournalPage { entries, next: Some(before) });
         }
-        if own.len() < PAGE_SIZE {
-            return Ok(JournalPage { entries, next: None });
-        }
+        before = number?;
+        entries.extend(Some(journal::entry(rows, member, before)?).filter(&keep));
     }
-    Ok(JournalPage { entries, next: Some(before) })
+    Ok(JournalPage { entries, next: None })
 }
 
 pub(super) const DEFAULT_LIMIT: usize = 100;
 
-/// Maximum number of pages of rows that one request reads.
-const MAX_PAGES: usize = 20;
+/// Maximum number of entries that one request reads.
+const MAX_EXAMINED: usize = 20_000;

@@ -1,33 +1,41 @@
 //! Turns the API's requests into bookings.
 
-use super::{Booking, Delivery, StockLine, booking, booking::Booked, location, scan};
+use super::{Booking, Delivery, StockLine, booking, booking::Booked, location, scan, writer};
 use crate::{
     api::{invalid, problem::Problem},
-    bulk::types::{BatchName, CountedLine, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest},
+    bulk::types::{BatchName, CountedLine, EntryKind, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest},
     services::Services,
-    trade::service as trade,
+    trade::service::{orders, orders::receipts::Purchase},
 };
 use medproof_core::identity::ProductCode;
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange};
+use tokio::task::block_in_place;
 
 /// Books a receipt, also on its order. Refuses goods that differ from the order; goods-in can accept those.
-pub(crate) fn receive(services: &Services, origin: Booking<'_>, request: &StockDeliveryRequest) -> Booked {
+pub(crate) async fn receive(services: &Services, origin: Booking<'_>, request: &StockDeliveryRequest) -> Booked {
     if request.reason.is_some() {
         return Err(invalid::parameter("reason"));
     }
-    let lines = resolve(services, origin, request.location.as_deref(), &request.lines)?;
+    let lines = block_in_place(|| resolve(services, origin, request.location.as_deref(), &request.lines))?;
     let delivery = delivery(request).checked()?;
     let Some(order) = &delivery.order else { return booking::receive(services, origin, &delivery, &lines) };
     let goods = ordered_goods(&lines)?;
-    let check = trade::check_receipt(services, origin.member, order, &origin.request, &goods)?;
-    if !check.is_compared {
-        return Err(invalid::parameter("order").because("invalid.order-unread"));
-    }
-    if let Some((item, problem)) = check.problems.into_iter().enumerate().find_map(|(at, found)| Some((at, found?))) {
-        return Err(problem.extra("item", item));
-    }
-    let entries = booking::receive(services, origin, &delivery, &lines)?;
-    trade::book_receipt(services, origin.member, order, &origin.request, &goods, None)?;
+    // A shipment from a member may be using up the same order.
+    let _guard = orders::lock(services, origin.member).await?;
+    let purchase = block_in_place(|| Purchase::find(services, origin.member, order))?;
+    let entries = writer::commit(services, origin, EntryKind::Receipt, |journal| {
+        let check = purchase.check(journal.tx, &origin.request, &goods)?;
+        if !check.is_compared {
+            return Err(invalid::parameter("order").because("invalid.order-unread"));
+        }
+        if let Some((item, problem)) = check.problems.into_iter().enumerate().find_map(|(at, found)| Some((at, found?)))
+        {
+            return Err(problem.extra("item", item));
+        }
+        booking::append_receipt(services, journal, &delivery, &lines)?;
+        purchase.book_receipt(journal.tx, &origin.request, &goods, None)
+    })?;
+    services.node.local_changes().note(origin.member, LocalChange::Orders);
     Ok(entries)
 }
 
@@ -47,13 +55,13 @@ pub(crate) fn write_off(services: &Services, origin: Booking<'_>, request: &Stoc
 pub(crate) fn return_to_supplier(services: &Services, origin: Booking<'_>, request: &StockDeliveryRequest) -> Booked {
     let lines = resolve(services, origin, request.location.as_deref(), &request.lines)?;
     let (delivery, goods) = (delivery(request).checked()?, ordered_goods(&lines)?);
-    if let Some(order) = &delivery.order {
-        // Fails for an unknown order, before anything is booked.
-        trade::check_receipt(services, origin.member, order, &origin.request, &[])?;
-    }
-    let entries = booking::return_to_supplier(services, origin, &delivery, request.reason.as_deref(), &lines)?;
-    if let Some(order) = &delivery.order {
-        trade::book_return(services, origin.member, order, &origin.request, &goods)?;
+    let purchase = delivery.order.as_ref().map(|order| Purchase::find(services, origin.member, order)).transpose()?;
+    let entries = writer::commit(services, origin, EntryKind::SupplierReturn, |journal| {
+        booking::append_return(services, journal, &delivery, request.reason.as_deref(), &lines)?;
+        purchase.as_ref().map_or(Ok(()), |purchase| purchase.book_return(journal.tx, &origin.request, &goods))
+    })?;
+    if purchase.is_some() {
+        services.node.local_changes().note(origin.member, LocalChange::Orders);
     }
     Ok(entries)
 }

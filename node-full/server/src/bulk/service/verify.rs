@@ -9,7 +9,7 @@ use crate::{
     bulk::types::{JournalCheck, JournalFault},
     services::Services,
 };
-use medproof_basics::{error::Result, rows::RowStore};
+use medproof_basics::{db::Readable, error::Result};
 use medproof_core::{identity::MemberId, log::LeafIndex};
 use medproof_ledger::index::LedgerIndex;
 use medproof_rules::body::EventBody;
@@ -30,15 +30,12 @@ struct Replay {
 
 /// Checks the journal of `member`. Bookings can go on meanwhile.
 pub fn verify(services: &Services, member: MemberId) -> Result<JournalCheck> {
-    let rows = &*services.rows;
     // Read the anchors first, so that none is newer than the head.
     let anchors = anchors(services, member)?;
-    let (head, balances, has_surplus) = {
-        let _lock = services.inventory().lock_journal();
-        let head = Head::read(rows, member)?;
-        let has_surplus = journal::stored_entries(rows, member, head.count).next().transpose()?.is_some();
-        (head, journal::balances(services, member, None, None)?, has_surplus)
-    };
+    let rows = &services.node.view();
+    let head = Head::read(rows, member)?;
+    let has_surplus = journal::stored_entries(rows, member, head.count).next().transpose()?.is_some();
+    let balances = journal::balances_in(rows, member, None, None)?;
     let replay = Replay::of(rows, member, head.count, &anchors)?;
     let matched = |head: &Option<Head>| head.filter(|head| replay.anchored.get(&head.count) == Some(head));
     let mut faults = Vec::new();
@@ -72,7 +69,7 @@ fn anchors(services: &Services, member: MemberId) -> Result<Vec<Anchor>> {
     for (position, sequence) in anchor::on_ledger(services, &index, member)?.into_iter().zip(0..) {
         let body = index.event(position)?.and_then(|event| EventBody::decode(event.head().kind, event.body()).ok());
         let opens = |opening: &Opening| body.as_ref().is_some_and(|body| body.act == opening.act(member));
-        let opening = Opening::read(&*services.rows, member, sequence)?.filter(opens);
+        let opening = Opening::read(&services.node.view(), member, sequence)?.filter(opens);
         anchors.push((position, opening.map(|opening| opening.head)));
     }
     Ok(anchors)
@@ -80,7 +77,7 @@ fn anchors(services: &Services, member: MemberId) -> Result<Vec<Anchor>> {
 
 impl Replay {
     /// Recomputes the hash chain over at most `count` entries, and stops at the first one that does not fit.
-    fn of(rows: &dyn RowStore, member: MemberId, count: u64, anchors: &[Anchor]) -> Result<Self> {
+    fn of(rows: &impl Readable, member: MemberId, count: u64, anchors: &[Anchor]) -> Result<Self> {
         let named: BTreeSet<u64> = anchors.iter().filter_map(|(_, head)| head.map(|head| head.count)).collect();
         let mut replay = Self { head: Head::EMPTY, sums: BTreeMap::new(), anchored: BTreeMap::new() };
         for (value, number) in journal::stored_entries(rows, member, 0).zip(1..=count) {

@@ -5,55 +5,44 @@
 
 use super::{ContractKey, activity};
 use crate::{
-    contracts::types::{ActivityEntry, ActivityKind, BilingualText},
-    services::Services,
+    contract_log::raise_alert,
+    contracts::types::{ActivityEntry, ActivityKind},
+    history,
+    projection::{Cursor, Projection},
 };
-use medproof_basics::{alert::Alert, code::Code, error::Result, rows::RowChange};
-use medproof_core::{header::UnixMillis, identity::MemberId, log::LeafIndex};
+use medproof_basics::{db::Transaction, error::Result};
+use medproof_core::log::LeafIndex;
 use medproof_ledger::{
     contracts,
     genesis_file::Role,
     index::{LedgerIndex, LoggedRun},
+    node::Node,
 };
 use medproof_rules::contract::{ContractLeaves, NoticeKind};
-use serde_json::json;
 
-/// Raises the alerts of all runs that it has not seen yet.
-pub(crate) fn catch_up(services: &Services) -> Result {
-    let view = services.node.view();
-    let index = LedgerIndex::new(&view);
-    loop {
-        let next =
-            services.rows.get(CURSOR, &[])?.and_then(|value| value.try_into().ok()).map_or(0, u64::from_be_bytes);
-        let runs = index.runs_since(LeafIndex(next), BATCH_SIZE)?;
-        let Some(last) = runs.last() else { return Ok(()) };
-        let value = Some((last.index.0 + 1).to_be_bytes().to_vec());
-        let mut changes = vec![RowChange { table: CURSOR, key: Vec::new(), value }];
-        for run in &runs {
-            changes.extend(of_run(services, index, run)?);
-        }
-        services.rows.put(changes)?;
+/// The projection from contracts' runs to alerts.
+pub(crate) struct ContractAlerts<'a>(pub(crate) &'a Node);
+
+impl Projection for ContractAlerts<'_> {
+    fn cursor(&self) -> Cursor {
+        Cursor::new("contract-alert-cursor", "contract-alerts")
+    }
+
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        history::events_with_runs(index, first, limit)
+    }
+
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        index.runs_at(LeafIndex(position))?.iter().try_for_each(|run| raise_for_run(tx, self.0, *index, run))
     }
 }
 
-/// Returns the rows of an alert for `recipient` about a contract's activity.
-pub(super) fn changes(
-    recipient: MemberId,
-    key: ContractKey,
-    title: &BilingualText,
-    entry: &ActivityEntry,
-) -> Result<Vec<RowChange>> {
-    let code = if entry.reason.is_some() { Code::NodeContractOverride } else { Code::NodeContractAlert };
-    let details = json!({ "contract": key.to_string(), "title": title, "activity": entry });
-    Alert::new("contract", code.as_str(), UnixMillis(entry.time_ms), details)?.for_member(recipient).changes()
-}
-
-fn of_run(services: &Services, mut index: LedgerIndex<'_>, logged: &LoggedRun) -> Result<Vec<RowChange>> {
+fn raise_for_run(tx: &Transaction<'_>, node: &Node, mut index: LedgerIndex<'_>, logged: &LoggedRun) -> Result {
     let (run, entries) = (&logged.run, activity::of_run(index, logged)?);
     let manifest = index.contract(run.contract)?.and_then(|leaf| contracts::manifest(index, &leaf.code));
-    let (title, mut rows) = (manifest.map(|manifest| manifest.title).unwrap_or_default(), Vec::new());
-    for member in services.node.author().members() {
-        let is_regulator = services.node.roles(member).is_ok_and(|roles| roles.contains(&Role::Regulator));
+    let title = manifest.map(|manifest| manifest.title).unwrap_or_default();
+    for member in node.author().members() {
+        let is_regulator = node.roles(member).is_ok_and(|roles| roles.contains(&Role::Regulator));
         let notices = run.notices.iter().map(|notice| Some(notice.kind)).chain([None]);
         for (entry, notice) in entries.iter().zip(notices) {
             let is_recipient = match notice {
@@ -69,18 +58,10 @@ fn of_run(services: &Services, mut index: LedgerIndex<'_>, logged: &LoggedRun) -
                     .filter(|last| last.kind == ActivityKind::Overridden)
                     .and_then(|last| last.reason.clone());
                 let reason = reason.filter(|_| matches!(notice, None | Some(NoticeKind::RegulatorAlert)));
-                rows.extend(changes(
-                    member,
-                    ContractKey::Ledger(run.contract),
-                    &title,
-                    &ActivityEntry { reason, ..entry.clone() },
-                )?);
+                let entry = ActivityEntry { reason, ..entry.clone() };
+                raise_alert(tx, member, ContractKey::Ledger(run.contract), &title, &entry)?;
             }
         }
     }
-    Ok(rows)
+    Ok(())
 }
-
-/// The table with the log index of the first event whose runs have raised no alerts yet.
-const CURSOR: &str = "contract-alert-cursor";
-const BATCH_SIZE: usize = 256;

@@ -10,9 +10,9 @@ use crate::{
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
     code::Code,
+    db::Table,
     error::{NodeError, Result},
     keyring::{from_hex, to_hex},
-    rows::RowChange,
 };
 use medproof_contracts::{Program, cache, standard};
 use medproof_core::{
@@ -31,12 +31,10 @@ use tokio::task::block_in_place;
 
 /// Lists the code that `member` can switch on, standard contracts first.
 pub(crate) fn list(services: &Services, member: MemberId) -> Result<Vec<ContractCode>> {
-    let prefix = member.0.to_be_bytes();
-    let stored = services.rows.under(TABLE, &prefix, &prefix, usize::MAX)?;
+    let stored = MODULES.under(&services.node.view(), &member).keys().collect::<Result<Vec<_>>>()?;
     let mut hashes: Vec<_> = standard::ALL.iter().map(|standard| sha256(standard.wasm)).collect();
     let published = LedgerIndex::new(&services.node.view()).contract_codes()?;
-    for hash in published.into_iter().chain(stored.iter().filter_map(|(key, _)| key.last_chunk().copied().map(Digest)))
-    {
+    for hash in published.into_iter().chain(stored.into_iter().map(|(_, hash)| hash)) {
         if !hashes.contains(&hash) {
             hashes.push(hash);
         }
@@ -100,7 +98,7 @@ pub(crate) fn wasm(services: &Services, member: MemberId, hash: &Digest) -> std:
         return Ok(standard.wasm.to_vec());
     }
     let found =
-        LedgerIndex::new(&services.node.view()).code(hash)?.or(services.rows.get(TABLE, &row_key(member, hash))?);
+        LedgerIndex::new(&services.node.view()).code(hash)?.or(MODULES.get(&services.node.view(), &(member, *hash))?);
     found.ok_or_else(|| Problem::new(Rule::ContractCodeAbsent))
 }
 
@@ -131,7 +129,7 @@ pub(crate) fn publish(
                 Act::ContractPublish(ContractPublish { code: Blob(wasm), approval: None }),
             )?);
         } else {
-            services.rows.put(vec![RowChange { table: TABLE, key: row_key(member, &hash), value: Some(wasm) }])?;
+            services.node.db().write(member, |tx| MODULES.insert(tx, &(member, hash), &wasm))?;
         }
     }
     Ok(ContractCodeChange { code: ContractCode { manifest: Some(manifest.clone()), ..known }, approval })
@@ -189,11 +187,7 @@ fn request_approval(
     Ok(json!(approving::request(services, call.caller.member, role, EventBody::new(call.id, act))?))
 }
 
-fn row_key(member: MemberId, hash: &Digest) -> Vec<u8> {
-    [&member.0.to_be_bytes()[..], &hash.0].concat()
-}
-
-/// The code of node contracts. The key is the member ID followed by the hash; the value is the module.
-const TABLE: &str = "contract-code";
+/// The code of node contracts, by member and hash.
+const MODULES: Table<(MemberId, Digest), Vec<u8>> = Table::new("contract-code");
 
 const MIN_HASH_DIGITS: usize = 8;

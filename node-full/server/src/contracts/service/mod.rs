@@ -10,48 +10,14 @@ pub(crate) mod preview;
 pub(crate) mod trial;
 
 use super::types::{Contract, ContractAnswer, ContractList, ContractQueryRequest, ContractState, NewContract};
+pub(crate) use crate::contract_log::types::ContractKey;
 use crate::{
     api::{invalid, page::Page, problem::Problem},
     events::service::call::MemberRequest,
     services::Services,
 };
-use medproof_core::{identity::MemberId, leaf::ContractId};
-use medproof_rules::Rule;
-use std::fmt;
+use medproof_core::identity::MemberId;
 use tokio::task::block_in_place;
-
-/// The ID of a contract.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ContractKey {
-    /// A contract on the ledger, written `3`.
-    Ledger(ContractId),
-    /// One of a member's node contracts, written `n3`.
-    Node(u32),
-}
-
-impl ContractKey {
-    pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
-        let key = match text.strip_prefix('n') {
-            Some(number) => number.parse().map(Self::Node),
-            None => text.parse().map(ContractId).map(Self::Ledger),
-        };
-        key.map_err(|_| Problem::new(Rule::ContractAbsent))
-    }
-
-    /// Returns the number of a ledger contract.
-    pub(crate) fn on_ledger(self) -> Result<ContractId, Problem> {
-        if let Self::Ledger(contract) = self { Ok(contract) } else { Err(Problem::new(Rule::ContractAbsent)) }
-    }
-}
-
-impl fmt::Display for ContractKey {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Ledger(contract) => write!(formatter, "{}", contract.0),
-            Self::Node(number) => write!(formatter, "n{number}"),
-        }
-    }
-}
 
 /// Lists the contracts and the available code.
 pub(crate) fn list(services: &Services, member: MemberId) -> Result<ContractList, Problem> {

@@ -3,8 +3,9 @@
 use super::{activity, code, form, node};
 use crate::{
     api::{invalid, problem::Problem},
+    contract_log,
     contracts::types::{ActivityEntry, ActivityKind, ContractTrial, NewContractTrial},
-    inventory::service::history,
+    history,
     services::Services,
 };
 use medproof_basics::{
@@ -82,7 +83,7 @@ impl Trial<'_> {
     ) -> bool {
         let sentence = |message| contracts::sentence(self.index, self.program.manifest().ok(), message);
         let lines = match &output {
-            Err(cause) => vec![(ActivityKind::Failed, activity::failure(cause))],
+            Err(cause) => vec![(ActivityKind::Failed, contract_log::failure(cause))],
             Ok(RunOutput { refusal: Some(message), .. }) => vec![(ActivityKind::Refused, sentence(message))],
             Ok(RunOutput { notices, actions, .. }) => {
                 let notices = notices.iter().map(|notice| (activity::kind_of(notice.kind), sentence(&notice.message)));

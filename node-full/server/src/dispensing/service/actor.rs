@@ -2,20 +2,15 @@
 //!
 //! The ledger records only the member organization, not the person. So before signing an event, the node stores who
 //! made the request. The row's key is the request ID, which is also in the event's body.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | actor | member u32 ‖ request id 32 | [`RequestActor`] as JSON |
 
 use crate::{
     access::{Caller, PurposeOfUse},
     events::service::call::MemberRequest,
 };
 use medproof_basics::{
-    code::Code,
-    error::{NodeError, Result},
+    db::{Database, Json, Readable, Table, Transaction},
+    error::Result,
     keyring::random,
-    rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use serde::{Deserialize, Serialize};
@@ -32,9 +27,8 @@ pub(crate) struct RequestActor {
 impl RequestActor {
     /// Reads the actor of a request. Returns `None` for events that came from EPCIS documents, other nodes or older
     /// versions of the server.
-    pub(crate) fn find(rows: &dyn RowStore, member: MemberId, request: &Digest) -> Result<Option<Self>> {
-        let row = rows.get(TABLE, &key(member, request))?;
-        row.map(|value| serde_json::from_slice(&value).map_err(store_error)).transpose()
+    pub(crate) fn find(rows: &impl Readable, member: MemberId, request: &Digest) -> Result<Option<Self>> {
+        ACTORS.get(rows, &(member, *request))
     }
 
     /// Returns the actor as a caller without roles, for the patient's access log.
@@ -44,25 +38,21 @@ impl RequestActor {
 
     /// Stores the caller as the actor of the request `call`. Does nothing if an earlier attempt already stored an
     /// actor.
-    pub(crate) fn save(rows: &dyn RowStore, call: &MemberRequest<'_>, is_return: bool) -> Result {
-        Self::new_row(rows, call, is_return)?.map_or(Ok(()), |row| rows.put(vec![row]))
+    pub(crate) fn save(db: &Database, call: &MemberRequest<'_>, is_return: bool) -> Result {
+        db.write(ACTORS.name(), |tx| Self::insert(tx, call, is_return))
     }
 
     /// Like [`Self::save`], but does not occupy a thread while it waits.
-    pub(crate) async fn save_async(rows: &dyn RowStore, call: &MemberRequest<'_>, is_return: bool) -> Result {
-        let Some(row) = Self::new_row(rows, call, is_return)? else { return Ok(()) };
-        rows.put_async(vec![row]).await
+    pub(crate) async fn save_async(db: &Database, call: &MemberRequest<'_>, is_return: bool) -> Result {
+        db.append(|tx| Self::insert(tx, call, is_return)).await
     }
 
-    fn new_row(rows: &dyn RowStore, call: &MemberRequest<'_>, is_return: bool) -> Result<Option<RowChange>> {
+    fn insert(tx: &Transaction<'_>, call: &MemberRequest<'_>, is_return: bool) -> Result {
         let Caller { subject, member, purpose, .. } = call.caller;
-        let key = key(*member, &call.id);
-        if rows.get(TABLE, &key)?.is_some() {
-            return Ok(None);
+        if ACTORS.contains(tx, &(*member, call.id))? {
+            return Ok(());
         }
-        let value = serde_json::to_vec(&Self { subject: subject.clone(), purpose: *purpose, is_return })
-            .map_err(store_error)?;
-        Ok(Some(RowChange { table: TABLE, key, value: Some(value) }))
+        ACTORS.insert(tx, &(*member, call.id), &Self { subject: subject.clone(), purpose: *purpose, is_return })
     }
 }
 
@@ -71,12 +61,5 @@ pub(crate) fn ensure_request_id(call: MemberRequest<'_>) -> Result<MemberRequest
     Ok(if call.id == Digest::ZERO { MemberRequest { id: Digest(random()?), ..call } } else { call })
 }
 
-fn key(member: MemberId, request: &Digest) -> Vec<u8> {
-    [&member.0.to_be_bytes()[..], &request.0].concat()
-}
-
-fn store_error(cause: serde_json::Error) -> NodeError {
-    NodeError::new(Code::NodeStore).caused_by(cause)
-}
-
-const TABLE: &str = "actor";
+/// Actors by member and request ID.
+const ACTORS: Table<(MemberId, Digest), Json<RequestActor>> = Table::new("actor");

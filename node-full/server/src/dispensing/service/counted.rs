@@ -40,7 +40,7 @@ use std::num::NonZeroU16;
 /// Writes the records that a crash or an error left behind the journal.
 pub fn catch_up(services: &Services) -> Result<(), NodeError> {
     let mut done = Ok(());
-    for dispensing in journal::with_record_due(&*services.rows)? {
+    for dispensing in journal::with_record_due(&services.node.view())? {
         let updated = update_record(services, &dispensing);
         done = done.and(updated.map(drop).map_err(|error| NodeError::new(error.known().unwrap_or(Code::NodeStore))));
     }
@@ -63,7 +63,7 @@ pub(super) fn dispense(
     let link = || -> Result<(), Problem> {
         let context = AccessContext { caller: call.caller, now: services.node.clock().now() };
         services.records.link(context, &link_key(services, member, &call.id, &named.batch), patient)?;
-        Ok(RequestActor::save(&*services.rows, call, false)?)
+        Ok(RequestActor::save(services.node.db(), call, false)?)
     };
     let amount = request.amount.unwrap_or(NonZeroU16::MIN);
     let dispensing = journal::dispense(services, booking(call), &named, site, amount, link)?;
@@ -79,10 +79,10 @@ pub(crate) fn repeat_warning(
     done: &DispensingRecord,
 ) -> Result<Option<Warning>, Problem> {
     let Some(id) = done.counted.and_then(|_| from_hex(&done.id)).map(Digest) else { return Ok(None) };
-    let Some(dispensing) = Dispensing::find(&*services.rows, member, &id)? else { return Ok(None) };
+    let Some(dispensing) = Dispensing::find(&services.node.view(), member, &id)? else { return Ok(None) };
     let (entry, batch) = dispensing.entry_and_batch(services)?;
     let key = |id| link_key(services, member, &id, &batch);
-    for earlier in journal::of_batch(&*services.rows, member, &batch, Some(entry.number))?.0 {
+    for earlier in journal::of_batch(&services.node.view(), member, &batch, Some(entry.number))?.0 {
         if earlier.entry_and_batch(services)?.0.time_ms.saturating_add(REPEAT_WINDOW_MS) < entry.time_ms {
             break;
         }
@@ -106,7 +106,7 @@ pub(super) fn undo(
         Problem::new(Code::NodeUndoUnknown).because("invalid.counted-dispensing").advise("advice.counted-dispensing")
     };
     let name = BatchName { code: Some(&request.code), product: None, lot: None };
-    let Some(dispensing) = Dispensing::find(&*services.rows, member, id)? else {
+    let Some(dispensing) = Dispensing::find(&services.node.view(), member, id)? else {
         let is_counted = request.code.is_empty() || find(services, name)?.is_some();
         return if is_counted { Err(unknown()) } else { refuse_location(request.location.as_deref()) };
     };
@@ -117,7 +117,7 @@ pub(super) fn undo(
     }
     let (call, site) =
         (actor::ensure_request_id(call)?, chosen_site(services, member, request.location.as_deref(), site)?);
-    RequestActor::save(&*services.rows, &call, request.amount.is_some())?;
+    RequestActor::save(services.node.db(), &call, request.amount.is_some())?;
     let dispensing = journal::reverse(services, booking(&call), id, site, request.amount)?;
     update_record(services, &dispensing)?;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
@@ -134,7 +134,7 @@ pub(crate) fn list(
     let Some(NamedBatch { batch, .. }) = find(services, name)? else { return Ok(None) };
     let may_read = permission::READ_RECORDS.check(caller, &services.node.roles(caller.member)?).is_ok();
     let context = AccessContext { caller, now: services.node.clock().now() };
-    let (page, next) = journal::of_batch(&*services.rows, caller.member, &batch, before)?;
+    let (page, next) = journal::of_batch(&services.node.view(), caller.member, &batch, before)?;
     let mut dispensings = Vec::new();
     for dispensing in page {
         let key = link_key(services, caller.member, &Digest(dispensing.id), &batch);
@@ -162,7 +162,7 @@ fn update_record(services: &Services, dispensing: &Dispensing) -> Result<Option<
     }
     // A link without a record is sealed with a missing key file, so its record stays due.
     if record.is_some() || !records.is_linked(&key)? {
-        dispensing.mark_recorded(&*services.rows)?;
+        dispensing.mark_recorded(services.node.db())?;
     }
     Ok(record)
 }

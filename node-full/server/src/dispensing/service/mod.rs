@@ -13,8 +13,6 @@ pub mod counted;
 pub mod sync;
 mod undo;
 
-pub(crate) use undo::{default_kind, has_reversible, undo, undo_items};
-
 use crate::{
     access::{Caller, permission},
     api::problem::Problem,
@@ -40,6 +38,7 @@ use medproof_records::{AccessContext, DispensingKey, ResourceId};
 use medproof_rules::body::number;
 use std::num::NonZeroU16;
 use tokio::task::block_in_place;
+pub(crate) use undo::{default_kind, has_reversible, undo, undo_items};
 
 /// Dispenses from a pack and writes the patient's record. A retry with the same idempotency key does not repeat either
 /// step.
@@ -171,7 +170,8 @@ fn response(
         time_ms: dispensing.head.time.0,
         amount: dispensing.amount,
         returned: dispensing.returned,
-        staff: RequestActor::find(&*services.rows, dispensing.head.member, &dispensing.id)?.map(|actor| actor.subject),
+        staff: RequestActor::find(&services.node.view(), dispensing.head.member, &dispensing.id)?
+            .map(|actor| actor.subject),
         record: record.map(|record| record.to_string()),
         record_type: record_type.map(|kind| kind.name().to_owned()),
         counted: None,

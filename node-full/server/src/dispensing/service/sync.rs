@@ -7,12 +7,14 @@
 use crate::{
     dispensing::service::actor::RequestActor,
     packs::service::history::{DispensingEvent, HistoryReader},
+    projection,
+    projection::{Cursor, Projection, events_of},
     services::Services,
 };
 use medproof_basics::{
     code::Code,
+    db::Transaction,
     error::{NodeError, Result},
-    rows::RowChange,
 };
 use medproof_core::{
     event::EventKind,
@@ -29,42 +31,41 @@ use medproof_records::{AccessContext, DispensedPack, DispensingKey, ResourceId, 
 use medproof_rules::body::{EventBody, number};
 use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
-use tokio::task::block_in_place;
 
 /// Reads the log from the stored cursor to its end, and updates the records.
 pub fn catch_up(services: &Services) -> Result {
-    let stored = services.rows.get(CURSOR, &[])?.and_then(|bytes| bytes.try_into().ok());
-    let mut cursor = stored.map_or(0, u64::from_be_bytes);
-    // Take the ledger snapshot before checking for patient links. Each link is stored before its event, so the links of
-    // all events in the snapshot are already visible.
-    let view = services.node.view();
-    if !services.records.has_links()? {
-        let end = view.log_size().0;
-        return if end.saturating_sub(cursor) < BATCH_SIZE as u64 { Ok(()) } else { save_cursor(services, end) };
-    }
-    loop {
-        let batch = LedgerIndex::new(&view).of_kinds_since(&KINDS, LeafIndex(cursor), BATCH_SIZE)?;
-        let Some(last) = batch.last() else { return Ok(()) };
-        apply(services, &batch)?;
-        cursor = last.0 + 1;
-        save_cursor(services, cursor)?;
-    }
+    projection::catch_up(&services.node, &PatientRecords(services))
 }
 
 /// Runs [`catch_up`] at the start and after new blocks, until the node stops.
 pub async fn run(services: Arc<Services>) {
-    let mut tip = services.node.ledger().tip();
-    loop {
-        let result = block_in_place(|| catch_up(&services));
-        if let Err(error) = &result {
-            tracing::error!(code = error.code().as_str(), "patients' records lag behind the ledger");
+    projection::follow(&services.node, &PatientRecords(&services), INTERVAL).await;
+}
+
+/// The projection of dispensings into patients' records. The record store has its own transactions, so all of the work
+/// is in [`Projection::prepare`].
+struct PatientRecords<'a>(&'a Services);
+
+impl Projection for PatientRecords<'_> {
+    fn cursor(&self) -> Cursor {
+        Cursor::new("dispensing-cursor", "dispensing-cursor")
+    }
+
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        // Each link is stored before its event, so the links of all events in `index` are already visible.
+        if self.0.records.has_links()? {
+            return events_of(index, &KINDS, first, limit);
         }
-        // If the runtime shut down during the blocking call, it drops the task here. Starting a timer would panic.
-        tokio::task::yield_now().await;
-        tokio::time::sleep(if result.is_ok() { INTERVAL } else { RETRY_INTERVAL }).await;
-        if result.is_ok() && tip.changed().await.is_err() {
-            return;
-        }
+        let end = index.view().log_size().0;
+        Ok(Vec::from_iter((end.saturating_sub(first) >= MIN_SKIPPED_EVENTS).then(|| end - 1)))
+    }
+
+    fn prepare(&self, positions: &[u64]) -> Result {
+        apply(self.0, &positions.iter().copied().map(LeafIndex).collect::<Vec<_>>())
+    }
+
+    fn apply(&self, _: &Transaction<'_>, _: &LedgerIndex<'_>, _: u64) -> Result {
+        Ok(())
     }
 }
 
@@ -126,7 +127,7 @@ pub(super) fn update_record(
 /// Returns the actor who made a request, for the patient's access log.
 pub(super) fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<RequestActor> {
     let unknown = || RequestActor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
-    Ok(RequestActor::find(&*services.rows, member, request)?.unwrap_or_else(unknown))
+    Ok(RequestActor::find(&services.node.view(), member, request)?.unwrap_or_else(unknown))
 }
 
 /// Builds the FHIR `MedicationDispense` or, for a vaccine, `Immunization`. It uses the ledger's product and lot data, so
@@ -175,21 +176,13 @@ pub(super) fn finish_resource(
     })
 }
 
-fn save_cursor(services: &Services, next: u64) -> Result {
-    services.rows.put(vec![RowChange { table: CURSOR, key: Vec::new(), value: Some(next.to_be_bytes().into()) }])
-}
-
 const KINDS: [EventKind; 4] = [number::DISPENSE, number::DISPENSE_PARTLY, number::UNDO, number::DISPENSE_RETURN];
 
-/// Single-row table that holds the index of the first unread event.
-const CURSOR: &str = "dispensing-cursor";
-
-/// Maximum number of events processed between two saves of the cursor.
-const BATCH_SIZE: usize = 1_000;
+/// The number of events after which a node without patients moves the cursor to the end of the log.
+const MIN_SKIPPED_EVENTS: u64 = 1_000;
 
 /// Minimum time between two runs, so that a busy node does not write the cursor for every block.
 const INTERVAL: Duration = Duration::from_millis(500);
-const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The actor name that the access log shows if an undo was not requested at this node.
 const UNKNOWN_ACTOR: &str = "ledger";

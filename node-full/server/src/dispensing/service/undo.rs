@@ -116,7 +116,7 @@ pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[Reques
     let index = LedgerIndex::new(&view);
     // Ignore errors here, because the undo itself will report them.
     let history = scanned_pack(&index, &item.code).ok().and_then(|pack| HistoryReader::new(&index).read(&pack).ok());
-    let target = history.as_ref().and_then(|history| history.default_target(&*services.rows, caller).ok()?);
+    let target = history.as_ref().and_then(|history| history.default_target(&services.node.view(), caller).ok()?);
     target.map_or(number::DISPENSE, |target| target.head.kind)
 }
 
@@ -131,7 +131,8 @@ impl ReversalRequest {
         let index = LedgerIndex::new(&view);
         let pack = scanned_pack(&index, &item.code)?;
         let history = HistoryReader::new(&index).read(&pack)?;
-        let target = history.default_target(&*services.rows, call.caller)?.ok_or(Problem::new(Rule::UndoNothing))?;
+        let target =
+            history.default_target(&services.node.view(), call.caller)?.ok_or(Problem::new(Rule::UndoNothing))?;
         Ok(Self { pack, dispensing: target.id, amount: item.amount, site })
     }
 
@@ -147,7 +148,7 @@ impl ReversalRequest {
             // error.
             Err(problem) => return call.sent_before(services)?.map(|(_, receipt)| receipt).ok_or(problem),
         };
-        block_in_place(|| RequestActor::save(&*services.rows, &call, self.amount.is_some()))?;
+        block_in_place(|| RequestActor::save(services.node.db(), &call, self.amount.is_some()))?;
         let capacity = act.items().map(|items| items.capacity);
         call.send(services, EventBody::new(call.id, act), capacity).await
     }

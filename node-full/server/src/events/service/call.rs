@@ -1,10 +1,7 @@
 //! Requests made on behalf of a member. Each is signed and submitted only once, however often it is retried.
 
 use super::role;
-use crate::{
-    access::Caller, api::problem::Problem, contracts::service::activity, events::types::LedgerReceipt,
-    services::Services,
-};
+use crate::{access::Caller, api::problem::Problem, contract_log, events::types::LedgerReceipt, services::Services};
 use medproof_basics::{code::Code, error::NodeError, keyring::to_hex, text};
 use medproof_core::{
     encoding::Message,
@@ -81,8 +78,8 @@ impl MemberRequest<'_> {
             return Ok(receipt);
         }
         match &sent {
-            Ok(receipt) => activity::note_quarantines(services, kind, receipt.index)?,
-            Err(error) => activity::record_refusal(services, self.caller.member, error, None)?,
+            Ok(receipt) => contract_log::note_quarantines(&services.node, kind, receipt.index)?,
+            Err(error) => contract_log::record_refusal(&services.node, self.caller.member, error)?,
         }
         sent.map_err(|error| match error.code() {
             Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(error).retry_after_s(RETRY_S),
@@ -97,7 +94,7 @@ impl MemberRequest<'_> {
         let Some((event, receipt)) = index.map(|index| event_with_receipt(services, index)).transpose()? else {
             return Ok(None);
         };
-        activity::note_quarantines(services, event.head().kind, receipt.index)?;
+        contract_log::note_quarantines(&services.node, event.head().kind, receipt.index)?;
         Ok(Some((event, receipt)))
     }
 }

@@ -33,7 +33,7 @@ pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) 
         let view = services.node.view();
         let index = LedgerIndex::new(&view);
         if index.event_index(&id)?.is_none() {
-            blocking::check_act(&index, &*services.rows, member, &body.act)?;
+            blocking::check_act(&index, member, &body.act)?;
         }
     }
     let receipt = match services.node.submit(event).await {

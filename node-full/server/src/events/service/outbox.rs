@@ -1,10 +1,5 @@
 //! A durable queue for dispensing, quarantine and lock events made while there is no quorum.
 //!
-//! | table | key | value |
-//! |---|---|---|
-//! | outbox | event id 32 | since, ms, u64 ‖ the signed event |
-//! | outbox-pack | path of a pack or unit 32 | the event's kind, u16; older versions stored the id of a dispensing |
-//!
 //! ```text
 //! queued ─► resent with the same bytes ─► on the ledger: removed
 //!   ▲                                  ├─► number taken, or header time past its not-after: signed again
@@ -22,11 +17,12 @@ use super::in_flight::InFlightEvents;
 use crate::audit::service::details;
 use medproof_basics::{
     code::Code,
+    db::{Codec, CodecError, Database, Table, Transaction},
     error::{NodeError, Result},
-    rows::{RowChange, RowStore},
+    rows::RowStore,
 };
 use medproof_core::{
-    encoding::Message,
+    encoding::{Message, Reader},
     event::{Event, EventKind},
     hash::Digest,
     header::{Height, UnixMillis},
@@ -55,7 +51,7 @@ use tokio::{sync::Notify, task::JoinSet, time::timeout};
 /// The on-disk queue of events that are waiting for a quorum.
 pub struct Outbox {
     node: Arc<Node>,
-    rows: Arc<dyn RowStore>,
+    db: Database,
     /// The packs and units that running requests have locked with an [`ItemLockGuard`].
     held: Mutex<HashSet<Path>>,
     /// Notified when items are unlocked.
@@ -91,7 +87,7 @@ impl Outbox {
             chain::chain_status(&node.view()).ok().filter(|standing| node.is_alone() && !standing.kept.is_empty());
         let interrupted = standing.map(|standing| standing.next.height);
         let (held, resubmitted_at, unpacking) = Default::default();
-        Self { node, rows, held, freed: Notify::new(), resubmitted_at, interrupted, unpacking }
+        Self { node, db: Database::new(rows), held, freed: Notify::new(), resubmitted_at, interrupted, unpacking }
     }
 
     /// Locks `items`, first waiting for other requests to release them. If an item has a queued event, fails with that
@@ -136,9 +132,10 @@ impl Outbox {
         let saved: Mutex<Option<Event>> = Mutex::default();
         let save = |event: &Event| -> Result {
             let before = saved.lock().unwrap_or_else(PoisonError::into_inner).replace(event.clone());
-            let mut changes = before.map_or_else(|| Ok(Vec::new()), |before| self.delete_changes(&before))?;
-            changes.extend(self.insert_changes(&QueuedEvent { since, event: event.clone() })?);
-            self.rows.put(changes)
+            self.db.write(SCOPE, |tx| {
+                before.map_or(Ok(()), |before| self.delete(tx, &before))?;
+                self.insert(tx, &QueuedEvent { since, event: event.clone() })
+            })
         };
         let before_send = |event: &Event| if self.node.is_alone() { Ok(()) } else { save(event) };
         let acted = self.node.act_within(member, role, body, commit_timeout, &before_send).await;
@@ -149,7 +146,7 @@ impl Outbox {
             Err(error) if !is_final(error) => {}
             _ => {
                 if let Some(event) = saved.into_inner().unwrap_or_else(PoisonError::into_inner) {
-                    self.rows.put_async(self.delete_changes(&event)?).await?;
+                    self.db.append(|tx| self.delete(tx, &event)).await?;
                 }
             }
         }
@@ -178,7 +175,7 @@ impl Outbox {
     }
 
     fn kind_of(&self, path: &Path) -> Result<Option<EventKind>> {
-        let kind = self.rows.get(ITEM, path.as_bytes())?;
+        let kind = ITEMS.get(&self.db.read(), path)?;
         Ok(kind.map(|kind| kind.try_into().map_or(number::DISPENSE, |bytes| EventKind(u16::from_be_bytes(bytes)))))
     }
 
@@ -195,11 +192,10 @@ impl Outbox {
 
     /// Resubmits all queued events. Removes and returns those that the rules rejected.
     ///
-    /// For each rejection, `on_refusal` builds rows to store. They are written in the same transaction that removes the
-    /// event, so they cannot be lost.
-    pub async fn retry_all(
+    /// `on_refusal` runs in the transaction that removes a rejected event, so its writes cannot be lost.
+    pub async fn retry(
         &self,
-        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<RowChange>>,
+        on_refusal: impl Fn(&Transaction<'_>, &Event, &NodeError) -> Result,
     ) -> Result<Vec<(Event, NodeError)>> {
         self.resume_deferred().await?;
         let mut running = JoinSet::new();
@@ -210,7 +206,7 @@ impl Outbox {
         // committed.
         all.sort_by_key(|waiting| waiting.event.head().counter);
         for waiting in all {
-            if self.rows.get(OUTBOX, &waiting.event.head().id().0)?.is_none() {
+            if !OUTBOX.contains(&self.db.read(), &waiting.event.head().id())? {
                 // The request that created this event has finished since the queue was read above, so the event is no
                 // longer queued.
                 continue;
@@ -253,9 +249,9 @@ impl Outbox {
                 }
                 Err(error) if is_final(&error) => {
                     self.node.author().release_counter(waiting.event.head());
-                    let mut changes = self.delete_changes(&waiting.event)?;
-                    changes.extend(on_refusal(&waiting.event, &error)?);
-                    self.rows.put(changes)?;
+                    self.db.write(SCOPE, |tx| {
+                        self.delete(tx, &waiting.event).and_then(|()| on_refusal(tx, &waiting.event, &error))
+                    })?;
                     refused.push((waiting.event, error));
                 }
                 // The error is temporary, such as a full event pool. Leave the event queued for the next retry.
@@ -294,13 +290,14 @@ impl Outbox {
         // committed ones, so hundreds of unused numbers could block all later events.
         self.node.author().release_counter(waiting.event.head());
         let event = self.node.sign(member, role, body)?;
-        let mut changes = self.delete_changes(&waiting.event)?;
-        changes.extend(self.insert_changes(&QueuedEvent { event, since: waiting.since })?);
-        self.rows.put(changes)
+        self.db.write(SCOPE, |tx| {
+            self.delete(tx, &waiting.event)?;
+            self.insert(tx, &QueuedEvent { event, since: waiting.since })
+        })
     }
 
     fn remove(&self, event: &Event) -> Result {
-        self.rows.put(self.delete_changes(event)?)
+        self.db.write(SCOPE, |tx| self.delete(tx, event))
     }
 
     /// Returns true if the ledger has this event or an equivalent one. An equivalent event has the same request ID and
@@ -327,24 +324,18 @@ impl Outbox {
     }
 
     fn all(&self) -> Result<Vec<QueuedEvent>> {
-        let rows = self.rows.from(OUTBOX, &[], usize::MAX)?;
-        rows.iter().map(|(_, value)| read(value).ok_or_else(broken)).collect()
+        OUTBOX.all(&self.db.read()).values().collect()
     }
 
-    fn insert_changes(&self, waiting: &QueuedEvent) -> Result<Vec<RowChange>> {
-        let value = [&waiting.since.0.to_be_bytes()[..], &waiting.event.to_bytes()].concat();
-        self.changes(&waiting.event, Some(value), Some(waiting.event.head().kind.0.to_be_bytes().to_vec()))
+    fn insert(&self, tx: &Transaction<'_>, waiting: &QueuedEvent) -> Result {
+        let head = waiting.event.head();
+        self.paths(&items(&waiting.event)).iter().try_for_each(|path| ITEMS.insert(tx, path, &head.kind.encoded()))?;
+        OUTBOX.insert(tx, &head.id(), waiting)
     }
 
-    fn delete_changes(&self, event: &Event) -> Result<Vec<RowChange>> {
-        self.changes(event, None, None)
-    }
-
-    fn changes(&self, event: &Event, value: Option<Vec<u8>>, mark: Option<Vec<u8>>) -> Result<Vec<RowChange>> {
-        let item = |path: Path| RowChange { table: ITEM, key: path.as_bytes().to_vec(), value: mark.clone() };
-        let mut changes: Vec<RowChange> = self.paths(&items(event)).into_iter().map(item).collect();
-        changes.push(RowChange { table: OUTBOX, key: event.head().id().0.to_vec(), value });
-        Ok(changes)
+    fn delete(&self, tx: &Transaction<'_>, event: &Event) -> Result {
+        self.paths(&items(event)).iter().try_for_each(|path| ITEMS.remove(tx, path))?;
+        OUTBOX.remove(tx, &event.head().id())
     }
 
     fn paths(&self, items: &[CanonicalItem]) -> Vec<Path> {
@@ -403,20 +394,31 @@ fn sender(event: &Event) -> Result<(MemberId, Role)> {
 }
 
 fn broken() -> NodeError {
-    NodeError::new(Code::NodeIndex).with("table", OUTBOX)
+    OUTBOX.damaged()
 }
 
 fn is_of_call(event: &Event, call: &Digest) -> bool {
     EventBody::decode(event.head().kind, event.body()).is_ok_and(|body| body.idempotency == *call)
 }
 
-fn read(value: &[u8]) -> Option<QueuedEvent> {
-    let (since, event) = value.split_first_chunk::<8>()?;
-    Some(QueuedEvent { since: UnixMillis(u64::from_be_bytes(*since)), event: Event::from_bytes(event).ok()? })
+impl Codec for QueuedEvent {
+    fn encode(&self, out: &mut Vec<u8>) {
+        (self.since, self.event.to_bytes()).encode(out);
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> std::result::Result<Self, CodecError> {
+        let (since, event): (_, Vec<u8>) = Codec::decode(reader)?;
+        Ok(Self { since, event: Event::from_bytes(&event)? })
+    }
 }
 
-const OUTBOX: &str = "outbox";
-const ITEM: &str = "outbox-pack";
+/// Queued events by ID.
+const OUTBOX: Table<Digest, QueuedEvent> = Table::new("outbox");
+
+/// The kind of each item's queued event, as a `u16`. Older versions stored the ID of a dispensing instead.
+const ITEMS: Table<Path, Vec<u8>> = Table::new("outbox-pack");
+
+const SCOPE: &str = "outbox";
 
 /// The errors that can be fixed by signing the event again: an expired event and an invalid key. Event number errors
 /// are checked separately.

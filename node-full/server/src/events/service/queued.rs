@@ -8,6 +8,7 @@ use crate::{
 };
 use medproof_basics::{
     alert::storage::Alert,
+    db::Transaction,
     error::{NodeError, Result},
     keyring::to_hex,
 };
@@ -16,14 +17,13 @@ use serde_json::json;
 
 /// Retries the queued events and raises an alert for each one that the rules reject.
 pub(crate) async fn retry_outbox(services: &Services) -> Result {
-    let alert = |event: &Event, error: &NodeError| {
+    let alert = |tx: &Transaction<'_>, event: &Event, error: &NodeError| {
         let mut alert =
             Alert::new("outbox", error.code().as_str(), services.node.clock().now(), json!(view(event, None)))?;
-        let mut changes = suspects::refused_in_outbox(services, event, &mut alert)?;
-        changes.extend(alert.for_member(event.head().member).changes()?);
-        Ok(changes)
+        suspects::refused_in_outbox(services, tx, event, &mut alert)?;
+        alert.for_member(event.head().member).save(tx)
     };
-    services.outbox.retry_all(alert).await.map(|_| ())
+    services.outbox.retry(alert).await.map(|_| ())
 }
 
 /// Returns the API view of a queued event, with the time it was queued if known.

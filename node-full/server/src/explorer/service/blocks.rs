@@ -1,8 +1,9 @@
 //! Blocks with their validators and signatures.
 
-use super::{Reader, hashes, summary::named_member};
+use super::{Reader, hashes};
 use crate::{
     api::{invalid, problem::Problem},
+    audit::summary::named_member,
     explorer::types::{BlockPage, BlockValidator, LedgerBlock},
 };
 use medproof_basics::{
@@ -53,7 +54,7 @@ impl Reader<'_> {
     fn height_by_hash(&self, hash: &Digest) -> Result<Option<Height>> {
         match LedgerIndex::new(&self.view).event_index(hash)? {
             Some(index) => Ok(self.view.height_of(index)?),
-            None => hashes::find(&self.view, &*self.services.rows, hash),
+            None => hashes::find(&self.services.node, hash),
         }
     }
 

@@ -1,8 +1,9 @@
 //! Events by kind, block and sender.
 
-use super::{Reader, summary};
+use super::Reader;
 use crate::{
     api::{invalid, problem::Problem},
+    audit::summary,
     explorer::types::{EventPage, InclusionProofs, LedgerEvent, OwnEvent},
     packs::service::scanned::item_name,
     public::service::timeline::entry_view,

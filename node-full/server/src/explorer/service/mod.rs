@@ -6,7 +6,6 @@
 mod blocks;
 pub(crate) mod events;
 pub(crate) mod hashes;
-pub(crate) mod summary;
 
 use crate::{
     access::{Caller, permission::EVENT_READERS},

@@ -1,6 +1,6 @@
 //! Tells the senders of despatch advices that their goods have arrived.
 
-use super::step;
+use super::execution::step;
 use crate::{
     api::{names::parameter, problem::Problem},
     events::service::call::MemberRequest,

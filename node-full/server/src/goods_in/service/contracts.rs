@@ -5,10 +5,8 @@
 
 use super::plan::{Plan, PlannedLine};
 use crate::{
-    contracts::service::{activity::record_refusal, preview},
-    goods_in::types::ReceiptAction,
-    medicines::service::units_per_pack,
-    services::Services,
+    contract_log::record_refusal, contracts::service::preview, goods_in::types::ReceiptAction,
+    medicines::service::units_per_pack, services::Services,
 };
 use medproof_basics::error::Result;
 use medproof_core::{identity::MemberId, leaf::Leaf};
@@ -46,7 +44,7 @@ pub(super) fn check(services: &Services, member: MemberId, plan: &mut Plan) -> R
             if objection.quarantine.is_some() && !is_counted {
                 line.quarantine.clone_from(&objection.quarantine);
             } else if reason.is_none() {
-                record_refusal(services, member, &objection.error, None)?;
+                record_refusal(&services.node, member, &objection.error)?;
                 line.outcome = Err(objection.error.clone().into());
                 break;
             } else if is_counted {
@@ -55,11 +53,6 @@ pub(super) fn check(services: &Services, member: MemberId, plan: &mut Plan) -> R
         }
     }
     Ok(())
-}
-
-/// Records the overrides for counted goods, once the delivery is received.
-pub(super) fn record_overrides(services: &Services, member: MemberId, plan: &Plan) -> Result {
-    plan.overridden.iter().try_for_each(|(error, reason)| record_refusal(services, member, error, reason.clone()))
 }
 
 fn lots(index: LedgerIndex<'_>, line: &PlannedLine) -> Result<Vec<TriggerLot>> {

@@ -2,9 +2,8 @@
 
 use crate::goods_in::types::{GoodsReceipt, GoodsReceiptPage};
 use medproof_basics::{
-    code::Code,
-    error::{NodeError, Result},
-    rows::{RowChange, RowStore},
+    db::{Json, Readable, Table, Transaction},
+    error::Result,
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use serde::{Deserialize, Serialize};
@@ -20,57 +19,44 @@ pub(super) struct StoredReceipt {
     /// The products and serials of the packs that are recorded for an order, until the receipt is complete.
     #[serde(default)]
     pub(super) ordered_packs: Vec<(String, String)>,
+    /// The time at which the node completed the receipt by itself, until a request has been answered with it.
+    #[serde(default)]
+    pub(super) resumed_ms: Option<u64>,
 }
 
 /// Returns the newest receipt of a delivery with this content hash.
-pub(super) fn find(rows: &dyn RowStore, member: MemberId, content: &Digest) -> Result<Option<StoredReceipt>> {
-    let Some(key) = rows.get(BY_CONTENT, &key(member, &content.0))? else { return Ok(None) };
-    rows.get(RECEIPTS, &key)?.as_deref().map(decode).transpose()
+pub(super) fn find(rows: &impl Readable, member: MemberId, content: &Digest) -> Result<Option<StoredReceipt>> {
+    BY_CONTENT.get(rows, &(member, *content))?.map(|key| RECEIPTS.require(rows, &key)).transpose()
 }
 
 /// Returns the number for the member's next receipt.
-pub(super) fn next_number(rows: &dyn RowStore, member: MemberId) -> Result<u64> {
+pub(super) fn next_number(rows: &impl Readable, member: MemberId) -> Result<u64> {
     Ok(page(rows, member, None, Some(1))?.receipts.first().map_or(1, |newest| newest.number + 1))
 }
 
 /// Adds or replaces a receipt.
-pub(super) fn save(rows: &dyn RowStore, member: MemberId, content: &Digest, stored: &StoredReceipt) -> Result {
-    let receipt_key = key(member, &stored.receipt.number.to_be_bytes());
-    let value = serde_json::to_vec(stored).map_err(store_error)?;
-    rows.put(vec![
-        RowChange { table: BY_CONTENT, key: key(member, &content.0), value: Some(receipt_key.clone()) },
-        RowChange { table: RECEIPTS, key: receipt_key, value: Some(value) },
-    ])
+pub(super) fn save(tx: &Transaction<'_>, member: MemberId, content: &Digest, stored: &StoredReceipt) -> Result {
+    let key = (member, stored.receipt.number);
+    BY_CONTENT.insert(tx, &(member, *content), &key)?;
+    RECEIPTS.insert(tx, &key, stored)
 }
 
 /// Lists the receipts with a number below `before`, newest first.
 pub(crate) fn page(
-    rows: &dyn RowStore,
+    rows: &impl Readable,
     member: MemberId,
     before: Option<u64>,
     limit: Option<usize>,
 ) -> Result<GoodsReceiptPage> {
-    let (end, limit) = (key(member, &before.unwrap_or(u64::MAX).to_be_bytes()), limit.unwrap_or(50).clamp(1, MAX_PAGE));
-    let own = rows.last(RECEIPTS, Some(&end), limit)?.into_iter().filter(|(at, _)| at.starts_with(&key(member, &[])));
-    let receipts = own.map(|(_, value)| Ok(decode(&value)?.receipt)).collect::<Result<Vec<_>>>()?;
+    let own = RECEIPTS.under(rows, &member).descending().after(before.map(|number| (member, number)).as_ref());
+    let stored = own.limit(limit.unwrap_or(50).clamp(1, MAX_PAGE)).values();
+    let receipts = stored.map(|stored| Ok(stored?.receipt)).collect::<Result<Vec<_>>>()?;
     let next = receipts.last().map(|oldest| oldest.number).filter(|number| *number > 1);
     Ok(GoodsReceiptPage { receipts, next })
 }
 
-fn key(member: MemberId, rest: &[u8]) -> Vec<u8> {
-    [&member.0.to_be_bytes()[..], rest].concat()
-}
-
-fn decode(value: &[u8]) -> Result<StoredReceipt> {
-    serde_json::from_slice(value).map_err(store_error)
-}
-
-fn store_error(cause: serde_json::Error) -> NodeError {
-    NodeError::new(Code::NodeStore).caused_by(cause)
-}
-
-/// The table of receipts by member and number.
-const RECEIPTS: &str = "goods-receipt";
-/// The table that maps a member and a delivery's content hash to a key of [`RECEIPTS`].
-const BY_CONTENT: &str = "goods-receipt-content";
+/// Receipts by member and number.
+pub(super) const RECEIPTS: Table<(MemberId, u64), Json<StoredReceipt>> = Table::new("goods-receipt");
+/// The key of the newest receipt for each member and content hash.
+const BY_CONTENT: Table<(MemberId, Digest), (MemberId, u64)> = Table::new("goods-receipt-content");
 const MAX_PAGE: usize = 200;

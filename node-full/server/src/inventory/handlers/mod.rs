@@ -2,6 +2,7 @@
 
 pub(crate) mod stats;
 
+use super::service;
 use crate::{
     api::problem::Problem,
     http::{
@@ -21,13 +22,13 @@ type HandlerResult = Result<Response, Problem>;
 
 /// Lists the wards.
 pub(crate) async fn wards(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    Ok(response::json(&WardList { wards: app.inventory().wards(context.caller()?.member)? }))
+    Ok(response::json(&WardList { wards: service::wards::list(&app.node.db().read(), context.caller()?.member)? }))
 }
 
 /// Adds, renames or removes a ward, and returns the updated list.
 pub(crate) async fn name_ward(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let new: NewWard = request::json_with_names(&context, &bytes)?;
-    app.inventory().name_ward(context.caller()?.member, &new)?;
+    service::wards::name_ward(&app.node, context.caller()?.member, &new)?;
     wards(State(app), context).await
 }
 

@@ -1,9 +1,6 @@
 //! The stock balance of a period, and monthly totals. Both come from the stock book.
 
-use super::{
-    InventoryGuard,
-    book::{StockBook, StockKey},
-};
+use super::book::{StockBook, StockKey};
 use crate::{
     api::{invalid, names::product_text, page::Page, problem::Problem},
     inventory::types::{
@@ -42,8 +39,9 @@ pub(crate) fn report(
     if from > to {
         return Err(invalid::value("from", &format_day(from), "invalid.period").with("expected", format_day(to)));
     }
-    let guard = InventoryGuard::new(services);
-    let (index, mut figures) = (guard.index(), figures(guard.book(member)?, from, to)?);
+    let book = StockBook::open(&services.node, member)?;
+    let index = book.index();
+    let mut figures = figures(&book, from, to)?;
     if let Some(code) = &query.product {
         let (product, _) = index.product(code)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
         figures.retain(|key, _| key.product == product);
@@ -69,7 +67,7 @@ pub(crate) fn report(
 
 /// Returns the packs that a member received and dispensed in each month.
 pub(crate) fn monthly_totals(services: &Services, member: MemberId) -> Result<MonthlyReport> {
-    let months = InventoryGuard::new(services).book(member)?.months()?.into_iter();
+    let months = StockBook::open(&services.node, member)?.months()?.into_iter();
     let totals = |(month, flows): (String, StockFlows)| MonthTotals {
         month,
         packs: flows.dispensed.try_into().unwrap_or(0),
@@ -86,7 +84,7 @@ pub(crate) fn product_name(index: &LedgerIndex<'_>, product: &ProductCode, langu
 }
 
 /// Works backwards from today's stock, so that earlier years need not be read.
-fn figures(book: StockBook<'_>, from: Day, to: Day) -> Result<BTreeMap<StockKey, BalanceFigures>> {
+fn figures(book: &StockBook, from: Day, to: Day) -> Result<BTreeMap<StockKey, BalanceFigures>> {
     let mut figures = BTreeMap::<StockKey, BalanceFigures>::new();
     for (key, packs) in book.totals()? {
         let packs = i64::try_from(packs).unwrap_or(i64::MAX);

@@ -2,17 +2,18 @@
 //!
 //! A leaf says that a pack is on hold, but not why, and the index cannot list such leaves. So the node notes each pack
 //! that a hold event covered, and drops the note once the pack's leaves no longer show that hold.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | `hold-cursor` | | log index of the first unread event |
-//! | `hold-note` | pack ‖ hold bit | [`HoldNote`] as JSON |
-//! | `hold-missing` | member ‖ pack | [`MissingMark`] as JSON |
 
-use super::{BATCH_SIZE, InventoryGuard, damaged, decode_u64, decoded, history, member_key};
-use medproof_basics::{clock::day_of, error::Result, rows::RowChange};
+use super::book::StockBook;
+use crate::{
+    history,
+    projection::{Cursor, Projected, Projection, events_of},
+};
+use medproof_basics::{
+    clock::day_of,
+    db::{Json, Table, Transaction},
+    error::Result,
+};
 use medproof_core::{
-    encoding::WireFormat,
     event::EventKind,
     identity::{Day, Lot, MemberId, PackId, Serial, Sscc},
     leaf::{HoldFlags, Leaf, PackLocation, PriorState, UnitLocation},
@@ -24,10 +25,11 @@ use medproof_ledger::{
         project::{pack_stock_status, unit_stock_status},
     },
     items::{self, CanonicalItem},
+    node::Node,
 };
 use medproof_rules::body::{Act, Capacity, PackHoldReason, number};
 use serde::{Deserialize, Serialize};
-use std::sync::{Arc, PoisonError};
+use std::collections::BTreeSet;
 
 /// A pack on hold.
 pub(crate) struct PackOnHold {
@@ -36,12 +38,6 @@ pub(crate) struct PackOnHold {
     pub(crate) state: EffectiveState,
     /// The pack's holds, each with its bit.
     pub(crate) notes: Vec<(u8, HoldNote)>,
-}
-
-/// A member's packs on hold at one size of the log.
-pub(super) struct CachedHolds {
-    key: (MemberId, u64),
-    packs: Arc<[PackOnHold]>,
 }
 
 /// The origin of one hold.
@@ -77,79 +73,78 @@ pub(crate) struct EffectiveState {
     pub(crate) excursion_since: Option<Day>,
 }
 
-impl InventoryGuard<'_> {
-    /// Lists the packs on hold that `member` has, or that are on their way to it.
-    pub(crate) fn packs_on_hold(&self, member: MemberId) -> Result<Arc<[PackOnHold]>> {
-        let mut cache = self.services.inventory().hold_cache.lock().unwrap_or_else(PoisonError::into_inner);
-        let key = (member, self.position());
-        if let Some(cached) = cache.as_ref().filter(|cached| cached.key == key) {
-            return Ok(Arc::clone(&cached.packs));
-        }
-        let packs: Arc<[_]> = self.read_holds(member)?.into();
-        *cache = Some(CachedHolds { key, packs: Arc::clone(&packs) });
-        Ok(packs)
+/// The projection of the events that set holds.
+pub(crate) struct HoldNotes;
+
+impl Projection for HoldNotes {
+    fn cursor(&self) -> Cursor {
+        Cursor::new("hold-cursor", NOTES.name())
     }
 
-    fn read_holds(&self, member: MemberId) -> Result<Vec<PackOnHold>> {
-        self.note_new_holds()?;
-        let (index, mut packs, mut ended) = (self.index(), Vec::<PackOnHold>::new(), Vec::new());
-        for (key, note) in self.rows.from(NOTES, &[], usize::MAX)? {
-            let (&bit, pack) = key.split_last().ok_or_else(damaged)?;
-            let pack = decoded(PackId::from_wire(pack))?;
-            let Some(state) = EffectiveState::of(&index, &pack)?.filter(|state| state.holds & bit != 0) else {
-                ended.push(RowChange { table: NOTES, key, value: None });
-                continue;
-            };
-            if state.holder != member || state.standing > StockStatus::InTransit {
-                continue;
-            }
-            let note = (bit, decoded(serde_json::from_slice(&note))?);
-            if let Some(last) = packs.last_mut().filter(|last| last.pack == pack) {
-                last.notes.push(note);
-            } else {
-                let lot = index.item(&index.paths().pack(&pack))?.and_then(|row| row.lot).ok_or_else(damaged)?;
-                packs.push(PackOnHold { pack, lot, state, notes: vec![note] });
-            }
-        }
-        if !ended.is_empty() {
-            self.rows.put(ended)?;
-        }
-        Ok(packs)
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        let mut events = BTreeSet::from_iter(events_of(index, &KINDS, first, limit)?);
+        events.extend(history::events_with_runs(index, first, limit)?);
+        Ok(events.into_iter().take(limit).collect())
     }
 
-    /// Returns the mark of a pack that is still in the quarantine into which a stocktake put it.
-    pub(crate) fn missing_mark(&self, member: MemberId, pack: &PackId) -> Result<Option<MissingMark>> {
-        let Some(mark) = self.rows.get(MISSING, &member_key(member, &pack.to_wire()))? else { return Ok(None) };
-        let mark: MissingMark = decoded(serde_json::from_slice(&mark))?;
-        self.note_new_holds()?;
-        let Some(note) = self.rows.get(NOTES, &note_key(pack, HoldFlags::QUARANTINE))? else { return Ok(None) };
-        let note: HoldNote = decoded(serde_json::from_slice(&note))?;
-        let is_quarantined = EffectiveState::of(&self.index(), pack)?.is_some_and(|state| state.is_quarantined());
-        Ok(Some(mark).filter(|mark| is_quarantined && note.position < mark.position))
-    }
-
-    fn note_new_holds(&self) -> Result {
-        let index = self.index();
-        loop {
-            let next = self.rows.get(CURSOR, &[])?.as_deref().map_or(Ok(0), decode_u64)?;
-            let batch = hold_events(&index, LeafIndex(next))?;
-            let Some(last) = batch.last() else { return Ok(()) };
-            let value = Some((last.0 + 1).to_be_bytes().to_vec());
-            let mut changes = vec![RowChange { table: CURSOR, key: Vec::new(), value }];
-            for position in batch {
-                changes.extend(notes_of(&index, position)?);
-            }
-            self.rows.put(changes)?;
-        }
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        note_holds(tx, index, LeafIndex(position))
     }
 }
 
-impl MissingMark {
-    /// Returns the row that stores this mark.
-    pub(crate) fn row(&self, member: MemberId, pack: &PackId) -> Result<RowChange> {
-        let value = Some(decoded(serde_json::to_vec(self))?);
-        Ok(RowChange { table: MISSING, key: member_key(member, &pack.to_wire()), value })
+/// Lists the packs on hold that `member` has, or that are on their way to it. `rows` must include [`HoldNotes`].
+pub(crate) fn packs_on_hold(node: &Node, rows: &Projected, member: MemberId) -> Result<Vec<PackOnHold>> {
+    let index = rows.index();
+    let mut packs = Vec::<PackOnHold>::new();
+    let mut ended = Vec::new();
+    for row in NOTES.all(rows) {
+        let ((pack, bit), note) = row?;
+        let Some(state) = EffectiveState::of(&index, &pack)?.filter(|state| state.holds & bit != 0) else {
+            ended.push((pack, bit));
+            continue;
+        };
+        if state.holder != member || state.standing > StockStatus::InTransit {
+            continue;
+        }
+        if let Some(last) = packs.last_mut().filter(|last| last.pack == pack) {
+            last.notes.push((bit, note));
+        } else {
+            let lot = index.item(&index.paths().pack(&pack))?.and_then(|row| row.lot).ok_or_else(|| NOTES.damaged())?;
+            packs.push(PackOnHold { pack, lot, state, notes: vec![(bit, note)] });
+        }
     }
+    drop_notes(node, &ended, rows.position())?;
+    Ok(packs)
+}
+
+/// Returns the mark of a pack that is still in the quarantine into which a stocktake put it.
+pub(crate) fn missing_mark(book: &StockBook, member: MemberId, pack: &PackId) -> Result<Option<MissingMark>> {
+    let Some(mark) = MISSING.get(book.rows(), &(member, pack.clone()))? else { return Ok(None) };
+    let Some(note) = NOTES.get(book.rows(), &(pack.clone(), HoldFlags::QUARANTINE))? else { return Ok(None) };
+    let is_quarantined = EffectiveState::of(&book.index(), pack)?.is_some_and(|state| state.is_quarantined());
+    Ok(Some(mark).filter(|mark| is_quarantined && note.position < mark.position))
+}
+
+impl MissingMark {
+    /// Stores this mark.
+    pub(crate) fn save(&self, tx: &Transaction<'_>, member: MemberId, pack: &PackId) -> Result {
+        MISSING.insert(tx, &(member, pack.clone()), self)
+    }
+}
+
+/// Removes the notes of holds that had ended at `log_size`, unless a later event has set them again.
+fn drop_notes(node: &Node, ended: &[(PackId, u8)], log_size: u64) -> Result {
+    if ended.is_empty() {
+        return Ok(());
+    }
+    node.db().write(NOTES.name(), |tx| {
+        for key in ended {
+            if NOTES.get(tx, key)?.is_some_and(|note| note.position < log_size) {
+                NOTES.remove(tx, key)?;
+            }
+        }
+        Ok(())
+    })
 }
 
 impl EffectiveState {
@@ -162,7 +157,7 @@ impl EffectiveState {
         state.add_holds(leaf.prior, leaf.since);
         let mut parent = if let PackLocation::Inside(unit) = leaf.place { Some(unit) } else { None };
         while let Some(id) = parent {
-            let Some(Leaf::Unit(unit)) = index.leaf(&index.paths().unit(id))? else { return Err(damaged()) };
+            let Some(Leaf::Unit(unit)) = index.leaf(&index.paths().unit(id))? else { return Err(NOTES.damaged()) };
             state.standing = state.standing.max(unit_stock_status(&unit));
             if state.add_holds(unit.prior, unit.since) && !matches!(unit.place, UnitLocation::Dissolved(_)) {
                 state.held_unit = Some(id.sscc);
@@ -188,20 +183,9 @@ impl EffectiveState {
     }
 }
 
-/// Returns the next events from `first` on that may have set a hold: those of [`KINDS`], and contracts' runs.
-fn hold_events(index: &LedgerIndex<'_>, first: LeafIndex) -> Result<Vec<LeafIndex>> {
-    let (mut events, runs) = (index.of_kinds_since(&KINDS, first, BATCH_SIZE)?, index.runs_since(first, BATCH_SIZE)?);
-    // Each list is complete only up to its last entry, so stop at the earlier of the two.
-    let end = events.last().into_iter().chain(runs.last().map(|run| &run.index)).map(|last| last.0).min();
-    events.extend(runs.iter().map(|run| run.index));
-    events.retain(|position| end.is_some_and(|end| position.0 <= end));
-    events.sort_by_key(|position| position.0);
-    Ok(events)
-}
-
-/// Returns a note for each pack that the event at `position` covered and that still has its hold.
-fn notes_of(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Vec<RowChange>> {
-    let act = history::act_of(&history::event_at(index, position)?)?;
+/// Stores a note for each pack that the event at `position` covered and that still has its hold.
+fn note_holds(tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: LeafIndex) -> Result {
+    let act = history::act_at(index, position)?;
     let (bit, reason) = match &act {
         Act::Lock(lock) if lock.items.capacity == Capacity::Regulator => (HoldFlags::REGULATOR, lock.reason),
         Act::Lock(lock) if lock.items.capacity == Capacity::Issuer => (HoldFlags::ISSUER, lock.reason),
@@ -211,7 +195,7 @@ fn notes_of(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Vec<RowChang
         _ if index.runs_at(position)?.iter().any(LoggedRun::has_quarantined) => {
             (HoldFlags::QUARANTINE, PackHoldReason::NotStated)
         }
-        _ => return Ok(Vec::new()),
+        _ => return Ok(()),
     };
     let mut named = Vec::new();
     if let Act::PackRegister(fields) | Act::PackRecord(fields) = &act {
@@ -230,23 +214,17 @@ fn notes_of(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Vec<RowChang
     }
     let day = day_of(history::block_time(index, position)?).0;
     let is_by_contract = !KINDS.contains(&act.kind());
-    let note =
-        decoded(serde_json::to_vec(&HoldNote { reason: reason as u8, day, is_by_contract, position: position.0 }))?;
-    let mut notes = Vec::new();
+    let note = HoldNote { reason: reason as u8, day, is_by_contract, position: position.0 };
     for pack in history::packs_at(index, named, position)? {
         if EffectiveState::of(index, &pack)?.is_some_and(|state| state.holds & bit != 0) {
-            notes.push(RowChange { table: NOTES, key: note_key(&pack, bit), value: Some(note.clone()) });
+            NOTES.insert(tx, &(pack, bit), &note)?;
         }
     }
-    Ok(notes)
-}
-
-fn note_key(pack: &PackId, bit: u8) -> Vec<u8> {
-    [pack.to_wire(), vec![bit]].concat()
+    Ok(())
 }
 
 const KINDS: [EventKind; 3] = [number::LOCK, number::QUARANTINE, number::READING];
 
-const CURSOR: &str = "hold-cursor";
-const NOTES: &str = "hold-note";
-const MISSING: &str = "hold-missing";
+/// Notes by pack and hold bit.
+const NOTES: Table<(PackId, u8), Json<HoldNote>> = Table::new("hold-note");
+const MISSING: Table<(MemberId, PackId), Json<MissingMark>> = Table::new("hold-missing");

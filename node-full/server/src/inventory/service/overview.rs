@@ -1,6 +1,6 @@
 //! A member's stock, reorder levels and statistics.
 
-use super::{InventoryGuard, stock};
+use super::{book::StockBook, holds, holds::HoldNotes, levels, opened, stock};
 use crate::{
     api::{
         names::{self, parameter},
@@ -12,6 +12,7 @@ use crate::{
         stock::{OwnStock, Statistics},
     },
     packs::types::OpenedPacks,
+    projection::Projected,
     services::Services,
 };
 use medproof_basics::clock::day_of;
@@ -26,20 +27,23 @@ pub(crate) fn own_stock(
     product: Option<&ProductCode>,
     is_by_ward: bool,
 ) -> Result<OwnStock, Problem> {
-    let guard = InventoryGuard::new(services);
-    let (rows, on_hold) = (stock::of_member(&guard.index(), member, product)?, guard.packs_on_hold(member)?);
-    let book = is_by_ward.then(|| guard.book(member)).transpose()?;
-    let mut rows = match book {
-        Some(book) => stock::split_by_ward(rows, book)?,
-        None => rows,
+    let book = is_by_ward.then(|| StockBook::open(&services.node, member)).transpose()?;
+    let projected = match &book {
+        Some(book) => book.rows(),
+        None => &Projected::read(&services.node, &[&HoldNotes])?,
     };
+    let on_hold = holds::packs_on_hold(&services.node, projected, member)?;
+    let mut rows = stock::of_member(&projected.index(), member, product)?;
+    if let Some(book) = &book {
+        rows = stock::split_by_ward(rows, book)?;
+    }
     add_to_stock(services, member, product, is_by_ward, &mut rows)?;
-    Ok(OwnStock { stock: stock::with_quarantined(rows, &on_hold, book)? })
+    Ok(OwnStock { stock: stock::with_quarantined(rows, &on_hold, book.as_ref())? })
 }
 
 /// Lists a member's partly dispensed packs.
 pub(crate) fn opened_packs(node: &Node, member: MemberId) -> Result<OpenedPacks, Problem> {
-    Ok(OpenedPacks { opened: stock::opened(&LedgerIndex::new(&node.view()), member)? })
+    Ok(opened::list(node, member)?)
 }
 
 /// Counts events, products, members and packs on the chain, and the packs of `member`.
@@ -69,7 +73,7 @@ pub(crate) fn statistics(node: &Node, member: MemberId) -> Result<Statistics, Pr
 /// Lists a member's reorder levels with the current stock.
 pub(crate) fn reorder_levels(services: &Services, member: MemberId) -> Result<ReorderLevels, Problem> {
     let stock = own_stock(services, member, None, false)?.stock;
-    let levels = services.inventory().levels(member, day_of(services.node.clock().now()), &stock)?;
+    let levels = levels::list(&services.node, member, day_of(services.node.clock().now()), &stock)?;
     Ok(ReorderLevels { levels })
 }
 
@@ -81,6 +85,6 @@ pub(crate) fn set_reorder_level(
 ) -> Result<ReorderLevels, Problem> {
     let found = LedgerIndex::new(&services.node.view()).product(&names::product(&request.product)?)?;
     let (product, _) = found.ok_or_else(|| parameter("product"))?;
-    services.inventory().set_level(member, &product, request.level)?;
+    levels::set(&services.node, member, product, request.level)?;
     reorder_levels(services, member)
 }

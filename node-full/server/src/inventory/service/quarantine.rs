@@ -1,7 +1,8 @@
 //! The to-do list of packs that are quarantined or locked.
 
 use super::{
-    InventoryGuard,
+    book::StockBook,
+    holds,
     holds::{HoldNote, MissingMark, PackOnHold},
 };
 use crate::{
@@ -19,13 +20,13 @@ use medproof_rules::body::PackHoldReason;
 
 /// Lists a member's packs on hold, those that have waited longest first.
 pub(crate) fn list(services: &Services, member: MemberId, page: Page) -> Result<QuarantineList, Problem> {
-    let guard = InventoryGuard::new(services);
-    let (book, on_hold) = (guard.book(member)?, guard.packs_on_hold(member)?);
+    let book = StockBook::open(&services.node, member)?;
+    let on_hold = holds::packs_on_hold(&services.node, book.rows(), member)?;
     let mut held: Vec<_> = on_hold.iter().collect();
     held.sort_by_cached_key(|held| held.notes.iter().map(|note| since(held, note)).min());
     let (total, mut packs) = (held.len(), Vec::new());
     for held in page.of(held) {
-        let mark = guard.missing_mark(member, &held.pack)?;
+        let mark = holds::missing_mark(&book, member, &held.pack)?;
         let booked = book.pack(&held.pack)?.filter(|booked| booked.is_on_hand());
         packs.push(HeldPack {
             product: product_text(&held.pack.product),

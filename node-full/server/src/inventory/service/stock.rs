@@ -4,22 +4,14 @@ use super::{book::StockBook, holds::PackOnHold};
 use crate::{
     api::names::{product_text, state_name},
     inventory::types::stock::{OwnStockRow, StockRow},
-    packs::types::OpenedPack,
 };
 use medproof_basics::{clock::format_day, error::Result};
 use medproof_core::{
-    identity::{MemberId, PackId, ProductCode},
-    leaf::{Leaf, State},
+    identity::{MemberId, ProductCode},
+    leaf::Leaf,
 };
-use medproof_ledger::{
-    index::{LedgerIndex, StockEntry, StockStatus},
-    items::{self, CanonicalItem},
-};
-use medproof_rules::body::{EventBody, number};
-use std::{
-    cmp::Reverse,
-    collections::{BTreeMap, HashSet},
-};
+use medproof_ledger::index::{LedgerIndex, StockEntry, StockStatus};
+use std::collections::BTreeMap;
 
 /// Returns the stock of `member` by product and lot, with each lot's expiry date and state.
 pub(crate) fn of_member(
@@ -39,7 +31,7 @@ pub(crate) fn of_member(
 }
 
 /// Splits each row of packs on hand into one row per ward and one row for the store.
-pub(super) fn split_by_ward(stock: Vec<StockRow>, book: StockBook<'_>) -> Result<Vec<StockRow>> {
+pub(super) fn split_by_ward(stock: Vec<StockRow>, book: &StockBook) -> Result<Vec<StockRow>> {
     let mut in_wards = BTreeMap::<_, Vec<_>>::new();
     for (key, packs) in book.totals()? {
         if let Some(ward) = key.location.ward().filter(|_| key.is_serialised) {
@@ -65,7 +57,7 @@ pub(super) fn split_by_ward(stock: Vec<StockRow>, book: StockBook<'_>) -> Result
 pub(super) fn with_quarantined(
     rows: Vec<StockRow>,
     on_hold: &[PackOnHold],
-    book: Option<StockBook<'_>>,
+    book: Option<&StockBook>,
 ) -> Result<Vec<OwnStockRow>> {
     let mut counts = BTreeMap::<_, u64>::new();
     for PackOnHold { pack, lot, state, .. } in on_hold {
@@ -94,44 +86,3 @@ pub(crate) fn to_stock_row(row: &StockEntry) -> StockRow {
         ward: None,
     }
 }
-
-/// Returns the partly dispensed packs of `member`, newest first.
-pub(crate) fn opened(index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<OpenedPack>> {
-    let (mut seen, mut opened) = (HashSet::new(), Vec::new());
-    let mut indexes = index.newest_of_kind(number::DISPENSE_PARTLY, MAX_EVENTS)?;
-    indexes.extend(index.newest_of_kind(number::DISPENSE_RETURN, MAX_EVENTS)?);
-    indexes.sort_by_key(|place| Reverse(place.0));
-    for place in indexes {
-        let Some(event) = index.event(place)? else { continue };
-        let Ok(body) = EventBody::decode(event.head().kind, event.body()) else { continue };
-        for item in items::affected_by(&body.act) {
-            let CanonicalItem::Pack(pack) = item else { continue };
-            if seen.insert(pack.clone())
-                && let Some(found) = opened_pack(index, member, &pack)?
-            {
-                opened.push(found);
-            }
-        }
-    }
-    Ok(opened)
-}
-
-fn opened_pack(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Option<OpenedPack>> {
-    let path = index.paths().pack(pack);
-    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(None) };
-    if leaf.state.known() != Some(State::PartlyDispensed) || index.pack_whereabouts(&path, &leaf)?.member != member {
-        return Ok(None);
-    }
-    let lot = index.item(&path)?.and_then(|row| row.lot);
-    Ok(Some(OpenedPack {
-        product: product_text(&pack.product),
-        serial: pack.serial.as_str().to_owned(),
-        lot: lot.map(|lot| lot.as_str().to_owned()),
-        left: leaf.quantity_left,
-        since: format_day(leaf.since),
-    }))
-}
-
-/// Maximum number of recent events, per event kind, that are searched for partly dispensed packs. Packs opened before
-/// those events can still be looked up by scanning them.
-const MAX_EVENTS: usize = 10_000;

@@ -4,7 +4,7 @@ use super::{Viewer, goods_history};
 use crate::{
     access::permission::{CORRECT_LOT, Permission, STOCK_READERS},
     api::{page::Page, problem::Problem},
-    inventory::service::{InventoryGuard, book::StockKey},
+    inventory::service::book::{StockBook, StockKey},
     items::types::{BatchDetails, BatchPackPage, BatchPage, BatchQuantity, GoodsAction, ItemSummary, LocationCount},
 };
 use medproof_basics::{clock::format_day, error};
@@ -66,11 +66,10 @@ pub(crate) fn packs(
 ) -> Result<BatchPackPage, Problem> {
     let (product, _) = viewer.product(product)?;
     viewer.lot(&product, lot)?;
-    let guard = InventoryGuard::new(viewer.services);
-    let book = guard.book(viewer.member())?;
+    let book = StockBook::open(&viewer.services.node, viewer.member())?;
     let total = book.totals_of(&product, Some(lot))?.iter().filter(|row| row.0.is_serialised).map(|row| row.1).sum();
     let listed = book.packs_of(&product, lot, page)?;
-    drop(guard);
+
     // The book may have packs that are newer than the first view.
     let viewer = Viewer::new(viewer.services, viewer.call.caller)?;
     let mut packs = Vec::new();
@@ -89,6 +88,5 @@ pub(super) fn on_hand(
     if !viewer.has(Permission::staff(STOCK_READERS)) {
         return Ok(None);
     }
-    let guard = InventoryGuard::new(viewer.services);
-    guard.book(viewer.member())?.totals_of(product, lot).map(Some)
+    StockBook::open(&viewer.services.node, viewer.member())?.totals_of(product, lot).map(Some)
 }

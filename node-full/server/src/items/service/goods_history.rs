@@ -1,23 +1,25 @@
 //! The history of a product or a lot.
 //!
-//! Their leaves have no custody chain, so the node indexes their events in its own rows before each use. Concurrent
-//! requests write the same rows and need no lock.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | `goods-event` | product ‖ lot, or a zero byte for the product itself ‖ log index u64 | empty |
-//! | `goods-event-cursor` | | log index of the first unread event |
+//! Their leaves have no custody chain, so the node indexes their events in its own rows.
 
 use super::Viewer;
-use crate::{inventory::service::decode_u64, items::types::HistoryEntry};
-use medproof_basics::{clock::format_day, error::Result, rows::RowChange};
+use crate::{
+    history::act_at,
+    items::types::HistoryEntry,
+    projection::{Cursor, Projected, Projection, events_of},
+};
+use medproof_basics::{
+    clock::format_day,
+    db::{Codec, CodecError, Table, Transaction},
+    error::Result,
+};
 use medproof_core::{
-    encoding::WireFormat,
+    encoding::Reader,
     event::EventKind,
     identity::{Lot, ProductCode},
     log::LeafIndex,
 };
-use medproof_ledger::genesis_file::Role;
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
 use medproof_rules::{
     body::{Act, number},
     kind::KINDS,
@@ -25,15 +27,15 @@ use medproof_rules::{
 
 /// Returns the events of a lot, or of the product itself, oldest first.
 pub(super) fn read(viewer: &Viewer<'_>, product: &ProductCode, lot: Option<&Lot>) -> Result<Vec<HistoryEntry>> {
-    catch_up(viewer)?;
-    let (index, prefix, sees_all) = (viewer.index(), prefix(product, lot), viewer.oversees(product)?);
+    let projected = Projected::read(&viewer.services.node, &[&GoodsEvents])?;
+    let index = viewer.index();
+    let sees_all = viewer.oversees(product)?;
     let mut history = Vec::new();
-    for (key, _) in viewer.services.rows.under(EVENTS, &prefix, &prefix, usize::MAX)? {
-        let position = LeafIndex(decode_u64(key.get(prefix.len()..).unwrap_or_default())?);
-        // Another request may have indexed events that are newer than this view.
-        if position.0 >= viewer.view.log_size().0 {
-            break;
-        }
+    let subject = (product.clone(), SubjectLot(lot.cloned()));
+    // The projection may have events that are newer than the viewer's ledger.
+    let end = (subject.0.clone(), subject.1.clone(), LeafIndex(viewer.view.log_size().0));
+    for key in EVENTS.under(&projected, &subject).before(&end).keys() {
+        let (_, _, position) = key?;
         let (act, mut entry) = (viewer.act(position)?, viewer.entry(position)?);
         let sender = index.sender(act.kind(), position)?;
         // The name of a hospital that recorded goods would reveal what it stocks.
@@ -47,21 +49,22 @@ pub(super) fn read(viewer: &Viewer<'_>, product: &ProductCode, lot: Option<&Lot>
     Ok(history)
 }
 
-fn catch_up(viewer: &Viewer<'_>) -> Result {
-    let (rows, kinds) = (&viewer.services.rows, kinds());
-    let mut cursor = rows.get(CURSOR, &[])?.as_deref().map_or(Ok(0), decode_u64)?;
-    loop {
-        let batch = viewer.index().of_kinds_since(&kinds, LeafIndex(cursor), BATCH_SIZE)?;
-        let Some(last) = batch.last() else { return Ok(()) };
-        cursor = last.0 + 1;
-        let mut changes = vec![RowChange { table: CURSOR, key: Vec::new(), value: Some(cursor.to_be_bytes().into()) }];
-        for position in batch {
-            if let Some((product, lot)) = subject(&viewer.act(position)?) {
-                let key = [prefix(product, lot), position.0.to_be_bytes().into()].concat();
-                changes.push(RowChange { table: EVENTS, key, value: Some(Vec::new()) });
-            }
-        }
-        rows.put(changes)?;
+/// The projection of the events on products and lots.
+pub(crate) struct GoodsEvents;
+
+impl Projection for GoodsEvents {
+    fn cursor(&self) -> Cursor {
+        Cursor::new("goods-event-cursor", EVENTS.name())
+    }
+
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        events_of(index, &kinds(), first, limit)
+    }
+
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        let act = act_at(index, LeafIndex(position))?;
+        let Some((product, lot)) = subject(&act) else { return Ok(()) };
+        EVENTS.insert(tx, &(product.clone(), SubjectLot(lot.cloned()), LeafIndex(position)), &())
     }
 }
 
@@ -72,9 +75,23 @@ fn kinds() -> Vec<EventKind> {
     KINDS.iter().map(|kind| kind.number).filter(|kind| range.contains(kind) && !leaflets.contains(kind)).collect()
 }
 
-/// Builds the prefix of a subject's keys. A lot's encoding starts with its length, which is never zero.
-fn prefix(product: &ProductCode, lot: Option<&Lot>) -> Vec<u8> {
-    [product.to_wire(), lot.map_or_else(|| vec![0], WireFormat::to_wire)].concat()
+/// A lot, or `None` for the product itself.
+#[derive(Clone)]
+struct SubjectLot(Option<Lot>);
+
+/// `None` is a zero byte. A lot's encoding starts with its length, which is never zero.
+impl Codec for SubjectLot {
+    fn encode(&self, out: &mut Vec<u8>) {
+        out.extend(self.0.as_ref().map_or_else(|| vec![0], Codec::encoded));
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> std::result::Result<Self, CodecError> {
+        if reader.rest().first() == Some(&0) {
+            reader.u8()?;
+            return Ok(Self(None));
+        }
+        Ok(Self(Some(Codec::decode(reader)?)))
+    }
 }
 
 const fn subject(act: &Act) -> Option<(&ProductCode, Option<&Lot>)> {
@@ -126,6 +143,4 @@ fn add_details(entry: &mut HistoryEntry, act: &Act) {
     (entry.reason, entry.severity) = ((reason != 0).then_some(reason), (severity != 0).then_some(severity));
 }
 
-const EVENTS: &str = "goods-event";
-const CURSOR: &str = "goods-event-cursor";
-const BATCH_SIZE: usize = 1_000;
+const EVENTS: Table<(ProductCode, SubjectLot, LeafIndex), ()> = Table::new("goods-event");

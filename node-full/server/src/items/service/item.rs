@@ -6,13 +6,9 @@ use crate::{
     api::problem::Problem,
     dispensing::service::has_reversible,
     events::service::unpacking::enclosing,
-    inventory::service::{InventoryGuard, book::Location},
+    inventory::service::book::{Location, StockBook},
     items::types::{AllowedItemAction, BatchQuantity, ItemAction, ItemDetails, ItemSummary, UnitContentsView},
-    packs::service::{
-        allowed::{self, Trial},
-        scanned::{self, printed_data_mismatch},
-        units,
-    },
+    packs::service::{allowed, allowed::Trial, scanned, scanned::printed_data_mismatch, units},
 };
 use medproof_basics::{code::Code, error};
 use medproof_core::{
@@ -116,8 +112,7 @@ fn status(viewer: &Viewer<'_>, item: &CanonicalItem) -> error::Result<StockStatu
 /// Returns the location of an item on hand. The stock book lists only packs, so a unit is where its packs are.
 fn location(viewer: &Viewer<'_>, item: &CanonicalItem) -> error::Result<Location> {
     let Some(pack) = any_pack(viewer, item.clone())? else { return Ok(Location::STORE) };
-    let guard = InventoryGuard::new(viewer.services);
-    let booked = guard.book(viewer.member())?.pack(&pack)?;
+    let booked = StockBook::open(&viewer.services.node, viewer.member())?.pack(&pack)?;
     Ok(booked.map_or(Location::STORE, |booked| booked.location))
 }
 

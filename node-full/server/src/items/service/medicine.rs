@@ -15,7 +15,7 @@ use medproof_rules::body::{Act, ProductChange, ProductRecord};
 pub(crate) fn details(viewer: &Viewer<'_>, code: &ProductCode) -> Result<MedicineOverview, Problem> {
     let (index, (product, leaf)) = (viewer.index(), viewer.product(code)?);
     let info = index.product_info(&product)?.ok_or_else(index_error)?;
-    let notice = covering(&index, &*viewer.services.rows, viewer.member(), (&product, None))?;
+    let notice = covering(&index, viewer.member(), (&product, None))?;
     let (random_serials, mut actions) = (leaf.random_serials, Vec::new());
     let change = ProductChange { product: product.clone(), info: info.clone(), random_serials, new_issuer: None };
     if viewer.has(CHANGE_PRODUCT) && viewer.accepts(Act::ProductChange(change))? {

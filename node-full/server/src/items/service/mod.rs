@@ -3,7 +3,7 @@
 //! Allowed actions come from dry runs of the ledger's rules, so this module has no state table of its own.
 
 pub(crate) mod batch;
-mod goods_history;
+pub(crate) mod goods_history;
 pub(crate) mod item;
 mod journey;
 pub(crate) mod medicine;
@@ -63,7 +63,7 @@ impl<'a> Viewer<'a> {
             view: services.node.view(),
             roles: services.node.roles(caller.member)?,
             is_regulator: role::is_regulator(&services.node, caller)?,
-            wards: services.inventory().wards(caller.member)?,
+            wards: crate::inventory::service::wards::list(&services.node.view(), caller.member)?,
         })
     }
 

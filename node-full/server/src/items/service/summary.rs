@@ -25,7 +25,7 @@ impl Viewer<'_> {
     /// Describes a batch. `product` must be the canonical code.
     pub(crate) fn batch(&self, product: &ProductCode, lot: &Lot) -> Result<BatchSummary> {
         let (index, leaf) = (self.index(), self.lot(product, lot)?);
-        let notice = covering(&index, &*self.services.rows, self.member(), (product, Some(lot)))?;
+        let notice = covering(&index, self.member(), (product, Some(lot)))?;
         let state = leaf.state.max(self.product(product)?.1.state);
         Ok(BatchSummary {
             product: product_text(product),

@@ -1,7 +1,12 @@
 //! Exports medicines, lots and stock, with headings that the import recognizes.
 
 use super::import;
-use crate::{bulk, inventory::service::InventoryGuard, services::Services};
+use crate::{
+    bulk,
+    inventory::service::holds::{HoldNotes, packs_on_hold},
+    projection::Projected,
+    services::Services,
+};
 use medproof_basics::{
     error::Result,
     messages::{self, Language},
@@ -170,12 +175,16 @@ fn lots(
 }
 
 fn all_stock(services: &Services, member: MemberId, language: Language) -> Result<Vec<Vec<CellValue>>> {
-    let (guard, mut on_hold) = (InventoryGuard::new(services), BTreeMap::new());
-    for held in guard.packs_on_hold(member)?.iter().filter(|held| held.state.standing == StockStatus::Held) {
+    let projected = Projected::read(&services.node, &[&HoldNotes])?;
+    let mut on_hold = BTreeMap::new();
+    for held in packs_on_hold(&services.node, &projected, member)?
+        .iter()
+        .filter(|held| held.state.standing == StockStatus::Held)
+    {
         *on_hold.entry((held.pack.product.clone(), held.lot.clone())).or_default() += 1;
     }
-    let mut rows = stock(&guard.index(), member, language, &on_hold)?;
-    rows.extend(counted_stock(services, &guard.index(), member, language)?);
+    let mut rows = stock(&projected.index(), member, language, &on_hold)?;
+    rows.extend(counted_stock(services, &projected.index(), member, language)?);
     Ok(rows)
 }
 

@@ -62,11 +62,6 @@ impl<'a> ActionQueryParams<'a> {
         Self { site, ..self }
     }
 
-    /// Sets the order and the override, for a request that has them in its body.
-    pub(crate) const fn with_order(self, order: Option<&'a str>, override_reason: Option<&'a str>) -> Self {
-        Self { order, override_reason, ..self }
-    }
-
     /// Sets the event kind to undo if the query names none.
     pub(crate) fn with_default_undone(self, default_undone: EventKind) -> Self {
         Self { kind: self.kind.or(Some(default_undone.0)), ..self }

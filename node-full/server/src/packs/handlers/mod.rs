@@ -59,7 +59,7 @@ pub(crate) async fn act<P: OwnParams>(
         let done = service::act(&app, request, items).await?;
         if let (Some(note), Some(SubmitStatus::Accepted(receipt))) = (note, &done.acted) {
             // If this fails, a retry with the same idempotency key finds the event and stores the note.
-            block_in_place(|| service::notes::save(&*app.rows, member, recorded(receipt).index, note))?;
+            block_in_place(|| service::notes::save(app.node.db(), member, recorded(receipt).index, note))?;
         }
         // The event is already recorded, so a failure to describe its order must not fail the request.
         let compare = || movement::comparison(&app, member, kind, &params, &done.left_out).ok().flatten();

@@ -1,6 +1,7 @@
 //! Builds an action on packs and units from its kind, its items, and the parameters of a request or document.
 
-use medproof_basics::error::NodeError;
+use crate::api::problem::Problem;
+use medproof_basics::{code::Code, error::NodeError};
 use medproof_core::{event::EventKind, identity::MemberId};
 use medproof_rules::{
     Rule,
@@ -21,10 +22,14 @@ pub(crate) trait ActionParams {
     fn site(&self) -> Result<SiteId, Self::Error>;
 
     /// Returns the member that will receive the items.
-    fn consignee(&self) -> Result<MemberId, Self::Error>;
+    fn consignee(&self) -> Result<MemberId, Self::Error> {
+        Err(missing("consignee").into())
+    }
 
     /// Returns the ID of the trade that a shipment, return or receipt belongs to, if any.
-    fn trade(&self) -> Result<Option<TradeId>, Self::Error>;
+    fn trade(&self) -> Result<Option<TradeId>, Self::Error> {
+        Ok(None)
+    }
 
     /// Returns the number or ID of the order that a shipment or receipt fills, if any.
     fn order(&self) -> Option<&str> {
@@ -36,17 +41,48 @@ pub(crate) trait ActionParams {
         None
     }
 
-    /// Returns the reason for the action, using `from_number` to decode its numeric code.
-    fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Self::Error>;
+    /// Returns the reason for the action, using the given function to decode its numeric code.
+    fn reason<T>(&self, _: fn(u8) -> Option<T>) -> Result<Option<T>, Self::Error> {
+        Ok(None)
+    }
 
     /// Returns the destination country of an export.
-    fn country(&self) -> Result<CountryCode, Self::Error>;
+    fn country(&self) -> Result<CountryCode, Self::Error> {
+        Err(missing("country").into())
+    }
 
     /// Returns the kind of event to undo.
-    fn undone(&self) -> Result<EventKind, Self::Error>;
+    fn undone(&self) -> Result<EventKind, Self::Error> {
+        Err(missing("kind").into())
+    }
 
     /// Returns how many more minutes the items may spend outside their temperature range.
-    fn allowance_minutes(&self) -> Result<u16, Self::Error>;
+    fn allowance_minutes(&self) -> Result<u16, Self::Error> {
+        Ok(0)
+    }
+}
+
+/// The parameters of a receipt that names no trade step.
+pub(crate) struct ReceiptParams<'a> {
+    pub(crate) site: SiteId,
+    pub(crate) order: Option<&'a str>,
+    pub(crate) override_reason: Option<&'a str>,
+}
+
+impl ActionParams for ReceiptParams<'_> {
+    type Error = Problem;
+
+    fn site(&self) -> Result<SiteId, Problem> {
+        Ok(self.site)
+    }
+
+    fn order(&self) -> Option<&str> {
+        self.order
+    }
+
+    fn override_reason(&self) -> Option<&str> {
+        self.override_reason
+    }
 }
 
 /// Builds an action of the given `kind` for `items`. For partial dispensing, `portions` gives the amount taken from
@@ -94,4 +130,8 @@ pub(crate) fn act<S: ActionParams>(
 
 fn hold_reason<S: ActionParams>(params: &S) -> Result<PackHoldReason, S::Error> {
     Ok(params.reason(PackHoldReason::from_number)?.unwrap_or(PackHoldReason::NotStated))
+}
+
+fn missing(name: &str) -> NodeError {
+    NodeError::new(Code::RequestParameter).with("name", name)
 }

@@ -3,8 +3,8 @@
 use crate::{access::Caller, dispensing::service::actor::RequestActor};
 use medproof_basics::{
     code::Code,
+    db::Readable,
     error::{NodeError, Result},
-    rows::RowStore,
 };
 use medproof_core::{
     event::{EventHeader, EventKind},
@@ -86,7 +86,7 @@ impl DispensingHistory {
     ///
     /// Fails if the choice is ambiguous. That can happen if this node does not know who performed one of the
     /// dispensings.
-    pub(crate) fn default_target(&self, rows: &dyn RowStore, caller: &Caller) -> Result<Option<&DispensingEvent>> {
+    pub(crate) fn default_target(&self, rows: &impl Readable, caller: &Caller) -> Result<Option<&DispensingEvent>> {
         let (mut target, mut unknown) = (self.dispensings.last(), Vec::new());
         for dispensing in self.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {
             match RequestActor::find(rows, caller.member, &dispensing.id)? {
@@ -108,7 +108,7 @@ impl DispensingHistory {
     /// code if it would not. `undone` is the event kind that the request asks to undo.
     pub(crate) fn undo_refusal(
         &self,
-        rows: &dyn RowStore,
+        rows: &impl Readable,
         caller: &Caller,
         undone: EventKind,
         amount: Option<NonZeroU16>,

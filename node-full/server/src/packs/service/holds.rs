@@ -1,23 +1,19 @@
 //! Quarantines that the node records by itself, for a confirmed suspicion, a recall notice or a node contract.
 //!
 //! The node remembers the packs that it quarantined for a notice, so that lifting the notice releases only those.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | notice-hold | member u32 ‖ pack | number of the pack's events after the quarantine, u32 |
 
 use crate::{access::Caller, events::service::role, services::Services};
 use medproof_basics::{
     code::Code,
+    db::Table,
     error::{NodeError, Result},
     keyring::random,
-    rows::RowChange,
 };
 use medproof_core::{
-    encoding::WireFormat,
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode},
-    leaf::{self, Leaf, State},
+    leaf,
+    leaf::{Leaf, State},
     state::Path,
 };
 use medproof_ledger::{
@@ -75,25 +71,28 @@ pub(crate) async fn release(
     member: MemberId,
     is_recalled: impl Fn(&LedgerIndex<'_>, &PackId) -> Result<bool> + Send + Sync,
 ) -> Result<bool> {
-    let (prefix, mut is_done) = (member.0.to_be_bytes(), true);
-    let mut from = prefix.to_vec();
+    let mut is_done = true;
+    let mut last = None;
     loop {
-        let page = services.rows.under(NOTICE_HOLDS, &prefix, &from, BATCH_SIZE)?;
-        let Some((last, _)) = page.last() else { return Ok(is_done) };
-        from = [&last[..], &[0]].concat();
+        let page = NOTICE_HOLDS
+            .under(&services.node.view(), &member)
+            .after(last.as_ref())
+            .limit(BATCH_SIZE)
+            .collect::<Result<Vec<_>>>()?;
+        let Some((key, _)) = page.last() else { return Ok(is_done) };
+        last = Some(key.clone());
         let (mut items, mut finished) = (EventItems::new(Capacity::Holder), Vec::new());
         block_in_place(|| -> Result {
             let view = services.node.view();
             let index = LedgerIndex::new(&view);
             for (key, events) in page {
-                let pack = PackId::from_wire(key.get(prefix.len()..).unwrap_or_default())
-                    .map_err(|cause| NodeError::new(Code::NodeIndex).with("table", NOTICE_HOLDS).with_source(cause))?;
+                let pack = key.1.clone();
                 if services.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_some() {
                     is_done = false;
                 } else if !is_recalled(&index, &pack)? {
-                    let is_untouched = |leaf: &leaf::Pack| is_quarantined(leaf) && events == leaf.events.to_be_bytes();
+                    let is_untouched = |leaf: &leaf::Pack| is_quarantined(leaf) && events == leaf.events;
                     add_if(&index, member, pack, is_untouched, &mut items)?;
-                    finished.push(RowChange { table: NOTICE_HOLDS, key, value: None });
+                    finished.push(key);
                 }
             }
             Ok(())
@@ -102,9 +101,7 @@ pub(crate) async fn release(
             let act = Act::Release(Release { allowance_minutes: 0, items });
             send(services, member, &EventBody::new(Digest::ZERO, act)).await?;
         }
-        if !finished.is_empty() {
-            services.rows.put(finished)?;
-        }
+        services.node.db().write(member, |tx| finished.iter().try_for_each(|key| NOTICE_HOLDS.remove(tx, key)))?;
     }
 }
 
@@ -154,24 +151,20 @@ fn prepare_quarantine(
 ) -> Result<EventItems> {
     let view = services.node.view();
     let index = LedgerIndex::new(&view);
-    let (mut items, mut changes) = (EventItems::new(Capacity::Holder), Vec::new());
-    for item in packs {
-        let CanonicalItem::Pack(pack) = item else { continue };
-        let added = add_if(&index, member, pack.clone(), |leaf| !is_quarantined(leaf), &mut items)?;
-        let key = [&member.0.to_be_bytes()[..], &pack.to_wire()].concat();
-        match (hold, added) {
-            (Hold::Suspect | Hold::Contract, _) => changes.push(RowChange { table: NOTICE_HOLDS, key, value: None }),
-            (Hold::Notice, Some(leaf)) => {
-                let value = Some(leaf.events.saturating_add(1).to_be_bytes().to_vec());
-                changes.push(RowChange { table: NOTICE_HOLDS, key, value });
+    let mut items = EventItems::new(Capacity::Holder);
+    services.node.db().write(member, |tx| {
+        for item in packs {
+            let CanonicalItem::Pack(pack) = item else { continue };
+            let added = add_if(&index, member, pack.clone(), |leaf| !is_quarantined(leaf), &mut items)?;
+            let key = (member, pack.clone());
+            match (hold, added) {
+                (Hold::Suspect | Hold::Contract, _) => NOTICE_HOLDS.remove(tx, &key)?,
+                (Hold::Notice, Some(leaf)) => NOTICE_HOLDS.insert(tx, &key, &leaf.events.saturating_add(1))?,
+                (Hold::Notice, None) => {}
             }
-            (Hold::Notice, None) => {}
         }
-    }
-    if !changes.is_empty() {
-        services.rows.put(changes)?;
-    }
-    Ok(items)
+        Ok(items)
+    })
 }
 
 /// Adds a pack to `items` and returns its leaf, if it is in the member's stock and meets the condition.
@@ -200,5 +193,6 @@ fn role_for(services: &Services, member: MemberId, body: &EventBody) -> Result<R
 /// Maximum number of packs in one event.
 pub(crate) const BATCH_SIZE: usize = 1_000;
 
-const NOTICE_HOLDS: &str = "notice-hold";
+/// The packs that are quarantined for a notice, with the number of their events after the quarantine.
+const NOTICE_HOLDS: Table<(MemberId, PackId), u32> = Table::new("notice-hold");
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(3);

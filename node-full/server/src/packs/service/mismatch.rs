@@ -43,7 +43,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         {
             return Ok(Some(refusal(waiting).code()));
         }
-        if is_blocked(index, &*self.services.rows, self.call.caller.member, kind, item)? {
+        if is_blocked(index, self.call.caller.member, kind, item)? {
             return Ok(Some(Code::NodeNoticeRecalled));
         }
         let CanonicalItem::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
@@ -57,7 +57,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         let undone = if kind == number::UNDO { Some(self.params.undone()?) } else { None };
         if let Some(undone @ (number::DISPENSE | number::DISPENSE_PARTLY)) = undone {
             let history = histories.read(pack)?;
-            return Ok(history.undo_refusal(&*self.services.rows, self.call.caller, undone, entry.amount)?);
+            return Ok(history.undo_refusal(&self.services.node.view(), self.call.caller, undone, entry.amount)?);
         }
         let Some(amount) = entry.amount.filter(|_| kind != number::DISPENSE_PARTLY) else { return Ok(None) };
         // Skip the amount check if the request dispenses an empty pack. The ledger rules then refuse it as "already

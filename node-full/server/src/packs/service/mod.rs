@@ -17,8 +17,6 @@ pub(crate) mod undoable;
 pub(crate) mod units;
 pub(crate) mod verdicts;
 
-pub(crate) use entry::RequestItem;
-
 use crate::{
     access::{Caller, StaffRole},
     api::{names::parameter, problem::Problem},
@@ -29,6 +27,7 @@ use crate::{
 };
 use action::ActionParams;
 use entry::ParsedItem;
+pub(crate) use entry::RequestItem;
 use medproof_basics::code::Code;
 use medproof_core::{
     event::{Event, EventKind},
@@ -84,7 +83,7 @@ pub(crate) async fn act<S: ActionParams<Error = Problem>>(
     if matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::UNDO) {
         call = actor::ensure_request_id(call)?;
         let is_return = kind == number::UNDO && items.iter().any(|item| item.amount.is_some());
-        RequestActor::save_async(&*services.rows, &call, is_return).await?;
+        RequestActor::save_async(services.node.db(), &call, is_return).await?;
     }
     let action = PackAction { services, kind, call, capacity: capacity(kind, call.caller, named)?, params };
     let mut entries = action.entries(items);

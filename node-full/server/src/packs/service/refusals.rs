@@ -74,7 +74,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         for entry in entries {
             incidents.extend(self.incident(&inspector, entry)?);
         }
-        suspects::raise(inspector.rows, inspector.member, inspector.now, incidents).map(drop)
+        suspects::raise(self.services.node.db(), inspector.member, inspector.now, incidents).map(drop)
     }
 
     fn incident(&self, inspector: &Inspector<'_>, entry: &ParsedItem) -> Result<Option<Incident>> {

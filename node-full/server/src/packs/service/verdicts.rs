@@ -174,7 +174,7 @@ fn verdict_response(
 
 /// Returns the ID of the member's recall notice that covers a scan.
 fn recall_notice(services: &Services, call: &MemberRequest<'_>, settled: &Settled) -> Result<Option<String>, Problem> {
-    let (rows, member) = (&*services.rows, call.caller.member);
+    let (rows, member) = (&services.node.view(), call.caller.member);
     let Some(reading) = &settled.reading else { return Ok(None) };
     if !notices::has_any(rows, member)? {
         return Ok(None);
@@ -182,7 +182,7 @@ fn recall_notice(services: &Services, call: &MemberRequest<'_>, settled: &Settle
     let lot = settled.verdict.axes.lot_ledger.as_ref().or(reading.lot.as_ref()).and_then(|lot| Lot::new(lot).ok());
     let view = services.node.view();
     for product in reading.products.iter().filter_map(|product| parse_product(product)) {
-        if let Some(id) = notices::covering(&LedgerIndex::new(&view), rows, member, (&product, lot.as_ref()))? {
+        if let Some(id) = notices::covering(&LedgerIndex::new(&view), member, (&product, lot.as_ref()))? {
             return Ok(Some(id));
         }
     }

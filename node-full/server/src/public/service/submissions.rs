@@ -47,7 +47,7 @@ pub(crate) fn report(
     if let Some(details) = alert.details.as_object_mut() {
         details.insert("has_private_parts".into(), true.into());
     }
-    alert::submit_distinct(&*services.rows, &alert).map_err(inbox_problem)
+    services.node.db().write(alert::SCOPE, |tx| alert.submit_distinct(tx)).map_err(inbox_problem)
 }
 
 /// Verifies evidence of a fork (two certified headers at the same height) and raises an alert.
@@ -104,7 +104,7 @@ fn strip_free_text(code: &str) -> String {
 
 /// Adds an alert to the inbox and returns its ID.
 fn file_alert(services: &Services, alert: &Alert) -> Result<String, Problem> {
-    alert::submit(&*services.rows, alert).map_err(inbox_problem)
+    services.node.db().write(alert::SCOPE, |tx| alert.submit(tx)).map_err(inbox_problem)
 }
 
 /// Converts an error of the inbox. If the inbox is full, the problem asks the client to retry in an hour.

@@ -53,7 +53,7 @@ pub(crate) async fn import(
     for (events, group) in &groups {
         let missing = block_in_place(|| {
             let view = services.node.view();
-            missing(&ReadingLookup::open(&*services.rows, LedgerIndex::new(&view))?, events, &file.readings)
+            missing(&ReadingLookup::open(&services.node, LedgerIndex::new(&view))?, events, &file.readings)
         })?;
         for readings in missing.chunks(MAX_READINGS_PER_EVENT) {
             send(services, call, group, readings).await?;
@@ -107,7 +107,7 @@ fn incomplete_groups(
 ) -> Result<Vec<ItemGroup>, Problem> {
     let view = services.node.view();
     let index = LedgerIndex::new(&view);
-    let lookup = ReadingLookup::open(&*services.rows, index)?;
+    let lookup = ReadingLookup::open(&services.node, index)?;
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     for item in items {
         groups.entry(lookup.events(&item.path(&index.paths()))?).or_default().push(item.clone());

@@ -2,13 +2,11 @@
 
 mod file;
 mod import;
-mod lookup;
+pub(crate) mod lookup;
 mod series;
 
-pub(crate) use import::import;
-pub(crate) use series::series;
-
 use crate::{api::problem::Problem, packs::service::scanned, readings::types::TemperaturePeriod};
+pub(crate) use import::import;
 use medproof_basics::error::Result;
 use medproof_core::leaf::{HoldFlags, Leaf, PriorState};
 use medproof_ledger::{
@@ -16,6 +14,7 @@ use medproof_ledger::{
     items::{self, CanonicalItem},
 };
 use medproof_rules::body::{Capacity, TemperatureRangeOverTime};
+pub(crate) use series::series;
 
 /// Returns the scanned pack or unit, which must be on the ledger.
 fn find_item(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<CanonicalItem, Problem> {

@@ -42,7 +42,7 @@ pub(crate) fn series(
     let index = LedgerIndex::new(&view);
     let item = find_item(&index, scan)?;
     let limits = limits(&index, &item)?;
-    let all = collect(&index, &ReadingLookup::open(&*services.rows, index)?, item.path(&index.paths()))?;
+    let all = collect(&index, &ReadingLookup::open(&services.node, index)?, item.path(&index.paths()))?;
     let is_excursion = |reading: &TemperatureRangeOverTime| {
         limits.is_some_and(|limits| {
             reading.lowest_decicelsius < limits.min_decicelsius || reading.highest_decicelsius > limits.max_decicelsius

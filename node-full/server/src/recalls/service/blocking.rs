@@ -5,7 +5,6 @@ use crate::{api::problem::Problem, services::Services};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::RowStore,
 };
 use medproof_core::{
     event::EventKind,
@@ -25,20 +24,20 @@ pub fn require_no_notice(
     product: &ProductCode,
     lot: &Lot,
 ) -> std::result::Result<(), Problem> {
-    match covering(&LedgerIndex::new(&services.node.view()), &*services.rows, member, (product, Some(lot)))? {
+    match covering(&LedgerIndex::new(&services.node.view()), member, (product, Some(lot)))? {
         Some(id) => Err(Problem::new(Code::NodeNoticeRecalled).extra("notice", id)),
         None => Ok(()),
     }
 }
 
 /// Fails if a notice forbids the action.
-pub(crate) fn check_act(index: &LedgerIndex<'_>, rows: &dyn RowStore, member: MemberId, act: &Act) -> Result {
+pub(crate) fn check_act(index: &LedgerIndex<'_>, member: MemberId, act: &Act) -> Result {
     let mut is_refused = match act {
-        Act::PackRecord(packs) => covering(index, rows, member, (&packs.product, Some(&packs.lot)))?.is_some(),
+        Act::PackRecord(packs) => covering(index, member, (&packs.product, Some(&packs.lot)))?.is_some(),
         _ => false,
     };
     for item in items::affected_by(act) {
-        is_refused = is_refused || is_blocked(index, rows, member, act.kind(), &item)?;
+        is_refused = is_refused || is_blocked(index, member, act.kind(), &item)?;
     }
     if is_refused { Err(NodeError::new(Code::NodeNoticeRecalled)) } else { Ok(()) }
 }
@@ -46,21 +45,20 @@ pub(crate) fn check_act(index: &LedgerIndex<'_>, rows: &dyn RowStore, member: Me
 /// Returns true if a notice forbids an event of `kind` on the item. Returning and destroying stay possible.
 pub(crate) fn is_blocked(
     index: &LedgerIndex<'_>,
-    rows: &dyn RowStore,
     member: MemberId,
     kind: EventKind,
     item: &CanonicalItem,
 ) -> Result<bool> {
-    if !BLOCKED.contains(&kind) || !has_any(rows, member)? {
+    if !BLOCKED.contains(&kind) || !has_any(index.view(), member)? {
         return Ok(false);
     }
     let unit = match item {
-        CanonicalItem::Pack(pack) => return is_recalled(index, rows, member, pack),
+        CanonicalItem::Pack(pack) => return is_recalled(index, member, pack),
         CanonicalItem::Unit(unit) => *unit,
     };
     let (contents, mut recalled) = (index.contents(unit)?, 0);
     for (product, lot, _) in &contents {
-        recalled += usize::from(covering(index, rows, member, (product, Some(lot)))?.is_some());
+        recalled += usize::from(covering(index, member, (product, Some(lot)))?.is_some());
     }
     // A unit cannot be opened in transit, so refusing a mixed one would also block its other goods. Its recalled packs
     // stay in quarantine.
@@ -68,14 +66,9 @@ pub(crate) fn is_blocked(
 }
 
 /// Returns true if a notice covers a registered pack.
-pub(super) fn is_recalled(
-    index: &LedgerIndex<'_>,
-    rows: &dyn RowStore,
-    member: MemberId,
-    pack: &PackId,
-) -> Result<bool> {
+pub(super) fn is_recalled(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
     let lot = index.lot_of(pack)?.map(|leaf| leaf.lot);
-    Ok(covering(index, rows, member, (&pack.product, lot.as_ref()))?.is_some())
+    Ok(covering(index, member, (&pack.product, lot.as_ref()))?.is_some())
 }
 
 const BLOCKED: [EventKind; 7] = [

@@ -4,11 +4,16 @@
 
 use super::{blocking, notices};
 use crate::{
+    api::problem::Problem,
+    job::{self, Job},
     packs::service::holds::{self, Hold},
     recalls::types::notice::StockNotice,
     services::Services,
 };
-use medproof_basics::error::Result;
+use medproof_basics::{
+    db::{Scope, Table},
+    error::Result,
+};
 use medproof_core::identity::{MemberId, PackId};
 use medproof_ledger::index::{LedgerIndex, StockEntry, StockStatus};
 use std::{
@@ -16,7 +21,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tokio::{sync::Mutex, task::block_in_place, time::timeout};
+use tokio::{task::block_in_place, time::timeout};
 
 /// For each notice, the member's stock at the last time that all of it was in quarantine.
 type CheckedStock = HashMap<String, Vec<StockEntry>>;
@@ -28,6 +33,7 @@ pub(crate) async fn run(services: Arc<Services>) {
         if since.elapsed() > RECHECK_INTERVAL {
             (checked, since) = (CheckedStock::new(), Instant::now());
         }
+        job::resume_all(services.node.db(), &NoticeRelease(&services)).await;
         for member in services.node.author().members() {
             if let Err(error) = enforce(&services, member, &mut checked).await {
                 tracing::error!(code = error.code().as_str(), "the ledger lags behind a recall notice");
@@ -38,16 +44,17 @@ pub(crate) async fn run(services: Arc<Services>) {
 }
 
 /// Waits a few seconds for `work`, and returns true if it is complete. The background task finishes the rest.
-pub(super) async fn attempt(work: impl Future<Output = Result<bool>>) -> bool {
+pub(super) async fn attempt<E: Into<Problem>>(work: impl Future<Output = std::result::Result<bool, E>>) -> bool {
     timeout(REQUEST_TIMEOUT, work).await.unwrap_or(Ok(false)).unwrap_or_else(|error| {
-        tracing::warn!(code = error.code().as_str(), "a recall notice is not on the ledger yet");
+        tracing::warn!(code = error.into().code(), "a recall notice is not on the ledger yet");
         false
     })
 }
 
 /// Quarantines the member's packs that a notice covers. Returns true once the ledger shows all of them in quarantine.
 pub(super) async fn quarantine(services: &Services, member: MemberId, notice: &StockNotice) -> Result<bool> {
-    let _lock = WORK.lock().await;
+    // A release must not overtake a quarantine of the same packs.
+    let _guard = services.node.db().mutex(NoticeRelease::PENDING.name(), &member).lock_owned().await;
     let mut is_done = true;
     for packs in block_in_place(|| unquarantined(services, member, notice))?.chunks(holds::BATCH_SIZE) {
         is_done &= holds::quarantine(services, member, packs, Hold::Notice).await?;
@@ -56,21 +63,34 @@ pub(super) async fn quarantine(services: &Services, member: MemberId, notice: &S
 }
 
 /// Releases the packs of the member's lifted notices. Returns true once none is left.
-pub(super) async fn release(services: &Services, member: MemberId) -> Result<bool> {
-    let rows = &*services.rows;
-    let Some(lifted) = notices::unreleased(rows, member)? else { return Ok(true) };
-    let _lock = WORK.lock().await;
-    let is_done =
-        holds::release(services, member, |index, pack| blocking::is_recalled(index, rows, member, pack)).await?;
-    if is_done {
-        notices::mark_released(rows, member, &lifted)?;
+pub(super) async fn release(services: &Services, member: MemberId) -> std::result::Result<bool, Problem> {
+    job::run(services.node.db(), &NoticeRelease(services), &member).await
+}
+
+/// The job that releases the packs of a member's lifted notices. Its intent is the ID of the newest one.
+pub(super) struct NoticeRelease<'a>(&'a Services);
+
+impl Job for NoticeRelease<'_> {
+    type Key = MemberId;
+    type Intent = String;
+    type Output = ();
+
+    const PENDING: Table<MemberId, String> = Table::new("notice-lifted");
+
+    fn scope(member: &MemberId) -> Scope {
+        (*member).into()
     }
-    Ok(is_done)
+
+    async fn advance(&self, member: &MemberId, _: &String) -> std::result::Result<Option<()>, Problem> {
+        let is_done =
+            holds::release(self.0, *member, |index, pack| blocking::is_recalled(index, *member, pack)).await?;
+        Ok(is_done.then_some(()))
+    }
 }
 
 async fn enforce(services: &Services, member: MemberId, checked: &mut CheckedStock) -> Result {
-    let mut result = release(services, member).await.map(drop);
-    for notice in notices::in_force(&*services.rows, member)? {
+    let mut result = Ok(());
+    for notice in notices::in_force(&services.node.view(), member)? {
         // Finding the packs reads every pack of the product, so do it only when the member's counts have changed.
         let stock = block_in_place(|| stock(services, member, &notice))?;
         if checked.get(&notice.id) != Some(&stock) {
@@ -97,7 +117,7 @@ fn stock(services: &Services, member: MemberId, notice: &StockNotice) -> Result<
 fn unquarantined(services: &Services, member: MemberId, notice: &StockNotice) -> Result<Vec<PackId>> {
     let is_in_stock = |row: &StockEntry| matches!(row.standing, StockStatus::Held | StockStatus::InTransit);
     // The notice may have been lifted while this task waited for its turn.
-    if !notices::is_in_force(&*services.rows, member, notice)?
+    if !notices::is_in_force(&services.node.view(), member, notice)?
         || !stock(services, member, notice)?.iter().any(is_in_stock)
     {
         return Ok(Vec::new());
@@ -107,9 +127,6 @@ fn unquarantined(services: &Services, member: MemberId, notice: &StockNotice) ->
     let Some((product, lots)) = notices::scope(&index, notice)? else { return Ok(Vec::new()) };
     holds::unquarantined(&index, member, &product, &lots)
 }
-
-/// The lock that keeps a release from overtaking a quarantine of the same packs.
-static WORK: Mutex<()> = Mutex::const_new(());
 
 const INTERVAL: Duration = Duration::from_secs(5);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);

@@ -6,8 +6,6 @@ pub(crate) mod journeys;
 pub(crate) mod notices;
 pub(crate) mod progress;
 
-pub use blocking::require_no_notice;
-
 use crate::{
     access::{Caller, permission::CARE_PROVIDERS},
     api::{
@@ -23,6 +21,7 @@ use crate::{
     },
     services::Services,
 };
+pub use blocking::require_no_notice;
 use medproof_basics::{clock, code::Code, error};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
@@ -137,7 +136,7 @@ fn noticed(
     member: MemberId,
 ) -> error::Result<HashSet<(ProductCode, Option<Lot>)>> {
     let mut noticed = HashSet::new();
-    for notice in notices::in_force(&*services.rows, member)? {
+    for notice in notices::in_force(&services.node.view(), member)? {
         let Some((product, lots)) = notices::scope(index, &notice)? else { continue };
         let lots = if notice.lot.is_some() { lots.into_iter().map(Some).collect() } else { vec![None] };
         noticed.extend(lots.into_iter().map(|lot| (product.clone(), lot)));

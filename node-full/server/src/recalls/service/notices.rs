@@ -1,12 +1,6 @@
 //! Recall notices that a hospital enters for its own stock.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | notice | member u32 ‖ ID | [`StockNotice`] as JSON |
-//! | notice-in-force | member u32 ‖ product ‖ lot in upper case, or nothing for the whole product | ID |
-//! | notice-lifted | member u32, while the packs of its lifted notices are being released | the newest lifted ID |
 
-use super::enforcement;
+use super::{enforcement, enforcement::NoticeRelease};
 use crate::{
     access::Caller,
     api::{
@@ -14,24 +8,22 @@ use crate::{
         names::{self, parameter, product_text},
         problem::Problem,
     },
+    job::Job,
     recalls::types::notice::{NewStockNotice, NoticeLifting, StockNotice, StockNoticeList, StockNoticeResult},
     services::Services,
 };
 use medproof_basics::{
     code::Code,
-    error::{self, NodeError},
+    db::{Json, Readable, Table, Transaction},
+    error,
+    error::NodeError,
     identifiers::parse_product,
     keyring::{random, to_hex},
-    rows::{RowChange, RowStore},
     text::check_name,
 };
-use medproof_core::{
-    encoding::WireFormat,
-    identity::{Lot, MemberId, ProductCode},
-};
+use medproof_core::identity::{Lot, MemberId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
 use medproof_rules::body::{RecallReason, Severity};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::task::block_in_place;
 
 /// Stores a notice and quarantines the member's packs. Entering the same notice again returns the first.
@@ -40,7 +32,8 @@ pub(crate) async fn enter(
     caller: &Caller,
     new: &NewStockNotice,
 ) -> Result<StockNoticeResult, Problem> {
-    let notice = block_in_place(|| store(services, caller.member, draft(services, caller, new)?))?;
+    let notice = block_in_place(|| draft(services, caller, new))?;
+    let notice = services.node.db().write(caller.member, |tx| store(tx, caller.member, notice))?;
     let is_done = enforcement::attempt(enforcement::quarantine(services, caller.member, &notice)).await;
     result(services, notice, is_done)
 }
@@ -54,43 +47,40 @@ pub(crate) async fn lift(
 ) -> Result<StockNoticeResult, Problem> {
     let (reason, time_ms) = (text("reason", reason)?, services.node.clock().now().0);
     let lifting = NoticeLifting { reason, by: caller.subject.clone(), time_ms };
-    let notice = block_in_place(|| store_lifting(&*services.rows, caller.member, id, lifting))?;
+    let notice = services.node.db().write(caller.member, |tx| store_lifting(tx, caller.member, id, lifting))?;
     let is_done = enforcement::attempt(enforcement::release(services, caller.member)).await;
     result(services, notice, is_done)
 }
 
 /// Returns one page of the member's notices, newest first, including the lifted ones.
-pub(crate) fn list(rows: &dyn RowStore, member: MemberId, before: Option<&str>) -> error::Result<StockNoticeList> {
-    let end = key(member, before.map_or(&[u8::MAX][..], str::as_bytes));
-    let mut page = rows.last(NOTICES, Some(&end), PAGE_SIZE + 1)?;
-    page.retain(|(key, _)| key.starts_with(&member.0.to_be_bytes()));
-    let notices = page.iter().take(PAGE_SIZE).map(|(_, json)| decode(json)).collect::<error::Result<Vec<_>>>()?;
-    let next = notices.last().filter(|_| page.len() > PAGE_SIZE).map(|notice| notice.id.clone());
+pub(crate) fn list(rows: &impl Readable, member: MemberId, before: Option<&str>) -> error::Result<StockNoticeList> {
+    let cursor = before.map(|id| (member, id.to_owned()));
+    let page = NOTICES.under(rows, &member).descending().after(cursor.as_ref()).limit(PAGE_SIZE + 1).values();
+    let mut notices = page.collect::<error::Result<Vec<_>>>()?;
+    let has_more = notices.len() > PAGE_SIZE;
+    notices.truncate(PAGE_SIZE);
+    let next = notices.last().filter(|_| has_more).map(|notice| notice.id.clone());
     Ok(StockNoticeList { notices, next })
 }
 
 /// Returns the member's notices in force.
-pub(super) fn in_force(rows: &dyn RowStore, member: MemberId) -> error::Result<Vec<StockNotice>> {
-    let prefix = key(member, &[]);
-    let ids = rows.under(IN_FORCE, &prefix, &prefix, MAX_IN_FORCE)?;
-    ids.iter().map(|(_, id)| load(rows, member, id)?.ok_or_else(damaged)).collect()
+pub(super) fn in_force(rows: &impl Readable, member: MemberId) -> error::Result<Vec<StockNotice>> {
+    IN_FORCE.under(rows, &member).values().map(|id| NOTICES.require(rows, &(member, id?))).collect()
 }
 
 /// Returns true until a notice is lifted.
-pub(super) fn is_in_force(rows: &dyn RowStore, member: MemberId, notice: &StockNotice) -> error::Result<bool> {
-    Ok(load(rows, member, notice.id.as_bytes())?.is_some_and(|stored| stored.lifted.is_none()))
+pub(super) fn is_in_force(rows: &impl Readable, member: MemberId, notice: &StockNotice) -> error::Result<bool> {
+    Ok(NOTICES.get(rows, &(member, notice.id.clone()))?.is_some_and(|stored| stored.lifted.is_none()))
 }
 
 /// Returns true if the member has any notice in force.
-pub(crate) fn has_any(rows: &dyn RowStore, member: MemberId) -> error::Result<bool> {
-    let prefix = key(member, &[]);
-    Ok(!rows.under(IN_FORCE, &prefix, &prefix, 1)?.is_empty())
+pub(crate) fn has_any(rows: &impl Readable, member: MemberId) -> error::Result<bool> {
+    Ok(IN_FORCE.under(rows, &member).first()?.is_some())
 }
 
 /// Returns the ID of a notice in force for a lot or for its whole product. `product` may be any code of the product.
 pub(crate) fn covering(
     index: &LedgerIndex<'_>,
-    rows: &dyn RowStore,
     member: MemberId,
     (product, lot): (&ProductCode, Option<&Lot>),
 ) -> error::Result<Option<String>> {
@@ -98,8 +88,8 @@ pub(crate) fn covering(
     // A notice may name a code that became an alias after the notice was entered.
     for code in index.aliases(&canonical)?.iter().chain([&canonical]) {
         for scope in [lot, None] {
-            if let Some(id) = rows.get(IN_FORCE, &target_key(member, code, scope))? {
-                return Ok(Some(String::from_utf8_lossy(&id).into_owned()));
+            if let Some(id) = IN_FORCE.get(index.view(), &target_key(member, code, scope))? {
+                return Ok(Some(id));
             }
         }
     }
@@ -123,20 +113,6 @@ pub(super) fn matching_lots(
 ) -> error::Result<Vec<Lot>> {
     let lots = index.lots(product)?.into_iter().map(|leaf| leaf.lot);
     Ok(lots.filter(|known| lot.is_none_or(|lot| lot.as_str().eq_ignore_ascii_case(known.as_str()))).collect())
-}
-
-/// Returns the ID of the member's newest lifted notice, until its packs have been released.
-pub(super) fn unreleased(rows: &dyn RowStore, member: MemberId) -> error::Result<Option<Vec<u8>>> {
-    rows.get(LIFTED, &key(member, &[]))
-}
-
-/// Notes that the packs have been released, unless another notice was lifted after `id`.
-pub(super) fn mark_released(rows: &dyn RowStore, member: MemberId, id: &[u8]) -> error::Result {
-    let _lock = lock();
-    if unreleased(rows, member)?.as_deref() != Some(id) {
-        return Ok(());
-    }
-    rows.put(vec![RowChange { table: LIFTED, key: key(member, &[]), value: None }])
 }
 
 /// Validates a request, and spells its product and lot as the ledger does.
@@ -168,40 +144,37 @@ fn draft(services: &Services, caller: &Caller, new: &NewStockNotice) -> Result<S
     })
 }
 
-fn store(services: &Services, member: MemberId, notice: StockNotice) -> Result<StockNotice, Problem> {
-    let (rows, (product, lot)) = (&*services.rows, target(&notice)?);
-    let (target, prefix) = (target_key(member, &product, lot.as_ref()), key(member, &[]));
-    let _lock = lock();
-    if let Some(id) = rows.get(IN_FORCE, &target)? {
-        let known = load(rows, member, &id)?.ok_or_else(damaged)?;
+fn store(tx: &Transaction<'_>, member: MemberId, notice: StockNotice) -> Result<StockNotice, Problem> {
+    let (product, lot) = target(&notice)?;
+    let target = target_key(member, &product, lot.as_ref());
+    if let Some(id) = IN_FORCE.get(tx, &target)? {
+        let known = NOTICES.require(tx, &(member, id))?;
         let is_same = (known.severity, known.cause, &known.issuer, &known.reference)
             == (notice.severity, notice.cause, &notice.issuer, &notice.reference);
         return if is_same { Ok(known) } else { Err(Problem::new(Code::NodeNoticeExists).extra("notice", known.id)) };
     }
-    if rows.under(IN_FORCE, &prefix, &prefix, MAX_IN_FORCE)?.len() == MAX_IN_FORCE {
+    if IN_FORCE.under(tx, &member).total()? >= MAX_IN_FORCE {
         return Err(parameter("product").because("invalid.notice-count").with("max", MAX_IN_FORCE));
     }
-    let in_force = RowChange { table: IN_FORCE, key: target, value: Some(notice.id.clone().into_bytes()) };
-    rows.put(vec![row(member, &notice)?, in_force])?;
+    IN_FORCE.insert(tx, &target, &notice.id)?;
+    NOTICES.insert(tx, &(member, notice.id.clone()), &notice)?;
     Ok(notice)
 }
 
 fn store_lifting(
-    rows: &dyn RowStore,
+    tx: &Transaction<'_>,
     member: MemberId,
     id: &str,
     lifting: NoticeLifting,
 ) -> error::Result<StockNotice> {
-    let _lock = lock();
-    let mut notice = load(rows, member, id.as_bytes())?.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
+    let key = (member, id.to_owned());
+    let mut notice = NOTICES.get(tx, &key)?.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
     if notice.lifted.is_none() {
         notice.lifted = Some(lifting);
         let (product, lot) = target(&notice)?;
-        rows.put(vec![
-            row(member, &notice)?,
-            RowChange { table: IN_FORCE, key: target_key(member, &product, lot.as_ref()), value: None },
-            RowChange { table: LIFTED, key: key(member, &[]), value: Some(id.as_bytes().to_vec()) },
-        ])?;
+        NOTICES.insert(tx, &key, &notice)?;
+        IN_FORCE.remove(tx, &target_key(member, &product, lot.as_ref()))?;
+        NoticeRelease::PENDING.insert(tx, &member, &notice.id)?;
     }
     Ok(notice)
 }
@@ -226,40 +199,20 @@ fn target(notice: &StockNotice) -> error::Result<(ProductCode, Option<Lot>)> {
     Ok((parse_product(&notice.product).ok_or_else(damaged)?, lot))
 }
 
-fn load(rows: &dyn RowStore, member: MemberId, id: &[u8]) -> error::Result<Option<StockNotice>> {
-    rows.get(NOTICES, &key(member, id))?.as_deref().map(decode).transpose()
-}
-
-fn decode(json: &[u8]) -> error::Result<StockNotice> {
-    serde_json::from_slice(json).map_err(|cause| damaged().with_source(cause))
-}
-
-fn row(member: MemberId, notice: &StockNotice) -> error::Result<RowChange> {
-    let value = serde_json::to_vec(notice).map_err(|cause| damaged().with_source(cause))?;
-    Ok(RowChange { table: NOTICES, key: key(member, notice.id.as_bytes()), value: Some(value) })
-}
-
-fn target_key(member: MemberId, product: &ProductCode, lot: Option<&Lot>) -> Vec<u8> {
+fn target_key(member: MemberId, product: &ProductCode, lot: Option<&Lot>) -> (MemberId, ProductCode, String) {
     let lot = lot.map(|lot| lot.as_str().to_ascii_uppercase()).unwrap_or_default();
-    key(member, &[&product.to_wire(), lot.as_bytes()].concat())
-}
-
-fn key(member: MemberId, rest: &[u8]) -> Vec<u8> {
-    [&member.0.to_be_bytes()[..], rest].concat()
-}
-
-fn lock() -> MutexGuard<'static, ()> {
-    static LOCK: Mutex<()> = Mutex::new(());
-    LOCK.lock().unwrap_or_else(PoisonError::into_inner)
+    (member, product.clone(), lot)
 }
 
 fn damaged() -> NodeError {
-    NodeError::new(Code::NodeIndex).with("table", NOTICES)
+    NOTICES.damaged()
 }
 
-const NOTICES: &str = "notice";
-const IN_FORCE: &str = "notice-in-force";
-const LIFTED: &str = "notice-lifted";
+/// Notices by member and ID. IDs sort by time.
+const NOTICES: Table<(MemberId, String), Json<StockNotice>> = Table::new("notice");
+
+/// The IDs of the notices in force, by product and lot in upper case. The lot is empty for a whole product.
+const IN_FORCE: Table<(MemberId, ProductCode, String), String> = Table::new("notice-in-force");
 
 const MAX_IN_FORCE: usize = 2_000;
 const MAX_TEXT_CHARS: usize = 200;

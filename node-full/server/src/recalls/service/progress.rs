@@ -38,7 +38,7 @@ pub(crate) fn progress(
 ) -> std::result::Result<RecallProgress, Problem> {
     let view = services.node.view();
     let index = LedgerIndex::new(&view);
-    let scope = Scope::find(services, &index, caller.member, (product, lot))?;
+    let scope = Scope::find(&index, caller.member, (product, lot))?;
     let sees_all = role::is_regulator(&services.node, caller)? || scope.issuers.contains(&caller.member);
     let mut packs = count_packs(&index, &scope)?;
     let mut patients = count_patients(services, &index, &scope, |member| sees_all || member == caller.member)?;
@@ -63,7 +63,6 @@ pub(crate) fn progress(
 impl Scope {
     /// Looks up the lots. Refuses a product or lot that is not on the ledger, unless the member has a notice for it.
     fn find(
-        services: &Services,
         index: &LedgerIndex<'_>,
         member: MemberId,
         (product, lot): (&ProductCode, Option<&Lot>),
@@ -73,7 +72,7 @@ impl Scope {
         let product = known.map_or_else(|| product.clone(), |(canonical, _)| canonical);
         let mut lots = notices::matching_lots(index, &product, lot)?;
         let is_absent = issuers.is_empty() || (lot.is_some() && lots.is_empty());
-        if is_absent && notices::covering(index, &*services.rows, member, (&product, lot))?.is_none() {
+        if is_absent && notices::covering(index, member, (&product, lot))?.is_none() {
             return Err(Problem::new(if issuers.is_empty() { Rule::ProductAbsent } else { Rule::LotAbsent }));
         }
         if let Some(lot) = lot.filter(|lot| lots.is_empty() || lots.contains(lot)) {
@@ -151,7 +150,7 @@ fn count_patients(
 }
 
 fn count_without_serials(services: &Services, member: MemberId, scope: &Scope) -> Result<RecallCounts> {
-    let sums = totals(&*services.rows, member, &scope.product, &scope.lots)?;
+    let sums = totals(&services.node.view(), member, &scope.product, &scope.lots)?;
     let removed = |kinds: &[EntryKind]| u64::try_from(-kinds.iter().filter_map(|kind| sums.get(kind)).sum::<i64>());
     Ok(RecallCounts {
         on_hand: u64::try_from(sums.values().sum::<i64>()).unwrap_or(0),

@@ -47,7 +47,7 @@ pub(crate) fn node_health(services: &Services, language: Language) -> Result<Nod
     let input = warnings::CheckInput::of(&services.node, None);
     let (header, now) = (tip(&input.view)?, input.now);
     let (free_bytes, ledger_bytes) = warnings::disk_usage(input.folder)?;
-    let backup = backup::last(&*services.rows)?;
+    let backup = backup::last(&**services.node.ledger())?;
     Ok(NodeHealth {
         version: env!("CARGO_PKG_VERSION").into(),
         height: header.height().0,

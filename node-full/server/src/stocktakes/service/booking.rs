@@ -11,21 +11,23 @@ use super::{
 use crate::{
     access::{Caller, StaffRole},
     api::{names, problem::Problem},
-    bulk::{
-        self,
-        service::{Adjustment, Booking},
-    },
+    bulk,
+    bulk::service::{Adjustment, Booking},
     events::service::call::{MemberRequest, commit_timeout},
     inventory::service::{
-        InventoryGuard,
-        book::{BookedPack, Flow, Location},
-        damaged,
+        book::{BookedPack, Flow, Location, StockBook},
+        holds,
         holds::{EffectiveState, MissingMark},
     },
+    job::{self, Job},
     services::Services,
     stocktakes::types::{Difference, DifferenceKind, Outcome, SignOff, StocktakeStatus},
 };
-use medproof_basics::{code::Code, error::NodeError, rows::RowChange};
+use medproof_basics::{
+    code::Code,
+    db::{Scope, Table, Transaction},
+    error::NodeError,
+};
 use medproof_core::{
     hash::{Digest, sha256},
     identity::{PackId, Serial},
@@ -49,8 +51,8 @@ struct BookingRun<'a> {
     reason: String,
 }
 
-/// A difference with the rest of its row's key.
-type KeyedLine = (Vec<u8>, Line);
+/// A difference with its number.
+type KeyedLine = (u64, Line);
 
 /// The next step for the difference of one pack.
 enum Step {
@@ -59,39 +61,52 @@ enum Step {
     Send(ItemReference),
 }
 
-/// Continues every interrupted booking.
-pub(crate) async fn resume_all(services: &Services) -> Result<(), NodeError> {
-    for id in storage::being_booked(&*services.rows)? {
-        run_and_log(services, id).await;
-    }
-    Ok(())
-}
-
 /// Books as much as a request may wait for. The node's maintenance task books the rest.
 pub(crate) async fn run_within_timeout(services: &Services, id: StocktakeId) {
-    if timeout(commit_timeout(services), run_and_log(services, id)).await.is_err() {
-        tracing::info!(stocktake = id.number, "a stocktake is still being booked");
+    match timeout(commit_timeout(services), job::run(services.node.db(), &StocktakeBooking(services), &id)).await {
+        Ok(Ok(_)) => {}
+        Ok(Err(problem)) => tracing::warn!(
+            stocktake = id.number,
+            code = problem.code(),
+            "booking a stocktake failed and will be retried"
+        ),
+        Err(_) => tracing::info!(stocktake = id.number, "a stocktake is still being booked"),
     }
 }
 
-async fn run_and_log(services: &Services, id: StocktakeId) {
-    if let Err(problem) = run(services, id).await {
-        tracing::warn!(stocktake = id.number, code = problem.code(), "booking a stocktake failed and will be retried");
+/// The job that books a stocktake.
+pub(crate) struct StocktakeBooking<'a>(pub(crate) &'a Services);
+
+impl Job for StocktakeBooking<'_> {
+    type Key = StocktakeId;
+    type Intent = ();
+    type Output = ();
+
+    const PENDING: Table<StocktakeId, ()> = storage::BEING_BOOKED;
+
+    fn scope(id: &StocktakeId) -> Scope {
+        id.member.into()
+    }
+
+    async fn advance(&self, id: &StocktakeId, (): &()) -> Result<Option<()>, Problem> {
+        book_pending(self.0, *id).await.map(Some)
+    }
+
+    fn finish(&self, tx: &Transaction<'_>, id: &StocktakeId, (): ()) -> Result<(), Problem> {
+        let mut record = id.load(tx)?;
+        record.stocktake.status = StocktakeStatus::Approved;
+        Ok(id.save(tx, &record)?)
     }
 }
 
-async fn run(services: &Services, id: StocktakeId) -> Result<(), Problem> {
-    let _lock = services.inventory().booking.lock().await;
-    let record = id.load(&*services.rows)?;
-    if record.stocktake.status != StocktakeStatus::Booking {
-        return Ok(());
-    }
+async fn book_pending(services: &Services, id: StocktakeId) -> Result<(), Problem> {
+    let record = id.load(&services.node.view())?;
     let decision = record.stocktake.written_off.as_ref().or(record.stocktake.approved.as_ref());
-    let SignOff { by, reason, .. } = decision.cloned().ok_or_else(damaged)?;
+    let SignOff { by, reason, .. } = decision.cloned().ok_or_else(|| LINES.damaged())?;
     let caller = Caller { subject: by, member: id.member, staff: vec![StaffRole::Pharmacist], purpose: None };
-    let mut run = BookingRun { services, id, record, caller, reason: reason.unwrap_or_default() };
+    let run = BookingRun { services, id, record, caller, reason: reason.unwrap_or_default() };
     let mut pending = BTreeMap::<DifferenceKind, Vec<KeyedLine>>::new();
-    for (key, line) in block_in_place(|| id.all::<Line>(&*services.rows, LINES))? {
+    for ((_, key), line) in block_in_place(|| LINES.under(&services.node.view(), &id).collect::<Result<Vec<_>, _>>())? {
         if line.difference.outcome == Some(Outcome::Pending) {
             pending.entry(line.difference.kind).or_default().push((key, line));
         }
@@ -105,77 +120,89 @@ async fn run(services: &Services, id: StocktakeId) -> Result<(), Problem> {
             }
         }
     }
-    run.record.stocktake.status = StocktakeStatus::Approved;
-    block_in_place(|| {
-        let _guard = InventoryGuard::new(services);
-        Ok(services.rows.put(id.save(&run.record)?)?)
-    })
+    Ok(())
 }
 
 impl BookingRun<'_> {
     fn adjust(&self, lines: Vec<KeyedLine>) -> Result<(), Problem> {
-        let site = journal_site(self.services, self.record.stocktake.ward).ok_or_else(damaged)?;
-        let (reason, mut changes) = (format!("#{} {}", self.id.number, self.reason), Vec::new());
+        let site = journal_site(self.services, self.record.stocktake.ward).ok_or_else(|| LINES.damaged())?;
+        let reason = format!("#{} {}", self.id.number, self.reason);
+        let mut finished = Vec::new();
         for (key, line) in lines {
             let Difference { product, lot, booked, found, .. } = &line.difference;
             let (product, lot) = (names::product(product)?, names::lot(lot.as_deref().unwrap_or_default())?);
-            let change = i64::try_from(i128::from(*found) - i128::from(*booked)).map_err(|_| damaged())?;
-            let booking = Booking { member: self.id.member, staff: &self.caller.subject, request: self.request(&key) };
+            let change = i64::try_from(i128::from(*found) - i128::from(*booked)).map_err(|_| LINES.damaged())?;
+            let booking = Booking {
+                member: self.id.member,
+                staff: &self.caller.subject,
+                request: self.request(&key.to_be_bytes()),
+            };
             let adjustment = Adjustment { product, lot, site, change };
             let result = match bulk::service::adjust(self.services, booking, &reason, &[adjustment]) {
                 Err(problem) if problem.status().is_server_error() => return Err(problem),
                 result => result.map(|_| Outcome::Adjusted),
             };
-            changes.push(self.finish((key, line), result)?);
+            finished.push(((key, line), result));
         }
-        Ok(self.services.rows.put(changes)?)
+        self.save_outcomes(finished, &[])
     }
 
     /// Sends one event for the packs that need it, and then stores the outcomes that the ledger shows.
     async fn book_packs(&self, kind: DifferenceKind, mut lines: Vec<KeyedLine>) -> Result<(), Problem> {
         loop {
             let items;
-            (lines, items) = block_in_place(|| self.settle(kind, lines))?;
+            let book = block_in_place(|| StockBook::open(&self.services.node, self.id.member))?;
+            (lines, items) = block_in_place(|| self.settle(&book, kind, lines))?;
             if lines.is_empty() {
                 return Ok(());
             }
             let act = self.act(kind, items);
-            let keys: Vec<u8> = lines.iter().flat_map(|(key, _)| key.iter().copied()).collect();
+            let keys: Vec<u8> = lines.iter().flat_map(|(key, _)| key.to_be_bytes()).collect();
             // The same lines get the same ID, so that an event that is still on its way is not sent again.
             let id = self.request(&[&act.kind().0.to_be_bytes()[..], &keys].concat());
             let call = MemberRequest { caller: &self.caller, role: None, id };
-            if call.sent_before(self.services)?.is_some() {
+            match call.sent_before(self.services)? {
+                None => drop(call.send(self.services, EventBody::new(id, act), Some(Capacity::Holder)).await?),
+                // An attempt from before a restart arrived after the book was read.
+                Some((_, receipt)) if receipt.index.0 >= book.position() => {}
                 // The event took effect, and somebody has reversed it since.
-                let rows = lines.into_iter().map(|line| self.finish(line, Ok(Outcome::Superseded)));
-                return Ok(self.services.rows.put(rows.collect::<Result<_, _>>()?)?);
+                Some(_) => {
+                    return self
+                        .save_outcomes(lines.into_iter().map(|line| (line, Ok(Outcome::Superseded))).collect(), &[]);
+                }
             }
-            call.send(self.services, EventBody::new(id, act), Some(Capacity::Holder)).await?;
         }
     }
 
     /// Stores the outcome of each line that needs no event or whose event would be refused. Returns the other lines,
     /// and the items of their event.
-    fn settle(&self, kind: DifferenceKind, lines: Vec<KeyedLine>) -> Result<(Vec<KeyedLine>, EventItems), Problem> {
-        let (guard, mut changes) = (InventoryGuard::new(self.services), Vec::new());
-        let book = guard.book(self.id.member)?;
+    fn settle(
+        &self,
+        book: &StockBook,
+        kind: DifferenceKind,
+        lines: Vec<KeyedLine>,
+    ) -> Result<(Vec<KeyedLine>, EventItems), Problem> {
+        let mut finished = Vec::new();
+        let mut missing = Vec::new();
         let mut waiting = BTreeMap::<ItemReference, Vec<KeyedLine>>::new();
         for line in lines {
             let pack = pack_of(&line.1.difference)?;
-            let booked = book.pack(&pack)?.ok_or_else(damaged)?;
-            match self.next_step(&guard, &pack, &booked, &line.1.difference)? {
+            let booked = book.pack(&pack)?.ok_or_else(|| LINES.damaged())?;
+            match self.next_step(book, &pack, &booked, &line.1.difference)? {
                 Step::Send(item) => waiting.entry(item).or_default().push(line),
                 Step::Finish(outcome) => {
                     if outcome == Outcome::Quarantined {
-                        let mark =
-                            MissingMark { stocktake: self.id.number, position: guard.position(), is_found: false };
-                        changes.push(mark.row(self.id.member, &pack)?);
+                        missing.push((
+                            pack,
+                            MissingMark { stocktake: self.id.number, position: book.position(), is_found: false },
+                        ));
                     }
-                    changes.push(self.finish(line, Ok(outcome))?);
+                    finished.push((line, Ok(outcome)));
                 }
             }
         }
         let (mut lines, mut items) = (Vec::new(), EventItems::new(Capacity::Holder));
-        let checked = self.check_each(&guard, kind, waiting.keys())?;
+        let checked = self.check_each(book, kind, waiting.keys())?;
         for (of_item, checked) in waiting.into_values().zip(checked) {
             match checked {
                 Ok(item) => {
@@ -184,20 +211,16 @@ impl BookingRun<'_> {
                     lines.extend(of_item);
                 }
                 Err(problem) if problem.status().is_server_error() => return Err(problem),
-                Err(problem) => {
-                    for line in of_item {
-                        changes.push(self.finish(line, Err(problem.clone()))?);
-                    }
-                }
+                Err(problem) => finished.extend(of_item.into_iter().map(|line| (line, Err(problem.clone())))),
             }
         }
-        self.services.rows.put(changes)?;
+        self.save_outcomes(finished, &missing)?;
         Ok((lines, items))
     }
 
     fn next_step(
         &self,
-        guard: &InventoryGuard<'_>,
+        book: &StockBook,
         pack: &PackId,
         booked: &BookedPack,
         difference: &Difference,
@@ -208,19 +231,19 @@ impl BookingRun<'_> {
             match &difference.sscc {
                 _ if booked.is_on_hand() && booked.location == self.location() => Step::Finish(Outcome::Moved),
                 _ if !is_untouched => Step::Finish(Outcome::Superseded),
-                Some(sscc) if is_in_unopened_unit(&guard.index(), pack)? => {
+                Some(sscc) if is_in_unopened_unit(&book.index(), pack)? => {
                     Step::Send(ItemReference::Unit(names::sscc(sscc)?))
                 }
                 _ => itself(),
             }
         } else if self.record.stocktake.written_off.is_some() {
-            match guard.missing_mark(self.id.member, pack)? {
+            match holds::missing_mark(book, self.id.member, pack)? {
                 _ if booked.left_by == Some(Flow::WrittenOff) => Step::Finish(Outcome::WrittenOff),
                 Some(mark) if is_untouched && !mark.is_found => itself(),
                 _ => Step::Finish(Outcome::Superseded),
             }
         } else {
-            match EffectiveState::of(&guard.index(), pack)? {
+            match EffectiveState::of(&book.index(), pack)? {
                 _ if !is_untouched => Step::Finish(Outcome::Superseded),
                 Some(state) if state.is_quarantined() => Step::Finish(Outcome::Quarantined),
                 _ => itself(),
@@ -231,13 +254,13 @@ impl BookingRun<'_> {
     /// Asks the rules about each item by itself, and returns it in the form that an event needs.
     fn check_each<'i>(
         &self,
-        guard: &InventoryGuard<'_>,
+        book: &StockBook,
         kind: DifferenceKind,
         subjects: impl Iterator<Item = &'i ItemReference>,
     ) -> Result<Vec<Result<EventItems, Problem>>, Problem> {
         let (mut items, mut bodies) = (Vec::new(), Vec::new());
         for subject in subjects {
-            let item = items::resolve(&guard.index(), Capacity::Holder, std::slice::from_ref(subject))?.items;
+            let item = items::resolve(&book.index(), Capacity::Holder, std::slice::from_ref(subject))?.items;
             bodies.push(EventBody::new(Digest::ZERO, self.act(kind, item.clone())));
             items.push(item);
         }
@@ -248,8 +271,8 @@ impl BookingRun<'_> {
         let (view, mut results) = (self.services.node.view(), Vec::new());
         for ((checked, item), body) in checked.zip(&bodies) {
             // The rules saw a newer state. An earlier attempt that arrived just now may be the cause of a refusal.
-            for path in items::affected_by(&body.act).iter().map(|item| item.path(&guard.index().paths())) {
-                if checked.is_err() && LedgerIndex::new(&view).leaf(&path)? != guard.index().leaf(&path)? {
+            for path in items::affected_by(&body.act).iter().map(|item| item.path(&book.index().paths())) {
+                if checked.is_err() && LedgerIndex::new(&view).leaf(&path)? != book.index().leaf(&path)? {
                     return Err(Problem::new(Code::NodeBusy));
                 }
             }
@@ -270,11 +293,20 @@ impl BookingRun<'_> {
         }
     }
 
-    /// Returns the row that stores a line's outcome.
-    fn finish(&self, (key, mut line): KeyedLine, result: Result<Outcome, Problem>) -> Result<RowChange, NodeError> {
-        line.difference.outcome = Some(*result.as_ref().unwrap_or(&Outcome::Refused));
-        line.problem = result.err();
-        self.id.row(LINES, &key, &line)
+    /// Stores the outcomes of lines, and marks the packs that were quarantined as missing.
+    fn save_outcomes(
+        &self,
+        finished: Vec<(KeyedLine, Result<Outcome, Problem>)>,
+        missing: &[(PackId, MissingMark)],
+    ) -> Result<(), Problem> {
+        self.services.node.db().write(self.id.member, |tx| {
+            for ((number, mut line), result) in finished {
+                line.difference.outcome = Some(*result.as_ref().unwrap_or(&Outcome::Refused));
+                line.problem = result.err();
+                LINES.insert(tx, &(self.id, number), &line)?;
+            }
+            Ok(missing.iter().try_for_each(|(pack, mark)| mark.save(tx, self.id.member, pack))?)
+        })
     }
 
     /// Derives the request ID of one booking.
@@ -294,7 +326,8 @@ fn is_in_unopened_unit(index: &LedgerIndex<'_>, pack: &PackId) -> Result<bool, N
 }
 
 fn pack_of(difference: &Difference) -> Result<PackId, Problem> {
-    let serial = difference.serial.as_deref().and_then(|serial| Serial::new(serial).ok()).ok_or_else(damaged)?;
+    let serial =
+        difference.serial.as_deref().and_then(|serial| Serial::new(serial).ok()).ok_or_else(|| LINES.damaged())?;
     Ok(PackId { product: names::product(&difference.product)?, serial })
 }
 

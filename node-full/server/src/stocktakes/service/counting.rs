@@ -1,7 +1,7 @@
 //! Adds scans and counted quantities to an open stocktake.
 
 use super::{
-    StocktakeId, batch_key, journal_site, require_open,
+    StocktakeId, journal_site, require_open,
     storage::{BATCHES, Count, SCANS, Scan},
 };
 use crate::{
@@ -9,17 +9,16 @@ use crate::{
     api::{invalid, names, problem::Problem},
     bulk,
     inventory::service::{
-        InventoryGuard,
-        book::{Location, StockKey},
+        book::{Location, StockBook, StockKey},
+        holds,
         holds::{EffectiveState, MissingMark},
     },
     packs::service::scanned,
     services::Services,
     stocktakes::types::{BatchCount, CountRequest, CountResult, RejectedScan, Stocktake},
 };
-use medproof_basics::{code::Code, messages::Language, rows::RowChange};
+use medproof_basics::{code::Code, db::Transaction, messages::Language};
 use medproof_core::{
-    encoding::WireFormat,
     identity::{PackId, Sscc},
     leaf::{Leaf, UnitLocation},
 };
@@ -42,38 +41,39 @@ pub(crate) fn add(
     if !(1..=MAX_ITEMS).contains(&(request.scans.len() + request.batches.len())) {
         return Err(Problem::new(Code::ProofKeys).with("most", MAX_ITEMS));
     }
-    let (rows, guard) = (&*services.rows, InventoryGuard::new(services));
-    let mut record = id.load(rows)?;
-    require_open(&record)?;
-    let mut changes = count_batches(services, &guard, id, &mut record.stocktake, &request.batches)?;
+    let book = StockBook::open(&services.node, id.member)?;
     let mut scans = ScannedPacks::default();
     let mut rejected = Vec::new();
     for (item, scan) in request.scans.iter().enumerate() {
-        match scans.add(&guard.index(), scan) {
+        match scans.add(&book.index(), scan) {
             Err(problem) if problem.status().is_server_error() => return Err(problem),
             Err(problem) => rejected.push(RejectedScan { item, problem: problem.to_item(language) }),
             Ok(()) => {}
         }
     }
-    let mut new = 0;
-    for (pack, sscc) in &scans.packs {
-        let key = pack.to_wire();
-        let earlier = id.get::<Scan>(rows, SCANS, &key)?;
-        new += u64::from(earlier.is_none());
-        // A pack can be moved only with its case, so remember the case even if the pack is scanned again by itself.
-        let sscc = sscc.map(|sscc| sscc.digits()).or_else(|| earlier?.sscc);
-        changes.push(id.row(SCANS, &key, &Scan { position: guard.position(), sscc })?);
-        if let Some(mark) = guard.missing_mark(id.member, pack)? {
-            changes.push(MissingMark { is_found: true, ..mark }.row(id.member, pack)?);
+    services.node.db().write(id.member, |tx| {
+        let mut record = id.load(tx)?;
+        require_open(&record)?;
+        count_batches(services, tx, &book, id, &mut record.stocktake, &request.batches)?;
+        let mut new = 0;
+        for (pack, sscc) in &scans.packs {
+            let key = (id, pack.clone());
+            let earlier = SCANS.get(tx, &key)?;
+            new += u64::from(earlier.is_none());
+            // A pack can be moved only with its case, so remember the case even if the pack is scanned again by itself.
+            let sscc = sscc.map(|sscc| sscc.digits()).or_else(|| earlier?.sscc);
+            SCANS.insert(tx, &key, &Scan { position: book.position(), sscc })?;
+            if let Some(mark) = holds::missing_mark(&book, id.member, pack)? {
+                MissingMark { is_found: true, ..mark }.save(tx, id.member, pack)?;
+            }
         }
-    }
-    record.stocktake.packs_scanned += new;
-    if !record.stocktake.counted_by.contains(&caller.subject) {
-        record.stocktake.counted_by.push(caller.subject.clone());
-    }
-    changes.extend(id.save(&record)?);
-    rows.put(changes)?;
-    Ok(CountResult { stocktake: record.stocktake, repeated: scans.total - new, rejected })
+        record.stocktake.packs_scanned += new;
+        if !record.stocktake.counted_by.contains(&caller.subject) {
+            record.stocktake.counted_by.push(caller.subject.clone());
+        }
+        id.save(tx, &record)?;
+        Ok(CountResult { stocktake: record.stocktake, repeated: scans.total - new, rejected })
+    })
 }
 
 /// The packs that a request's scans stand for.
@@ -127,24 +127,26 @@ fn contents(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<Vec<PackId>, Problem>
 
 fn count_batches(
     services: &Services,
-    guard: &InventoryGuard<'_>,
+    tx: &Transaction<'_>,
+    book: &StockBook,
     id: StocktakeId,
     stocktake: &mut Stocktake,
     batches: &[BatchCount],
-) -> Result<Vec<RowChange>, Problem> {
-    let (index, book, mut seen) = (guard.index(), guard.book(id.member)?, BTreeSet::new());
-    let mut count = |batch: &BatchCount| -> Result<RowChange, Problem> {
+) -> Result<(), Problem> {
+    let index = book.index();
+    let mut seen = BTreeSet::new();
+    let mut count = |batch: &BatchCount| -> Result<(), Problem> {
         journal_site(services, stocktake.ward).ok_or_else(|| invalid::parameter("batches"))?;
         let (product, lot) = (names::product(&batch.product)?, names::lot(&batch.lot)?);
         let (product, _) = index.product(&product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
         index.leaf(&index.paths().lot(&product, &lot))?.ok_or_else(|| Problem::new(Rule::LotAbsent))?;
-        let key = batch_key(&product, &lot);
-        if !seen.insert(key.clone()) {
+        let key = (id, product.clone(), lot.clone());
+        if !seen.insert((product.clone(), lot.clone())) {
             return Err(invalid::value("lot", &batch.lot, "invalid.counted-twice"));
         }
         // Counting packs with serials would book them a second time, as a surplus without serials.
         let has_serials = index.stock(Some(&product), Some(&lot))?.iter().any(|row| row.member == id.member);
-        let earlier = id.get::<Count>(&*services.rows, BATCHES, &key)?;
+        let earlier = BATCHES.get(tx, &key)?;
         let is_counted = !bulk::service::balances(services, id.member, Some(&product), Some(&lot))?.is_empty();
         if has_serials && !is_counted && earlier.is_none() {
             return Err(invalid::value("lot", &batch.lot, "invalid.count-serials"));
@@ -153,13 +155,9 @@ fn count_batches(
         let booked =
             book.total(&StockKey { product, lot, location: Location::of(stocktake.ward), is_serialised: false })?;
         let (journal_position, found) = (book.journal_position()?, Some(batch.quantity.into()));
-        Ok(id.row(BATCHES, &key, &Count { booked, journal_position, found })?)
+        Ok(BATCHES.insert(tx, &key, &Count { booked, journal_position, found })?)
     };
-    batches
-        .iter()
-        .enumerate()
-        .map(|(item, batch)| count(batch).map_err(|problem| problem.extra("item", item)))
-        .collect()
+    batches.iter().enumerate().try_for_each(|(item, batch)| count(batch).map_err(|problem| problem.extra("item", item)))
 }
 
 /// Maximum number of scans and counts in one request.

@@ -1,31 +1,23 @@
 //! Compares a stocktake's scans and counts with the books.
 
 use super::{
-    StocktakeId, batch_key, counted_stock, journal_site,
+    StocktakeId, counted_stock, journal_site,
     storage::{BATCHES, Count, LINES, Line, Record, SCANS, Scan},
 };
 use crate::{
-    api::{
-        names::{self, product_text},
-        page::Page,
-        problem::Problem,
-    },
-    bulk::{self, types::EntryKind},
+    api::{names, names::product_text, page::Page, problem::Problem},
+    bulk,
+    bulk::types::EntryKind,
     inventory::service::{
-        InventoryGuard,
         balance::product_name,
-        book::{BookedPack, Location},
-        decoded,
+        book::{BookedPack, Location, StockBook},
         holds::EffectiveState,
     },
     services::Services,
     stocktakes::types::{Difference, DifferenceKind, Outcome, StocktakeReport, StocktakeStatus},
 };
-use medproof_basics::messages::Language;
-use medproof_core::{
-    encoding::{Reader, WireFormat},
-    identity::{Lot, MemberId, PackId, ProductCode},
-};
+use medproof_basics::{db::Readable, messages::Language};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::{
     index::{LedgerIndex, StockStatus},
     items::CanonicalItem,
@@ -39,18 +31,21 @@ pub(crate) fn report(
     page: Page,
     language: Language,
 ) -> Result<StocktakeReport, Problem> {
-    let guard = InventoryGuard::new(services);
-    let record = id.load(&*services.rows)?;
+    let book = StockBook::open(&services.node, id.member)?;
+    let record = id.load(book.rows())?;
     let lines: Vec<Line> = if record.stocktake.status == StocktakeStatus::Open {
-        find(services, &guard, id, &record)?.into_iter().map(|difference| Line { difference, problem: None }).collect()
+        find(services, book.rows(), &book, id, &record)?
+            .into_iter()
+            .map(|difference| Line { difference, problem: None })
+            .collect()
     } else {
-        id.all(&*services.rows, LINES)?.into_iter().map(|(_, line)| line).collect()
+        LINES.under(book.rows(), &id).values().collect::<Result<_, _>>()?
     };
     let missing = lines.iter().filter(|line| line.difference.kind == DifferenceKind::Missing).count();
     let refused = lines.iter().filter(|line| line.difference.outcome == Some(Outcome::Refused)).count();
     let (total, mut differences) = (lines.len(), Vec::new());
     for Line { difference, problem } in page.of(lines) {
-        let name = product_name(&guard.index(), &names::product(&difference.product)?, language)?;
+        let name = product_name(&book.index(), &names::product(&difference.product)?, language)?;
         differences.push(Difference { name, problem: problem.map(|problem| problem.to_item(language)), ..difference });
     }
     Ok(StocktakeReport { stocktake: record.stocktake, total, missing, refused, differences })
@@ -59,16 +54,15 @@ pub(crate) fn report(
 /// Returns the present differences of an open stocktake, sorted by kind.
 pub(super) fn find(
     services: &Services,
-    guard: &InventoryGuard<'_>,
+    rows: &impl Readable,
+    book: &StockBook,
     id: StocktakeId,
     record: &Record,
 ) -> Result<Vec<Difference>, Problem> {
-    let (book, location) = (guard.book(id.member)?, Location::of(record.stocktake.ward));
-    let mut differences = of_batches(services, id, record.stocktake.ward)?;
-    let mut scans = BTreeMap::new();
-    for (pack, scan) in id.all::<Scan>(&*services.rows, SCANS)? {
-        scans.insert(decoded(PackId::from_wire(&pack))?, scan);
-    }
+    let location = Location::of(record.stocktake.ward);
+    let mut differences = of_batches(services, rows, id, record.stocktake.ward)?;
+    let scans = SCANS.under(rows, &id).map(|row| row.map(|((_, pack), scan)| (pack, scan)));
+    let scans = scans.collect::<Result<BTreeMap<_, _>, _>>()?;
     for pack in book.packs_at(location)?.into_iter().filter(|pack| !scans.contains_key(pack)) {
         // A pack that arrived or was handled during the count may have reached a shelf that was already counted.
         let Some(booked) = book.pack(&pack)?.filter(|booked| booked.changed < record.started_at) else { continue };
@@ -85,7 +79,7 @@ pub(super) fn find(
             Some(BookedPack { lot, location, left_by: None, .. }) => {
                 Difference { booked_ward: location.ward(), ..of_pack(DifferenceKind::Misplaced, &pack, Some(&lot)) }
             }
-            _ => not_in_stock(&guard.index(), id.member, &pack)?,
+            _ => not_in_stock(&book.index(), id.member, &pack)?,
         };
         differences.push(Difference { sscc, ..difference });
     }
@@ -93,11 +87,17 @@ pub(super) fn find(
     Ok(differences)
 }
 
-fn of_batches(services: &Services, id: StocktakeId, ward: Option<u64>) -> Result<Vec<Difference>, Problem> {
+fn of_batches(
+    services: &Services,
+    rows: &impl Readable,
+    id: StocktakeId,
+    ward: Option<u64>,
+) -> Result<Vec<Difference>, Problem> {
     let stock = counted_stock(services, id.member, ward)?;
-    let in_stock: BTreeSet<_> = stock.iter().map(|balance| batch_key(&balance.product, &balance.lot)).collect();
+    let in_stock: BTreeSet<_> = stock.iter().map(|balance| (&balance.product, &balance.lot)).collect();
     let mut differences = Vec::new();
-    let mut counts: BTreeMap<Vec<u8>, Count> = id.all(&*services.rows, BATCHES)?.into_iter().collect();
+    let counts = BATCHES.under(rows, &id).map(|row| row.map(|((_, product, lot), count)| ((product, lot), count)));
+    let mut counts = counts.collect::<Result<BTreeMap<_, _>, _>>()?;
     // An adjustment after the count has corrected the books already, such as one for dispensing more than they had.
     let first = counts.values().filter(|count| count.found.is_some()).map(|count| count.journal_position).min();
     let site = journal_site(services, ward).map(|site| site.0);
@@ -105,20 +105,18 @@ fn of_batches(services: &Services, id: StocktakeId, ward: Option<u64>) -> Result
         let entry = entry?;
         if entry.kind == EntryKind::Adjustment
             && Some(entry.site) == site
-            && let Some(count) = counts.get_mut(&batch_key(&names::product(&entry.product)?, &names::lot(&entry.lot)?))
+            && let Some(count) = counts.get_mut(&(names::product(&entry.product)?, names::lot(&entry.lot)?))
             && entry.number > count.journal_position
         {
             count.booked = count.booked.saturating_add_signed(entry.change);
         }
     }
-    for (key, Count { booked, found, .. }) in counts {
+    for ((product, lot), Count { booked, found, .. }) in counts {
         let kind = match found {
             Some(found) if found != booked => DifferenceKind::Quantity,
-            None if in_stock.contains(&key) => DifferenceKind::NotCounted,
+            None if in_stock.contains(&(&product, &lot)) => DifferenceKind::NotCounted,
             _ => continue,
         };
-        let mut reader = Reader::new(&key);
-        let (product, lot) = (decoded(ProductCode::get(&mut reader))?, decoded(Lot::get(&mut reader))?);
         differences.push(Difference { booked, found: found.unwrap_or(0), ..new(kind, &product, Some(&lot)) });
     }
     Ok(differences)

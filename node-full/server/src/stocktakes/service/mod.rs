@@ -6,44 +6,56 @@
 //! ```
 //!
 //! Work goes on during a count. So a scan stores the log size and a count stores the books' quantity, and whatever is
-//! booked after that is no difference. Every change to a stocktake holds the [`InventoryGuard`].
+//! booked after that is no difference.
 
 pub(crate) mod booking;
 pub(crate) mod counting;
 pub(crate) mod differences;
 mod storage;
 
-pub(crate) use storage::StocktakeId;
-
 use crate::{
     access::Caller,
     api::{invalid, page::Page, problem::Problem},
-    bulk::{self, service::Balance},
+    bulk,
+    bulk::service::Balance,
     dispensing::service::actor::ensure_request_id,
     events::service::call::MemberRequest,
-    inventory::service::{InventoryGuard, book::Location},
+    inventory::service::{
+        book::{Location, StockBook},
+        wards,
+    },
     services::Services,
     stocktakes::types::{ApprovalRequest, DifferenceKind, Outcome, SignOff, Stocktake, StocktakeList, StocktakeStatus},
 };
-use medproof_basics::{code::Code, text::check_name};
-use medproof_core::{
-    encoding::WireFormat,
-    identity::{Lot, MemberId, ProductCode},
-};
+use medproof_basics::{code::Code, db::Transaction, text::check_name};
+use medproof_core::identity::MemberId;
 use medproof_rules::body::SiteId;
+pub(crate) use storage::StocktakeId;
 use storage::{BATCHES, Count, LINES, Line, Record};
 
 /// Starts a stocktake of a ward, or of the store if `ward` is `None`.
 pub(crate) fn start(services: &Services, call: &MemberRequest<'_>, ward: Option<&str>) -> Result<Stocktake, Problem> {
-    let (rows, member, guard) = (&*services.rows, call.caller.member, InventoryGuard::new(services));
-    let (location, ward_name) = find_location(services, &guard, member, ward)?;
-    if let Some(unfinished) = storage::unfinished(rows, member, location)? {
-        let record = unfinished.load(rows)?;
+    let member = call.caller.member;
+    let book = StockBook::open(&services.node, member)?;
+    let place = find_location(services, &book, member, ward)?;
+    services.node.db().write(member, |tx| create(services, tx, call, place, book.position()))
+}
+
+fn create(
+    services: &Services,
+    tx: &Transaction<'_>,
+    call: &MemberRequest<'_>,
+    (location, ward_name): (Location, Option<String>),
+    started_at: u64,
+) -> Result<Stocktake, Problem> {
+    let member = call.caller.member;
+    if let Some(unfinished) = storage::unfinished(tx, member, location)? {
+        let record = unfinished.load(tx)?;
         let problem = Problem::new(Code::RequestStocktakeOpen).with("number", unfinished.number);
         let is_retry = record.request == call.id.0;
         return if is_retry { Ok(record.stocktake) } else { Err(problem.extra("stocktake", unfinished.number)) };
     }
-    let id = StocktakeId { member, number: storage::newest(rows, member)? + 1 };
+    let id = StocktakeId { member, number: storage::newest(tx, member)? + 1 };
     let stocktake = Stocktake {
         number: id.number,
         ward: location.ward(),
@@ -57,24 +69,18 @@ pub(crate) fn start(services: &Services, call: &MemberRequest<'_>, ward: Option<
         cancelled: None,
         written_off: None,
     };
-    let record =
-        Record { stocktake, request: ensure_request_id(*call)?.id.0, started_at: guard.position(), approved_at: 0 };
-    let mut changes = id.save(&record)?;
+    let record = Record { stocktake, request: ensure_request_id(*call)?.id.0, started_at, approved_at: 0 };
+    id.save(tx, &record)?;
     for Balance { product, lot, quantity, .. } in counted_stock(services, member, location.ward())? {
-        changes.push(id.row(
-            BATCHES,
-            &batch_key(&product, &lot),
-            &Count { booked: quantity, journal_position: 0, found: None },
-        )?);
+        BATCHES.insert(tx, &(id, product, lot), &Count { booked: quantity, journal_position: 0, found: None })?;
     }
-    rows.put(changes)?;
     Ok(record.stocktake)
 }
 
 /// Lists a member's stocktakes, newest first.
 pub(crate) fn list(services: &Services, member: MemberId, page: Page) -> Result<StocktakeList, Problem> {
-    let total = storage::newest(&*services.rows, member)?;
-    let load = |number| StocktakeId { member, number }.load(&*services.rows).map(|record| record.stocktake);
+    let total = storage::newest(&services.node.view(), member)?;
+    let load = |number| StocktakeId { member, number }.load(&services.node.view()).map(|record| record.stocktake);
     Ok(StocktakeList { total, stocktakes: page.of((1..=total).rev()).map(load).collect::<Result<_, _>>()? })
 }
 
@@ -85,14 +91,16 @@ pub(crate) fn cancel(
     caller: &Caller,
     reason: &str,
 ) -> Result<Stocktake, Problem> {
-    let (cancelled, _guard) = (sign_off(services, caller, Some(reason))?, InventoryGuard::new(services));
-    let mut record = id.load(&*services.rows)?;
-    if !is_repeat(record.stocktake.cancelled.as_ref(), &cancelled) {
-        require_open(&record)?;
-        (record.stocktake.status, record.stocktake.cancelled) = (StocktakeStatus::Cancelled, Some(cancelled));
-        services.rows.put(id.save(&record)?)?;
-    }
-    Ok(record.stocktake)
+    let cancelled = sign_off(services, caller, Some(reason))?;
+    services.node.db().write(id.member, |tx| {
+        let mut record = id.load(tx)?;
+        if !is_repeat(record.stocktake.cancelled.as_ref(), &cancelled) {
+            require_open(&record)?;
+            (record.stocktake.status, record.stocktake.cancelled) = (StocktakeStatus::Cancelled, Some(cancelled));
+            id.save(tx, &record)?;
+        }
+        Ok(record.stocktake)
+    })
 }
 
 /// Stores the approval together with the differences that it covers. [`booking`] then books them.
@@ -103,67 +111,71 @@ pub(crate) fn approve(
     request: &ApprovalRequest,
 ) -> Result<(), Problem> {
     let approved = sign_off(services, caller, Some(&request.reason))?;
-    let guard = InventoryGuard::new(services);
-    let mut record = id.load(&*services.rows)?;
-    if is_repeat(record.stocktake.approved.as_ref(), &approved) {
-        return Ok(());
-    }
-    require_open(&record)?;
-    let found = differences::find(services, &guard, id, &record)?;
-    let uncounted = found.iter().filter(|difference| difference.kind == DifferenceKind::NotCounted).count();
-    if uncounted > 0 {
-        return Err(Problem::new(Code::RequestStocktakeUncounted).with("count", uncounted));
-    }
-    if request.differences.is_some_and(|seen| seen != found.len()) {
-        return Err(Problem::new(Code::RequestStocktakeChanged).with("count", found.len()));
-    }
-    (record.stocktake.status, record.stocktake.approved) = (StocktakeStatus::Booking, Some(approved));
-    record.approved_at = guard.position();
-    let mut changes = id.save(&record)?;
-    for (number, mut difference) in (0_u64..).zip(found) {
-        let is_bookable =
-            matches!(difference.kind, DifferenceKind::Quantity | DifferenceKind::Misplaced | DifferenceKind::Missing);
-        difference.outcome = Some(if is_bookable { Outcome::Pending } else { Outcome::FollowUp });
-        changes.push(id.row(LINES, &number.to_be_bytes(), &Line { difference, problem: None })?);
-    }
-    Ok(services.rows.put(changes)?)
+    let book = StockBook::open(&services.node, id.member)?;
+    services.node.db().write(id.member, |tx| {
+        let mut record = id.load(tx)?;
+        if is_repeat(record.stocktake.approved.as_ref(), &approved) {
+            return Ok(());
+        }
+        require_open(&record)?;
+        let found = differences::find(services, tx, &book, id, &record)?;
+        let uncounted = found.iter().filter(|difference| difference.kind == DifferenceKind::NotCounted).count();
+        if uncounted > 0 {
+            return Err(Problem::new(Code::RequestStocktakeUncounted).with("count", uncounted));
+        }
+        if request.differences.is_some_and(|seen| seen != found.len()) {
+            return Err(Problem::new(Code::RequestStocktakeChanged).with("count", found.len()));
+        }
+        (record.stocktake.status, record.stocktake.approved) = (StocktakeStatus::Booking, Some(approved));
+        record.approved_at = book.position();
+        id.save(tx, &record)?;
+        for (number, mut difference) in (0_u64..).zip(found) {
+            let is_bookable = matches!(
+                difference.kind,
+                DifferenceKind::Quantity | DifferenceKind::Misplaced | DifferenceKind::Missing
+            );
+            difference.outcome = Some(if is_bookable { Outcome::Pending } else { Outcome::FollowUp });
+            LINES.insert(tx, &(id, number), &Line { difference, problem: None })?;
+        }
+        Ok(())
+    })
 }
 
 /// Stores the decision to write off the packs that the stocktake quarantined as missing. [`booking`] then writes off
 /// those that have not turned up.
 pub(crate) fn write_off(services: &Services, id: StocktakeId, caller: &Caller, reason: &str) -> Result<(), Problem> {
-    let (written_off, _guard) = (sign_off(services, caller, Some(reason))?, InventoryGuard::new(services));
-    let mut record = id.load(&*services.rows)?;
-    if is_repeat(record.stocktake.written_off.as_ref(), &written_off) {
-        return Ok(());
-    }
-    let mut changes = Vec::new();
-    for (key, mut line) in id.all::<Line>(&*services.rows, LINES)? {
-        if line.difference.outcome == Some(Outcome::Quarantined) {
-            line.difference.outcome = Some(Outcome::Pending);
-            changes.push(id.row(LINES, &key, &line)?);
+    let written_off = sign_off(services, caller, Some(reason))?;
+    services.node.db().write(id.member, |tx| {
+        let mut record = id.load(tx)?;
+        if is_repeat(record.stocktake.written_off.as_ref(), &written_off) {
+            return Ok(());
         }
-    }
-    if record.stocktake.status != StocktakeStatus::Approved || changes.is_empty() {
-        return Err(Problem::new(Code::RequestStocktakeNoneMissing).with("number", id.number));
-    }
-    (record.stocktake.status, record.stocktake.written_off) = (StocktakeStatus::Booking, Some(written_off));
-    changes.extend(id.save(&record)?);
-    Ok(services.rows.put(changes)?)
+        let mut missing = LINES.under(tx, &id).collect::<Result<Vec<_>, _>>()?;
+        missing.retain(|(_, line)| line.difference.outcome == Some(Outcome::Quarantined));
+        if record.stocktake.status != StocktakeStatus::Approved || missing.is_empty() {
+            return Err(Problem::new(Code::RequestStocktakeNoneMissing).with("number", id.number));
+        }
+        (record.stocktake.status, record.stocktake.written_off) = (StocktakeStatus::Booking, Some(written_off));
+        for (key, mut line) in missing {
+            line.difference.outcome = Some(Outcome::Pending);
+            LINES.insert(tx, &key, &line)?;
+        }
+        Ok(id.save(tx, &record)?)
+    })
 }
 
 /// Resolves a ward's name or number. A number without a name is accepted only if stock is booked there.
 fn find_location(
     services: &Services,
-    guard: &InventoryGuard<'_>,
+    book: &StockBook,
     member: MemberId,
     ward: Option<&str>,
 ) -> Result<(Location, Option<String>), Problem> {
     let Some(text) = ward else { return Ok((Location::STORE, None)) };
     let SiteId(site) = bulk::service::location(services, member, ward)?;
-    let named = services.inventory().wards(member)?.into_iter().find(|ward| ward.site == site);
+    let named = wards::list(&services.node.view(), member)?.into_iter().find(|ward| ward.site == site);
     let location = Location::of(Some(site));
-    if named.is_none() && !guard.book(member)?.totals()?.iter().any(|(key, _)| key.location == location) {
+    if named.is_none() && !book.totals()?.iter().any(|(key, _)| key.location == location) {
         return Err(invalid::value("location", text, "invalid.location"));
     }
     Ok((location, named.map(|ward| ward.name)))
@@ -182,10 +194,6 @@ fn counted_stock(services: &Services, member: MemberId, ward: Option<u64>) -> Re
     let mut balances = bulk::service::balances(services, member, None, None)?;
     balances.retain(|balance| Some(balance.site) == site);
     Ok(balances)
-}
-
-fn batch_key(product: &ProductCode, lot: &Lot) -> Vec<u8> {
-    [product.to_wire(), lot.to_wire()].concat()
 }
 
 fn require_open(record: &Record) -> Result<(), Problem> {

@@ -1,26 +1,18 @@
-//! The stored form of stocktakes. Values are JSON, except for numbers.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | `stocktake` | member u32 ‖ number u64 | [`Record`] |
-//! | `stocktake-open` | member ‖ location | the number of the unfinished stocktake there |
-//! | `stocktake-booking` | member ‖ number | empty; present while differences are pending |
-//! | `stocktake-scan` | member ‖ number ‖ pack | [`Scan`] |
-//! | `stocktake-batch` | member ‖ number ‖ product ‖ lot | [`Count`] |
-//! | `stocktake-line` | member ‖ number ‖ line u64 | [`Line`] |
+//! The stored form of stocktakes.
 
 use crate::{
     api::problem::Problem,
-    inventory::service::{book::Location, decode_u64, decoded, member_key, split_member_key},
+    inventory::service::book::Location,
     stocktakes::types::{Difference, Stocktake, StocktakeStatus},
 };
 use medproof_basics::{
     code::Code,
+    db::{IndexEntries, Json, Prefix, Readable, Table, Transaction},
     error::Result,
-    rows::{RowChange, RowStore},
+    struct_codec,
 };
-use medproof_core::{encoding::WireFormat, identity::MemberId};
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
+use serde::{Deserialize, Serialize};
 
 /// The identifier of a stocktake.
 #[derive(Clone, Copy, Debug)]
@@ -70,86 +62,44 @@ pub(super) struct Line {
 
 impl StocktakeId {
     /// Reads the stocktake's record.
-    pub(super) fn load(self, rows: &dyn RowStore) -> std::result::Result<Record, Problem> {
-        self.get(rows, RECORDS, &[])?.ok_or_else(|| Problem::new(Code::RequestNotFound))
+    pub(super) fn load(self, rows: &impl Readable) -> std::result::Result<Record, Problem> {
+        RECORDS.get(rows, &self)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
     }
 
-    /// Returns the rows that store `record` and keep the two indexes in step with its status.
-    pub(super) fn save(self, record: &Record) -> Result<Vec<RowChange>> {
-        let Stocktake { status, ward, written_off, .. } = &record.stocktake;
-        let booking = (*status == StocktakeStatus::Booking).then(Vec::new);
-        let mut changes =
-            vec![self.row(RECORDS, &[], record)?, RowChange { table: BOOKING, key: self.key(&[]), value: booking }];
-        // At the time of a write-off the location may belong to a newer stocktake.
-        if written_off.is_none() {
-            let is_unfinished = matches!(status, StocktakeStatus::Open | StocktakeStatus::Booking);
-            let key = member_key(self.member, &Location::of(*ward).to_wire());
-            changes.push(RowChange {
-                table: OPEN,
-                key,
-                value: is_unfinished.then(|| self.number.to_be_bytes().into()),
-            });
-        }
-        Ok(changes)
-    }
-
-    pub(super) fn get<T: DeserializeOwned>(
-        self,
-        rows: &dyn RowStore,
-        table: &'static str,
-        key: &[u8],
-    ) -> Result<Option<T>> {
-        rows.get(table, &self.key(key))?.map(|value| decoded(serde_json::from_slice(&value))).transpose()
-    }
-
-    /// Returns the stocktake's rows in `table`, each with the rest of its key.
-    pub(super) fn all<T: DeserializeOwned>(
-        self,
-        rows: &dyn RowStore,
-        table: &'static str,
-    ) -> Result<Vec<(Vec<u8>, T)>> {
-        let prefix = self.key(&[]);
-        let found = rows.under(table, &prefix, &prefix, usize::MAX)?.into_iter();
-        found
-            .map(|(mut key, value)| Ok((key.split_off(prefix.len()), decoded(serde_json::from_slice(&value))?)))
-            .collect()
-    }
-
-    pub(super) fn row(self, table: &'static str, key: &[u8], value: &impl Serialize) -> Result<RowChange> {
-        Ok(RowChange { table, key: self.key(key), value: Some(decoded(serde_json::to_vec(value))?) })
-    }
-
-    fn key(self, rest: &[u8]) -> Vec<u8> {
-        member_key(self.member, &[&self.number.to_be_bytes()[..], rest].concat())
-    }
-
-    fn from_key(key: &[u8]) -> Result<Self> {
-        let (member, number) = split_member_key(key)?;
-        Ok(Self { member, number: decode_u64(number)? })
+    /// Stores the stocktake's record. With the status `booking`, this also starts its job.
+    pub(super) fn save(self, tx: &Transaction<'_>, record: &Record) -> Result {
+        RECORDS.insert(tx, &self, record)
     }
 }
 
+struct_codec!(StocktakeId { member, number });
+
+impl Prefix<StocktakeId> for MemberId {}
+
 /// Returns the number of the member's newest stocktake, or 0.
-pub(super) fn newest(rows: &dyn RowStore, member: MemberId) -> Result<u64> {
-    let end = StocktakeId { member, number: u64::MAX }.key(&[]);
-    let last = rows.last(RECORDS, Some(&end), 1)?.pop().map(|(key, _)| StocktakeId::from_key(&key)).transpose()?;
-    Ok(last.filter(|id| id.member == member).map_or(0, |id| id.number))
+pub(super) fn newest(rows: &impl Readable, member: MemberId) -> Result<u64> {
+    Ok(RECORDS.under(rows, &member).descending().first()?.map_or(0, |(id, _)| id.number))
 }
 
 /// Returns the stocktake that is open or being booked at `location`.
-pub(super) fn unfinished(rows: &dyn RowStore, member: MemberId, location: Location) -> Result<Option<StocktakeId>> {
-    let number = rows.get(OPEN, &member_key(member, &location.to_wire()))?;
-    number.map(|number| Ok(StocktakeId { member, number: decode_u64(&number)? })).transpose()
+pub(super) fn unfinished(rows: &impl Readable, member: MemberId, location: Location) -> Result<Option<StocktakeId>> {
+    Ok(UNFINISHED.get(rows, &(member, location))?.map(|number| StocktakeId { member, number }))
 }
 
-/// Lists the stocktakes of all members that have pending differences.
-pub(super) fn being_booked(rows: &dyn RowStore) -> Result<Vec<StocktakeId>> {
-    rows.from(BOOKING, &[], usize::MAX)?.iter().map(|(key, _)| StocktakeId::from_key(key)).collect()
+fn index(id: &StocktakeId, record: &Record, entries: &mut IndexEntries) {
+    let Stocktake { status, ward, written_off, .. } = &record.stocktake;
+    if *status == StocktakeStatus::Booking {
+        entries.add(BEING_BOOKED, id, &());
+    }
+    // At the time of a write-off the location may belong to a newer stocktake.
+    if written_off.is_none() && matches!(status, StocktakeStatus::Open | StocktakeStatus::Booking) {
+        entries.add(UNFINISHED, &(id.member, Location::of(*ward)), &id.number);
+    }
 }
 
-const RECORDS: &str = "stocktake";
-const OPEN: &str = "stocktake-open";
-const BOOKING: &str = "stocktake-booking";
-pub(super) const SCANS: &str = "stocktake-scan";
-pub(super) const BATCHES: &str = "stocktake-batch";
-pub(super) const LINES: &str = "stocktake-line";
+const RECORDS: Table<StocktakeId, Json<Record>> = Table::new("stocktake").with_indexes(index);
+const UNFINISHED: Table<(MemberId, Location), u64> = Table::new("stocktake-open");
+pub(super) const BEING_BOOKED: Table<StocktakeId, ()> = Table::new("stocktake-booking");
+pub(super) const SCANS: Table<(StocktakeId, PackId), Json<Scan>> = Table::new("stocktake-scan");
+pub(super) const BATCHES: Table<(StocktakeId, ProductCode, Lot), Json<Count>> = Table::new("stocktake-batch");
+pub(super) const LINES: Table<(StocktakeId, u64), Json<Line>> = Table::new("stocktake-line");

@@ -2,14 +2,15 @@
 
 use crate::{
     dispensing::service::actor::RequestActor,
+    history::state_without_holds,
     packs::service::{history::HistoryReader, scanned::printed_data_mismatch},
     suspects::types::SuspectReason,
 };
-use medproof_basics::{error::Result, rows::RowStore};
+use medproof_basics::error::Result;
 use medproof_core::{
     header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId},
-    leaf::{self, Leaf, PriorState, State},
+    leaf::{Leaf, State},
     scan::ScanInterpretation,
 };
 use medproof_ledger::index::LedgerIndex;
@@ -40,7 +41,7 @@ pub(crate) struct Finding {
 /// The checks of one member's packs against one state of the ledger.
 pub(crate) struct Inspector<'a> {
     pub(crate) index: LedgerIndex<'a>,
-    pub(crate) rows: &'a dyn RowStore,
+
     pub(crate) member: MemberId,
     /// The staff member who scanned. Without one, the member's own dispensings are never suspect.
     pub(crate) subject: Option<&'a str>,
@@ -126,7 +127,7 @@ impl Inspector<'_> {
         let Some(subject) = self.subject else { return Ok(true) };
         let history = HistoryReader::new(&self.index).read(pack)?;
         let Some(last) = history.dispensings.last() else { return Ok(false) };
-        let actor = RequestActor::find(self.rows, self.member, &last.id)?;
+        let actor = RequestActor::find(self.index.view(), self.member, &last.id)?;
         let is_recent = self.now.0 < last.head.time.0.saturating_add(DOUBLE_SCAN_MS);
         Ok(is_recent && actor.is_some_and(|actor| actor.subject == subject))
     }
@@ -148,10 +149,6 @@ impl Inspector<'_> {
             is_proven: false,
         }))
     }
-}
-
-fn state_without_holds(pack: &leaf::Pack) -> Option<State> {
-    if let Some(PriorState::Held { state, .. }) = pack.prior { state.known() } else { pack.state.known() }
 }
 
 const DISPENSED: Rule = Rule::State(State::Dispensed, RefusedObjectKind::Pack);

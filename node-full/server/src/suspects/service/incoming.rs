@@ -6,102 +6,93 @@
 //! ```
 //!
 //! A member that sends too many reports fills only its own queue. No report is dropped: closing an alert admits the next.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | suspect-cursor | nothing | log index of the first unread event, u64 |
-//! | suspect-queue | recipient u32 ‖ reporter u32 ‖ log index u64 | nothing |
-//! | suspect-open | recipient u32 ‖ reporter u32 ‖ alert ID | nothing |
 
-use super::{lock_alerts, suspect_pack};
-use crate::{packs::service::scanned::item_name, services::Services, suspects::types::SuspectReason};
+use super::suspect_pack;
+use crate::{
+    packs::service::scanned::item_name,
+    projection,
+    projection::{Cursor, Projection, events_of},
+    services::Services,
+    suspects::types::SuspectReason,
+};
 use clap::ValueEnum;
 use medproof_basics::{
-    alert::Alert,
+    alert::{Alert, storage as alert},
     code::Code,
+    db::{Readable, Table, Transaction},
     error::{NodeError, Result},
-    rows::{RowChange, RowStore},
 };
 use medproof_core::{
     identity::{MemberId, PackId},
     leaf::Leaf,
     log::LeafIndex,
 };
-use medproof_ledger::{genesis_file::Role, index::LedgerIndex, items::ItemReference};
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex, items::ItemReference, node::Node};
 use medproof_rules::body::{Act, EventBody, Suspicion, number};
 use serde_json::json;
 use std::collections::BTreeSet;
 
 /// Queues the reports that are new on the ledger, and raises the alerts for which there is room.
 pub(super) fn catch_up(services: &Services) -> Result {
+    projection::catch_up(&services.node, &IncomingReports(&services.node))?;
     let view = services.node.view();
-    let index = LedgerIndex::new(&view);
-    while queue_batch(services, &index)? {}
-    let mut from = Vec::new();
-    while let Some((key, _)) = services.rows.from(QUEUE, &from, 1)?.pop() {
-        let queue = key.first_chunk::<8>().ok_or_else(damaged)?;
-        admit(services, &index, queue)?;
-        from = [&queue[..], &[u8::MAX; 9]].concat();
+    let mut last = None;
+    while let Some(((queue, _), ())) = QUEUE.all(&view).after(last.as_ref()).first()? {
+        services.node.db().write(alert::SCOPE, |tx| admit(services, tx, queue))?;
+        last = Some((queue, LeafIndex(u64::MAX)));
     }
     Ok(())
 }
 
-/// Returns the change that makes room for the reporter's next report, if `alert` came from the ledger.
-pub(super) fn close_row(alert: &Alert) -> Option<RowChange> {
-    queue_of(alert).map(|queue| RowChange { table: OPEN, key: [&queue, alert.id.as_bytes()].concat(), value: None })
+/// Makes room for the reporter's next report, if `alert` came from the ledger.
+pub(super) fn close(tx: &Transaction<'_>, alert: &Alert) -> Result {
+    queue_of(alert).map_or(Ok(()), |queue| OPEN.remove(tx, &(queue, alert.id.clone())))
 }
 
 /// Counts the reports that wait behind `alert`.
-pub(super) fn waiting(rows: &dyn RowStore, alert: &Alert) -> Result<usize> {
-    queue_of(alert).map_or(Ok(0), |queue| Ok(rows.under(QUEUE, &queue, &queue, MAX_COUNTED)?.len()))
+pub(super) fn waiting(rows: &impl Readable, alert: &Alert) -> Result<usize> {
+    queue_of(alert).map_or(Ok(0), |queue| QUEUE.under(rows, &queue).limit(MAX_COUNTED).total())
 }
 
-/// Queues the next reports in the log. Returns false if there are none.
-fn queue_batch(services: &Services, index: &LedgerIndex<'_>) -> Result<bool> {
-    let cursor = services.rows.get(CURSOR, &[])?.and_then(|bytes| bytes.try_into().ok()).map_or(0, u64::from_be_bytes);
-    let batch = index.of_kinds_since(&[number::SUSPICION], LeafIndex(cursor), BATCH_SIZE)?;
-    let Some(last) = batch.last() else { return Ok(false) };
-    let served = services.node.author().members();
-    let mut regulators = BTreeSet::new();
-    for member in &served {
-        if is_regulator(index, *member)? {
-            regulators.insert(*member);
-        }
+/// The projection of reports into their recipients' queues.
+struct IncomingReports<'a>(&'a Node);
+
+impl Projection for IncomingReports<'_> {
+    fn cursor(&self) -> Cursor {
+        Cursor::new("suspect-cursor", QUEUE.name())
     }
-    let mut changes =
-        vec![RowChange { table: CURSOR, key: Vec::new(), value: Some((last.0 + 1).to_be_bytes().into()) }];
-    for position in &batch {
-        let (reporter, report) = read(index, *position)?;
-        let mut recipients = regulators.clone();
+
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        events_of(index, &[number::SUSPICION], first, limit)
+    }
+
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        let (reporter, report) = read(index, LeafIndex(position))?;
+        let mut concerned_members = BTreeSet::new();
         for pack in &report.packs.0 {
-            recipients.extend(concerned(index, pack)?.into_iter().filter(|member| served.contains(member)));
+            concerned_members.extend(concerned(index, pack)?);
         }
-        // The reporter already has the alert that led to its report.
-        recipients.remove(&reporter);
-        changes.extend(recipients.into_iter().map(|recipient| RowChange {
-            table: QUEUE,
-            key: [&queue_key(recipient, reporter)[..], &position.0.to_be_bytes()].concat(),
-            value: Some(Vec::new()),
-        }));
+        for member in self.0.author().members() {
+            // The reporter already has the alert that led to its report.
+            if member != reporter && (concerned_members.contains(&member) || is_regulator(index, member)?) {
+                QUEUE.insert(tx, &((member, reporter), LeafIndex(position)), &())?;
+            }
+        }
+        Ok(())
     }
-    services.rows.put(changes)?;
-    Ok(true)
 }
 
 /// Raises alerts for the oldest reports of a queue, until it has [`MAX_OPEN`] open ones.
-fn admit(services: &Services, index: &LedgerIndex<'_>, queue: &[u8; 8]) -> Result {
-    let _lock = lock_alerts();
-    let room = MAX_OPEN.saturating_sub(services.rows.under(OPEN, queue, queue, MAX_OPEN)?.len());
-    let recipient = MemberId(u32::from_be_bytes(*queue.first_chunk().ok_or_else(damaged)?));
-    let mut changes = Vec::new();
-    for (key, _) in services.rows.under(QUEUE, queue, queue, room)? {
-        let position = LeafIndex(u64::from_be_bytes(*key.last_chunk().ok_or_else(damaged)?));
-        let alert = alert(services, index, recipient, position)?;
-        changes.extend(alert.changes()?);
-        changes.push(RowChange { table: OPEN, key: [queue, alert.id.as_bytes()].concat(), value: Some(Vec::new()) });
-        changes.push(RowChange { table: QUEUE, key, value: None });
+fn admit(services: &Services, tx: &Transaction<'_>, queue: QueueId) -> Result {
+    let view = services.node.view();
+    let room = MAX_OPEN - OPEN.under(tx, &queue).limit(MAX_OPEN).total()?;
+    for key in QUEUE.under(tx, &queue).limit(room).keys().collect::<Result<Vec<_>>>()? {
+        let alert = alert(services, &LedgerIndex::new(&view), queue.0, key.1)?;
+        alert.save(tx)?;
+        OPEN.insert(tx, &(queue, alert.id), &())?;
+        QUEUE.remove(tx, &key)?;
     }
-    if changes.is_empty() { Ok(()) } else { services.rows.put(changes) }
+    Ok(())
 }
 
 /// Builds the alert for one report. An issuer's or holder's alert lists only its own packs.
@@ -160,29 +151,29 @@ fn is_regulator(index: &LedgerIndex<'_>, member: MemberId) -> Result<bool> {
     Ok(matches!(leaf, Some(Leaf::Member(leaf)) if Role::of_bits(leaf.roles).contains(&Role::Regulator)))
 }
 
-fn queue_of(alert: &Alert) -> Option<Vec<u8>> {
+fn queue_of(alert: &Alert) -> Option<QueueId> {
     let reporter = alert.details.get("reporter").filter(|_| alert.cause == CAUSE)?.as_u64()?;
-    Some(queue_key(MemberId(alert.member?), MemberId(reporter.try_into().ok()?)))
-}
-
-fn queue_key(recipient: MemberId, reporter: MemberId) -> Vec<u8> {
-    [recipient.0, reporter.0].map(u32::to_be_bytes).concat()
+    Some((MemberId(alert.member?), MemberId(reporter.try_into().ok()?)))
 }
 
 fn damaged() -> NodeError {
-    NodeError::new(Code::NodeIndex).with("table", QUEUE)
+    QUEUE.damaged()
 }
+
+/// A recipient and a reporter.
+type QueueId = (MemberId, MemberId);
 
 /// The cause of an alert about another member's report.
 pub(super) const CAUSE: &str = "suspicion";
 
-const CURSOR: &str = "suspect-cursor";
-const QUEUE: &str = "suspect-queue";
-const OPEN: &str = "suspect-open";
+/// The log indexes of the reports that wait for an alert.
+const QUEUE: Table<(QueueId, LeafIndex), ()> = Table::new("suspect-queue");
+
+/// The IDs of the open alerts.
+const OPEN: Table<(QueueId, String), ()> = Table::new("suspect-open");
 
 /// Maximum number of open alerts for one recipient from one reporter.
 const MAX_OPEN: usize = 100;
 /// Maximum number of packs that an alert lists.
 const MAX_LISTED: usize = 100;
 const MAX_COUNTED: usize = 1_000;
-const BATCH_SIZE: usize = 200;

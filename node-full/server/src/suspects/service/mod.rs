@@ -10,9 +10,7 @@ mod follow_up;
 mod incoming;
 mod raise;
 
-pub(crate) use detect::{Inspector, Sighting};
-pub(crate) use raise::{Incident, raise};
-
+use self::follow_up::{FollowUp, Step};
 use crate::{
     access::{Caller, permission},
     api::{
@@ -20,16 +18,18 @@ use crate::{
         problem::Problem,
     },
     events::service::outbox,
+    job,
     packs::{service::scanned, types::ItemIdentifier},
     services::Services,
     suspects::types::{AlertDetails, FollowUpState, NewSuspicion, SuspectPack, SuspectReason, SuspectStatus},
 };
+pub(crate) use detect::{Inspector, Sighting};
 use medproof_basics::{
     alert::{Alert, AlertOutcomeKind},
     code::Code,
+    db::Transaction,
     error::Result,
     identifiers::parse_product,
-    rows::RowChange,
 };
 use medproof_core::{
     event::Event,
@@ -40,12 +40,10 @@ use medproof_ledger::{
     items::{CanonicalItem, ItemReference},
 };
 use medproof_rules::body::number;
+pub(crate) use raise::{Incident, raise};
 use serde::de::DeserializeOwned;
 use serde_json::json;
-use std::{
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use std::{sync::Arc, time::Duration};
 use tokio::task::block_in_place;
 
 /// Raises an alert for each pack that goods-in refuses because another member holds or has dispensed it. A pack that
@@ -68,7 +66,7 @@ fn raise_for_arrivals(services: &Services, caller: &Caller, sightings: impl Into
         let finding = inspector.inspect_arrival(&sighting)?;
         incidents.extend(finding.map(|found| Incident::suspect(found, Some(number::RECEIVE))));
     }
-    raise(inspector.rows, caller.member, inspector.now, incidents).map(drop)
+    raise(services.node.db(), caller.member, inspector.now, incidents).map(drop)
 }
 
 /// Reads the scans that name a pack, and skips the others.
@@ -96,18 +94,18 @@ pub(crate) fn checked_for_dispensing(services: &Services, caller: &Caller, scans
     for sighting in sightings(&inspector.index, scans.iter().copied())? {
         incidents.extend(inspector.inspect(&sighting)?.map(|found| Incident::suspect(found, None)));
     }
-    raise(inspector.rows, caller.member, inspector.now, incidents).map(drop)
+    raise(services.node.db(), caller.member, inspector.now, incidents).map(drop)
 }
 
-/// Adds the suspect packs of a queued dispensing to the alert about its refusal. Returns the rows that queue the reports
-/// of proven findings.
-pub(crate) fn refused_in_outbox(services: &Services, event: &Event, alert: &mut Alert) -> Result<Vec<RowChange>> {
+/// Adds the suspect packs of a queued dispensing to the alert about its refusal. Queues the reports of proven
+/// findings.
+pub(crate) fn refused_in_outbox(services: &Services, tx: &Transaction<'_>, event: &Event, alert: &mut Alert) -> Result {
     let (member, view) = (event.head().member, services.node.view());
     if !matches!(event.head().kind, number::DISPENSE | number::DISPENSE_PARTLY) {
-        return Ok(Vec::new());
+        return Ok(());
     }
     let (index, now) = (LedgerIndex::new(&view), services.node.clock().now());
-    let inspector = Inspector { index, rows: &*services.rows, member, subject: None, now };
+    let inspector = Inspector { index, member, subject: None, now };
     let mut findings = Vec::new();
     for item in outbox::items(event) {
         let CanonicalItem::Pack(pack) = item else { continue };
@@ -117,8 +115,8 @@ pub(crate) fn refused_in_outbox(services: &Services, event: &Event, alert: &mut 
         let suspects: Vec<_> = findings.iter().map(|found| suspect_pack(&found.pack, found.reason)).collect();
         details.insert("suspects".to_owned(), json!(suspects));
     }
-    let proven = findings.iter().filter(|found| found.is_proven);
-    Ok(proven.map(|found| follow_up::report_row(member, &found.pack, found.reason)).collect())
+    let mut proven = findings.iter().filter(|found| found.is_proven);
+    proven.try_for_each(|found| Step::report(member, &found.pack, found.reason).queue(tx, &alert.id))
 }
 
 /// Raises an alert for a pack that staff report, or returns the same report if it is still open. The alert and the
@@ -133,7 +131,7 @@ pub(crate) async fn report(
     }
     let (pack, alert) = block_in_place(|| store_report(services, caller, new))?;
     if new.quarantine {
-        take_now(services, vec![follow_up::quarantine_row(caller.member, &pack, &alert)]).await;
+        take_now(services, vec![Step::quarantine(caller.member, &pack)]).await;
     }
     Ok(alert)
 }
@@ -159,15 +157,14 @@ fn store_report(
     };
     let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
     let incident = Incident::reported(&pack, new, &caller.subject);
-    let mut alerts = raise(&*services.rows, caller.member, services.node.clock().now(), vec![incident])?;
+    let mut alerts = raise(services.node.db(), caller.member, services.node.clock().now(), vec![incident])?;
     Ok((pack, alerts.pop().ok_or_else(|| Problem::new(Code::NodeStore))?))
 }
 
-/// Returns the rows to store together with an alert's new outcome.
-pub(crate) fn outcome_rows(services: &Services, member: MemberId, alert: &Alert) -> Result<Vec<RowChange>> {
-    let mut changes = steps(services, member, alert)?;
-    changes.extend(incoming::close_row(alert).filter(|_| !raise::is_open(alert)));
-    Ok(changes)
+/// Stores what follows from an alert's new outcome.
+pub(crate) fn note_outcome(services: &Services, tx: &Transaction<'_>, member: MemberId, alert: &Alert) -> Result {
+    steps(services, member, alert)?.iter().try_for_each(|step| step.queue(tx, &alert.id))?;
+    if raise::is_open(alert) { Ok(()) } else { incoming::close(tx, alert) }
 }
 
 /// Tries at once to report and quarantine the packs of a confirmed alert. The background task retries what fails.
@@ -177,9 +174,9 @@ pub(crate) async fn act_on(services: &Services, member: MemberId, alert: &Alert)
 }
 
 /// Tries queued steps without waiting for the background task.
-async fn take_now(services: &Services, steps: Vec<RowChange>) {
-    if let Err(error) = follow_up::take(services, steps.into_iter().map(|step| step.key).collect()).await {
-        tracing::warn!(code = error.code().as_str(), "a suspect pack's report or quarantine is not on the ledger yet");
+async fn take_now(services: &Services, steps: Vec<Step>) {
+    if let Err(error) = job::run_each(services.node.db(), &FollowUp(services), steps).await {
+        tracing::warn!(code = error.code(), "a suspect pack's report or quarantine is not on the ledger yet");
     }
 }
 
@@ -195,41 +192,35 @@ pub(crate) fn details(services: &Services, member: MemberId, alert: Alert) -> Re
         let quarantine = follow_up::quarantine_state(services, member, &pack)?;
         packs.push(SuspectStatus { pack: suspect_pack(&pack, reason), report, quarantine });
     }
-    Ok(AlertDetails { waiting_reports: incoming::waiting(&*services.rows, &alert)?, alert, packs })
+    Ok(AlertDetails { waiting_reports: incoming::waiting(&services.node.view(), &alert)?, alert, packs })
 }
 
 /// Sends queued reports and reads other members' reports, until the node stops.
 pub(crate) async fn run(services: Arc<Services>) {
     loop {
         let read = block_in_place(|| incoming::catch_up(&services));
-        let result = read.and(follow_up::take_all(&services).await);
-        if let Err(error) = &result {
+        let is_sent = job::resume_all(services.node.db(), &FollowUp(&services)).await;
+        if let Err(error) = &read {
             tracing::error!(code = error.code().as_str(), "reports of suspect packs are delayed");
         }
-        tokio::time::sleep(if result.is_ok() { INTERVAL } else { RETRY_INTERVAL }).await;
+        tokio::time::sleep(if read.is_ok() && is_sent { INTERVAL } else { RETRY_INTERVAL }).await;
     }
 }
 
 /// Creates the checks for the packs that `caller` has in hand.
 pub(crate) fn inspector<'a>(services: &'a Services, index: LedgerIndex<'a>, caller: &'a Caller) -> Inspector<'a> {
     let (member, subject) = (caller.member, Some(caller.subject.as_str()));
-    Inspector { index, rows: &*services.rows, member, subject, now: services.node.clock().now() }
-}
-
-/// Serializes the changes to alerts that depend on their stored state.
-pub(crate) fn lock_alerts() -> MutexGuard<'static, ()> {
-    static LOCK: Mutex<()> = Mutex::new(());
-    LOCK.lock().unwrap_or_else(PoisonError::into_inner)
+    Inspector { index, member, subject, now: services.node.clock().now() }
 }
 
 /// Returns the steps that follow from an alert's outcome.
-fn steps(services: &Services, member: MemberId, alert: &Alert) -> Result<Vec<RowChange>> {
+fn steps(services: &Services, member: MemberId, alert: &Alert) -> Result<Vec<Step>> {
     let mut steps = Vec::new();
     if is_confirmed(alert) {
         for (pack, reason) in packs_of(services, alert)? {
-            steps.push(follow_up::quarantine_row(member, &pack, alert));
+            steps.push(Step::quarantine(member, &pack));
             // Another member's report is already on the ledger.
-            steps.extend((alert.cause != incoming::CAUSE).then(|| follow_up::report_row(member, &pack, reason)));
+            steps.extend((alert.cause != incoming::CAUSE).then(|| Step::report(member, &pack, reason)));
         }
     }
     Ok(steps)

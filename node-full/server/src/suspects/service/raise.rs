@@ -1,20 +1,16 @@
 //! Stores alerts about packs, at most one open alert for each pack and problem.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | alert-item | SHA-256 of the member, the item and the problem | ID of the newest alert |
 
-use super::{detect::Finding, follow_up, lock_alerts, suspect_pack};
-use crate::{alerts::service::load, packs::service::scanned::item_view, suspects::types::NewSuspicion};
+use super::{detect::Finding, follow_up::Step, suspect_pack};
+use crate::{packs::service::scanned::item_view, suspects::types::NewSuspicion};
 use medproof_basics::{
-    alert::{Alert, AlertOutcomeKind},
+    alert::{Alert, AlertOutcomeKind, storage as alert},
     code::Code,
+    db::{Database, Table, Transaction},
     error::Result,
-    rows::{RowChange, RowStore},
 };
 use medproof_core::{
     event::EventKind,
-    hash::sha256,
+    hash::{Digest, sha256},
     header::UnixMillis,
     identity::{MemberId, PackId},
 };
@@ -76,8 +72,8 @@ impl Incident {
         Self { cause: STAFF, code, identity, context, proven: None, quarantined }
     }
 
-    fn key(&self, member: MemberId) -> Vec<u8> {
-        sha256(json!([member.0, self.cause, self.code, self.identity]).to_string().as_bytes()).0.to_vec()
+    fn key(&self, member: MemberId) -> Digest {
+        sha256(json!([member.0, self.cause, self.code, self.identity]).to_string().as_bytes())
     }
 
     fn into_alert(self, member: MemberId, now: UnixMillis) -> Result<Alert> {
@@ -92,41 +88,32 @@ impl Incident {
 
 /// Raises an alert for each incident that has no open one, and queues its report and quarantine, if any. Returns the
 /// open alert of each distinct incident.
-pub(crate) fn raise(
-    rows: &dyn RowStore,
-    member: MemberId,
-    now: UnixMillis,
-    incidents: Vec<Incident>,
-) -> Result<Vec<Alert>> {
+pub(crate) fn raise(db: &Database, member: MemberId, now: UnixMillis, incidents: Vec<Incident>) -> Result<Vec<Alert>> {
     if incidents.is_empty() {
         return Ok(Vec::new());
     }
-    let _lock = lock_alerts();
-    let (mut alerts, mut changes, mut seen) = (Vec::new(), Vec::new(), HashSet::new());
-    for incident in incidents {
-        let key = incident.key(member);
-        if !seen.insert(key.clone()) {
-            continue;
-        }
-        changes.extend(incident.proven.as_ref().map(|found| follow_up::report_row(member, &found.pack, found.reason)));
-        let quarantined = incident.quarantined.clone();
-        let earlier = rows.get(BY_ITEM, &key)?.map(|id| load(rows, &id)).transpose()?.flatten();
-        let alert = if let Some(open) = earlier.filter(is_open) {
-            open
-        } else {
-            let alert = incident.into_alert(member, now)?;
-            changes.extend(alert.changes()?);
-            changes.push(RowChange { table: BY_ITEM, key, value: Some(alert.id.clone().into_bytes()) });
-            alert
-        };
-        changes.extend(quarantined.map(|pack| follow_up::quarantine_row(member, &pack, &alert)));
-        alerts.push(alert);
+    let mut seen = HashSet::new();
+    let distinct = incidents.into_iter().filter(|incident| seen.insert(incident.key(member)));
+    db.write(alert::SCOPE, |tx| distinct.map(|incident| raise_one(tx, member, now, incident)).collect())
+}
+
+fn raise_one(tx: &Transaction<'_>, member: MemberId, now: UnixMillis, mut incident: Incident) -> Result<Alert> {
+    if let Some(found) = &incident.proven {
+        Step::report(member, &found.pack, found.reason).queue(tx, "")?;
     }
-    // Use a single commit, since a request can have thousands of refused items.
-    if !changes.is_empty() {
-        rows.put(changes)?;
-    }
-    Ok(alerts)
+    let key = incident.key(member);
+    let quarantined = incident.quarantined.take();
+    let earlier = NEWEST.get(tx, &key)?.map(|id| Alert::load(tx, &id)).transpose()?.flatten();
+    let alert = if let Some(open) = earlier.filter(is_open) {
+        open
+    } else {
+        let alert = incident.into_alert(member, now)?;
+        alert.save(tx)?;
+        NEWEST.insert(tx, &key, &alert.id)?;
+        alert
+    };
+    quarantined.map_or(Ok(()), |pack| Step::quarantine(member, &pack).queue(tx, &alert.id))?;
+    Ok(alert)
 }
 
 /// Returns true until somebody has confirmed or dismissed the alert.
@@ -134,7 +121,8 @@ pub(super) fn is_open(alert: &Alert) -> bool {
     alert.outcome.as_ref().is_none_or(|outcome| outcome.what == AlertOutcomeKind::UnderInvestigation)
 }
 
-const BY_ITEM: &str = "alert-item";
+/// The ID of the newest alert for each member, item and problem.
+const NEWEST: Table<Digest, String> = Table::new("alert-item");
 
 /// The cause of an alert about a refused action or a failed check.
 const REFUSAL: &str = "refusal";

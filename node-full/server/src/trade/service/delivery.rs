@@ -129,7 +129,7 @@ pub(crate) fn check(
     }
     let senders: Vec<_> = shipment.from.iter().copied().collect();
     let arrived = tally.arrived.iter().map(|(place, (_, packs))| (*place, packs.clone())).collect();
-    let (order, differences) = compare_delivery(services, index, (member, advice), &senders, arrived)?.unzip();
+    let (order, differences) = compare_delivery(services, (member, advice), &senders, arrived)?.unzip();
     for (place, problem) in differences.into_iter().flatten() {
         tally.add_order_difference(place, problem);
     }

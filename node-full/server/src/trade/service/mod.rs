@@ -4,16 +4,10 @@ pub(crate) mod delivery;
 pub(crate) mod orders;
 pub mod parties;
 
-pub use orders::{
-    exchange::run as run_document_exchange,
-    receipts::{ReceiptCheck, book_receipt, book_return, check_receipt},
-};
-
-pub(crate) use orders::receipts::link_packs;
-
 use crate::{
     api::{names::parameter, problem::Problem},
     events::service::call::{MemberRequest, event_with_receipt, recorded},
+    projection::Projected,
     services::Services,
     trade::types::{NewTradeStep, RecordedTradeStep, TradeDocument, TradeStep, TradeStepKind},
 };
@@ -27,6 +21,10 @@ use medproof_ledger::{documents, index::LedgerIndex, node::Node, pool::EventRece
 use medproof_rules::{
     body::{self, Act, EventBody, TradeId},
     kind,
+};
+pub use orders::{
+    exchange::run as run_document_exchange,
+    receipts::{ReceiptCheck, book_receipt, book_return, check_receipt},
 };
 use parties::TradeStepFilter;
 use serde::Serialize;
@@ -77,11 +75,11 @@ pub(crate) fn list(
     before: LeafIndex,
     limit: Option<usize>,
 ) -> Result<SerializedTradePage, Problem> {
-    let view = services.node.view();
-    let index = LedgerIndex::new(&view);
+    let rows = Projected::read(&services.node, &[&parties::StepsByMember])?;
+    let index = rows.index();
     let limit = limit.unwrap_or(MAX_PAGE_STEPS).clamp(1, MAX_PAGE_STEPS);
     let (mut steps, mut next, mut len_bytes) = (Vec::new(), None, 0);
-    for place in services.parties.steps(&index, (member, filter), before, limit)? {
+    for place in parties::steps(&rows, member, filter, before, limit)? {
         let Some(event) = index.event(place)? else { continue };
         let Some((fields, documents)) = parties::read(&event) else { continue };
         let step = to_raw_value(&step_view(services, place, &event, &fields, &documents)?);
@@ -109,11 +107,11 @@ async fn submit_step(
     act: Act,
     document: &Value,
 ) -> Result<EventReceipt, Problem> {
-    let commitment = documents::store(&*services.rows, document)?;
+    let commitment = documents::store(&**services.node.ledger(), document)?;
     let body = EventBody::new(call.id, act).with_documents(vec![commitment]);
     let sent = call.send(services, body, None).await;
     if sent.as_ref().is_err_and(|problem| is_permanent_failure(services, problem)) {
-        documents::remove(&*services.rows, &commitment)?;
+        documents::remove(&**services.node.ledger(), &commitment)?;
     }
     sent
 }
@@ -151,7 +149,7 @@ fn step_view(
 ) -> Result<TradeStep, Problem> {
     let mut stored = Vec::new();
     for commitment in documents {
-        let document = documents::find(&*services.rows, commitment)?;
+        let document = documents::read(&services.node.view(), commitment)?;
         stored.push(TradeDocument { commitment: to_hex(&commitment.0), document });
     }
     let head = event.head();

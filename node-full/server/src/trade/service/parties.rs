@@ -1,13 +1,16 @@
-//! An in-memory index of trade steps by member, including expected deliveries and unshipped orders.
+//! An index of trade steps by member, including expected deliveries and unshipped orders.
 //!
-//! The ledger indexes steps by event kind only. A hospital lists its own steps on every visit to the home page, and
-//! scanning the steps of all members each time would get slower with every trade. The node therefore caches log indexes
-//! by member and updates them incrementally.
+//! The ledger indexes steps by event kind only, and a hospital lists its own on every visit to the home page.
 
-use super::orders::index::{OrderIndex, cancellation_id};
+use super::orders::index::cancellation_id;
+pub use crate::compat::TradeIndex;
+use crate::{
+    history,
+    projection::{Cursor, Projected, Projection, events_of},
+};
 use medproof_basics::{
-    code::Code,
-    error::{NodeError, Result},
+    db::{Json, Rows, Table, Transaction, Value},
+    error::Result,
 };
 use medproof_core::{
     event::{Event, EventKind},
@@ -17,33 +20,7 @@ use medproof_core::{
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_rules::body::{Act, EventBody, TradeId, TradeStep, number};
-use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
-    sync::Mutex,
-};
-
-/// The indexes of each member's trade steps and orders.
-#[derive(Debug, Default)]
-pub struct TradeIndex {
-    steps: Mutex<IndexedTradeSteps>,
-    pub(super) orders: OrderIndex,
-}
-
-#[derive(Debug, Default)]
-struct IndexedTradeSteps {
-    /// All steps before this log index have been processed.
-    next: u64,
-    /// The log indexes of each member's steps, oldest first.
-    steps: HashMap<MemberId, Vec<LeafIndex>>,
-    /// The despatch advices sent to each member for which no delivery has been recorded yet.
-    awaited: HashMap<MemberId, BTreeMap<LeafIndex, TradeId>>,
-    /// The orders that each member has received but not yet despatched. Each order lists its trade steps so far.
-    unsent: HashMap<MemberId, BTreeMap<LeafIndex, Vec<TradeId>>>,
-    /// The seller and the order's log index, for each step listed in `unsent`.
-    order_of: HashMap<TradeId, (MemberId, LeafIndex)>,
-    /// The buyer of each order in `unsent`.
-    buyers: HashMap<LeafIndex, MemberId>,
-}
+use serde::{Deserialize, Serialize};
 
 /// A filter for trade steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,83 +33,84 @@ pub(crate) enum TradeStepFilter {
     Unsent,
 }
 
-impl TradeIndex {
-    /// Returns up to `limit` of a member's matching steps before `before`, newest first.
-    pub(crate) fn steps(
-        &self,
-        index: &LedgerIndex<'_>,
-        (member, filter): (MemberId, TradeStepFilter),
-        before: LeafIndex,
+/// The projection of trade steps by member.
+pub(crate) struct StepsByMember;
+
+/// An order that its seller has not despatched yet.
+#[derive(Deserialize, Serialize)]
+struct UnsentOrder {
+    buyer: u32,
+    /// The IDs of the order and of the steps that follow it.
+    steps: Vec<[u8; 32]>,
+}
+
+/// Returns up to `limit` of a member's matching steps before `before`, newest first.
+pub(crate) fn steps(
+    rows: &Projected,
+    member: MemberId,
+    filter: TradeStepFilter,
+    before: LeafIndex,
+    limit: usize,
+) -> Result<Vec<LeafIndex>> {
+    fn newest<V: Value>(
+        rows: Rows<'_, (MemberId, LeafIndex), V, Projected>,
+        end: &(MemberId, LeafIndex),
         limit: usize,
     ) -> Result<Vec<LeafIndex>> {
-        let mut indexed = self.steps.lock().map_err(|_| NodeError::new(Code::NodeIndex))?;
-        indexed.catch_up(index)?;
-        match filter {
-            TradeStepFilter::Awaited => return Ok(newest(indexed.awaited.get(&member), before, limit)),
-            TradeStepFilter::Unsent => return Ok(newest(indexed.unsent.get(&member), before, limit)),
-            TradeStepFilter::All => {}
-        }
-        let steps = indexed.steps.get(&member).map_or(&[][..], Vec::as_slice);
-        let end = steps.partition_point(|place| place.0 < before.0);
-        Ok(steps.iter().take(end).rev().take(limit).copied().collect())
+        rows.before(end).descending().limit(limit).keys().map(|key| Ok(key?.1)).collect()
+    }
+    let end = (member, before);
+    match filter {
+        TradeStepFilter::All => newest(STEPS.under(rows, &member), &end, limit),
+        TradeStepFilter::Awaited => newest(AWAITED.under(rows, &member), &end, limit),
+        TradeStepFilter::Unsent => newest(UNSENT.under(rows, &member), &end, limit),
     }
 }
 
-impl IndexedTradeSteps {
-    fn catch_up(&mut self, index: &LedgerIndex<'_>) -> Result {
-        for place in index.of_kinds_since(&KINDS, LeafIndex(self.next), usize::MAX)? {
-            if let Some(event) = index.event(place)? {
-                self.add(place, &event);
-            }
-            self.next = place.0 + 1;
-        }
-        Ok(())
+impl Projection for StepsByMember {
+    fn cursor(&self) -> Cursor {
+        Cursor::new("trade-step-cursor", STEPS.name())
     }
 
-    fn add(&mut self, log_index: LeafIndex, event: &Event) {
-        let (head, Some((fields, _))) = (event.head(), read(event)) else { return };
-        for party in BTreeSet::from([head.member, fields.counterparty]) {
-            self.steps.entry(party).or_default().push(log_index);
-        }
-        if head.kind == number::DESPATCH_ADVICE {
-            self.awaited.entry(fields.counterparty).or_default().insert(log_index, fields.trade);
-        } else if head.kind == number::DELIVERY
-            && let Some(coming) = self.awaited.get_mut(&head.member)
-        {
-            coming.retain(|_, trade| Some(*trade) != fields.follows);
-        }
-        self.add_order(log_index, event, &fields);
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        events_of(index, &KINDS, first, limit)
     }
 
-    fn add_order(&mut self, log_index: LeafIndex, event: &Event, fields: &TradeStep) {
-        let head = event.head();
-        if head.kind == number::ORDER {
-            self.unsent.entry(fields.counterparty).or_default().insert(log_index, vec![fields.trade]);
-            self.order_of.insert(fields.trade, (fields.counterparty, log_index));
-            self.buyers.insert(log_index, head.member);
-            return;
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        let position = LeafIndex(position);
+        let event = history::event_at(index, position)?;
+        let (head, Some((step, _))) = (event.head(), read(&event)) else { return Ok(()) };
+        for party in [head.member, step.counterparty] {
+            STEPS.insert(tx, &(party, position), &())?;
         }
-        let Some((seller, order)) = fields.follows.and_then(|step| self.order_of.get(&step).copied()) else { return };
-        let Some(orders) = self.unsent.get_mut(&seller) else { return };
-        let is_cancellation = orders.get(&order).and_then(|steps| steps.first()).is_some_and(|id| {
-            fields.trade == cancellation_id(*id)
-                && self.buyers.get(&order).is_some_and(|buyer| [seller, *buyer].contains(&head.member))
-        });
-        if is_cancellation || (head.kind == number::DESPATCH_ADVICE && head.member == seller) {
-            self.buyers.remove(&order);
-            for step in orders.remove(&order).into_iter().flatten() {
-                self.order_of.remove(&step);
+        match (head.kind, step.follows) {
+            (number::DESPATCH_ADVICE, _) => AWAITED.insert(tx, &(step.counterparty, position), &step.trade)?,
+            (number::DELIVERY, Some(advice)) => {
+                let delivered = AWAITED_BY_ID.under(tx, &(head.member, advice)).keys().collect::<Result<Vec<_>>>()?;
+                delivered.into_iter().try_for_each(|(member, _, advised)| AWAITED.remove(tx, &(member, advised)))?;
             }
-        } else if let Some(steps) = orders.get_mut(&order) {
-            steps.push(fields.trade);
-            self.order_of.insert(fields.trade, (seller, order));
+            _ => {}
         }
+        update_unsent(tx, position, &event, &step)
     }
 }
 
-/// Returns up to `limit` log indexes below `before`, newest first.
-fn newest<T>(steps: Option<&BTreeMap<LeafIndex, T>>, before: LeafIndex, limit: usize) -> Vec<LeafIndex> {
-    steps.into_iter().flat_map(|places| places.range(..before).rev()).take(limit).map(|(place, _)| *place).collect()
+fn update_unsent(tx: &Transaction<'_>, position: LeafIndex, event: &Event, step: &TradeStep) -> Result {
+    let head = event.head();
+    if head.kind == number::ORDER {
+        let order = UnsentOrder { buyer: head.member.0, steps: vec![step.trade.0] };
+        return UNSENT.insert(tx, &(step.counterparty, position), &order);
+    }
+    let Some(follows) = step.follows else { return Ok(()) };
+    let Some((_, seller, ordered_at)) = UNSENT_BY_STEP.under(tx, &follows).keys().next().transpose()? else {
+        return Ok(());
+    };
+    let mut order = UNSENT.require(tx, &(seller, ordered_at))?;
+    let is_party = [seller.0, order.buyer].contains(&head.member.0);
+    let is_cancellation = is_party && order.steps.first().is_some_and(|id| step.trade == cancellation_id(TradeId(*id)));
+    let is_sent = is_cancellation || (head.kind == number::DESPATCH_ADVICE && head.member == seller);
+    order.steps.push(step.trade.0);
+    UNSENT.set(tx, &(seller, ordered_at), (!is_sent).then_some(&order))
 }
 
 /// Decodes a trade step and its document commitments. Returns `None` for other events.
@@ -153,3 +131,18 @@ pub(crate) fn read(event: &Event) -> Option<(TradeStep, Vec<Digest>)> {
 /// The event kinds of trade steps.
 pub(super) const KINDS: [EventKind; 6] =
     [number::ORDER, number::CONFIRMATION, number::SALE, number::DESPATCH_ADVICE, number::DELIVERY, number::DISCREPANCY];
+
+/// The steps that each member sent, or in which it is the counterparty.
+const STEPS: Table<(MemberId, LeafIndex), ()> = Table::new("trade-step");
+
+/// The despatch advices to each member for which no delivery has been recorded yet.
+const AWAITED: Table<(MemberId, LeafIndex), TradeId> = Table::new("trade-awaited")
+    .with_indexes(|(member, position), id, entries| entries.add(AWAITED_BY_ID, &(*member, *id, *position), &()));
+const AWAITED_BY_ID: Table<(MemberId, TradeId, LeafIndex), ()> = Table::new("trade-awaited-id");
+
+/// The orders that each seller has received but not despatched.
+const UNSENT: Table<(MemberId, LeafIndex), Json<UnsentOrder>> =
+    Table::new("trade-unsent").with_indexes(|(seller, position), order: &UnsentOrder, entries| {
+        order.steps.iter().for_each(|step| entries.add(UNSENT_BY_STEP, &(TradeId(*step), *seller, *position), &()));
+    });
+const UNSENT_BY_STEP: Table<(TradeId, MemberId, LeafIndex), ()> = Table::new("trade-unsent-step");

@@ -49,7 +49,7 @@ pub(super) async fn join(
 
 /// Leaves the ledger part of a contract that is off, unless another contract of the member uses it.
 pub(super) async fn leave(services: &Services, call: &MemberRequest<'_>, old: &NodeContract) -> Result<(), Problem> {
-    let all = NodeContract::all(&*services.rows, Some(old.member()))?;
+    let all = NodeContract::all(&services.node.view(), Some(old.member()))?;
     match old.ledger_part {
         Some(part) if !all.iter().any(|other| other.is_on && other.ledger_part == Some(part)) => {
             ledger::leave(services, &MemberRequest { id: Digest::ZERO, ..*call }, ContractId(part)).await

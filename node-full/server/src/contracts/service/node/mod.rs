@@ -22,29 +22,27 @@ use crate::{
         NodeContractSettings,
     },
     events::service::call::{MemberRequest, RETRY_S, commit_timeout},
-    inventory::service::changes::LocalChange,
     services::Services,
 };
-use medproof_basics::{clock::day_of, code::Code, keyring, rows::RowChange};
+use medproof_basics::{clock::day_of, code::Code, db::Transaction, error::NodeError, keyring};
 use medproof_contracts::{Program, json, parameters, sdk::Value};
 use medproof_core::{
     hash::Digest,
     identity::{Day, MemberId},
 };
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange};
 use medproof_rules::{Rule, contract::ContractLeaves};
-use std::sync::{Arc, PoisonError};
 use store::{NodeContract, Proposal, Stage, ValueOverlay};
 use tokio::{sync::OwnedMutexGuard, time::timeout};
 
 /// Lists the node contracts that `member` has switched on.
 pub(super) fn list(services: &Services, member: MemberId) -> Result<Vec<Contract>, Problem> {
-    let all = NodeContract::all(&*services.rows, Some(member))?;
+    let all = NodeContract::all(&services.node.view(), Some(member))?;
     all.iter().filter(|contract| contract.is_on).map(|contract| describe(services, member, contract.number)).collect()
 }
 
 pub(super) fn describe(services: &Services, member: MemberId, number: u32) -> Result<Contract, Problem> {
-    let contract = NodeContract::load(&*services.rows, member, number)?;
+    let contract = NodeContract::load(&services.node.view(), member, number)?;
     let code = code::describe(services, member, &Digest(contract.code))?;
     let status = match (contract.is_on, code.is_frozen) {
         (false, _) => ContractStatus::Off,
@@ -72,7 +70,7 @@ pub(super) fn describe(services: &Services, member: MemberId, number: u32) -> Re
 
 /// Returns the key under which a contract's activity is stored. A contract continues its predecessor's activity.
 pub(super) fn activity_key(services: &Services, member: MemberId, number: u32) -> Result<ContractKey, Problem> {
-    Ok(ContractKey::Node(NodeContract::load(&*services.rows, member, number)?.series))
+    Ok(ContractKey::Node(NodeContract::load(&services.node.view(), member, number)?.series))
 }
 
 /// Switches a new contract on, and returns its number.
@@ -88,7 +86,7 @@ pub(super) async fn enable(
         return Err(parameters::error("daily_limit", "invalid.contract-max").with("expected", MAX_DAILY_LIMIT).into());
     }
     let _guard = lock(services, member).await?;
-    let all = NodeContract::all(&*services.rows, Some(member))?;
+    let all = NodeContract::all(&services.node.view(), Some(member))?;
     if let Some(created) = all.iter().find(|known| call.id != Digest::ZERO && known.request == call.id.0) {
         return Ok(created.number);
     }
@@ -112,9 +110,10 @@ pub(super) async fn enable(
     };
     require_startable(services, &contract, all.iter().filter(|known| Some(known.number) != contract.predecessor))?;
     contract.ledger_part = ledger_part::join(services, call, program).await?;
-    let mut changes = old.map(|old| retire(services, old, Some(&contract))).transpose()?.unwrap_or_default();
-    changes.push(contract.row());
-    save(services, member, changes)?;
+    save(services, member, |tx| {
+        old.map_or(Ok(()), |old| retire(services, tx, old, Some(&contract)))?;
+        contract.save(tx)
+    })?;
     if let Some(old) = old {
         ledger_part::leave(services, call, old).await?;
     }
@@ -125,23 +124,23 @@ pub(super) async fn enable(
 pub(super) async fn resume(services: &Services, call: &MemberRequest<'_>, number: u32) -> Result<(), Problem> {
     let member = call.caller.member;
     let _guard = lock(services, member).await?;
-    let contract = NodeContract::load(&*services.rows, member, number)?;
-    let all = NodeContract::all(&*services.rows, Some(member))?;
+    let contract = NodeContract::load(&services.node.view(), member, number)?;
+    let all = NodeContract::all(&services.node.view(), Some(member))?;
     require_startable(services, &contract, all.iter().filter(|known| known.number != number))?;
     let program = code::program(services, member, &Digest(contract.code))?;
     let ledger_part = ledger_part::join(services, call, &program).await?;
     let sent = all.iter().filter(|known| known.series == contract.series).map(|known| known.sent).max();
     let sent = sent.unwrap_or_default();
-    save(services, member, vec![NodeContract { is_on: true, ledger_part, sent, ..contract }.row()])
+    save(services, member, |tx| NodeContract { is_on: true, ledger_part, sent, ..contract }.save(tx))
 }
 
 /// Switches a contract off, and withdraws its proposals.
 pub(super) async fn disable(services: &Services, call: &MemberRequest<'_>, number: u32) -> Result<(), Problem> {
     let member = call.caller.member;
     let _guard = lock(services, member).await?;
-    let contract = NodeContract::load(&*services.rows, member, number)?;
+    let contract = NodeContract::load(&services.node.view(), member, number)?;
     // Store this first, so that the contract stops even if the validators do not answer.
-    save(services, member, retire(services, &contract, None)?)?;
+    save(services, member, |tx| retire(services, tx, &contract, None))?;
     ledger_part::leave(services, call, &contract).await
 }
 
@@ -152,23 +151,20 @@ pub(super) fn query(
     number: u32,
     query: &ContractQueryRequest,
 ) -> Result<ContractAnswer, Problem> {
-    let contract = NodeContract::load(&*services.rows, member, number)?;
+    let contract = NodeContract::load(&services.node.view(), member, number)?;
     require_not_frozen(services, &contract)?;
     let (program, view) = (code::program(services, member, &Digest(contract.code))?, services.node.view());
     let overlay = ValueOverlay::new();
-    let mut state = runner::state_reader(services, LedgerIndex::new(&view), &contract, &overlay);
+    let mut state = runner::state_reader(LedgerIndex::new(&view), &contract, &overlay);
     form::answer(services, (member, &program, contract.parameters()), query, &mut state)
 }
 
 /// Lists a contract's values.
 pub(super) fn state(services: &Services, member: MemberId, number: u32, page: Page) -> Result<ContractState, Problem> {
-    let rows = &*services.rows;
+    let rows = &services.node.view();
     let values = NodeContract::load(rows, member, number)?.values(rows, page.end().saturating_add(1))?;
-    let describe = |(key, value): (Vec<u8>, Vec<u8>)| ContractValue {
-        key: String::from_utf8_lossy(&key).into_owned(),
-        value: json::from_bytes(&value),
-        is_public: false,
-    };
+    let describe =
+        |(key, value): (String, Vec<u8>)| ContractValue { key, value: json::from_bytes(&value), is_public: false };
     Ok(ContractState { has_more: values.len() > page.end(), values: page.of(values).map(describe).collect() })
 }
 
@@ -190,30 +186,35 @@ fn require_startable<'a>(
     }
 }
 
-/// Returns the rows that switch a contract off. A successor with the same code and parameters takes over its
+/// Switches a contract off. A successor with the same code and parameters takes over its
 /// proposals; otherwise they are withdrawn.
 fn retire(
     services: &Services,
+    tx: &Transaction<'_>,
     old: &NodeContract,
     successor: Option<&NodeContract>,
-) -> Result<Vec<RowChange>, Problem> {
+) -> Result<(), NodeError> {
     let heir = successor.filter(|new| new.code == old.code && new.parameters == old.parameters);
-    let mut changes = vec![NodeContract { is_on: false, ..old.clone() }.row()];
-    for proposal in old.proposals(&*services.rows)?.into_iter().filter(|proposal| !proposal.is_in_flight()) {
+    NodeContract { is_on: false, ..old.clone() }.save(tx)?;
+    for proposal in old.proposals(tx)?.into_iter().filter(|proposal| !proposal.is_in_flight()) {
         if let Some(heir) = heir {
             let stage = if heir.is_automatic { Stage::Queued } else { Stage::Waiting };
-            changes.push(Proposal { contract: heir.number, stage, ..proposal }.row(old.member()));
+            Proposal { contract: heir.number, stage, ..proposal }.save(tx, old.member())?;
         } else {
-            changes.extend(report::withdrawal(services, old, &proposal, "contract.withdrawn-off")?);
+            report::withdraw(services, tx, old, &proposal, "contract.withdrawn-off")?;
         }
     }
-    Ok(changes)
+    Ok(())
 }
 
 /// Stores a person's change, and lets the member's contracts run again.
-fn save(services: &Services, member: MemberId, changes: Vec<RowChange>) -> Result<(), Problem> {
-    services.rows.put(changes)?;
-    services.inventory().changes.note(member, LocalChange::Contracts);
+fn save(
+    services: &Services,
+    member: MemberId,
+    change: impl FnOnce(&Transaction<'_>) -> Result<(), NodeError>,
+) -> Result<(), Problem> {
+    services.node.db().write(member, change)?;
+    services.node.local_changes().note(member, LocalChange::Contracts);
     Ok(())
 }
 
@@ -227,8 +228,7 @@ fn require_not_frozen(services: &Services, contract: &NodeContract) -> Result<()
 
 /// Waits until nothing else runs or changes the member's node contracts.
 async fn lock(services: &Services, member: MemberId) -> Result<OwnedMutexGuard<()>, Problem> {
-    let locks = &services.inventory().contract_locks;
-    let lock = Arc::clone(locks.lock().unwrap_or_else(PoisonError::into_inner).entry(member).or_default());
+    let lock = services.node.db().mutex("node-contracts", &member);
     // The holder may itself wait for the validators for one timeout.
     let locked = timeout(2 * commit_timeout(services), lock.lock_owned()).await;
     locked.map_err(|_| Problem::new(Code::NodeBusy).retry_after_s(RETRY_S))

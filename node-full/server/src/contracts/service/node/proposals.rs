@@ -18,20 +18,20 @@ use crate::{
         ActivityEntry, ActivityKind, ContractProposal, ContractProposalList, DeclineRequest, ProposedOrder,
     },
     events::service::call::MemberRequest,
-    inventory::service::changes::LocalChange,
     services::Services,
     trade::{
         service::orders::{amount, checked_text},
         types::orders::{NewOrder, NewOrderLine, OrderLine},
     },
 };
-use medproof_basics::{code::Code, rows::RowChange};
+use medproof_basics::{code::Code, db::Transaction, error::NodeError};
 use medproof_core::{hash::Digest, identity::MemberId};
+use medproof_ledger::local_changes::LocalChange;
 use tokio::task::block_in_place;
 
 /// Lists the proposals that wait for a person, oldest first.
 pub(crate) fn list(services: &Services, caller: &Caller) -> Result<ContractProposalList, Problem> {
-    let (rows, mut proposals) = (&*services.rows, Vec::new());
+    let (rows, mut proposals) = (&services.node.view(), Vec::new());
     let has_prices = READ_ORDERS.check(caller, &services.node.roles(caller.member)?).is_ok();
     for proposal in Proposal::all(rows, caller.member)?.into_iter().filter(|it| it.stage == Stage::Waiting) {
         let contract = NodeContract::load(rows, caller.member, proposal.contract)?;
@@ -56,28 +56,30 @@ pub(crate) async fn accept(
 ) -> Result<ActivityEntry, Problem> {
     let member = call.caller.member;
     let _guard = lock(services, member).await?;
-    if let Some(entry) = store::decision(&*services.rows, member, &call.id)? {
+    if let Some(entry) = store::decision(&services.node.view(), member, &call.id)? {
         return Ok(entry);
     }
     let (contract, mut proposal) = open_for(services, call.caller, number)?;
     if !proposal.is_in_flight() {
         require_not_frozen(services, &contract)?;
         if !contract.is_on || !block_in_place(|| Runner::new(services, &contract)?.confirms(&proposal))? {
-            save(services, member, report::withdrawal(services, &contract, &proposal, "contract.withdrawn")?)?;
+            save(services, member, |tx| report::withdraw(services, tx, &contract, &proposal, "contract.withdrawn"))?;
             return Err(Problem::new(Code::NodeContractProposalDecided));
         }
         (proposal.stage, proposal.accepted_by) = (Stage::Accepted, Some(call.id.0));
-        services.rows.put(vec![proposal.row(member)])?;
+        services.node.db().write(member, |tx| proposal.save(tx, member))?;
     }
     match send(services, call, &contract, &proposal).await {
-        Ok((entry, changes)) => save(services, member, changes).map(|()| entry),
+        Ok(entry) => {
+            save(services, member, |tx| close_sent(services, tx, &contract, &proposal, &entry)).map(|()| entry)
+        }
         Err(problem) if problem.status().is_server_error() => {
-            services.inventory().changes.note(member, LocalChange::Contracts);
+            services.node.local_changes().note(member, LocalChange::Contracts);
             Err(problem)
         }
         // The proposal stays open, so that the person can remove the cause or override a ledger contract.
         Err(problem) => {
-            services.rows.put(vec![Proposal { stage: Stage::Waiting, ..proposal }.row(member)])?;
+            services.node.db().write(member, |tx| Proposal { stage: Stage::Waiting, ..proposal }.save(tx, member))?;
             Err(problem)
         }
     }
@@ -93,7 +95,7 @@ pub(crate) async fn decline(
     let caller = call.caller;
     let reason = request.reason.as_deref().map(|reason| checked_text("reason", reason)).transpose()?;
     let _guard = lock(services, caller.member).await?;
-    if let Some(entry) = store::decision(&*services.rows, caller.member, &call.id)? {
+    if let Some(entry) = store::decision(&services.node.view(), caller.member, &call.id)? {
         return Ok(entry);
     }
     let (contract, proposal) = open_for(services, caller, number)?;
@@ -102,10 +104,11 @@ pub(crate) async fn decline(
     }
     let entry =
         ActivityEntry { reason, ..report::entry(services, &contract, ActivityKind::Declined, proposal.text.clone()) };
-    let mut changes = report::rows(services, &contract, &entry)?;
-    changes.push(proposal.removal(caller.member));
-    changes.extend(store::decision_row(caller.member, call.id, &entry));
-    services.rows.put(changes)?;
+    services.node.db().write(caller.member, |tx| {
+        report::record(services, tx, &contract, &entry)?;
+        proposal.remove(tx, caller.member)?;
+        store::save_decision(tx, caller.member, call.id, &entry)
+    })?;
     Ok(entry)
 }
 
@@ -116,8 +119,8 @@ pub(super) async fn send_next(
     stages: &[Stage],
 ) -> Result<bool, Problem> {
     let _guard = lock(services, member).await?;
-    let contract = NodeContract::load(&*services.rows, member, number)?;
-    let mut due = contract.proposals(&*services.rows)?;
+    let contract = NodeContract::load(&services.node.view(), member, number)?;
+    let mut due = contract.proposals(&services.node.view())?;
     due.retain(|proposal| stages.contains(&proposal.stage));
     let Some(mut proposal) = due.first().cloned() else { return Ok(false) };
     if !proposal.is_in_flight() {
@@ -126,7 +129,7 @@ pub(super) async fn send_next(
             return Ok(false);
         }
         proposal.stage = Stage::Sending;
-        services.rows.put(vec![proposal.row(member)])?;
+        services.node.db().write(member, |tx| proposal.save(tx, member))?;
     }
     send_as_contract(services, &contract, proposal).await.map(|()| true)
 }
@@ -138,8 +141,10 @@ async fn send_as_contract(services: &Services, contract: &NodeContract, proposal
     let call = MemberRequest { caller: &caller, role: None, id: Digest::ZERO };
     let (sent, mut details) = details::collect(send(services, &call, contract, &proposal)).await;
     let (action, time_ms) = (proposal.action.route().to_owned(), services.node.clock().now().0);
+    let view = services.node.view();
     let (decision, code, changes) = match sent {
-        Ok((entry, changes)) => {
+        Ok(entry) => {
+            let changes = Transaction::collect(&view, |tx| close_sent(services, tx, contract, &proposal, &entry))?;
             details.target = entry.order;
             (AuditOutcome::Done, String::new(), changes)
         }
@@ -147,8 +152,10 @@ async fn send_as_contract(services: &Services, contract: &NodeContract, proposal
         Err(problem) => {
             let text = report::rejection(&proposal.text, &problem);
             let entry = report::entry(services, contract, ActivityKind::Failed, text);
-            let mut changes = report::rows(services, contract, &entry)?;
-            changes.push(Proposal { stage: Stage::Waiting, ..proposal }.row(member));
+            let changes = Transaction::collect(&view, |tx| {
+                report::record(services, tx, contract, &entry)?;
+                Proposal { stage: Stage::Waiting, ..proposal }.save(tx, member)
+            })?;
             (AuditOutcome::Refused, problem.code().to_owned(), changes)
         }
     };
@@ -156,43 +163,56 @@ async fn send_as_contract(services: &Services, contract: &NodeContract, proposal
     Ok(services.audit.record_details(entry, &details, changes)?)
 }
 
-/// Sends a proposal's action. Returns its activity entry, and the rows that close the proposal.
+/// Sends a proposal's action, and returns its activity entry.
 async fn send(
     services: &Services,
     call: &MemberRequest<'_>,
     contract: &NodeContract,
     proposal: &Proposal,
-) -> Result<(ActivityEntry, Vec<RowChange>), Problem> {
+) -> Result<ActivityEntry, Problem> {
     let sent = proposal.action.send(services, &MemberRequest { id: Digest(proposal.request), ..*call }).await?;
     let entry = report::entry(services, contract, ActivityKind::Sent, proposal.text.clone());
-    let entry = ActivityEntry { event_index: sent.event_index, order: sent.order, ..entry };
-    let mut changes = report::rows(services, contract, &entry)?;
-    changes.push(proposal.removal(contract.member()));
-    changes.extend(proposal.accepted_by.and_then(|id| store::decision_row(contract.member(), Digest(id), &entry)));
+    Ok(ActivityEntry { event_index: sent.event_index, order: sent.order, ..entry })
+}
+
+/// Closes a proposal whose action has been sent.
+fn close_sent(
+    services: &Services,
+    tx: &Transaction<'_>,
+    contract: &NodeContract,
+    proposal: &Proposal,
+    entry: &ActivityEntry,
+) -> Result<(), NodeError> {
+    report::record(services, tx, contract, entry)?;
+    proposal.remove(tx, contract.member())?;
+    if let Some(request) = proposal.accepted_by {
+        store::save_decision(tx, contract.member(), Digest(request), entry)?;
+    }
     if proposal.stage == Stage::Sending {
         let day = today(services);
-        changes.push(NodeContract { sent: (day.0, contract.sent_on(day) + 1), ..contract.clone() }.row());
+        NodeContract { sent: (day.0, contract.sent_on(day) + 1), ..contract.clone() }.save(tx)?;
     }
-    Ok((entry, changes))
+    Ok(())
 }
 
 /// Leaves queued proposals to a person.
 fn hand_over(services: &Services, contract: &NodeContract, queued: Vec<Proposal>) -> Result<(), Problem> {
-    let mut changes = Vec::new();
-    for proposal in queued {
-        let entry = report::entry(services, contract, ActivityKind::Proposed, proposal.text.clone());
-        changes.extend(report::rows(services, contract, &entry)?);
-        changes.push(Proposal { stage: Stage::Waiting, ..proposal }.row(contract.member()));
-    }
-    Ok(services.rows.put(changes)?)
+    services.node.db().write(contract.member(), |tx| {
+        for proposal in queued {
+            let entry = report::entry(services, contract, ActivityKind::Proposed, proposal.text.clone());
+            report::record(services, tx, contract, &entry)?;
+            Proposal { stage: Stage::Waiting, ..proposal }.save(tx, contract.member())?;
+        }
+        Ok(())
+    })
 }
 
 /// Loads an open proposal that `caller` may decide, and names its contract in the request's audit entry.
 fn open_for(services: &Services, caller: &Caller, number: &str) -> Result<(NodeContract, Proposal), Problem> {
     let number = number.parse().map_err(|_| Problem::new(Code::NodeContractProposalAbsent))?;
-    let proposal = Proposal::load(&*services.rows, caller.member, number)?;
+    let proposal = Proposal::load(&services.node.view(), caller.member, number)?;
     proposal.action.require_permission(services, caller)?;
-    let contract = NodeContract::load(&*services.rows, caller.member, proposal.contract)?;
+    let contract = NodeContract::load(&services.node.view(), caller.member, proposal.contract)?;
     details::note_target(&format!("{number} ({})", contract.key()));
     Ok((contract, proposal))
 }

@@ -3,13 +3,14 @@
 use super::store::{NodeContract, Proposal};
 use crate::{
     api::problem::Problem,
+    contract_log,
     contracts::{
-        service::{ContractKey, activity, alerts, code},
+        service::{ContractKey, code},
         types::{ActivityEntry, ActivityKind, BilingualText},
     },
     services::Services,
 };
-use medproof_basics::{error::Result, phrases::phrase, rows::RowChange};
+use medproof_basics::{db::Transaction, error::Result, phrases::phrase};
 use medproof_core::hash::Digest;
 use serde_json::Value;
 
@@ -23,30 +24,35 @@ pub(super) fn entry(
     ActivityEntry::new(services.node.clock().now().0, kind, contract.member, text)
 }
 
-/// Returns the rows that store an entry, with an alert if staff must act. A note, alert or failure that comes back
-/// within a day is not stored again.
-pub(super) fn rows(services: &Services, contract: &NodeContract, entry: &ActivityEntry) -> Result<Vec<RowChange>> {
+/// Stores an entry, with an alert if staff must act. A note, alert or failure that comes back within a day is not stored
+/// again.
+pub(super) fn record(
+    services: &Services,
+    tx: &Transaction<'_>,
+    contract: &NodeContract,
+    entry: &ActivityEntry,
+) -> Result {
     let is_alert = matches!(entry.kind, ActivityKind::Alert | ActivityKind::Failed);
     let quiet_ms = if is_alert || entry.kind == ActivityKind::Note { DAY_MS } else { 0 };
-    let mut changes = activity::changes(&*services.rows, ContractKey::Node(contract.series), entry, quiet_ms)?;
-    if is_alert && !changes.is_empty() {
-        changes.extend(alerts::changes(contract.member(), contract.key(), &title(services, contract), entry)?);
+    if contract_log::record(tx, ContractKey::Node(contract.series), entry, quiet_ms)? && is_alert {
+        contract_log::raise_alert(tx, contract.member(), contract.key(), &title(services, contract), entry)?;
     }
-    Ok(changes)
+    Ok(())
 }
 
-/// Returns the rows that withdraw a proposal and free its key. `cause` is the key of the phrase that says why.
-pub(super) fn withdrawal(
+/// Withdraws a proposal and frees its key. `cause` is the key of the phrase that says why.
+pub(super) fn withdraw(
     services: &Services,
+    tx: &Transaction<'_>,
     contract: &NodeContract,
     proposal: &Proposal,
     cause: &str,
-) -> Result<Vec<RowChange>> {
+) -> Result {
     let text = BilingualText::new(|language| phrase(cause, &[("action", &proposal.text.get(language))], language));
     let entry = entry(services, contract, ActivityKind::Note, text);
-    let mut changes = activity::changes(&*services.rows, ContractKey::Node(contract.series), &entry, 0)?;
-    changes.extend([proposal.removal(contract.member()), proposal.key_row(contract.member(), false)]);
-    Ok(changes)
+    contract_log::record(tx, ContractKey::Node(contract.series), &entry, 0)?;
+    proposal.remove(tx, contract.member())?;
+    proposal.set_key_used(tx, contract.member(), false)
 }
 
 /// Describes an action that the node or the ledger rejects.

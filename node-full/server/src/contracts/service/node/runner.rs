@@ -11,13 +11,15 @@ use super::{
 };
 use crate::{
     api::problem::Problem,
+    contract_log,
+    contract_log::types::ActivityEntry,
     contracts::{
         service::{activity, code},
         types::{ActivityKind, BilingualText},
     },
     services::Services,
 };
-use medproof_basics::{clock::day_of, error::NodeError, phrases::phrase, rows::RowChange};
+use medproof_basics::{clock::day_of, db::Transaction, error::NodeError, phrases::phrase};
 use medproof_contracts::{EntryPoint, Limits, Program, RunOutput, Scope};
 use medproof_core::{
     hash::{Digest, sha256},
@@ -55,36 +57,37 @@ impl<'a> Runner<'a> {
     pub(super) fn new(services: &'a Services, contract: &'a NodeContract) -> Result<Self, Problem> {
         let program = code::program(services, contract.member(), &Digest(contract.code))?;
         let data = MemberData::read(services, contract.member(), program.manifest()?, None)?;
-        Ok(Self { services, contract, program, data, open: Proposal::all(&*services.rows, contract.member())? })
+        Ok(Self { services, contract, program, data, open: Proposal::all(&services.node.view(), contract.member())? })
     }
 
     /// Runs the contract. Its new actions become proposals, which are queued if it is automatic.
     pub(super) fn run(mut self) -> Result<(), Problem> {
-        let mut changes = self.withdraw_outdated()?;
-        // Store the withdrawals first, because they free keys that the run may use again.
-        if !changes.is_empty() {
-            self.services.rows.put(std::mem::take(&mut changes))?;
-        }
+        let outdated = self.take_outdated()?;
         let outcome = self.execute(super::today(self.services), &ValueOverlay::new(), &HashSet::new())?;
         let mut notices = self.notices(&outcome);
-        if let Ok(output) = &outcome {
-            changes.extend(self.propose(output, &mut notices)?);
-            changes.extend(output.writes.iter().map(|((_, key), value)| self.contract.value_row(key, value.clone())));
-        }
-        changes.extend(self.new_notices(notices, outcome.is_ok())?);
-        changes.push(NodeContract { runs: self.contract.runs + 1, ..self.contract.clone() }.row());
-        Ok(self.services.rows.put(changes)?)
+        let db = self.services.node.db();
+        // Store the withdrawals first, because they free keys that the run may use again.
+        db.write(self.contract.member(), |tx| {
+            outdated.iter().try_for_each(|proposal| {
+                report::withdraw(self.services, tx, self.contract, proposal, "contract.withdrawn")
+            })
+        })?;
+        let proposals = outcome.as_ref().map_or(Ok(Vec::new()), |output| self.propose(output, &mut notices))?;
+        db.write(self.contract.member(), |tx| {
+            proposals.iter().try_for_each(|proposal| self.save_proposal(tx, proposal))?;
+            for ((_, key), value) in outcome.iter().flat_map(|output| &output.writes) {
+                self.contract.save_value(tx, key, value)?;
+            }
+            self.save_notices(tx, notices, outcome.is_ok())?;
+            Ok(NodeContract { runs: self.contract.runs + 1, ..self.contract.clone() }.save(tx)?)
+        })
     }
 
     /// Runs the contract after its own actions, and stores only its notes and alerts. So it can report the result of an
     /// action, but cannot trigger itself.
     pub(super) fn follow_up(self) -> Result<(), Problem> {
         let outcome = self.execute(super::today(self.services), &ValueOverlay::new(), &HashSet::new())?;
-        let changes = self.new_notices(self.notices(&outcome), false)?;
-        if !changes.is_empty() {
-            self.services.rows.put(changes)?;
-        }
-        Ok(())
+        self.services.node.db().write(self.contract.member(), |tx| self.save_notices(tx, self.notices(&outcome), false))
     }
 
     /// Returns true if the contract still asks for a proposal's action.
@@ -120,20 +123,20 @@ impl<'a> Runner<'a> {
     }
 
     /// Rechecks all queued proposals, and a bounded part of the others. Those are also rechecked when they are accepted.
-    fn withdraw_outdated(&mut self) -> Result<Vec<RowChange>, Problem> {
+    /// Removes and returns the outdated ones.
+    fn take_outdated(&mut self) -> Result<Vec<Proposal>, Problem> {
         let numbers = |group: &Vec<&Proposal>| group.iter().map(|proposal| proposal.number).collect::<HashSet<_>>();
-        let (groups, mut changes) = (self.recheck_groups().iter().rev().map(numbers).collect::<Vec<_>>(), Vec::new());
+        let groups: Vec<_> = self.recheck_groups().iter().rev().map(numbers).collect();
+        let mut taken = Vec::new();
         for (position, numbers) in groups.iter().enumerate() {
             let group: Vec<_> = self.open.iter().filter(|proposal| numbers.contains(&proposal.number)).collect();
             if position >= MAX_RECHECKS && group.iter().all(|proposal| proposal.stage != Stage::Queued) {
                 continue;
             }
             let outdated = self.outdated(&group)?;
-            for proposal in self.open.extract_if(.., |proposal| outdated.contains(&proposal.number)) {
-                changes.extend(report::withdrawal(self.services, self.contract, &proposal, "contract.withdrawn")?);
-            }
+            taken.extend(self.open.extract_if(.., |proposal| outdated.contains(&proposal.number)));
         }
-        Ok(changes)
+        Ok(taken)
     }
 
     /// Calls the module. The open proposals count as on order, except those in `ignored`.
@@ -144,7 +147,7 @@ impl<'a> Runner<'a> {
             *proposed.entry(line.product.clone()).or_default() += i64::from(line.quantity.get());
         }
         let (input, view) = (self.data.input(today, self.contract.parameters(), &proposed), self.services.node.view());
-        let mut state = state_reader(self.services, LedgerIndex::new(&view), self.contract, overlay);
+        let mut state = state_reader(LedgerIndex::new(&view), self.contract, overlay);
         match self.program.run(EntryPoint::Node, input, &mut state, Limits::NODE).0 {
             Ok(output) => Ok(Ok(output)),
             Err(RunError::Failed(cause)) => Ok(Err(cause)),
@@ -152,10 +155,10 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Returns the rows of the proposals for actions with unused keys. Adds a notice for each invalid action.
-    fn propose(&self, output: &RunOutput, notices: &mut Vec<Notice>) -> Result<Vec<RowChange>, Problem> {
-        let (services, contract, rows) = (self.services, self.contract, &*self.services.rows);
-        let (member, mut changes, mut seen) = (contract.member(), Vec::new(), HashSet::new());
+    /// Returns the proposals for actions with unused keys. Adds a notice for each invalid action.
+    fn propose(&self, output: &RunOutput, notices: &mut Vec<Notice>) -> Result<Vec<Proposal>, Problem> {
+        let (services, contract, rows) = (self.services, self.contract, &self.services.node.view());
+        let (member, mut proposals, mut seen) = (contract.member(), Vec::new(), HashSet::new());
         let before = output.writes.keys().map(|(_, key)| Ok((key.clone(), contract.value(rows, key)?)));
         let values_before = before.collect::<Result<ValueOverlay, NodeError>>()?;
         let mut number = store::last_proposal(rows, member)?;
@@ -180,25 +183,30 @@ impl<'a> Runner<'a> {
                 }
             };
             (number, open) = (number + 1, open + 1);
-            let entry = report::entry(services, contract, ActivityKind::Proposed, text.clone());
-            let proposal = Proposal {
+            proposals.push(Proposal {
                 number,
                 contract: contract.number,
                 request: request.0,
-                time_ms: entry.time_ms,
+                time_ms: services.node.clock().now().0,
                 text,
                 action,
                 stage: if contract.is_automatic { Stage::Queued } else { Stage::Waiting },
                 accepted_by: None,
                 values_before: values_before.clone(),
-            };
-            changes.extend([proposal.row(member), proposal.key_row(member, true)]);
-            if !contract.is_automatic {
-                changes.extend(report::rows(services, contract, &entry)?);
-            }
+            });
         }
-        changes.push(store::last_proposal_row(member, number));
-        Ok(changes)
+        Ok(proposals)
+    }
+
+    fn save_proposal(&self, tx: &Transaction<'_>, proposal: &Proposal) -> Result<(), NodeError> {
+        let member = self.contract.member();
+        proposal.save(tx, member)?;
+        proposal.set_key_used(tx, member, true)?;
+        if proposal.stage == Stage::Waiting {
+            let entry = ActivityEntry::new(proposal.time_ms, ActivityKind::Proposed, member.0, proposal.text.clone());
+            report::record(self.services, tx, self.contract, &entry)?;
+        }
+        store::save_last_proposal(tx, member, proposal.number)
     }
 
     fn notices(&self, outcome: &Outcome) -> Vec<Notice> {
@@ -206,25 +214,27 @@ impl<'a> Runner<'a> {
             Ok(output) => {
                 output.notices.iter().map(|it| (activity::kind_of(it.kind), self.sentence(&it.message))).collect()
             }
-            Err(cause) => vec![(ActivityKind::Failed, activity::failure(cause))],
+            Err(cause) => vec![(ActivityKind::Failed, contract_log::failure(cause))],
         }
     }
 
-    /// Returns the rows for the notices that the last run did not have. If the list `is_complete`, all others are
+    /// Stores the notices that the last run did not have. If the list `is_complete`, all others are
     /// forgotten, so that they are reported if they come back.
-    fn new_notices(&self, notices: Vec<Notice>, is_complete: bool) -> Result<Vec<RowChange>, Problem> {
-        let (known, mut changes) = (self.contract.notices(&*self.services.rows)?, Vec::new());
+    fn save_notices(&self, tx: &Transaction<'_>, notices: Vec<Notice>, is_complete: bool) -> Result<(), Problem> {
+        let known = self.contract.notices(tx)?;
         let mut current = if is_complete { BTreeSet::new() } else { known.clone() };
         for (kind, text) in notices {
             let hash = sha256(serde_json::json!([kind, text]).to_string().as_bytes());
             let digest = u64::from_be_bytes(hash.0.first_chunk().copied().unwrap_or_default());
             if current.insert(digest) && !known.contains(&digest) {
                 let entry = report::entry(self.services, self.contract, kind, text);
-                changes.extend(report::rows(self.services, self.contract, &entry)?);
+                report::record(self.services, tx, self.contract, &entry)?;
             }
         }
-        changes.extend((current != known).then(|| self.contract.notices_row(&current)));
-        Ok(changes)
+        if current != known {
+            self.contract.save_notices(tx, &current)?;
+        }
+        Ok(())
     }
 
     fn sentence(&self, message: &ContractMessage) -> BilingualText {
@@ -234,14 +244,13 @@ impl<'a> Runner<'a> {
 
 /// Returns the function with which a contract reads its own values and those of its ledger part.
 pub(super) fn state_reader<'a>(
-    services: &'a Services,
     mut index: LedgerIndex<'a>,
     contract: &'a NodeContract,
     overlay: &'a ValueOverlay,
 ) -> impl FnMut(Scope, &str) -> Result<Option<Vec<u8>>, ReadError> + 'a {
     move |scope, key| {
         let value = match (scope, contract.ledger_part) {
-            (Scope::Private, _) => overlay.get(key).cloned().map_or_else(|| contract.value(&*services.rows, key), Ok),
+            (Scope::Private, _) => overlay.get(key).cloned().map_or_else(|| contract.value(index.view(), key), Ok),
             (Scope::Ledger, Some(part)) => index.private_value(ContractId(part), key),
             (Scope::Ledger, None) => Ok(None),
         };

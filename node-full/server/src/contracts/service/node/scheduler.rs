@@ -10,16 +10,10 @@ use super::{
     snapshot::reads,
     store::{self, NodeContract, Proposal, Stage},
 };
-use crate::{
-    api::problem::Problem,
-    contracts::service::code,
-    inventory::service::{changes::LocalChange, history},
-    services::Services,
-    trade::service::orders,
-};
+use crate::{api::problem::Problem, contracts::service::code, history, services::Services, trade::service::orders};
 use medproof_contracts::manifest::NodeData;
 use medproof_core::{event::EventKind, hash::Digest, identity::MemberId};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange};
 use medproof_rules::{
     body::{Act, EventBody, number},
     contract::counterparty,
@@ -53,7 +47,7 @@ type Jobs = BTreeMap<(MemberId, u32), Job>;
 /// Runs the contracts until the node stops.
 pub(crate) async fn run(services: &Services) {
     let (mut tip, mut jobs, mut is_loaded) = (services.node.ledger().tip(), Jobs::new(), false);
-    let local = &services.inventory().changes;
+    let local = services.node.local_changes();
     loop {
         tip.mark_unchanged();
         let changes = local.take();
@@ -138,7 +132,7 @@ impl Job {
                 let Ok(body) = EventBody::decode(*kind, event.body()) else { continue };
                 let is_trigger = if sender == member {
                     // No node contract is triggered by one of the member's own, so they cannot loop.
-                    !store::is_used(&*services.rows, member, &body.idempotency)?
+                    !store::is_used(&services.node.view(), member, &body.idempotency)?
                 } else {
                     self.is_party(services, &body.act)?
                 };
@@ -183,8 +177,8 @@ fn reload(services: &Services, jobs: &mut Jobs) -> Result<(), Problem> {
 /// Lists the contracts that are on, or that still have an action in flight.
 fn active_contracts(services: &Services) -> Result<Vec<NodeContract>, Problem> {
     let mut active = Vec::new();
-    for contract in NodeContract::all(&*services.rows, None)? {
-        if contract.is_on || contract.proposals(&*services.rows)?.iter().any(Proposal::is_in_flight) {
+    for contract in NodeContract::all(&services.node.view(), None)? {
+        if contract.is_on || contract.proposals(&services.node.view())?.iter().any(Proposal::is_in_flight) {
             active.push(contract);
         }
     }
@@ -211,7 +205,7 @@ async fn with_runner(
     work: impl FnOnce(Runner<'_>) -> Result<(), Problem> + Send,
 ) -> Result<(), Problem> {
     let _guard = lock(services, member).await?;
-    let (contract, start) = (NodeContract::load(&*services.rows, member, number)?, Instant::now());
+    let (contract, start) = (NodeContract::load(&services.node.view(), member, number)?, Instant::now());
     if !contract.is_on || is_frozen(services, &contract)? {
         return Ok(());
     }

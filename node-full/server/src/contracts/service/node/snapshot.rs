@@ -2,13 +2,14 @@
 
 use crate::{
     api::problem::Problem,
-    inventory::service::{InventoryGuard, levels::dispensable_packs, overview},
+    inventory::service::{levels, levels::dispensable_packs, overview},
     services::Services,
     trade::{
         service::orders::{
             Money,
             invoices::Invoice,
-            summary::{self, LastPurchase, OrderSummary, SummaryQuery},
+            summary,
+            summary::{LastPurchase, OrderSummary, SummaryQuery},
         },
         types::orders::{NewOrderLine, OrderLine, Supplier},
     },
@@ -51,10 +52,10 @@ impl MemberData {
         let orders = summary::list(services, query)?;
         if reads_stock {
             let packs = match past_day {
-                Some(day) => InventoryGuard::new(services).dispensable_packs_on(member, day)?,
+                Some(day) => levels::dispensable_packs_on(&services.node, member, day)?,
                 None => dispensable_packs(&overview::own_stock(services, member, None, false)?.stock, day),
             };
-            let levels = services.inventory().levels(member, day, &[])?;
+            let levels = levels::list(&services.node, member, day, &[])?;
             let levels = levels.into_iter().map(|level| (level.product, level.level)).collect();
             data.snapshot.stock = data.stock(packs, &levels, &orders);
         }

@@ -2,16 +2,6 @@
 //!
 //! A contract and those that replace it form a series, which has the number of its first contract. State, proposals
 //! and used keys belong to the series. Every key starts with the member's ID.
-//!
-//! | table | rest of the key | value |
-//! |---|---|---|
-//! | `node-contract` | number u32 | [`NodeContract`] as JSON |
-//! | `node-contract-value` | series u32 ‖ key | the encoded value |
-//! | `node-contract-notices` | series u32 | the digests of the last run's notices, as JSON |
-//! | `node-contract-action` | request ID | empty; present once the action has been proposed or sent |
-//! | `node-contract-proposal` | number u64 | an open [`Proposal`] as JSON |
-//! | `node-contract-decision` | request ID | the [`ActivityEntry`] of a person's decision, for a retry |
-//! | `node-contract-counter` | | the number of the last proposal |
 
 use super::action::PreparedAction;
 use crate::{
@@ -20,12 +10,11 @@ use crate::{
         service::ContractKey,
         types::{ActivityEntry, BilingualText},
     },
-    inventory::service::member_key,
 };
 use medproof_basics::{
     code::Code,
-    error::{NodeError, Result},
-    rows::{KeyValuePair, RowChange, RowStore},
+    db::{Json, Readable, Table, Transaction},
+    error::Result,
 };
 use medproof_contracts::sdk::Value;
 use medproof_core::{
@@ -33,8 +22,7 @@ use medproof_core::{
     identity::{Day, MemberId},
 };
 use medproof_rules::Rule;
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use serde_json::json;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A node contract of one member.
@@ -95,14 +83,13 @@ pub(super) enum Stage {
 }
 
 impl NodeContract {
-    pub(super) fn load(rows: &dyn RowStore, member: MemberId, number: u32) -> std::result::Result<Self, Problem> {
-        let row = rows.get(CONTRACTS, &member_key(member, &number.to_be_bytes()))?;
-        Ok(decode(&row.ok_or_else(|| Problem::new(Rule::ContractAbsent))?)?)
+    pub(super) fn load(rows: &impl Readable, member: MemberId, number: u32) -> std::result::Result<Self, Problem> {
+        CONTRACTS.get(rows, &(member, number))?.ok_or_else(|| Problem::new(Rule::ContractAbsent))
     }
 
     /// Lists the contracts of one member or of all, including those that are off.
-    pub(super) fn all(rows: &dyn RowStore, member: Option<MemberId>) -> Result<Vec<Self>> {
-        decode_under(rows, CONTRACTS, &member.map(|member| member_key(member, &[])).unwrap_or_default())
+    pub(super) fn all(rows: &impl Readable, member: Option<MemberId>) -> Result<Vec<Self>> {
+        member.map_or_else(|| CONTRACTS.all(rows), |member| CONTRACTS.under(rows, &member)).values().collect()
     }
 
     pub(super) const fn member(&self) -> MemberId {
@@ -121,31 +108,30 @@ impl NodeContract {
         if self.sent.0 == day.0 { self.sent.1 } else { 0 }
     }
 
-    pub(super) fn row(&self) -> RowChange {
-        json_row(CONTRACTS, member_key(self.member(), &self.number.to_be_bytes()), self)
+    pub(super) fn save(&self, tx: &Transaction<'_>) -> Result {
+        CONTRACTS.insert(tx, &(self.member(), self.number), self)
     }
 
-    pub(super) fn value(&self, rows: &dyn RowStore, key: &str) -> Result<Option<Vec<u8>>> {
-        rows.get(VALUES, &self.series_key(key))
+    pub(super) fn value(&self, rows: &impl Readable, key: &str) -> Result<Option<Vec<u8>>> {
+        VALUES.get(rows, &(self.member(), self.series, key.to_owned()))
     }
 
     /// Lists up to `limit` stored values with their keys.
-    pub(super) fn values(&self, rows: &dyn RowStore, limit: usize) -> Result<Vec<KeyValuePair>> {
-        let prefix = self.series_key("");
-        let found = rows.under(VALUES, &prefix, &prefix, limit)?;
-        Ok(found.into_iter().map(|(mut key, value)| (key.split_off(prefix.len()), value)).collect())
+    pub(super) fn values(&self, rows: &impl Readable, limit: usize) -> Result<Vec<(String, Vec<u8>)>> {
+        let values = VALUES.under(rows, &(self.member(), self.series)).limit(limit);
+        values.map(|row| row.map(|((_, _, key), value)| (key, value))).collect()
     }
 
-    pub(super) fn value_row(&self, key: &str, value: Vec<u8>) -> RowChange {
-        RowChange { table: VALUES, key: self.series_key(key), value: Some(value) }
+    pub(super) fn save_value(&self, tx: &Transaction<'_>, key: &str, value: &[u8]) -> Result {
+        VALUES.insert(tx, &(self.member(), self.series, key.to_owned()), &value.to_vec())
     }
 
-    pub(super) fn notices(&self, rows: &dyn RowStore) -> Result<BTreeSet<u64>> {
-        rows.get(NOTICES, &self.series_key(""))?.map_or(Ok(BTreeSet::new()), |row| decode(&row))
+    pub(super) fn notices(&self, rows: &impl Readable) -> Result<BTreeSet<u64>> {
+        Ok(NOTICES.get(rows, &(self.member(), self.series))?.unwrap_or_default())
     }
 
-    pub(super) fn notices_row(&self, digests: &BTreeSet<u64>) -> RowChange {
-        json_row(NOTICES, self.series_key(""), digests)
+    pub(super) fn save_notices(&self, tx: &Transaction<'_>, digests: &BTreeSet<u64>) -> Result {
+        NOTICES.insert(tx, &(self.member(), self.series), digests)
     }
 
     /// Returns the idempotency value of the action with this key.
@@ -154,20 +140,16 @@ impl NodeContract {
     }
 
     /// Lists the contract's open proposals, oldest first.
-    pub(super) fn proposals(&self, rows: &dyn RowStore) -> Result<Vec<Proposal>> {
+    pub(super) fn proposals(&self, rows: &impl Readable) -> Result<Vec<Proposal>> {
         Ok(Proposal::all(rows, self.member())?.into_iter().filter(|it| it.contract == self.number).collect())
-    }
-
-    fn series_key(&self, rest: &str) -> Vec<u8> {
-        member_key(self.member(), &[&self.series.to_be_bytes()[..], rest.as_bytes()].concat())
     }
 }
 
 impl Proposal {
     /// Loads an open proposal.
-    pub(super) fn load(rows: &dyn RowStore, member: MemberId, number: u64) -> std::result::Result<Self, Problem> {
-        match rows.get(PROPOSALS, &member_key(member, &number.to_be_bytes()))? {
-            Some(row) => Ok(decode(&row)?),
+    pub(super) fn load(rows: &impl Readable, member: MemberId, number: u64) -> std::result::Result<Self, Problem> {
+        match PROPOSALS.get(rows, &(member, number))? {
+            Some(proposal) => Ok(proposal),
             None if (1..=last_proposal(rows, member)?).contains(&number) => {
                 Err(Problem::new(Code::NodeContractProposalDecided))
             }
@@ -175,8 +157,8 @@ impl Proposal {
         }
     }
 
-    pub(super) fn all(rows: &dyn RowStore, member: MemberId) -> Result<Vec<Self>> {
-        decode_under(rows, PROPOSALS, &member_key(member, &[]))
+    pub(super) fn all(rows: &impl Readable, member: MemberId) -> Result<Vec<Self>> {
+        PROPOSALS.under(rows, &member).values().collect()
     }
 
     /// Returns true if the action may already be on the ledger, so that it can only be completed.
@@ -184,59 +166,57 @@ impl Proposal {
         matches!(self.stage, Stage::Sending | Stage::Accepted)
     }
 
-    pub(super) fn row(&self, member: MemberId) -> RowChange {
-        json_row(PROPOSALS, member_key(member, &self.number.to_be_bytes()), self)
+    pub(super) fn save(&self, tx: &Transaction<'_>, member: MemberId) -> Result {
+        PROPOSALS.insert(tx, &(member, self.number), self)
     }
 
-    pub(super) fn removal(&self, member: MemberId) -> RowChange {
-        RowChange { table: PROPOSALS, key: member_key(member, &self.number.to_be_bytes()), value: None }
+    pub(super) fn remove(&self, tx: &Transaction<'_>, member: MemberId) -> Result {
+        PROPOSALS.remove(tx, &(member, self.number))
     }
 
-    /// Returns the row that marks the action's key as used, or frees it.
-    pub(super) fn key_row(&self, member: MemberId, is_used: bool) -> RowChange {
-        RowChange { table: ACTIONS, key: member_key(member, &self.request), value: is_used.then(Vec::new) }
+    /// Marks the action's key as used, or frees it.
+    pub(super) fn set_key_used(&self, tx: &Transaction<'_>, member: MemberId, is_used: bool) -> Result {
+        USED_KEYS.set(tx, &(member, self.request), is_used.then_some(&()))
     }
 }
 
 /// Returns true if one of the member's contracts has proposed or sent an action with this request ID.
-pub(super) fn is_used(rows: &dyn RowStore, member: MemberId, request: &Digest) -> Result<bool> {
-    Ok(rows.get(ACTIONS, &member_key(member, &request.0))?.is_some())
+pub(super) fn is_used(rows: &impl Readable, member: MemberId, request: &Digest) -> Result<bool> {
+    USED_KEYS.contains(rows, &(member, request.0))
 }
 
 /// Returns the result of the request with this ID, if it has decided a proposal.
-pub(super) fn decision(rows: &dyn RowStore, member: MemberId, request: &Digest) -> Result<Option<ActivityEntry>> {
-    rows.get(DECISIONS, &member_key(member, &request.0))?.map(|row| decode(&row)).transpose()
+pub(super) fn decision(rows: &impl Readable, member: MemberId, request: &Digest) -> Result<Option<ActivityEntry>> {
+    DECISIONS.get(rows, &(member, *request))
 }
 
-/// Returns the row that stores a decision, unless its request has no idempotency key.
-pub(super) fn decision_row(member: MemberId, request: Digest, entry: &ActivityEntry) -> Option<RowChange> {
-    (request != Digest::ZERO).then(|| json_row(DECISIONS, member_key(member, &request.0), entry))
+/// Stores a decision, unless its request has no idempotency key.
+pub(super) fn save_decision(tx: &Transaction<'_>, member: MemberId, request: Digest, entry: &ActivityEntry) -> Result {
+    if request == Digest::ZERO { Ok(()) } else { DECISIONS.insert(tx, &(member, request), entry) }
 }
 
-pub(super) fn last_proposal(rows: &dyn RowStore, member: MemberId) -> Result<u64> {
-    rows.get(COUNTER, &member_key(member, &[]))?.map_or(Ok(0), |row| decode(&row))
+pub(super) fn last_proposal(rows: &impl Readable, member: MemberId) -> Result<u64> {
+    Ok(LAST_PROPOSAL.get(rows, &member)?.unwrap_or(0))
 }
 
-pub(super) fn last_proposal_row(member: MemberId, number: u64) -> RowChange {
-    json_row(COUNTER, member_key(member, &[]), &number)
+pub(super) fn save_last_proposal(tx: &Transaction<'_>, member: MemberId, number: u64) -> Result {
+    LAST_PROPOSAL.insert(tx, &member, &number)
 }
 
-fn json_row(table: &'static str, key: Vec<u8>, value: &impl Serialize) -> RowChange {
-    RowChange { table, key, value: Some(json!(value).to_string().into()) }
-}
+const CONTRACTS: Table<(MemberId, u32), Json<NodeContract>> = Table::new("node-contract");
 
-fn decode_under<T: DeserializeOwned>(rows: &dyn RowStore, table: &'static str, prefix: &[u8]) -> Result<Vec<T>> {
-    rows.under(table, prefix, prefix, usize::MAX)?.iter().map(|(_, row)| decode(row)).collect()
-}
+/// Encoded values by series and key.
+const VALUES: Table<(MemberId, u32, String), Vec<u8>> = Table::new("node-contract-value");
 
-fn decode<T: DeserializeOwned>(row: &[u8]) -> Result<T> {
-    serde_json::from_slice(row).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))
-}
+/// The digests of each series' last notices.
+const NOTICES: Table<(MemberId, u32), Json<BTreeSet<u64>>> = Table::new("node-contract-notices");
 
-const CONTRACTS: &str = "node-contract";
-const VALUES: &str = "node-contract-value";
-const NOTICES: &str = "node-contract-notices";
-const ACTIONS: &str = "node-contract-action";
-const PROPOSALS: &str = "node-contract-proposal";
-const DECISIONS: &str = "node-contract-decision";
-const COUNTER: &str = "node-contract-counter";
+/// The request IDs of the actions that have been proposed or sent.
+const USED_KEYS: Table<(MemberId, [u8; 32]), ()> = Table::new("node-contract-action");
+
+/// The open proposals.
+const PROPOSALS: Table<(MemberId, u64), Json<Proposal>> = Table::new("node-contract-proposal");
+
+/// People's decisions by request ID, for retries.
+const DECISIONS: Table<(MemberId, Digest), Json<ActivityEntry>> = Table::new("node-contract-decision");
+const LAST_PROPOSAL: Table<MemberId, Json<u64>> = Table::new("node-contract-counter");

@@ -71,7 +71,7 @@ pub(super) struct PlannedEvent {
 /// The state used while building a plan.
 struct CapturePlanner<'a> {
     node: &'a Node,
-    rows: &'a dyn RowStore,
+
     view: &'a StoreView,
     draft: EventBundleBuilder<'a>,
     request: &'a CaptureRequest,
@@ -122,10 +122,10 @@ pub(super) fn build(
     let draft = EventBundleBuilder::new(node, &view, &state, member)?;
     let (caller, roles) = (request.caller(), node.roles(member)?);
     let plan = CapturePlan { end: from, ..CapturePlan::default() };
-    let (start, unanchored, review) = (Instant::now(), Vec::new(), Review::new(rows, member, node.clock().now()));
+    let (start, unanchored, review) =
+        (Instant::now(), Vec::new(), Review::new(node.db(), rows, member, node.clock().now()));
     let mut planner = CapturePlanner {
         node,
-        rows,
         view: &view,
         draft,
         request,
@@ -301,7 +301,7 @@ impl CapturePlanner<'_> {
     ) -> std::result::Result<usize, PlanError> {
         permission::check(intent.kind, &self.caller, &self.roles).map_err(PlanError::Refused)?;
         let act = action::act(&self.draft.index(), intent, site)?;
-        blocking::check_act(&self.draft.index(), self.rows, self.request.member(), &act)?;
+        blocking::check_act(&self.draft.index(), self.request.member(), &act)?;
         let body = EventBody::new(call, act).with_documents(vec![commitment]);
         let capacity = body.act.items().map(|items| items.capacity);
         let role = role::default_role(self.node, &self.caller, body.kind(), capacity)?;

@@ -15,6 +15,7 @@ use crate::{
 };
 use medproof_basics::{
     code::Code,
+    db::Database,
     error::{NodeError, Result},
     rows::RowStore,
 };
@@ -31,7 +32,7 @@ use std::collections::BTreeMap;
 
 /// The findings about the events of one plan.
 pub(super) struct Review<'a> {
-    rows: &'a dyn RowStore,
+    db: &'a Database,
     member: MemberId,
     now: UnixMillis,
     expired: ExpiredItems<'a>,
@@ -58,9 +59,9 @@ struct FailureGroup {
 }
 
 impl<'a> Review<'a> {
-    pub(super) fn new(rows: &'a dyn RowStore, member: MemberId, now: UnixMillis) -> Self {
+    pub(super) fn new(db: &'a Database, rows: &'a dyn RowStore, member: MemberId, now: UnixMillis) -> Self {
         let expired = ExpiredItems::new(rows, member, now);
-        Self { rows, member, now, expired, suspects: Vec::new(), failures: BTreeMap::new() }
+        Self { db, member, now, expired, suspects: Vec::new(), failures: BTreeMap::new() }
     }
 
     /// Returns true if the event has failed. Replaces the reason in `outcome` if there is a more exact one.
@@ -98,14 +99,13 @@ impl<'a> Review<'a> {
         self.suspects.extend(self.failures.into_iter().map(|((_, reason), group)| {
             Incident::unapplied(reason, &group.first_event_id, &group.items, group.item_count)
         }));
-        suspects::raise(self.rows, self.member, self.now, self.suspects)?;
+        suspects::raise(self.db, self.member, self.now, self.suspects)?;
         self.expired.save()
     }
 
     /// Notes the suspect packs of an event, and returns true if there are any.
     fn inspect(&mut self, event: &PreparedEvent<'_>, ledger: &IndexedLedgerLookup<'_>) -> Result<bool> {
-        let inspector =
-            Inspector { index: ledger.index, rows: self.rows, member: self.member, subject: None, now: self.now };
+        let inspector = Inspector { index: ledger.index, member: self.member, subject: None, now: self.now };
         let before = self.suspects.len();
         self.suspects.extend(suspect::incidents(&inspector, event.event)?);
         Ok(self.suspects.len() > before)

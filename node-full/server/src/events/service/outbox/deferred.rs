@@ -40,7 +40,8 @@ impl Outbox {
         let (view, params) = (self.node.view(), EventSigningParams { member, role, kind: body.kind() });
         let event =
             self.node.author().sign_next(params, body.to_bytes(), &|path| LedgerIndex::new(&view).leaf(path))?;
-        self.rows.put(self.insert_changes(&QueuedEvent { since: self.node.clock().now(), event: event.clone() })?)?;
+        let queued = QueuedEvent { since: self.node.clock().now(), event: event.clone() };
+        self.db.write(super::SCOPE, |tx| self.insert(tx, &queued))?;
         details::note_queued(&body.act);
         Ok(event)
     }

@@ -1,142 +1,153 @@
 //! The stock book of a member: where each pack with a serial is, and how much of any stock moved on each day.
 //!
-//! The book is a function of the log and of the journal of stock without serials. A member's book is built from the first event when it is first needed, and
-//! continued from a cursor after that. Every key starts with the member's ID.
-//!
-//! | table | rest of the key | value |
-//! |---|---|---|
-//! | `book-cursor` | | log index of the first unread event |
-//! | `book-journal` | | number of the last journal entry that was read |
-//! | `book-pack` | pack | [`BookedPack`] |
-//! | `book-location` | location ‖ pack | empty; only packs on hand |
-//! | `book-batch` | product ‖ lot ‖ location ‖ serial as text | empty; only packs on hand |
-//! | `book-total` | [`StockKey`] | packs on hand, if any |
-//! | `book-day` | day u32 ‖ [`StockKey`] | [`StockFlows`] |
-//! | `book-month` | `YYYY-MM` | [`StockFlows`] |
+//! The book is a projection of the log and of the journal of stock without serials. A member's book is built when it is
+//! first needed.
 
 mod replay;
 mod rows;
 
+use self::replay::{JournalReplay, LogReplay};
+use super::holds::HoldNotes;
+use crate::{
+    api::page::Page,
+    inventory::types::balance::StockFlows,
+    projection::{Cursor, Projected, refresh_if_used},
+};
+use medproof_basics::{
+    db::{IndexEntries, Prefix, Table},
+    error::Result,
+    struct_codec,
+};
+use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial};
+use medproof_ledger::{index::LedgerIndex, node::Node};
 pub(crate) use rows::{BookedPack, Flow, Location, StockKey};
 
-use super::{InventoryGuard, decode_u64, decoded, member_key, split_member_key};
-use crate::{api::page::Page, inventory::types::balance::StockFlows};
-use medproof_basics::{
-    error::Result,
-    rows::{KeyValuePair, RowStore},
-};
-use medproof_core::{
-    encoding::{Reader, WireFormat},
-    identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
-};
-
-/// A member's stock book, up to date with the view of the guard that it came from.
-#[derive(Clone, Copy)]
-pub(crate) struct StockBook<'a> {
-    rows: &'a dyn RowStore,
+/// A member's stock book and the packs on hold, at one view of the ledger.
+pub(crate) struct StockBook {
+    rows: Projected,
     member: MemberId,
 }
 
-impl InventoryGuard<'_> {
-    /// Brings the stock book of `member` up to date, and returns it.
-    pub(crate) fn book(&self, member: MemberId) -> Result<StockBook<'_>> {
-        replay::catch_up(self.services, self.index(), member)?;
-        Ok(StockBook { rows: self.rows, member })
+impl StockBook {
+    /// Brings the book of `member` up to date.
+    pub(crate) fn open(node: &Node, member: MemberId) -> Result<Self> {
+        let journal = JournalReplay { member, store: node.config().member.site };
+        Ok(Self { rows: Projected::read(node, &[&journal, &LogReplay(member), &HoldNotes])?, member })
     }
 
-    pub(super) fn members_with_book(&self) -> Result<Vec<MemberId>> {
-        let cursors = self.rows.from(CURSOR, &[], usize::MAX)?;
-        cursors.iter().map(|(key, _)| Ok(split_member_key(key)?.0)).collect()
+    /// Returns the rows and the ledger at the book's moment.
+    pub(crate) const fn rows(&self) -> &Projected {
+        &self.rows
     }
-}
 
-impl StockBook<'_> {
+    /// Returns the ledger's index.
+    pub(crate) fn index(&self) -> LedgerIndex<'_> {
+        self.rows.index()
+    }
+
+    /// Returns the log index that the next event will get.
+    pub(crate) fn position(&self) -> u64 {
+        self.rows.position()
+    }
+
     /// Returns the entry of a pack that the member has or had.
     pub(crate) fn pack(&self, pack: &PackId) -> Result<Option<BookedPack>> {
-        let row = self.rows.get(PACKS, &member_key(self.member, &pack.to_wire()))?;
-        row.map(|row| decoded(BookedPack::from_wire(&row))).transpose()
+        PACKS.get(&self.rows, &(self.member, pack.clone()))
     }
 
     /// Returns the quantity on hand of one batch at one location.
     pub(crate) fn total(&self, key: &StockKey) -> Result<u64> {
-        self.number(TOTALS, &key.to_wire())
+        Ok(TOTALS.get(&self.rows, &(self.member, key.clone()))?.unwrap_or(0))
     }
 
     /// Returns the number of the last journal entry that the book includes.
     pub(crate) fn journal_position(&self) -> Result<u64> {
-        self.number(JOURNAL_CURSOR, &[])
+        Ok(JOURNAL_CURSOR.of_member(self.member).get(&self.rows)?.unwrap_or(0))
     }
 
     /// Lists the packs on hand at `location`.
     pub(crate) fn packs_at(&self, location: Location) -> Result<Vec<PackId>> {
-        let rows = self.scan(LOCATIONS, &location.to_wire(), &[])?;
-        rows.iter().map(|(key, _)| decoded(PackId::from_wire(key))).collect()
+        BY_LOCATION.under(&self.rows, &(self.member, location)).keys().map(|key| Ok(key?.2)).collect()
     }
 
     /// Returns the number of packs on hand for each batch and location that has any.
     pub(crate) fn totals(&self) -> Result<Vec<(StockKey, u64)>> {
-        self.totals_under(&[])
+        TOTALS.under(&self.rows, &self.member).map(|row| row.map(|((_, key), packs)| (key, packs))).collect()
     }
 
     /// Like [`Self::totals`], for one product or one of its batches.
     pub(crate) fn totals_of(&self, product: &ProductCode, lot: Option<&Lot>) -> Result<Vec<(StockKey, u64)>> {
-        self.totals_under(&[product.to_wire(), lot.map(WireFormat::to_wire).unwrap_or_default()].concat())
+        let rows = match lot {
+            Some(lot) => TOTALS.under(&self.rows, &BatchPrefix(self.member, product.clone(), lot.clone())),
+            None => TOTALS.under(&self.rows, &ProductPrefix(self.member, product.clone())),
+        };
+        rows.map(|row| row.map(|((_, key), packs)| (key, packs))).collect()
     }
 
     /// Returns a page of a batch's packs on hand, sorted by location and serial.
     pub(crate) fn packs_of(&self, product: &ProductCode, lot: &Lot, page: Page) -> Result<Vec<(Location, PackId)>> {
-        let prefix = member_key(self.member, &[product.to_wire(), lot.to_wire()].concat());
-        let read = |(key, _): KeyValuePair| {
-            let mut reader = Reader::new(key.get(prefix.len()..).unwrap_or_default());
-            let location = decoded(Location::get(&mut reader))?;
-            let serial = decoded(Serial::new(decoded(std::str::from_utf8(reader.rest()))?))?;
-            Ok((location, PackId { product: product.clone(), serial }))
+        let keys = BY_BATCH.under(&self.rows, &(self.member, product.clone(), lot.clone())).limit(page.end()).keys();
+        let read = |(_, product, _, location, serial): BatchKey| {
+            let serial = Serial::new(&serial).map_err(|cause| BY_BATCH.damaged().with_source(cause))?;
+            Ok((location, PackId { product, serial }))
         };
-        page.of(self.rows.under(BATCHES, &prefix, &prefix, page.end())?).map(read).collect()
+        page.of(keys).map(|key| read(key?)).collect()
     }
 
     /// Returns the movements of each day, batch and location from `first` on.
     pub(crate) fn days_since(&self, first: Day) -> Result<Vec<(Day, StockKey, StockFlows)>> {
-        let rows = self.scan(DAYS, &[], &first.0.to_be_bytes())?;
-        let read = |(key, flows): &KeyValuePair| {
-            let (day, key) = key.split_first_chunk().ok_or_else(super::damaged)?;
-            let (key, flows) = (decoded(StockKey::from_wire(key))?, decoded(StockFlows::from_wire(flows))?);
-            Ok((Day(u32::from_be_bytes(*day)), key, flows))
-        };
-        rows.iter().map(read).collect()
+        let rows = DAYS.under(&self.rows, &self.member).from(&(self.member, first));
+        rows.map(|row| row.map(|((_, day, key), flows)| (day, key, flows))).collect()
     }
 
     /// Returns the movements of each month (`YYYY-MM`), oldest first.
     pub(crate) fn months(&self) -> Result<Vec<(String, StockFlows)>> {
-        let rows = self.scan(MONTHS, &[], &[])?.into_iter();
-        rows.map(|(month, flows)| Ok((decoded(String::from_utf8(month))?, decoded(StockFlows::from_wire(&flows))?)))
-            .collect()
-    }
-
-    fn totals_under(&self, prefix: &[u8]) -> Result<Vec<(StockKey, u64)>> {
-        let read = |(rest, packs): KeyValuePair| {
-            Ok((decoded(StockKey::from_wire(&[prefix, &rest].concat()))?, decode_u64(&packs)?))
-        };
-        self.scan(TOTALS, prefix, &[])?.into_iter().map(read).collect()
-    }
-
-    fn number(&self, table: &'static str, key: &[u8]) -> Result<u64> {
-        self.rows.get(table, &member_key(self.member, key))?.as_deref().map_or(Ok(0), decode_u64)
-    }
-
-    /// Returns the member's rows under `prefix`, starting at `first`, with the prefix removed from their keys.
-    fn scan(&self, table: &'static str, prefix: &[u8], first: &[u8]) -> Result<Vec<KeyValuePair>> {
-        let prefix = member_key(self.member, prefix);
-        let rows = self.rows.under(table, &prefix, &[&prefix[..], first].concat(), usize::MAX)?;
-        Ok(rows.into_iter().map(|(mut key, value)| (key.split_off(prefix.len()), value)).collect())
+        MONTHS.under(&self.rows, &self.member).map(|row| row.map(|((_, month), flows)| (month, flows))).collect()
     }
 }
 
-const CURSOR: &str = "book-cursor";
-const JOURNAL_CURSOR: &str = "book-journal";
-const PACKS: &str = "book-pack";
-const LOCATIONS: &str = "book-location";
-const BATCHES: &str = "book-batch";
-const TOTALS: &str = "book-total";
-const DAYS: &str = "book-day";
-const MONTHS: &str = "book-month";
+/// Reads new events into the books that are in use, so that the next query has little to catch up on.
+pub(crate) fn refresh(node: &Node) -> Result {
+    for member in node.author().members() {
+        refresh_if_used(node, &JournalReplay { member, store: node.config().member.site })?;
+        refresh_if_used(node, &LogReplay(member))?;
+    }
+    Ok(())
+}
+
+/// The start of the keys of one product in [`TOTALS`].
+struct ProductPrefix(MemberId, ProductCode);
+
+/// The start of the keys of one batch in [`TOTALS`].
+struct BatchPrefix(MemberId, ProductCode, Lot);
+
+struct_codec!(ProductPrefix { 0, 1 });
+struct_codec!(BatchPrefix { 0, 1, 2 });
+
+impl Prefix<(MemberId, StockKey)> for BatchPrefix {}
+
+impl Prefix<(MemberId, StockKey)> for ProductPrefix {}
+
+/// A member, a batch, a location and a serial as text.
+type BatchKey = (MemberId, ProductCode, Lot, Location, String);
+
+fn index_pack((member, pack): &(MemberId, PackId), booked: &BookedPack, entries: &mut IndexEntries) {
+    if booked.is_on_hand() {
+        entries.add(BY_LOCATION, &(*member, booked.location, pack.clone()), &());
+        let serial = pack.serial.as_str().to_owned();
+        entries.add(BY_BATCH, &(*member, pack.product.clone(), booked.lot.clone(), booked.location, serial), &());
+    }
+}
+
+const LOG_CURSOR: Cursor = Cursor::new("book-cursor", "stock-book");
+const JOURNAL_CURSOR: Cursor = Cursor::new("book-journal", "stock-book");
+
+/// The packs that each member has or had.
+const PACKS: Table<(MemberId, PackId), BookedPack> = Table::new("book-pack").with_indexes(index_pack);
+const BY_LOCATION: Table<(MemberId, Location, PackId), ()> = Table::new("book-location");
+const BY_BATCH: Table<BatchKey, ()> = Table::new("book-batch");
+
+/// The number of packs on hand, if there are any.
+const TOTALS: Table<(MemberId, StockKey), u64> = Table::new("book-total");
+const DAYS: Table<(MemberId, Day, StockKey), StockFlows> = Table::new("book-day");
+const MONTHS: Table<(MemberId, String), StockFlows> = Table::new("book-month");

@@ -1,27 +1,19 @@
 //! Applies the log's events and the journal's entries to a member's stock book.
 
-use super::{
-    BATCHES, BookedPack, CURSOR, DAYS, Flow, JOURNAL_CURSOR, LOCATIONS, Location, MONTHS, PACKS, StockKey, TOTALS,
-};
+use super::{BookedPack, DAYS, Flow, JOURNAL_CURSOR, LOG_CURSOR, Location, MONTHS, PACKS, StockKey, TOTALS};
 use crate::{
-    bulk::{
-        self,
-        types::{EntryKind, JournalEntry},
-    },
-    inventory::{
-        service::{BATCH_SIZE, damaged, decode_u64, decoded, history, member_key},
-        types::balance::StockFlows,
-    },
-    services::Services,
+    bulk::{service::journal, types::EntryKind},
+    history,
+    inventory::types::balance::StockFlows,
+    projection::{Cursor, Projection, events_of},
 };
 use medproof_basics::{
     clock::{day_of, format_day},
+    db::Transaction,
     error::Result,
     identifiers::parse_product,
-    rows::{RowChange, RowStore},
 };
 use medproof_core::{
-    encoding::WireFormat,
     event::EventKind,
     header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId},
@@ -29,19 +21,26 @@ use medproof_core::{
 };
 use medproof_ledger::{index::LedgerIndex, items};
 use medproof_rules::body::{Act, Capacity, number};
-use std::{collections::BTreeMap, mem};
+use std::collections::BTreeMap;
 
-/// The changes to a stock book that have not been stored yet.
-struct BookWriter<'a> {
-    rows: &'a dyn RowStore,
+/// The projection of the log into a member's book.
+pub(super) struct LogReplay(pub(super) MemberId);
+
+/// The projection of a member's journal into its book. Entry `n` has the position `n - 1`.
+pub(super) struct JournalReplay {
+    pub(super) member: MemberId,
+    /// The site number that stands for the store.
+    pub(super) store: u64,
+}
+
+/// The application of one event to a book.
+struct EventPosting<'a> {
+    tx: &'a Transaction<'a>,
     index: LedgerIndex<'a>,
     member: MemberId,
-    /// The log index of the event that is being applied.
     position: LeafIndex,
-    /// The movements of the event or entry that is being applied.
+    /// The event's movements so far.
     flows: BTreeMap<StockKey, StockFlows>,
-    /// Changed rows, by table and key without the member's ID.
-    changes: BTreeMap<(&'static str, Vec<u8>), Option<Vec<u8>>>,
 }
 
 /// The effect of an event on each pack that it names.
@@ -57,32 +56,17 @@ enum Effect {
     CancelShipment,
 }
 
-/// Applies the events and entries that the book of `member` has not seen yet.
-pub(super) fn catch_up(services: &Services, index: LedgerIndex<'_>, member: MemberId) -> Result {
-    let (rows, flows, changes) = (&*services.rows, BTreeMap::new(), BTreeMap::new());
-    let mut writer = BookWriter { rows, index, member, position: LeafIndex(0), flows, changes };
-    let store = services.node.config().member.site;
-    for entry in bulk::service::entries(services, member, writer.number(JOURNAL_CURSOR, &[])?) {
-        let entry = entry?;
-        writer.apply_entry(&entry, store)?;
-        writer.advance(JOURNAL_CURSOR, entry.number)?;
+impl Projection for JournalReplay {
+    fn cursor(&self) -> Cursor {
+        JOURNAL_CURSOR.of_member(self.member)
     }
-    loop {
-        let batch = index.of_kinds_since(&KINDS, LeafIndex(writer.number(CURSOR, &[])?), BATCH_SIZE)?;
-        if batch.is_empty() {
-            return writer.commit();
-        }
-        for position in batch {
-            writer.position = position;
-            writer.apply_event()?;
-            writer.advance(CURSOR, position.0 + 1)?;
-        }
-    }
-}
 
-impl BookWriter<'_> {
-    /// Applies a journal entry. `store` is the site number that stands for the store.
-    fn apply_entry(&mut self, entry: &JournalEntry, store: u64) -> Result {
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        Ok((first..journal::Head::read(index.view(), self.member)?.count).take(limit).collect())
+    }
+
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        let entry = journal::entry(index.view(), self.member, position + 1)?;
         let flow = match entry.kind {
             EntryKind::Receipt => Flow::Received,
             EntryKind::Move if entry.change > 0 => Flow::MovedIn,
@@ -92,14 +76,33 @@ impl BookWriter<'_> {
             EntryKind::SupplierReturn => Flow::Returned,
             EntryKind::Adjustment => Flow::Adjusted,
         };
-        let (product, lot) = parse_product(&entry.product).zip(Lot::new(&entry.lot).ok()).ok_or_else(damaged)?;
-        let location = Location::of((entry.site != store).then_some(entry.site));
+        let (product, lot) =
+            parse_product(&entry.product).zip(Lot::new(&entry.lot).ok()).ok_or_else(|| TOTALS.damaged())?;
+        let location = Location::of((entry.site != self.store).then_some(entry.site));
+        let mut flows = StockFlows::default();
+        flows.book(flow, entry.change);
         let key = StockKey { product, lot, location, is_serialised: false };
-        self.flows.entry(key).or_default().book(flow, entry.change);
-        self.add_up_flows(day_of(UnixMillis(entry.time_ms)))
+        add_flows(tx, self.member, day_of(UnixMillis(entry.time_ms)), key, flows)
+    }
+}
+
+impl Projection for LogReplay {
+    fn cursor(&self) -> Cursor {
+        LOG_CURSOR.of_member(self.0)
     }
 
-    fn apply_event(&mut self) -> Result {
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        events_of(index, &KINDS, first, limit)
+    }
+
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        let position = LeafIndex(position);
+        EventPosting { tx, index: *index, member: self.0, position, flows: BTreeMap::new() }.apply_event()
+    }
+}
+
+impl EventPosting<'_> {
+    fn apply_event(mut self) -> Result {
         let event = history::event_at(&self.index, self.position)?;
         let is_own = event.head().member == self.member;
         if !is_own && !KINDS_OF_OTHERS.contains(&event.head().kind) {
@@ -114,7 +117,7 @@ impl BookWriter<'_> {
         match &act {
             Act::PackRegister(new) | Act::PackRecord(new) => {
                 for serial in &new.serials {
-                    self.add(&PackId { product: new.product.clone(), serial: serial.clone() }, new.lot.clone());
+                    self.add(&PackId { product: new.product.clone(), serial: serial.clone() }, new.lot.clone())?;
                 }
             }
             Act::Return(returned) if returned.consignee == self.member => self.accept_return(&act)?,
@@ -124,7 +127,8 @@ impl BookWriter<'_> {
             return Ok(());
         }
         // The event's own day may be earlier than its block's, and would change the balance of a period that is over.
-        self.add_up_flows(day_of(history::block_time(&self.index, self.position)?))
+        let day = day_of(history::block_time(&self.index, self.position)?);
+        self.flows.into_iter().try_for_each(|(key, flows)| add_flows(self.tx, self.member, day, key, flows))
     }
 
     fn accept_return(&mut self, act: &Act) -> Result {
@@ -139,100 +143,60 @@ impl BookWriter<'_> {
     }
 
     fn apply(&mut self, pack: &PackId, effect: Effect) -> Result {
-        let booked = self.get(PACKS, &pack.to_wire())?.map(|row| decoded(BookedPack::from_wire(&row))).transpose()?;
-        match (effect, booked) {
+        match (effect, PACKS.get(self.tx, &(self.member, pack.clone()))?) {
             (Effect::MoveTo(location), Some(booked)) if booked.is_on_hand() && booked.location != location => {
-                self.post(pack, booked.clone(), Flow::MovedOut, -1);
-                self.post(pack, BookedPack { location, ..booked }, Flow::MovedIn, 1);
+                self.post(pack, booked.clone(), Flow::MovedOut, -1)?;
+                self.post(pack, BookedPack { location, ..booked }, Flow::MovedIn, 1)
             }
             (Effect::Remove(flow), Some(booked)) if booked.is_on_hand() => self.post(pack, booked, flow, -1),
             (Effect::Restore(flow), Some(booked)) if booked.left_by == Some(flow) => self.post(pack, booked, flow, 1),
             (Effect::CancelShipment, Some(booked)) if booked.left_by == Some(Flow::Returned) => {
-                self.post(pack, booked, Flow::Returned, 1);
+                self.post(pack, booked, Flow::Returned, 1)
             }
             (Effect::Receive | Effect::MoveTo(_) | Effect::Handle, Some(booked)) if booked.is_on_hand() => {
-                self.save(pack, booked);
+                self.save(pack, booked)
             }
             // A member that sends a delivery back unreceived, and then cancels that, has the packs for the first time.
             (Effect::Receive | Effect::CancelShipment, _) => {
                 let lot = self.index.item(&self.index.paths().pack(pack))?.and_then(|row| row.lot);
-                self.add(pack, lot.ok_or_else(damaged)?);
+                self.add(pack, lot.ok_or_else(|| PACKS.damaged())?)
             }
-            _ => {}
+            _ => Ok(()),
         }
-        Ok(())
     }
 
     /// Books a pack into the store.
-    fn add(&mut self, pack: &PackId, lot: Lot) {
-        self.post(pack, BookedPack { lot, location: Location::STORE, left_by: None, changed: 0 }, Flow::Received, 1);
+    fn add(&mut self, pack: &PackId, lot: Lot) -> Result {
+        self.post(pack, BookedPack { lot, location: Location::STORE, left_by: None, changed: 0 }, Flow::Received, 1)
     }
 
     /// Books a pack into (`change` = 1) or out of (-1) its location.
-    fn post(&mut self, pack: &PackId, booked: BookedPack, flow: Flow, change: i64) {
+    fn post(&mut self, pack: &PackId, booked: BookedPack, flow: Flow, change: i64) -> Result {
         let (product, lot) = (pack.product.clone(), booked.lot.clone());
         let key = StockKey { product, lot, location: booked.location, is_serialised: true };
         self.flows.entry(key).or_default().book(flow, change);
-        let listed = [booked.location.to_wire(), pack.to_wire()].concat();
-        self.changes.insert((LOCATIONS, listed), (change > 0).then(Vec::new));
-        let serial = pack.serial.as_str().as_bytes().to_vec();
-        let in_batch = [pack.product.to_wire(), booked.lot.to_wire(), booked.location.to_wire(), serial].concat();
-        self.changes.insert((BATCHES, in_batch), (change > 0).then(Vec::new));
-        self.save(pack, BookedPack { left_by: (change < 0).then_some(flow), ..booked });
+        self.save(pack, BookedPack { left_by: (change < 0).then_some(flow), ..booked })
     }
 
-    fn save(&mut self, pack: &PackId, booked: BookedPack) {
-        let row = BookedPack { changed: self.position.0, ..booked };
-        self.changes.insert((PACKS, pack.to_wire()), Some(row.to_wire()));
+    fn save(&self, pack: &PackId, booked: BookedPack) -> Result {
+        PACKS.insert(self.tx, &(self.member, pack.clone()), &BookedPack { changed: self.position.0, ..booked })
     }
+}
 
-    /// Adds the pending movements to the totals, and to those of `day` and its month.
-    fn add_up_flows(&mut self, day: Day) -> Result {
-        let month: Vec<u8> = format_day(day).bytes().take("YYYY-MM".len()).collect();
-        for (key, flows) in mem::take(&mut self.flows) {
-            let key = key.to_wire();
-            self.add_flows(DAYS, [&day.0.to_be_bytes()[..], &key].concat(), flows)?;
-            self.add_flows(MONTHS, month.clone(), flows)?;
-            let total = self.number(TOTALS, &key)?.checked_add_signed(flows.net()).ok_or_else(damaged)?;
-            self.changes.insert((TOTALS, key), (total > 0).then(|| total.to_be_bytes().to_vec()));
-        }
-        Ok(())
-    }
-
-    fn add_flows(&mut self, table: &'static str, key: Vec<u8>, mut flows: StockFlows) -> Result {
-        if let Some(row) = self.get(table, &key)? {
-            flows.add(decoded(StockFlows::from_wire(&row))?);
-        }
-        self.changes.insert((table, key), Some(flows.to_wire()));
-        Ok(())
-    }
-
-    fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        match self.changes.get(&(table, key.to_vec())) {
-            Some(value) => Ok(value.clone()),
-            None => self.rows.get(table, &member_key(self.member, key)),
-        }
-    }
-
-    /// Reads a row that holds a number. An absent row counts as 0.
-    fn number(&self, table: &'static str, key: &[u8]) -> Result<u64> {
-        self.get(table, key)?.as_deref().map_or(Ok(0), decode_u64)
-    }
-
-    /// Moves a cursor. It is stored together with the changes, so that nothing is applied twice after a crash.
-    fn advance(&mut self, cursor: &'static str, to: u64) -> Result {
-        self.changes.insert((cursor, Vec::new()), Some(to.to_be_bytes().to_vec()));
-        if self.changes.len() >= MAX_CHANGES { self.commit() } else { Ok(()) }
-    }
-
-    fn commit(&mut self) -> Result {
-        if self.changes.is_empty() {
-            return Ok(());
-        }
-        let changes = mem::take(&mut self.changes).into_iter();
-        let rows = changes.map(|((table, key), value)| RowChange { table, key: member_key(self.member, &key), value });
-        self.rows.put(rows.collect())
-    }
+/// Adds movements to the total of `key`, and to those of `day` and its month.
+fn add_flows(tx: &Transaction<'_>, member: MemberId, day: Day, key: StockKey, flows: StockFlows) -> Result {
+    let plus_flows = |stored: Option<StockFlows>| {
+        let mut sum = stored.unwrap_or_default();
+        sum.add(flows);
+        sum
+    };
+    let day_key = (member, day, key.clone());
+    DAYS.insert(tx, &day_key, &plus_flows(DAYS.get(tx, &day_key)?))?;
+    let month_key = (member, format_day(day).chars().take("YYYY-MM".len()).collect());
+    MONTHS.insert(tx, &month_key, &plus_flows(MONTHS.get(tx, &month_key)?))?;
+    let key = (member, key);
+    let total = TOTALS.get(tx, &key)?.unwrap_or(0).checked_add_signed(flows.net()).ok_or_else(|| TOTALS.damaged())?;
+    TOTALS.set(tx, &key, (total > 0).then_some(&total))
 }
 
 /// Returns the effect of an action on the member's stock. `is_own` is true if the member sent it.
@@ -283,6 +247,3 @@ const KINDS: [EventKind; 18] = [
 
 /// The kinds with which another member can change this member's stock.
 const KINDS_OF_OTHERS: [EventKind; 5] = [number::RETURN, number::SAMPLE, number::DESTROY, number::STOLEN, number::UNDO];
-
-/// Number of changed rows at which they are stored.
-const MAX_CHANGES: usize = 50_000;

@@ -1,8 +1,12 @@
 //! The keys and values of the stock book, and their encoding.
 
 use crate::inventory::types::balance::StockFlows;
+use medproof_basics::{
+    db::{Codec, CodecError},
+    struct_codec,
+};
 use medproof_core::{
-    encoding::{DecodeError, Reader, WireFormat},
+    encoding::{DecodeError, Reader},
     identity::{Lot, ProductCode},
 };
 
@@ -106,13 +110,13 @@ impl StockFlows {
     }
 }
 
-impl WireFormat for StockFlows {
-    fn put(&self, out: &mut Vec<u8>) {
+impl Codec for StockFlows {
+    fn encode(&self, out: &mut Vec<u8>) {
         let mut flows = *self;
         Flow::ALL.into_iter().for_each(|flow| out.extend_from_slice(&flows.column(flow).to_be_bytes()));
     }
 
-    fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, CodecError> {
         let mut flows = Self::default();
         for flow in Flow::ALL {
             *flows.column(flow) = i64::from_be_bytes(reader.array()?);
@@ -121,40 +125,16 @@ impl WireFormat for StockFlows {
     }
 }
 
-impl WireFormat for Location {
-    fn put(&self, out: &mut Vec<u8>) {
-        out.extend_from_slice(&self.0.to_be_bytes());
-    }
-
-    fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.u64().map(Self)
-    }
-}
-
-impl WireFormat for StockKey {
-    fn put(&self, out: &mut Vec<u8>) {
-        self.product.put(out);
-        self.lot.put(out);
-        self.location.put(out);
-        out.push(self.is_serialised.into());
-    }
-
-    fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (product, lot) = (ProductCode::get(reader)?, Lot::get(reader)?);
-        Ok(Self { product, lot, location: Location::get(reader)?, is_serialised: reader.flag()? })
-    }
-}
-
-impl WireFormat for BookedPack {
-    fn put(&self, out: &mut Vec<u8>) {
-        self.lot.put(out);
-        self.location.put(out);
+impl Codec for BookedPack {
+    fn encode(&self, out: &mut Vec<u8>) {
+        self.lot.encode(out);
+        self.location.encode(out);
         out.push(self.left_by.map_or(0, |flow| flow as u8));
         out.extend_from_slice(&self.changed.to_be_bytes());
     }
 
-    fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (lot, location) = (Lot::get(reader)?, Location::get(reader)?);
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, CodecError> {
+        let (lot, location) = (Lot::decode(reader)?, Location::decode(reader)?);
         let left_by = match reader.u8()? {
             0 => None,
             number => Some(Flow::ALL.into_iter().find(|flow| *flow as u8 == number).ok_or(DecodeError::Value)?),
@@ -162,3 +142,6 @@ impl WireFormat for BookedPack {
         Ok(Self { lot, location, left_by, changed: reader.u64()? })
     }
 }
+
+struct_codec!(Location { 0 });
+struct_codec!(StockKey { product, lot, location, is_serialised });

@@ -99,7 +99,7 @@ fn check(services: &Services, member: MemberId, line: &StockLine) -> Result<Resu
     let imported = bulk::received_under(services, member, &request_id(line))?;
     Ok(if imported.first().is_some_and(|entry| entry.change.unsigned_abs() == line.quantity) {
         Ok(RowOutcome::Known)
-    } else if batch.was_received(&*services.rows, member)? {
+    } else if batch.was_received(&services.node.view(), member)? {
         Err(ListCode::QuantityReceived)
     } else if batch.has_serials(&index)? {
         Err(ListCode::QuantitySerials)

@@ -10,8 +10,8 @@
 //! from the two X25519 keys. Both messages must be signed by a party to the step, with a key that is on the ledger. The
 //! receiver stores a document only if it matches the ledger's commitment.
 
-use super::index::with_orders;
-use crate::{inventory::service::changes::LocalChange, services::Services, trade::service::parties};
+use super::{index, index::Orders};
+use crate::{services::Services, trade::service::parties};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
     code::Code,
@@ -24,7 +24,7 @@ use medproof_core::{
     leaf::Leaf,
     log::LeafIndex,
 };
-use medproof_ledger::{documents, index::LedgerIndex, node::Node};
+use medproof_ledger::{documents, index::LedgerIndex, local_changes::LocalChange, node::Node};
 use ring::{
     aead::{Aad, CHACHA20_POLY1305, LessSafeKey, Nonce, UnboundKey},
     agreement::{EphemeralPrivateKey, UnparsedPublicKey, X25519, agree_ephemeral},
@@ -107,8 +107,9 @@ impl DocumentExchange {
         let (node, mut messages) = (&self.services.node, Vec::new());
         let now_ms = node.clock().now().0;
         self.answered.retain(|_, time_ms| now_ms.abs_diff(*time_ms) <= MAX_AGE_MS);
+        let orders = Orders::read(node)?;
         for member in node.author().members() {
-            for position in with_orders(&self.services, |orders| orders.missing(member))? {
+            for position in orders.missing(member)? {
                 let last = self.pending.get(&position);
                 if messages.len() == MAX_REQUESTS_PER_TICK || last.is_some_and(|it| it.sent.elapsed() < it.retry_delay)
                 {
@@ -138,18 +139,25 @@ impl DocumentExchange {
         let Some(reply) = &message.reply else { return self.answer(&message, parties, &commitment) };
         let key = self.pending.get_mut(&position).and_then(|it| it.key.take_if(|(_, public)| *public == reply.to));
         let opened = key.and_then(|(private, _)| open(private, &message.public, reply, &commitment));
-        if let Some(opened) = opened
-            && documents::import(&*services.rows, &commitment, opened)?
-        {
+        let Some(opened) = opened else { return Ok(None) };
+        let is_stored = services.node.db().write(index::SCOPE, |tx| {
+            let is_stored = documents::insert_exported(tx, &commitment, &opened)?;
+            if is_stored {
+                index::document_arrived(tx, parties, position)?;
+            }
+            Result::Ok(is_stored)
+        })?;
+        if is_stored {
             self.pending.remove(&position);
-            with_orders(&services, |orders| orders.document_arrived(&*services.rows, position))??;
-            parties.into_iter().for_each(|party| services.inventory().changes.note(party, LocalChange::Orders));
+            parties.into_iter().for_each(|party| services.node.local_changes().note(party, LocalChange::Orders));
         }
         Ok(None)
     }
 
     fn answer(&mut self, request: &Message, parties: [MemberId; 2], commitment: &Digest) -> Result<Option<Vec<u8>>> {
-        let Some(mut document) = documents::export(&*self.services.rows, commitment)? else { return Ok(None) };
+        let Some(mut document) = documents::export(&**self.services.node.ledger(), commitment)? else {
+            return Ok(None);
+        };
         if self.answered.insert(request.public, request.time_ms).is_some() {
             return Ok(None);
         }

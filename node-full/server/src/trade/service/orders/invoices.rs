@@ -4,7 +4,7 @@ use super::{
     Order, OrderRole,
     document::{OrderDocument, total},
     find,
-    index::{OrderHead, with_orders},
+    index::{OrderHead, Orders},
     lock,
     movement::wrong_supplier,
     short_id, step_id, view,
@@ -46,16 +46,18 @@ pub(crate) async fn create(
 ) -> Result<OrderInvoice, Problem> {
     let (seller, id) = (call.caller.member, step_id(b"medproof invoice", call)?);
     let _guard = lock(services, seller).await?;
-    if !block_in_place(|| with_orders(services, |orders| orders.of_step(id).is_some()))? {
-        let order = block_in_place(|| Order::load(services, find(services, seller, name, OrderRole::Seller)?))?;
+    let orders = &block_in_place(|| Orders::read(&services.node))?;
+    if orders.id_of(id)?.is_none() {
+        let order = block_in_place(|| Order::load(orders, find(orders, seller, name, OrderRole::Seller)?))?;
         if order.head.seller != Some(seller) {
             return Err(wrong_supplier(order.label(), seller));
         }
-        let document = block_in_place(|| document(services, &order, new))?;
+        let document = block_in_place(|| document(orders, &order, new))?;
         let step = TradeStep { trade: id, follows: Some(order.head.id), counterparty: order.head.buyer };
         submit_step(services, call, Act::Sale(step), &json!(document)).await?;
     }
-    let invoices = block_in_place(|| of_order(services, &Order::with_id(services, id)?.head))?;
+    let orders = &block_in_place(|| Orders::read(&services.node))?;
+    let invoices = block_in_place(|| of_order(orders, &Order::with_id(orders, id)?.head))?;
     invoices
         .into_iter()
         .find(|invoice| invoice.id == id)
@@ -65,15 +67,16 @@ pub(crate) async fn create(
 
 /// Lists the invoices of the member's purchase or sale with this number or ID.
 pub(crate) fn list(services: &Services, member: MemberId, name: &str) -> Result<OrderInvoiceList, Problem> {
-    let invoices = of_order(services, &find(services, member, name, OrderRole::Either)?)?;
+    let orders = &Orders::read(&services.node)?;
+    let invoices = of_order(orders, &find(orders, member, name, OrderRole::Either)?)?;
     Ok(OrderInvoiceList { invoices: invoices.into_iter().filter_map(describe).collect() })
 }
 
 /// Reads an order's invoices, oldest first. A `sale` step whose document is missing may be one, so it is included.
-pub(super) fn of_order(services: &Services, head: &OrderHead) -> Result<Vec<Invoice>, Problem> {
-    let (view, mut invoices) = (services.node.view(), Vec::new());
+pub(super) fn of_order(orders: &Orders, head: &OrderHead) -> Result<Vec<Invoice>, Problem> {
+    let mut invoices = Vec::new();
     for sale in &head.sales {
-        let stored = documents::find(&*services.rows, &sale.commitment)?;
+        let stored = documents::read(&orders.rows, &sale.commitment)?;
         if stored.as_ref().is_some_and(|stored| stored.get("number").is_none()) {
             continue;
         }
@@ -82,7 +85,7 @@ pub(super) fn of_order(services: &Services, head: &OrderHead) -> Result<Vec<Invo
             None => (None, None, None),
         };
         for line in lines.iter_mut().flatten() {
-            line.product = canonical_text(&LedgerIndex::new(&view), &line.product)?;
+            line.product = canonical_text(&orders.index(), &line.product)?;
         }
         let number = number.unwrap_or_else(|| short_id(sale.id));
         invoices.push(Invoice { id: sale.id, number, day: sale.day, currency, lines });
@@ -103,8 +106,8 @@ fn describe(invoice: Invoice) -> Option<OrderInvoice> {
 }
 
 /// Validates a new invoice, and fills in what it leaves to the order.
-fn document(services: &Services, order: &Order, new: &NewInvoice) -> Result<OrderDocument, Problem> {
-    let (progress, earlier) = (view::describe(services, order)?, of_order(services, &order.head)?);
+fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<OrderDocument, Problem> {
+    let (progress, earlier) = (view::describe(orders, order)?, of_order(orders, &order.head)?);
     if order.document.is_none() || earlier.iter().any(|invoice| invoice.lines.is_none()) {
         return Err(order.problem(Code::RequestOrderStep).because("invalid.invoice-documents"));
     }
@@ -118,7 +121,7 @@ fn document(services: &Services, order: &Order, new: &NewInvoice) -> Result<Orde
     }
     let (number, currency) = (Some(new.number.clone()), progress.currency);
     let fields = NewOrder { number, supplier: order.supplier.clone(), currency, lines };
-    let mut document = OrderDocument::new(&LedgerIndex::new(&services.node.view()), &fields)?;
+    let mut document = OrderDocument::new(&orders.index(), &fields)?;
     let number = new.number.trim().to_uppercase();
     if earlier.iter().any(|invoice| invoice.number.to_uppercase() == number) {
         return Err(invalid::value("number", new.number.trim(), "invalid.invoice-number"));

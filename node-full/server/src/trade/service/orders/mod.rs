@@ -9,6 +9,7 @@ pub(crate) mod exchange;
 pub(crate) mod index;
 pub(crate) mod invoices;
 pub(crate) mod movement;
+mod open;
 pub(crate) mod receipts;
 pub(crate) mod sequence;
 mod store;
@@ -16,19 +17,21 @@ pub(crate) mod summary;
 mod tally;
 pub(crate) mod view;
 
+use self::store::OUTSIDE_ORDERS;
 use super::{parties, submit_step};
 use crate::{
     api::{invalid, names, problem::Problem},
-    events::service::call::{MemberRequest, RETRY_S, commit_timeout, event_with_receipt},
-    inventory::service::changes::LocalChange,
+    events::service::call::{MemberRequest, RETRY_S, commit_timeout},
+    history,
     services::Services,
-    trade::types::orders::{
-        CancelOrderRequest, NewOrder, NewOrderLine, OrderNote, OrderStatus, PurchaseOrder, Supplier,
+    trade::{
+        service::orders::index::Orders,
+        types::orders::{CancelOrderRequest, NewOrder, NewOrderLine, OrderNote, OrderStatus, PurchaseOrder, Supplier},
     },
 };
 pub(crate) use document::{Money, amount, checked_text};
 use document::{OrderDocument, text_field};
-use index::{OrderHead, cancellation_id, with_orders};
+use index::{OrderHead, cancellation_id};
 use medproof_basics::{
     clock,
     code::Code,
@@ -40,7 +43,7 @@ use medproof_core::{
     identity::{MemberId, ProductCode},
     log::LeafIndex,
 };
-use medproof_ledger::{documents, genesis_file::Role, index::LedgerIndex};
+use medproof_ledger::{documents, genesis_file::Role, index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_rules::{
     Rule,
     body::{Act, TradeId, TradeStep},
@@ -75,7 +78,7 @@ pub(crate) async fn create(
     new: &NewOrder,
 ) -> Result<PurchaseOrder, Problem> {
     let order = place(services, call, new).await?;
-    services.inventory().changes.note(call.caller.member, LocalChange::Orders);
+    services.node.local_changes().note(call.caller.member, LocalChange::Orders);
     Ok(order)
 }
 
@@ -97,10 +100,11 @@ pub(crate) async fn place(
     let supplier = checked_supplier(services, buyer, &new.supplier)?;
     let _guard = lock(services, buyer).await?;
     let id = step_id(b"medproof order", call)?;
-    if !block_in_place(|| with_orders(services, |orders| orders.of_step(id).is_some()))? {
-        let document = OrderDocument::new(&LedgerIndex::new(&services.node.view()), new)?;
+    let orders = block_in_place(|| Orders::read(&services.node))?;
+    if orders.id_of(id)?.is_none() {
+        let document = OrderDocument::new(&orders.index(), new)?;
         if let Some(number) = &document.number
-            && with_orders(services, |orders| orders.with_number(buyer, number))?.iter().any(|head| head.buyer == buyer)
+            && orders.with_number(buyer, number)?.iter().any(|head| head.buyer == buyer)
         {
             return Err(Problem::new(Code::RequestOrderNumber).with("number", number));
         }
@@ -109,20 +113,23 @@ pub(crate) async fn place(
             submit_step(services, call, Act::Order(step), &json!(document)).await?;
         } else {
             // Lists are sorted by time, so an order placed in the same millisecond gets a later time.
-            let next_ms = with_orders(services, |orders| orders.newest(buyer, None).next().map(|it| it.time_ms + 1))?;
+            let next_ms = orders.newest(buyer, None).next().transpose()?.map(|newest| newest.time_ms + 1);
             let time_ms = services.node.clock().now().0.max(next_ms.unwrap_or(0));
             let supplier = supplier.name.unwrap_or_default();
             let order = OutsideOrder { buyer: buyer.0, supplier, time_ms, document, cancellation: None };
-            store::save_order(&*services.rows, id, &order)?;
-            with_orders(services, |orders| orders.add_outside(id, &order))?;
+            services.node.db().write(index::SCOPE, |tx| {
+                OUTSIDE_ORDERS.insert(tx, &id, &order)?;
+                index::add_outside(tx, id, &order)
+            })?;
         }
     }
-    block_in_place(|| view::describe(services, &Order::with_id(services, id)?))
+    block_in_place(|| describe_now(&services.node, id))
 }
 
 /// Returns the member's purchase or sale with this number or ID.
 pub(crate) fn show(services: &Services, member: MemberId, name: &str) -> Result<PurchaseOrder, Problem> {
-    view::describe(services, &Order::load(services, find(services, member, name, OrderRole::Either)?)?)
+    let orders = &Orders::read(&services.node)?;
+    view::describe(orders, &Order::load(orders, find(orders, member, name, OrderRole::Either)?)?)
 }
 
 /// Cancels the outstanding part of an order, as its buyer or its seller. Cancelling again changes nothing.
@@ -135,8 +142,9 @@ pub(crate) async fn cancel(
     let member = call.caller.member;
     let reason = request.reason.as_deref().map(|reason| checked_text("reason", reason)).transpose()?;
     let _guard = lock(services, member).await?;
-    let order = block_in_place(|| Order::load(services, find(services, member, name, OrderRole::Either)?))?;
-    let (described, head) = (block_in_place(|| view::describe(services, &order))?, &order.head);
+    let orders = &block_in_place(|| Orders::read(&services.node))?;
+    let order = block_in_place(|| Order::load(orders, find(orders, member, name, OrderRole::Either)?))?;
+    let (described, head) = (block_in_place(|| view::describe(orders, &order))?, &order.head);
     match (described.status, head.seller) {
         (OrderStatus::Cancelled, _) => return Ok(described),
         (OrderStatus::Delivered, _) => return Err(order.problem(Code::RequestOrderDelivered)),
@@ -149,30 +157,40 @@ pub(crate) async fn cancel(
         (_, None) => {
             let day = clock::format_day(clock::day_of(services.node.clock().now()));
             let cancellation = Some(OrderNote { day, member: member.0, reason });
-            let stored = store::order(&*services.rows, head.id)?;
-            store::save_order(&*services.rows, head.id, &OutsideOrder { cancellation, ..stored })?;
-            services.inventory().changes.note(member, LocalChange::Orders);
+            services.node.db().write(index::SCOPE, |tx| {
+                OUTSIDE_ORDERS.insert(
+                    tx,
+                    &head.id,
+                    &OutsideOrder { cancellation, ..OUTSIDE_ORDERS.require(tx, &head.id)? },
+                )
+            })?;
+            services.node.local_changes().note(member, LocalChange::Orders);
         }
     }
-    block_in_place(|| view::describe(services, &Order::with_id(services, head.id)?))
+    block_in_place(|| describe_now(&services.node, head.id))
+}
+
+fn describe_now(node: &Node, id: TradeId) -> Result<PurchaseOrder, Problem> {
+    let orders = &Orders::read(node)?;
+    view::describe(orders, &Order::with_id(orders, id)?)
 }
 
 impl Order {
-    fn with_id(services: &Services, id: TradeId) -> Result<Self, Problem> {
-        let head = with_orders(services, |orders| orders.of_step(id).cloned())?;
-        Self::load(services, head.ok_or_else(|| Problem::new(Code::NodeIndex))?)
+    fn with_id(orders: &Orders, id: TradeId) -> Result<Self, Problem> {
+        Self::load(orders, orders.of_step(id)?.ok_or_else(|| Problem::new(Code::NodeIndex))?)
     }
 
-    fn load(services: &Services, head: OrderHead) -> Result<Self, Problem> {
+    fn load(orders: &Orders, head: OrderHead) -> Result<Self, Problem> {
         let Some(seller) = head.seller else {
-            let OutsideOrder { supplier, document, cancellation, .. } = store::order(&*services.rows, head.id)?;
+            let OutsideOrder { supplier, document, cancellation, .. } =
+                OUTSIDE_ORDERS.require(&orders.rows, &head.id)?;
             let supplier = Supplier { member: None, name: Some(supplier) };
             return Ok(Self { head, supplier, document: Some(document), cancellation });
         };
         Ok(Self {
             supplier: Supplier { member: Some(seller.0), name: None },
-            document: head.document(&*services.rows)?,
-            cancellation: head.cancelled_at.map(|position| cancellation(services, position)).transpose()?,
+            document: head.document(&orders.rows)?,
+            cancellation: head.cancelled_at.map(|position| cancellation(orders, position)).transpose()?,
             head,
         })
     }
@@ -212,11 +230,11 @@ impl Order {
 }
 
 /// Finds an order by its number, its ID, or the ID of one of its steps.
-fn find(services: &Services, member: MemberId, name: &str, role: OrderRole) -> Result<OrderHead, Problem> {
-    let mut found = with_orders(services, |orders| match super::id(name.trim()) {
-        Some(step) => orders.of_step(step).cloned().into_iter().collect(),
-        None => orders.with_number(member, name),
-    })?;
+fn find(orders: &Orders, member: MemberId, name: &str, role: OrderRole) -> Result<OrderHead, Problem> {
+    let mut found = match super::id(name.trim()) {
+        Some(step) => orders.of_step(step)?.into_iter().collect(),
+        None => orders.with_number(member, name)?,
+    };
     // A shipment by a third member fails later, with a message that names the cause.
     found.retain(|head: &OrderHead| match role {
         OrderRole::Buyer => head.buyer == member,
@@ -242,8 +260,7 @@ fn find(services: &Services, member: MemberId, name: &str, role: OrderRole) -> R
 
 /// Returns the buyer and the seller of the order that a trade step belongs to.
 pub(crate) fn parties_of(services: &Services, step: TradeId) -> Result<Vec<MemberId>, Problem> {
-    let parties = |head: &OrderHead| head.seller.into_iter().chain([head.buyer]).collect::<Vec<_>>();
-    Ok(with_orders(services, |orders| orders.of_step(step).map(parties))?.unwrap_or_default())
+    Ok(Orders::read(&services.node)?.of_step(step)?.iter().flat_map(OrderHead::parties).collect())
 }
 
 /// Derives the ID of a new order or invoice from the request, so that a retry after a crash finds it.
@@ -252,9 +269,10 @@ fn step_id(domain: &[u8], call: &MemberRequest<'_>) -> Result<TradeId, Problem> 
     Ok(TradeId(sha256(&[domain, &seed].concat()).0))
 }
 
-/// Waits for the member's other changes to its orders.
-async fn lock(services: &Services, member: MemberId) -> Result<OwnedMutexGuard<()>, Problem> {
-    let locked = timeout(commit_timeout(services), services.parties.orders.lock_of(member).lock_owned()).await;
+/// Waits for the member's other changes to its orders. A request holds this lock from comparing goods with an order
+/// until they count for it, which may need a block.
+pub(crate) async fn lock(services: &Services, member: MemberId) -> Result<OwnedMutexGuard<()>, Problem> {
+    let locked = timeout(commit_timeout(services), services.node.db().mutex(index::SCOPE, &member).lock_owned()).await;
     locked.map_err(|_| Problem::new(Code::NodeBusy).retry_after_s(RETRY_S))
 }
 
@@ -271,10 +289,10 @@ fn checked_supplier(services: &Services, buyer: MemberId, supplier: &Supplier) -
 }
 
 /// Reads the cancellation step at a log index.
-fn cancellation(services: &Services, position: LeafIndex) -> Result<OrderNote, Problem> {
-    let (event, _) = event_with_receipt(services, position)?;
+fn cancellation(orders: &Orders, position: LeafIndex) -> Result<OrderNote, Problem> {
+    let event = history::event_at(&orders.index(), position)?;
     let commitment = parties::read(&event).and_then(|(_, commitments)| commitments.first().copied());
-    let document = commitment.map(|commitment| documents::find(&*services.rows, &commitment)).transpose()?.flatten();
+    let document = commitment.map(|commitment| documents::read(&orders.rows, &commitment)).transpose()?.flatten();
     let reason = document.as_ref().and_then(|document| checked_text("reason", text_field(document, "reason")?).ok());
     Ok(OrderNote { day: clock::format_day(event.head().day), member: event.head().member.0, reason })
 }

@@ -5,10 +5,9 @@ use super::{
     compare::{Allowance, Direction},
     document::checked_text,
     find,
-    index::{OrderHead, with_orders},
+    index::{OrderHead, Orders},
     lock, store,
     tally::{MovementReader, OVERRIDE_FIELD, Tally},
-    view,
 };
 use crate::{
     api::{invalid, problem::Problem},
@@ -25,7 +24,7 @@ use medproof_core::{
     hash::Digest,
     identity::{MemberId, PackId},
 };
-use medproof_ledger::{documents, index::LedgerIndex, items::CanonicalItem};
+use medproof_ledger::{documents, items::CanonicalItem};
 use medproof_rules::body::{Act, EventBody, TradeId, number};
 use serde_json::json;
 use std::collections::{BTreeMap, HashSet};
@@ -66,9 +65,11 @@ impl<'a> OrderCheck<'a> {
     ) -> Result<Option<Self>, Problem> {
         let Some(direction) = direction_of(kind) else { return Ok(None) };
         let override_reason = params.override_reason().map(|reason| checked_text("override", reason)).transpose()?;
-        let named = named_order(services, member, direction, params)?.map(|head| head.id);
-        let has_orders = || with_orders(services, |orders| orders.newest(member, None).next().is_some());
-        if named.is_none() && (direction == Direction::Shipping || !has_orders()?) {
+        let orders = &Orders::read(&services.node)?;
+        let named = named_order(orders, member, direction, params)?.map(|head| head.id);
+        if named.is_none()
+            && (direction == Direction::Shipping || orders.newest(member, None).next().transpose()?.is_none())
+        {
             return Ok(None);
         }
         let trade = params.trade()?;
@@ -84,10 +85,11 @@ impl<'a> OrderCheck<'a> {
     /// Returns the items that the named order's supplier still holds, because it has not shipped them.
     pub(crate) fn unshipped(&self, items: &[(usize, CanonicalItem)]) -> Result<Differences, Problem> {
         let Some(id) = self.named.filter(|_| self.direction == Direction::Receiving) else { return Ok(Vec::new()) };
-        let (order, view) = (Order::with_id(self.services, id)?, self.services.node.view());
-        let (index, mut found) = (LedgerIndex::new(&view), Vec::new());
+        let orders = Orders::read(&self.services.node)?;
+        let order = Order::with_id(&orders, id)?;
+        let mut found = Vec::new();
         for (position, item) in items {
-            let holder = item_holder(&index, item)?;
+            let holder = item_holder(&orders.index(), item)?;
             if holder.is_some() && holder == order.head.seller {
                 found.push((*position, Problem::new(Code::RequestOrderStep).because("missing-step.ship")));
             }
@@ -97,12 +99,11 @@ impl<'a> OrderCheck<'a> {
 
     /// Returns the items that do not fit their order. If there are too many, the later ones do not fit.
     pub(crate) fn differences(&self, items: &[(usize, CanonicalItem)]) -> Result<Differences, Problem> {
-        let view = self.services.node.view();
-        let index = LedgerIndex::new(&view);
+        let orders = &Orders::read(&self.services.node)?;
         let mut found = Vec::new();
-        for (id, items) in self.by_order(&index, items)? {
-            let order = Order::with_id(self.services, id)?;
-            found.extend(compare(self.services, &index, &order, self.direction, &items)?);
+        for (id, items) in self.by_order(orders, items)? {
+            let order = Order::with_id(orders, id)?;
+            found.extend(compare(orders, &order, self.direction, &items)?);
         }
         Ok(found)
     }
@@ -110,7 +111,7 @@ impl<'a> OrderCheck<'a> {
     /// Stores the reason for accepting the differences. Returns false if the caller gave none.
     pub(crate) fn use_override(&mut self) -> Result<bool, Problem> {
         let Some(reason) = &self.override_reason else { return Ok(false) };
-        self.commitment = Some(documents::store(&*self.services.rows, &json!({ OVERRIDE_FIELD: reason }))?);
+        self.commitment = Some(documents::store(&**self.services.node.ledger(), &json!({ OVERRIDE_FIELD: reason }))?);
         Ok(true)
     }
 
@@ -118,11 +119,13 @@ impl<'a> OrderCheck<'a> {
     pub(crate) fn complete(&self, body: &mut EventBody) -> Result<(), Problem> {
         body.documents.extend(self.commitment);
         let Some(order) = self.named else { return Ok(()) };
-        let is_known = |trade: TradeId| with_orders(self.services, |orders| orders.of_step(trade).is_some());
+        let node = &self.services.node;
         match (&mut body.act, self.trade) {
-            (_, Some(trade)) if is_known(trade)? => {}
+            (_, Some(trade)) if Orders::read(node)?.id_of(trade)?.is_some() => {}
             // The despatch advice with this ID comes later. Until then only this node can count the shipment.
-            (Act::Ship(_), Some(trade)) => store::save_shipment(&*self.services.rows, order, trade)?,
+            (Act::Ship(_), Some(trade)) => {
+                node.db().write(self.member, |tx| store::SHIPMENTS.insert(tx, &(order, trade), &()))?
+            }
             (Act::Ship(fields), None) => fields.trade = Some(order),
             (Act::Receive(fields), _) => fields.trade = Some(order),
             _ => {}
@@ -132,9 +135,10 @@ impl<'a> OrderCheck<'a> {
 
     fn by_order(
         &self,
-        index: &LedgerIndex<'_>,
+        orders: &Orders,
         items: &[(usize, CanonicalItem)],
     ) -> Result<BTreeMap<TradeId, Vec<OrderItem>>, Problem> {
+        let index = &orders.index();
         let (mut reader, mut groups) = (MovementReader::new(index), BTreeMap::<_, Vec<_>>::new());
         for (position, item) in items {
             let (mut order, mut sender) = (self.named, None);
@@ -142,7 +146,7 @@ impl<'a> OrderCheck<'a> {
                 let Some(last) = reader.last_movement(item)? else { continue };
                 sender = Some(last.member);
                 if let (None, Act::Ship(ship)) = (order, &last.body.act) {
-                    order = purchase_of(self.services, self.member, ship.trade)?.map(|head| head.id);
+                    order = purchase_of(orders, self.member, ship.trade)?.map(|head| head.id);
                 }
             }
             let Some(order) = order else { continue };
@@ -181,7 +185,7 @@ pub(crate) fn comparison(
     let Some(id) = OrderCheck::new(services, member, kind, params)?.and_then(|check| check.named) else {
         return Ok(None);
     };
-    let order = view::describe(services, &Order::with_id(services, id)?)?;
+    let order = super::describe_now(&services.node, id)?;
     let has_difference = refused.iter().flatten().filter_map(Problem::known).any(|code| DIFFERENCES.contains(&code));
     let comparison = if has_difference { OrderMatch::Differs } else { order.comparison };
     Ok(Some(OrderComparison { id: order.id, number: order.number, comparison }))
@@ -191,19 +195,19 @@ pub(crate) fn comparison(
 /// its position and its packs. `senders` are the members that shipped under the advice.
 pub(crate) fn compare_delivery(
     services: &Services,
-    index: &LedgerIndex<'_>,
     (member, advice): (MemberId, TradeId),
     senders: &[MemberId],
     scans: Vec<(usize, Vec<PackId>)>,
 ) -> Result<Option<(OrderComparison, Differences)>, Problem> {
-    let Some(head) = purchase_of(services, member, Some(advice))? else { return Ok(None) };
+    let orders = &Orders::read(&services.node)?;
+    let Some(head) = purchase_of(orders, member, Some(advice))? else { return Ok(None) };
     if senders.is_empty() && head.id == advice {
         return Err(Problem::new(Code::RequestOrderStep).because("missing-step.ship"));
     }
     let sender = senders.iter().copied().find(|sender| Some(*sender) != head.seller);
-    let order = Order::load(services, head)?;
+    let order = Order::load(orders, head)?;
     let items: Vec<_> = scans.into_iter().map(|(position, packs)| OrderItem { position, packs, sender }).collect();
-    let differences = compare(services, index, &order, Direction::Receiving, &items)?;
+    let differences = compare(orders, &order, Direction::Receiving, &items)?;
     let comparison = match (differences.is_empty(), order.lines()) {
         (false, _) => OrderMatch::Differs,
         (true, Some(_)) if !items.is_empty() => OrderMatch::Matches,
@@ -212,15 +216,10 @@ pub(crate) fn compare_delivery(
     Ok(Some((OrderComparison { id: order.id_text(), number: order.number(), comparison }, differences)))
 }
 
-fn compare(
-    services: &Services,
-    index: &LedgerIndex<'_>,
-    order: &Order,
-    direction: Direction,
-    items: &[OrderItem],
-) -> Result<Differences, Problem> {
+fn compare(orders: &Orders, order: &Order, direction: Direction, items: &[OrderItem]) -> Result<Differences, Problem> {
     let compared: HashSet<&PackId> = items.iter().flat_map(|item| &item.packs).collect();
-    let tally = Tally::of(services, index, order)?;
+    let tally = Tally::with_reserved(orders, &orders.rows, order)?;
+    let index = &orders.index();
     let mut allowance = Allowance::new(index, order, &tally, direction, &|pack| compared.contains(pack))?;
     let mut found = Vec::new();
     for item in items {
@@ -235,16 +234,15 @@ fn compare(
 
 /// Returns the order that a request names by `order`, or through the trade step in `trade`.
 fn named_order(
-    services: &Services,
+    orders: &Orders,
     member: MemberId,
     direction: Direction,
     params: &impl ActionParams<Error = Problem>,
 ) -> Result<Option<OrderHead>, Problem> {
-    let of_step = |trade: TradeId| with_orders(services, |orders| orders.of_step(trade).cloned());
-    let by_step = params.trade()?.map(of_step).transpose()?.flatten();
+    let by_step = params.trade()?.map(|trade| orders.of_step(trade)).transpose()?.flatten();
     let consignee = (direction == Direction::Shipping).then(|| params.consignee()).transpose()?;
     let role = consignee.map_or(OrderRole::Buyer, OrderRole::SellerTo);
-    let by_name = params.order().map(|name| find(services, member, name, role)).transpose()?;
+    let by_name = params.order().map(|name| find(orders, member, name, role)).transpose()?;
     if by_name.as_ref().zip(by_step.as_ref()).is_some_and(|(named, other)| named.id != other.id) {
         return Err(invalid::parameter("trade").because("invalid.order-trade"));
     }
@@ -254,7 +252,7 @@ fn named_order(
         None => Ok(Some(head).filter(|head| head.buyer == member)),
         Some(_) if head.seller != Some(member) => Err(wrong_supplier(super::short_id(head.id), member)),
         Some(consignee) if consignee != head.buyer => {
-            let problem = Order::load(services, head.clone())?.problem(Code::RequestOrderBuyer);
+            let problem = Order::load(orders, head.clone())?.problem(Code::RequestOrderBuyer);
             Err(problem.with("buyer", head.buyer.0).with("member", consignee.0))
         }
         Some(_) => Ok(Some(head)),
@@ -262,9 +260,9 @@ fn named_order(
 }
 
 /// Returns the order of a trade step, if `member` placed it.
-fn purchase_of(services: &Services, member: MemberId, step: Option<TradeId>) -> Result<Option<OrderHead>, Problem> {
+fn purchase_of(orders: &Orders, member: MemberId, step: Option<TradeId>) -> Result<Option<OrderHead>, Problem> {
     let Some(step) = step else { return Ok(None) };
-    Ok(with_orders(services, |orders| orders.of_step(step).filter(|head| head.buyer == member).cloned())?)
+    Ok(orders.of_step(step)?.filter(|head| head.buyer == member))
 }
 
 pub(super) fn wrong_supplier(order: String, sender: MemberId) -> Problem {

@@ -2,7 +2,7 @@
 //!
 //! A step need not follow anything on the ledger, because parties may exchange their other papers elsewhere.
 
-use super::{Order, index::with_orders, movement::wrong_supplier, short_id};
+use super::{Order, index::Orders, movement::wrong_supplier, short_id};
 use crate::{api::problem::Problem, services::Services, trade::types::TradeStepKind};
 use medproof_basics::code::Code;
 use medproof_core::identity::MemberId;
@@ -19,13 +19,14 @@ pub(crate) fn check(
         return Err(Problem::new(Rule::TradeSelf));
     }
     let Some(follows) = step.follows else { return Ok(()) };
-    let order = with_orders(services, |orders| orders.of_step(follows).cloned())?;
+    let orders = &Orders::read(&services.node)?;
+    let order = orders.of_step(follows)?;
     let Some(head) = order.filter(|_| kind != TradeStepKind::Order) else { return Ok(()) };
     if !head.has_party(member) || !head.has_party(step.counterparty) {
         let stranger = if head.has_party(member) { step.counterparty } else { member };
         return Err(wrong_supplier(short_id(head.id), stranger));
     }
-    let order = Order::load(services, head)?;
+    let order = Order::load(orders, head)?;
     match kind {
         // A despatch advice is still accepted, because it may describe goods that have already left.
         TradeStepKind::Confirmation | TradeStepKind::Sale if order.cancellation.is_some() => {

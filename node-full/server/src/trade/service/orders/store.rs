@@ -1,21 +1,14 @@
 //! The node's own rows about orders.
-//!
-//! | table | key | value |
-//! |---|---|---|
-//! | outside-order | order ID | [`OutsideOrder`] |
-//! | order-booking | order ID ‖ request digest | [`Booking`] |
-//! | order-shipment | order ID ‖ trade ID of a shipment whose despatch advice comes later | empty |
 
 use super::document::OrderDocument;
 use crate::trade::types::orders::OrderNote;
 use medproof_basics::{
-    code::Code,
-    error::{NodeError, Result},
-    rows::{RowChange, RowStore},
+    db::{Json, Readable, Table},
+    error::Result,
 };
 use medproof_core::hash::Digest;
 use medproof_rules::body::TradeId;
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize};
 
 /// An order to a supplier who is not a member. It is not on the ledger.
 #[derive(Debug, Deserialize, Serialize)]
@@ -35,6 +28,9 @@ pub(super) struct Booking {
     pub(super) lines: Vec<(String, u32)>,
     pub(super) is_return: bool,
     pub(super) override_reason: Option<String>,
+    /// True while goods-in has accepted the goods but has not received them yet. They only count against the limit.
+    #[serde(default)]
+    pub(super) is_reserved: bool,
     #[serde(default)]
     pub(super) recorded: Option<RecordedPacks>,
 }
@@ -48,56 +44,19 @@ pub(super) struct RecordedPacks {
     pub(super) packs: Vec<(String, String)>,
 }
 
-pub(super) fn save_order(rows: &dyn RowStore, id: TradeId, order: &OutsideOrder) -> Result {
-    rows.put(vec![RowChange { table: ORDERS, key: id.0.to_vec(), value: Some(encode(order)?) }])
+/// Lists an order's bookings, each with the ID of its request.
+pub(super) fn bookings(rows: &impl Readable, order: TradeId) -> Result<Vec<(Digest, Booking)>> {
+    BOOKINGS.under(rows, &order).map(|row| row.map(|((_, request), booking)| (request, booking))).collect()
 }
 
-pub(super) fn order(rows: &dyn RowStore, id: TradeId) -> Result<OutsideOrder> {
-    decode(&rows.get(ORDERS, &id.0)?.ok_or_else(damaged)?)
+pub(super) fn shipments(rows: &impl Readable, order: TradeId) -> Result<Vec<TradeId>> {
+    SHIPMENTS.under(rows, &order).keys().map(|key| Ok(key?.1)).collect()
 }
 
-pub(super) fn order_ids(rows: &dyn RowStore) -> Result<Vec<TradeId>> {
-    rows.from(ORDERS, &[], usize::MAX)?.iter().map(|(key, _)| key_end(key).map(TradeId)).collect()
-}
+pub(super) const OUTSIDE_ORDERS: Table<TradeId, Json<OutsideOrder>> = Table::new("outside-order");
 
-/// Saves a booking, unless the order already has one for `request`.
-pub(super) fn save_booking(rows: &dyn RowStore, order: TradeId, request: &Digest, booking: &Booking) -> Result {
-    let key = [order.0, request.0].concat();
-    if rows.get(BOOKINGS, &key)?.is_some() {
-        return Ok(());
-    }
-    rows.put(vec![RowChange { table: BOOKINGS, key, value: Some(encode(booking)?) }])
-}
+/// Bookings by order and request.
+pub(super) const BOOKINGS: Table<(TradeId, Digest), Json<Booking>> = Table::new("order-booking");
 
-pub(super) fn bookings(rows: &dyn RowStore, order: TradeId) -> Result<Vec<(Digest, Booking)>> {
-    let found = rows.under(BOOKINGS, &order.0, &order.0, usize::MAX)?;
-    found.iter().map(|(key, value)| Ok((Digest(key_end(key)?), decode(value)?))).collect()
-}
-
-pub(super) fn save_shipment(rows: &dyn RowStore, order: TradeId, shipment: TradeId) -> Result {
-    rows.put(vec![RowChange { table: SHIPMENTS, key: [order.0, shipment.0].concat(), value: Some(Vec::new()) }])
-}
-
-pub(super) fn shipments(rows: &dyn RowStore, order: TradeId) -> Result<Vec<TradeId>> {
-    rows.under(SHIPMENTS, &order.0, &order.0, usize::MAX)?.iter().map(|(key, _)| key_end(key).map(TradeId)).collect()
-}
-
-fn key_end(key: &[u8]) -> Result<[u8; 32]> {
-    key.last_chunk().copied().ok_or_else(damaged)
-}
-
-fn encode(value: &impl Serialize) -> Result<Vec<u8>> {
-    serde_json::to_vec(value).map_err(|cause| damaged().with_source(cause))
-}
-
-fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T> {
-    serde_json::from_slice(bytes).map_err(|cause| damaged().with_source(cause))
-}
-
-fn damaged() -> NodeError {
-    NodeError::new(Code::NodeIndex).with("table", ORDERS)
-}
-
-const ORDERS: &str = "outside-order";
-const BOOKINGS: &str = "order-booking";
-const SHIPMENTS: &str = "order-shipment";
+/// For each order, the trade IDs of shipments whose despatch advices come later.
+pub(super) const SHIPMENTS: Table<(TradeId, TradeId), ()> = Table::new("order-shipment");

@@ -2,9 +2,11 @@
 
 use super::{
     Order,
-    index::{OrderHead, with_orders},
-    invoices::{self, Invoice, canonical_text},
-    tally::{self, Tally},
+    index::Orders,
+    invoices,
+    invoices::{Invoice, canonical_text},
+    tally,
+    tally::Tally,
     view,
 };
 use crate::{
@@ -12,9 +14,13 @@ use crate::{
     services::Services,
     trade::types::orders::{OrderLine, Supplier},
 };
-use medproof_basics::clock::format_day;
+use medproof_basics::{
+    clock::format_day,
+    db::{Json, Table},
+};
 use medproof_core::identity::{Day, MemberId};
-use medproof_ledger::index::LedgerIndex;
+use medproof_rules::body::TradeId;
+use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 
 /// An order with its progress and invoices.
@@ -48,10 +54,10 @@ pub(crate) struct LastPurchase {
 }
 
 /// The lines of an order that expects nothing more. They are cached, because counting them reads every pack's history.
-#[derive(Clone, Debug)]
-pub(super) struct ClosedOrder {
+#[derive(Clone, Debug, Deserialize, Serialize)]
+struct CachedLines {
     /// The result of [`tally::revision`] before counting.
-    revision: usize,
+    revision: u64,
     lines: Vec<OrderLine>,
     /// A day, `YYYY-MM-DD`, after which the lines did not change.
     last_change: String,
@@ -61,18 +67,20 @@ pub(super) struct ClosedOrder {
 pub(crate) fn list(services: &Services, query: SummaryQuery) -> Result<Vec<OrderSummary>, Problem> {
     let SummaryQuery { member, first_day, last_day, has_sales } = query;
     let is_known = |day: Day| last_day.is_none_or(|last| day <= last);
-    let heads: Vec<OrderHead> = with_orders(services, |orders| {
-        let recent = orders.newest(member, None).take_while(|head| head.day >= first_day);
-        recent.filter(|head| is_known(head.day) && (has_sales || head.buyer == member)).cloned().collect()
-    })?;
+    let orders = &Orders::read(&services.node)?;
+    let recent =
+        orders.newest(member, None).take_while(|head| head.as_ref().map_or(true, |head| head.day >= first_day));
+    let mut heads = recent.collect::<Result<Vec<_>, _>>()?;
+    heads.retain(|head| is_known(head.day) && (has_sales || head.buyer == member));
+    let mut to_cache = Vec::new();
     let mut summaries = Vec::new();
     for head in heads.into_iter().rev() {
-        let mut order = Order::load(services, head)?;
+        let mut order = Order::load(orders, head)?;
         let Some(number) = order.number() else { continue };
-        let mut invoices = invoices::of_order(services, &order.head)?;
+        let mut invoices = invoices::of_order(orders, &order.head)?;
         invoices.retain(|invoice| is_known(invoice.day));
         summaries.push(OrderSummary {
-            lines: lines(services, &mut order, last_day)?,
+            lines: lines(orders, &mut order, last_day, &mut to_cache)?,
             id: order.id_text(),
             number,
             buyer: order.head.buyer,
@@ -81,6 +89,10 @@ pub(crate) fn list(services: &Services, query: SummaryQuery) -> Result<Vec<Order
             invoices,
         });
     }
+    services
+        .node
+        .db()
+        .write(CACHE.name(), |tx| to_cache.iter().try_for_each(|(id, lines)| CACHE.insert(tx, id, lines)))?;
     Ok(summaries)
 }
 
@@ -90,16 +102,16 @@ pub(crate) fn last_purchases(
     member: MemberId,
     last_day: Option<Day>,
 ) -> Result<HashMap<String, Vec<LastPurchase>>, Problem> {
-    let is_wanted = |head: &&OrderHead| head.buyer == member && last_day.is_none_or(|last| head.day <= last);
-    let heads: Vec<OrderHead> =
-        with_orders(services, |orders| orders.newest(member, None).filter(is_wanted).cloned().collect())?;
-    let mut orders = heads.into_iter().map(|head| Order::load(services, head)).collect::<Result<Vec<_>, _>>()?;
-    orders.sort_by_key(|order| order.cancellation.is_some());
-    let (view, mut purchases) = (services.node.view(), HashMap::<String, Vec<LastPurchase>>::new());
-    for Order { supplier, document, .. } in orders {
+    let orders = &Orders::read(&services.node)?;
+    let mut heads = orders.newest(member, None).collect::<Result<Vec<_>, _>>()?;
+    heads.retain(|head| head.buyer == member && last_day.is_none_or(|last| head.day <= last));
+    let mut placed = heads.into_iter().map(|head| Order::load(orders, head)).collect::<Result<Vec<_>, _>>()?;
+    placed.sort_by_key(|order| order.cancellation.is_some());
+    let mut purchases = HashMap::<String, Vec<LastPurchase>>::new();
+    for Order { supplier, document, .. } in placed {
         let Some(document) = document else { continue };
         for line in document.lines {
-            let known = purchases.entry(canonical_text(&LedgerIndex::new(&view), &line.product)?).or_default();
+            let known = purchases.entry(canonical_text(&orders.index(), &line.product)?).or_default();
             if known.iter().all(|purchase| purchase.supplier != supplier) {
                 let (supplier, currency) = (supplier.clone(), document.currency.clone());
                 known.push(LastPurchase { supplier, name: line.name, price: line.price, currency });
@@ -109,26 +121,31 @@ pub(crate) fn last_purchases(
     Ok(purchases)
 }
 
-fn lines(services: &Services, order: &mut Order, last_day: Option<Day>) -> Result<Vec<OrderLine>, Problem> {
-    let view = services.node.view();
-    let (index, id) = (LedgerIndex::new(&view), order.head.id);
-    let revision = tally::revision(services, &index, order)?;
-    let cached = with_orders(services, |orders| orders.closed.get(&id).cloned())?;
-    let current = match cached.filter(|closed| closed.revision == revision) {
+fn lines(
+    orders: &Orders,
+    order: &mut Order,
+    last_day: Option<Day>,
+    to_cache: &mut Vec<(TradeId, CachedLines)>,
+) -> Result<Vec<OrderLine>, Problem> {
+    let index = orders.index();
+    let revision = tally::revision(orders, order)?;
+    let current = match CACHE.get(&orders.rows, &order.head.id)?.filter(|closed| closed.revision == revision) {
         Some(closed) => closed,
         None => {
-            let tally = Tally::of(services, &index, order)?;
+            let tally = Tally::of(orders, order)?;
             let cancelled = order.cancellation.as_ref().map(|note| note.day.clone());
             let last_change = cancelled.unwrap_or_default().max(tally.last_change.clone());
-            let current = ClosedOrder { revision, lines: view::lines(&index, order, &tally)?, last_change };
+            let current = CachedLines { revision, lines: view::lines(&index, order, &tally)?, last_change };
             // A shipment or a return can still be cancelled by an event that does not name the order.
             if current.lines.iter().all(|line| line.outstanding == Some(0) && line.in_transit + line.returned == 0) {
-                with_orders(services, |orders| orders.closed.insert(id, current.clone()))?;
+                to_cache.push((order.head.id, current.clone()));
             }
             current
         }
     };
     let Some(day) = last_day.filter(|day| format_day(*day) < current.last_change) else { return Ok(current.lines) };
     order.cancellation.take_if(|note| note.day > format_day(day));
-    view::lines(&index, order, &Tally::until(services, &index, order, Some(day))?)
+    view::lines(&index, order, &Tally::until(orders, order, Some(day))?)
 }
+
+const CACHE: Table<TradeId, Json<CachedLines>> = Table::new("order-line-cache");

@@ -6,18 +6,18 @@
 use super::{
     Order,
     document::text_field,
-    index::with_orders,
-    store::{self, Booking},
+    index::{Orders, RETURNS},
+    store,
+    store::Booking,
 };
 use crate::{
     api::{names, problem::Problem},
-    services::Services,
     trade::types::orders::OrderNote,
 };
-use medproof_basics::{clock, code::Code};
+use medproof_basics::{clock, code::Code, db::Readable};
 use medproof_core::{
     hash::Digest,
-    identity::{Day, MemberId, PackId, ProductCode},
+    identity::{Day, MemberId, PackId, ProductCode, Serial},
     log::LeafIndex,
 };
 use medproof_ledger::{
@@ -73,31 +73,59 @@ pub(super) struct MovementReader<'a> {
 }
 
 impl Tally {
-    pub(super) fn of(services: &Services, index: &LedgerIndex<'_>, order: &Order) -> Result<Self, Problem> {
-        Self::until(services, index, order, None)
+    /// Counts the goods as they are now.
+    pub(super) fn of(orders: &Orders, order: &Order) -> Result<Self, Problem> {
+        Self::until(orders, order, None)
     }
 
     /// Counts the goods as they were at the end of `last_day`.
-    pub(super) fn until(
-        services: &Services,
-        index: &LedgerIndex<'_>,
+    pub(super) fn until(orders: &Orders, order: &Order, last_day: Option<Day>) -> Result<Self, Problem> {
+        let mut bookings = store::bookings(&orders.rows, order.head.id)?;
+        bookings.retain(|(_, booking)| {
+            !booking.is_reserved && last_day.is_none_or(|last| booking.day <= clock::format_day(last))
+        });
+        Self::count(orders, order, bookings, last_day)
+    }
+
+    /// Counts the goods that use up the order's quantities: those of [`Self::of`], and those that goods-in has reserved.
+    /// Reads the bookings from `rows`.
+    pub(super) fn with_reserved(orders: &Orders, rows: &impl Readable, order: &Order) -> Result<Self, Problem> {
+        Self::count(orders, order, store::bookings(rows, order.head.id)?, None)
+    }
+
+    /// Returns the packs with serials that count for the order.
+    pub(super) fn counted_packs(&self) -> Vec<PackId> {
+        let recorded =
+            self.bookings.iter().flat_map(|(_, booking)| &booking.recorded).flat_map(|recorded| &recorded.packs);
+        let parse = |(product, serial): &(String, String)| {
+            Some(PackId {
+                product: medproof_basics::identifiers::parse_product(product)?,
+                serial: Serial::new(serial).ok()?,
+            })
+        };
+        self.packs.keys().cloned().chain(recorded.filter_map(parse)).collect()
+    }
+
+    fn count(
+        orders: &Orders,
         order: &Order,
+        bookings: Vec<(Digest, Booking)>,
         last_day: Option<Day>,
     ) -> Result<Self, Problem> {
         let head = &order.head;
-        let mut tally = Self { bookings: store::bookings(&*services.rows, head.id)?, ..Self::default() };
-        tally.bookings.retain(|(_, booking)| last_day.is_none_or(|last| booking.day <= clock::format_day(last)));
+        let index = &orders.index();
+        let mut tally = Self { bookings, ..Self::default() };
         let mut reader = MovementReader { last_day, ..MovementReader::new(index) };
-        for position in related_events(services, index, order)? {
+        for position in related_events(orders, order)? {
             let event = reader.event(position)?;
             let is_by_buyer = event.member == head.buyer;
             match &event.body.act {
                 _ if reader.is_too_late(&event) => {}
                 Act::Ship(ship) if head.seller == Some(event.member) && ship.consignee == head.buyer => {
-                    tally.add_shipment(services, &mut reader, order, &event)?;
+                    tally.add_shipment(orders, &mut reader, order, &event)?;
                 }
                 Act::Receive(_) if is_by_buyer => {
-                    tally.add_override(services, &event)?;
+                    tally.add_override(orders, &event)?;
                     for item in affected_by(&event.body.act) {
                         tally.packs.extend(reader.packs_at(item, position)?.into_iter().map(|pack| (pack, true)));
                     }
@@ -108,7 +136,7 @@ impl Tally {
                 _ => {}
             }
         }
-        tally.add_outside_returns(services, &mut reader, head.buyer)?;
+        tally.add_outside_returns(orders, &mut reader, head.buyer)?;
         let last_event = reader.events.values().map(|event| event.day).max().map(clock::format_day);
         let booked = tally.bookings.iter().map(|(_, booking)| booking.day.clone());
         tally.last_change = booked.chain(last_event).max().unwrap_or_default();
@@ -166,12 +194,12 @@ impl Tally {
 
     fn add_shipment(
         &mut self,
-        services: &Services,
+        orders: &Orders,
         reader: &mut MovementReader<'_>,
         order: &Order,
         shipment: &LoggedEvent,
     ) -> Result<(), Problem> {
-        self.add_override(services, shipment)?;
+        self.add_override(orders, shipment)?;
         // Many items share one receipt, so look at each receipt once.
         let (mut seen_receipts, mut other_receipts) = (BTreeSet::new(), BTreeSet::new());
         for item in affected_by(&shipment.body.act) {
@@ -181,10 +209,10 @@ impl Tally {
                 None | Some((_, Act::Return(_))) => false,
                 Some((receipt, Act::Receive(fields))) => {
                     if seen_receipts.insert(receipt.position) {
-                        if belongs_to_other_order(services, fields.trade, order)? {
+                        if belongs_to_other_order(orders, fields.trade, order)? {
                             other_receipts.insert(receipt.position);
                         } else {
-                            self.add_override(services, receipt)?;
+                            self.add_override(orders, receipt)?;
                         }
                     }
                     if other_receipts.contains(&receipt.position) {
@@ -223,7 +251,7 @@ impl Tally {
     /// Finds the booked outside packs that the buyer has since returned to the supplier or taken back.
     fn add_outside_returns(
         &mut self,
-        services: &Services,
+        orders: &Orders,
         reader: &mut MovementReader<'_>,
         buyer: MemberId,
     ) -> Result<(), Problem> {
@@ -235,9 +263,7 @@ impl Tally {
             }
         }
         let Some(first) = receipts.values().flatten().min().copied() else { return Ok(()) };
-        let positions = with_orders(services, |orders| orders.returns_after(buyer, LeafIndex(first)))?;
-        let log_size = reader.index.view().log_size().0;
-        for position in positions.into_iter().rev().filter(|position| position.0 < log_size) {
+        for position in orders.returns_after(buyer, LeafIndex(first))? {
             let event = reader.event(position)?;
             let (items, is_return) = match &event.body.act {
                 _ if reader.is_too_late(&event) => break,
@@ -257,9 +283,9 @@ impl Tally {
         Ok(())
     }
 
-    fn add_override(&mut self, services: &Services, event: &LoggedEvent) -> Result<(), Problem> {
+    fn add_override(&mut self, orders: &Orders, event: &LoggedEvent) -> Result<(), Problem> {
         for commitment in &event.body.documents {
-            let document = documents::find(&*services.rows, commitment)?;
+            let document = documents::read(&orders.rows, commitment)?;
             if let Some(reason) = document.as_ref().and_then(|document| text_field(document, OVERRIDE_FIELD)) {
                 let (day, reason) = (clock::format_day(event.day), Some(reason.to_owned()));
                 self.overrides.insert(event.position, OrderNote { day, member: event.member.0, reason });
@@ -365,36 +391,34 @@ pub(super) fn canonical(index: &LedgerIndex<'_>, code: &ProductCode) -> Result<P
 }
 
 /// Returns a number that grows with each event or booking that can change a delivered or cancelled order.
-pub(super) fn revision(services: &Services, index: &LedgerIndex<'_>, order: &Order) -> Result<usize, Problem> {
+pub(super) fn revision(orders: &Orders, order: &Order) -> Result<u64, Problem> {
     let head = &order.head;
-    let returns = with_orders(services, |orders| orders.returns_after(head.buyer, LeafIndex(0)))?;
-    let returns = returns.iter().filter(|position| position.0 < index.view().log_size().0).count();
-    Ok(returns + related_events(services, index, order)?.len() + store::bookings(&*services.rows, head.id)?.len())
+    let last_return = RETURNS.under(&orders.rows, &head.buyer).descending().first()?;
+    let returns = last_return.map_or(0, |((_, position), ())| position.0);
+    Ok(returns + (related_events(orders, order)?.len() + store::bookings(&orders.rows, head.id)?.len()) as u64)
 }
 
 /// Returns the log indexes of the events that name the order or its steps, and of the buyer's later returns.
-fn related_events(services: &Services, index: &LedgerIndex<'_>, order: &Order) -> Result<BTreeSet<LeafIndex>, Problem> {
+fn related_events(orders: &Orders, order: &Order) -> Result<BTreeSet<LeafIndex>, Problem> {
     let mut trades = order.head.steps.clone();
-    for shipment in store::shipments(&*services.rows, order.head.id)? {
-        if !belongs_to_other_order(services, Some(shipment), order)? {
+    for shipment in store::shipments(&orders.rows, order.head.id)? {
+        if !belongs_to_other_order(orders, Some(shipment), order)? {
             trades.push(shipment);
         }
     }
     let mut positions = BTreeSet::new();
     for trade in trades {
-        positions.extend(index.of_trade(&trade.0)?);
+        positions.extend(orders.index().of_trade(&trade.0)?);
     }
     if let Some(first) = positions.first().copied() {
-        let returns = with_orders(services, |orders| orders.returns_after(order.head.buyer, first))?;
-        // The order index can be ahead of this view of the ledger.
-        positions.extend(returns.into_iter().filter(|position| position.0 < index.view().log_size().0));
+        positions.extend(orders.returns_after(order.head.buyer, first)?);
     }
     Ok(positions)
 }
 
-fn belongs_to_other_order(services: &Services, trade: Option<TradeId>, order: &Order) -> Result<bool, Problem> {
+fn belongs_to_other_order(orders: &Orders, trade: Option<TradeId>, order: &Order) -> Result<bool, Problem> {
     let Some(trade) = trade else { return Ok(false) };
-    Ok(with_orders(services, |orders| orders.of_step(trade).is_some_and(|head| head.id != order.head.id))?)
+    Ok(orders.id_of(trade)?.is_some_and(|id| id != order.head.id))
 }
 
 /// The field of an override's document that holds the reason.

@@ -3,7 +3,8 @@
 use super::{
     Order,
     document::{amount, total},
-    index::{OrderHead, with_orders},
+    index::Orders,
+    open,
     tally::{Progress, Tally, canonical},
 };
 use crate::{
@@ -42,29 +43,40 @@ pub(crate) fn list(
     query: &OrderQuery<'_>,
 ) -> Result<PurchaseOrderPage, Problem> {
     let limit = query.limit.unwrap_or(DEFAULT_PAGE_ORDERS).clamp(1, MAX_EXAMINED_ORDERS);
-    let heads = with_orders(services, |orders| {
-        let before = match query.before {
-            Some(text) => Some(orders.of_step(trade::id(text)?).filter(|head| head.has_party(member))?),
-            None => None,
-        };
-        Some(orders.newest(member, before).take(MAX_EXAMINED_ORDERS + 1).cloned().collect::<Vec<OrderHead>>())
-    })?;
-    let mut heads = heads.ok_or_else(|| invalid::parameter("before"))?.into_iter().peekable();
-    let (mut orders, mut last) = (Vec::new(), None);
+    let orders = &Orders::read(&services.node)?;
+    let before = query.before.map(|text| {
+        let head = trade::id(text).map(|step| orders.of_step(step)).transpose()?.flatten();
+        head.filter(|head| head.has_party(member)).ok_or_else(|| invalid::parameter("before"))
+    });
+    let before = before.transpose()?;
+    let is_only_open = !query.statuses.is_empty() && query.statuses.iter().all(|status| is_open(*status));
+    let mut heads: Box<dyn Iterator<Item = _>> = if is_only_open {
+        Box::new(open::newest(orders, member, before.as_ref()))
+    } else {
+        Box::new(orders.newest(member, before.as_ref()))
+    };
+    let mut page = PurchaseOrderPage { orders: Vec::new(), next: None };
+    let mut closed = Vec::new();
     for head in heads.by_ref().take(MAX_EXAMINED_ORDERS) {
-        let order = Order::load(services, head)?;
-        last = Some(order.id_text());
-        if query.selects(&LedgerIndex::new(&services.node.view()), &order)? {
-            let described = describe(services, &order)?;
-            if query.statuses.is_empty() || query.statuses.contains(&described.status) {
-                orders.push(described);
-            }
+        let order = Order::load(orders, head?)?;
+        page.next = Some(order.id_text());
+        if !query.selects(&orders.index(), &order)? {
+            continue;
         }
-        if orders.len() == limit {
+        let tally = Tally::of(orders, &order)?;
+        let described = describe_tally(&orders.index(), &order, &tally)?;
+        if query.statuses.is_empty() || query.statuses.contains(&described.status) {
+            page.orders.push(described);
+        } else if is_only_open && !is_open(described.status) {
+            closed.extend(open::ClosedOrder::new(orders, order.head, &tally)?);
+        }
+        if page.orders.len() == limit {
             break;
         }
     }
-    Ok(PurchaseOrderPage { orders, next: heads.peek().and(last) })
+    page.next = heads.next().and(page.next);
+    open::close(&services.node, orders, member, closed)?;
+    Ok(page)
 }
 
 /// Returns the member's newest `limit` orders whose number contains `part`.
@@ -74,20 +86,19 @@ pub(crate) fn search(
     part: &str,
     limit: usize,
 ) -> Result<Vec<PurchaseOrder>, Problem> {
-    let heads: Vec<OrderHead> = with_orders(services, |orders| {
-        let mut heads = orders.with_number_part(member, part);
-        heads.sort_by_key(|head| (head.time_ms, head.id));
-        heads.into_iter().rev().take(limit).cloned().collect()
-    })?;
-    heads.into_iter().map(|head| describe(services, &Order::load(services, head)?)).collect()
+    let orders = &Orders::read(&services.node)?;
+    let mut heads = orders.with_number_part(member, part)?;
+    heads.sort_by_key(|head| (head.time_ms, head.id));
+    heads.into_iter().rev().take(limit).map(|head| describe(orders, &Order::load(orders, head)?)).collect()
 }
 
 /// Derives an order's progress and status.
-pub(super) fn describe(services: &Services, order: &Order) -> Result<PurchaseOrder, Problem> {
-    let view = services.node.view();
-    let index = LedgerIndex::new(&view);
-    let tally = Tally::of(services, &index, order)?;
-    let lines = lines(&index, order, &tally)?;
+pub(super) fn describe(orders: &Orders, order: &Order) -> Result<PurchaseOrder, Problem> {
+    describe_tally(&orders.index(), order, &Tally::of(orders, order)?)
+}
+
+fn describe_tally(index: &LedgerIndex<'_>, order: &Order, tally: &Tally) -> Result<PurchaseOrder, Problem> {
+    let lines = lines(index, order, tally)?;
     let is_exceeded = |line: &OrderLine| line.ordered.is_some_and(|ordered| line.received + line.in_transit > ordered);
     let comparison = match order.lines() {
         None => OrderMatch::NotCompared,
@@ -163,6 +174,10 @@ fn status(order: &Order, lines: &[OrderLine]) -> OrderStatus {
     } else {
         OrderStatus::Open
     }
+}
+
+const fn is_open(status: OrderStatus) -> bool {
+    matches!(status, OrderStatus::Open | OrderStatus::PartlyDelivered)
 }
 
 const DEFAULT_PAGE_ORDERS: usize = 50;

@@ -1,14 +1,63 @@
 //! Summaries of changes, from which pages build sentences.
 
-use crate::{
-    api::names::product_text,
-    bulk::types::{EntryKind, JournalEntry},
-    explorer::types::{ChangeSummary, ChangedMedicine, NamedMember},
-};
+use crate::api::names::product_text;
 use medproof_basics::{error::Result, identifiers::parse_product};
 use medproof_core::identity::{Lot, MemberId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
 use medproof_rules::{body::Act, kind};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// A change to the ledger or the stock journal. It has no serials and nothing about patients.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ChangeSummary {
+    /// The event kind's name, or `stock-` and the kind of a journal entry.
+    pub kind: String,
+    /// Up to 20 medicines and lots.
+    pub medicines: Vec<ChangedMedicine>,
+    /// Whether the change concerns more medicines or lots than are listed.
+    pub has_more: bool,
+    /// Number of cases and pallets.
+    pub units: u64,
+    /// The consignee, the trading partner, or the member that was changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub member: Option<NamedMember>,
+}
+
+/// A medicine in a change.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ChangedMedicine {
+    /// The product, as `scheme:code`.
+    pub product: String,
+    /// Its name in Chinese.
+    pub name_zh: String,
+    /// Its name in English.
+    pub name_en: String,
+    /// Its strength.
+    pub strength: String,
+    /// The lot, if the change names one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lot: Option<String>,
+    /// Number of packs; 0 for a change to the product or lot itself, and negative for a stocktake's shortage.
+    pub packs: i64,
+    /// The quantity, such as tablets, that was dispensed from opened packs; otherwise 0.
+    pub amount: u64,
+}
+
+/// A member with its names.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "LedgerMember")]
+#[non_exhaustive]
+pub struct NamedMember {
+    /// The member's number.
+    pub number: u32,
+    /// Its name in Chinese.
+    pub name_zh: String,
+    /// Its name in English.
+    pub name_en: String,
+}
 
 /// Summarizes an action. [`ChangeSummary::add_names`] fills in the names.
 pub(crate) fn of_act(act: &Act) -> ChangeSummary {
@@ -44,22 +93,8 @@ pub(crate) fn of_act(act: &Act) -> ChangeSummary {
     change
 }
 
-/// Summarizes an entry of the stock journal. A move has two entries, and only its arrival counts.
-pub(crate) fn of_journal_entry(entry: &JournalEntry) -> Option<ChangeSummary> {
-    if entry.kind == EntryKind::Move && entry.change < 0 {
-        return None;
-    }
-    let packs = if entry.kind == EntryKind::Adjustment { entry.change } else { entry.change.saturating_abs() };
-    let (product, lot) = (entry.product.clone(), Some(entry.lot.clone()));
-    Some(ChangeSummary {
-        kind: format!("stock-{}", serde_json::to_value(entry.kind).ok()?.as_str()?),
-        medicines: vec![ChangedMedicine { product, lot, packs, ..ChangedMedicine::default() }],
-        ..ChangeSummary::default()
-    })
-}
-
 /// Returns a member with its current names.
-pub(super) fn named_member(index: &LedgerIndex<'_>, member: MemberId) -> Result<NamedMember> {
+pub(crate) fn named_member(index: &LedgerIndex<'_>, member: MemberId) -> Result<NamedMember> {
     let (name_zh, name_en) = index.member(member)?.map(|info| (info.name_zh, info.name_en)).unwrap_or_default();
     Ok(NamedMember { number: member.0, name_zh, name_en })
 }

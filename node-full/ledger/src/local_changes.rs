@@ -9,15 +9,16 @@ use std::{
 use tokio::sync::Notify;
 
 /// The changes that the background task has not taken yet. Repeated changes count once.
-#[derive(Default)]
-pub(crate) struct LocalChanges {
+#[derive(Debug, Default)]
+pub struct LocalChanges {
     pending: Mutex<HashSet<(MemberId, LocalChange)>>,
     notify: Notify,
 }
 
 /// The data that has changed.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(crate) enum LocalChange {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[expect(clippy::exhaustive_enums, reason = "a new kind of change must be handled")]
+pub enum LocalChange {
     /// Stock without serials, or a reorder level.
     Stock,
     /// An outside order, a receipt that was booked on an order, or a trade document.
@@ -28,18 +29,18 @@ pub(crate) enum LocalChange {
 
 impl LocalChanges {
     /// Notes a change that has been stored.
-    pub(crate) fn note(&self, member: MemberId, change: LocalChange) {
+    pub fn note(&self, member: MemberId, change: LocalChange) {
         self.pending.lock().unwrap_or_else(PoisonError::into_inner).insert((member, change));
         self.notify.notify_one();
     }
 
     /// Removes and returns all changes.
-    pub(crate) fn take(&self) -> HashSet<(MemberId, LocalChange)> {
+    pub fn take(&self) -> HashSet<(MemberId, LocalChange)> {
         mem::take(&mut *self.pending.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// Waits for a change since the last wait.
-    pub(crate) async fn wait(&self) {
+    pub async fn wait(&self) {
         self.notify.notified().await;
     }
 }

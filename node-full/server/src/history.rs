@@ -1,12 +1,15 @@
 //! Facts about past events that the newest state no longer shows, reconstructed from custody chains.
 
-use super::{damaged, decoded};
-use medproof_basics::error::Result;
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
 use medproof_core::{
     event::Event,
     header::UnixMillis,
     identity::PackId,
-    leaf::{Leaf, ParentUnitId, State},
+    leaf,
+    leaf::{Leaf, ParentUnitId, PriorState, State},
     log::LeafIndex,
 };
 use medproof_ledger::{
@@ -27,8 +30,28 @@ pub(crate) fn event_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<E
     index.event(position)?.ok_or_else(damaged)
 }
 
+/// Decodes the action of an event from the log.
 pub(crate) fn act_of(event: &Event) -> Result<Act> {
-    decoded(EventBody::decode(event.head().kind, event.body())).map(|body| body.act)
+    let body = EventBody::decode(event.head().kind, event.body());
+    Ok(body.map_err(|cause| damaged().with_source(cause))?.act)
+}
+
+/// Returns the action of the event at `position`.
+pub(crate) fn act_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Act> {
+    act_of(&event_at(index, position)?)
+}
+
+/// Returns the log indexes of up to `limit` events from `first` on that have a contract's run.
+pub(crate) fn events_with_runs(index: &LedgerIndex<'_>, mut first: u64, limit: usize) -> Result<Vec<u64>> {
+    let mut events = Vec::new();
+    while events.len() < limit {
+        let runs = index.runs_since(LeafIndex(first), limit - events.len())?;
+        let Some(last) = runs.last() else { break };
+        first = last.index.0 + 1;
+        events.extend(runs.iter().map(|run| run.index.0));
+        events.dedup();
+    }
+    Ok(events)
 }
 
 /// Returns the time of the block that contains the event at `position`.
@@ -64,7 +87,7 @@ pub(crate) fn packs_at(
 /// for opened and quarantined goods, which cannot be in transit.
 ///
 /// The item's state at that time is gone, so this looks at what happened to it next.
-pub(super) fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex) -> Result<bool> {
+pub(crate) fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex) -> Result<bool> {
     let path = item.path(&index.paths());
     for (_, step) in index.custody(&path)?.into_iter().filter(|(at, _)| at.0 > position.0) {
         match step.entry().kind {
@@ -80,6 +103,11 @@ pub(super) fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem,
     })
 }
 
+/// Returns the state that a pack has once its holds are lifted.
+pub(crate) fn state_without_holds(pack: &leaf::Pack) -> Option<State> {
+    if let Some(PriorState::Held { state, .. }) = pack.prior { state.known() } else { pack.state.known() }
+}
+
 /// Replays the packing and unpacking of `unit` up to `position`.
 fn children_at(index: &LedgerIndex<'_>, unit: ParentUnitId, position: LeafIndex) -> Result<Vec<CanonicalItem>> {
     let mut children = BTreeSet::new();
@@ -88,7 +116,7 @@ fn children_at(index: &LedgerIndex<'_>, unit: ParentUnitId, position: LeafIndex)
         if at.0 >= position.0 || !is_packing {
             continue;
         }
-        let act = act_of(&event_at(index, at)?)?;
+        let act = act_at(index, at)?;
         let named = items::affected_by(&act).into_iter().map(|item| match item {
             CanonicalItem::Pack(pack) => ItemId::Pack(pack),
             CanonicalItem::Unit(unit) => ItemId::Unit(unit),
@@ -122,4 +150,8 @@ fn was_stolen(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex
         _ => None,
     };
     Ok(state == Some(State::Stolen) && index.custody(&path)?.last().is_some_and(|(at, _)| at.0 < position.0))
+}
+
+fn damaged() -> NodeError {
+    NodeError::new(Code::NodeIndex).with("table", "event")
 }
