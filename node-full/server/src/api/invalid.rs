@@ -2,7 +2,7 @@
 //! the `detail` field.
 
 use super::problem::Problem;
-use medproof_basics::{code::Code, text::printable_name};
+use medproof_basics::{code::Code, error::NodeError, text::printable_name};
 use medproof_core::identity::{IdentityError, is_cset82};
 
 /// Reports an invalid parameter. If the parameter's value has a fixed format, the error also describes that format.
@@ -69,6 +69,11 @@ pub(crate) fn opaque_text(name: &str, text: &str, error: IdentityError) -> Probl
         None if error == IdentityError::Length => value(name, text, "invalid.text-length").with("found", text.len()),
         None => value(name, text, "invalid.value"),
     }
+}
+
+/// Converts a list error to a node error.
+pub fn to_node_error(cause: &medproof_lists::ListError) -> NodeError {
+    cause.values().iter().fold(NodeError::new(cause.code()), |error, (name, value)| error.with(name, value))
 }
 
 const MAX_QUOTED_CHARS: usize = 40;

@@ -91,9 +91,3 @@ pub(crate) struct AccountChange {
     /// Whether a badge was issued.
     pub(crate) new_badge: bool,
 }
-
-impl From<AccountUpdate> for AccountChange {
-    fn from(AccountUpdate { staff, closed, new_password, new_badge }: AccountUpdate) -> Self {
-        Self { staff, closed, new_password, new_badge }
-    }
-}

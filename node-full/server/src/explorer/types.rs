@@ -1,7 +1,7 @@
 //! Blocks and events, as the ledger explorer shows them.
 
 pub use crate::audit::summary::{ChangeSummary, ChangedMedicine, NamedMember};
-use crate::{packs::types::ItemIdentifier, public::types::proof::PublicLogEntry};
+use crate::{packs::service::scanned::ItemIdentifier, public::types::proof::PublicLogEntry};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -7,15 +7,16 @@ use crate::{
     },
     http::{handler::on, params::RoleParams, query::describe, route::Route},
     inventory::{
-        handlers::{self, stats},
+        handlers,
+        handlers::stats,
         types::{
             MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
             balance::StockBalance,
             quarantine::QuarantineList,
-            stock::{OwnStock, Statistics},
+            stock::{OpenedPacks, OwnStock, Statistics},
         },
     },
-    packs::{handlers::action_params::PackParams, types::OpenedPacks},
+    packs::handlers::action_params::PackParams,
 };
 
 pub(crate) const ROUTES: &[Route] = &[

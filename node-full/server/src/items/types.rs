@@ -3,7 +3,7 @@
 use crate::{
     inventory::types::Ward,
     medicines::types::{MedicineInfo, Product},
-    packs::types::ItemIdentifier,
+    packs::service::scanned::ItemIdentifier,
     recalls::types::RestrictionAction,
 };
 use schemars::JsonSchema;

@@ -13,11 +13,14 @@ use crate::{
         route::{MIB, Route},
     },
     members::{
-        handlers::{self, approval},
+        handlers,
+        handlers::approval,
         service::approval::ApprovalRequest,
-        types::{KeyUpdate, MemberList, MemberUpdate, NewMember},
+        types::{
+            KeyUpdate, MemberList, MemberUpdate, NewMember,
+            governance::{CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetResponse},
+        },
     },
-    public::types::chain::{CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetResponse},
 };
 use schemars::JsonSchema;
 

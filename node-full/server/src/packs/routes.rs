@@ -12,8 +12,8 @@ use crate::{
         route::{MIB, Route},
     },
     packs::{
+        handlers,
         handlers::{
-            self,
             action_params::{
                 ExportParams, NoParams, PackParams, ReceiveParams, ReleaseParams, ReturnParams, ShipParams, UndoParams,
                 UnlockParams, WardParams,
@@ -21,11 +21,10 @@ use crate::{
             goods, verify,
         },
         types::{
-            PackActionResult, ScannedItemInput, VerdictList,
+            MovementResult, PackActionResult, ScannedItemInput, VerdictList,
             goods::{NewLot, NewPackAliases, PackRegistration, UnitContents},
         },
     },
-    trade::types::orders::MovementResult,
 };
 use medproof_rules::body::number;
 

@@ -1,6 +1,6 @@
 //! Requests and responses for temperature readings. Temperatures are in 0.1 °C, and times in Unix ms.
 
-use crate::{medicines::types::TemperatureLimits, packs::types::ItemIdentifier};
+use crate::{medicines::types::TemperatureLimits, packs::service::scanned::ItemIdentifier};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

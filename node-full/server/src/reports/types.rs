@@ -1,6 +1,9 @@
 //! Requests and responses for reports with a note, a place or a photo.
 
-use crate::public::types::report::{SubmissionReceipt, SuspiciousPackReport, WarningSign};
+use crate::{
+    public::types::report::{SubmissionReceipt, SuspiciousPackReport},
+    suspects::types::WarningSign,
+};
 use medproof_records::{ReportStore, ReportText};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

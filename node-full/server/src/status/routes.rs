@@ -3,10 +3,10 @@
 use crate::{
     access::{RateLimitClass, StaffRole::Admin},
     http::{handler::on, route::Route},
-    public::types::chain::{LivenessResponse, ReadinessResponse},
+    public::types::chain::LivenessResponse,
     status::{
         handlers,
-        types::{NodeHealthResponse, NodeWarnings},
+        types::{NodeHealthResponse, NodeWarnings, ReadinessResponse},
     },
 };
 

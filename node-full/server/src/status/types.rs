@@ -123,3 +123,17 @@ pub struct GaugeSample {
     /// The current value.
     pub value: u64,
 }
+
+/// The readiness response: the node is serving and its newest header is recent.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Ready")]
+pub struct ReadinessResponse {
+    /// Always `ready`.
+    pub status: String,
+    /// The height of the newest block.
+    pub height: u64,
+    /// The age of the newest block, in ms.
+    pub age_ms: u64,
+    /// The health of the chain's nodes.
+    pub network: NetworkHealth,
+}

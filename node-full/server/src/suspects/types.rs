@@ -1,6 +1,5 @@
 //! Suspect packs and the progress of their reports.
 
-use crate::public::types::report::WarningSign;
 use clap::ValueEnum;
 use medproof_basics::alert::Alert;
 use schemars::JsonSchema;
@@ -97,4 +96,25 @@ pub enum FollowUpState {
     Pending,
     /// The ledger has it.
     Recorded,
+}
+
+/// A warning sign that prompted a report.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "Sign")]
+pub enum WarningSign {
+    /// The ledger shows the pack as dispensed to another person.
+    NotGivenToMe,
+    /// The seal was broken.
+    SealBroken,
+    /// The pack looks wrong.
+    PackLooksWrong,
+    /// The medicine looks wrong.
+    MedicineLooksWrong,
+    /// The medicine had an unexpected effect.
+    UnexpectedEffect,
+    /// It was bought online.
+    BoughtOnline,
+    /// Something else.
+    Other,
 }

@@ -4,7 +4,11 @@
 //! a change without every service passing it back. Outside a request, the `note` functions do nothing.
 
 use crate::{
-    audit::{summary, summary::ChangeSummary, types::AuditDetails},
+    audit::{
+        summary,
+        summary::ChangeSummary,
+        types::{AccountChange, AuditDetails},
+    },
     auth::types::account::AccountUpdate,
 };
 use medproof_rules::body::Act;
@@ -41,8 +45,8 @@ pub(crate) fn note_target(name: &str) {
 }
 
 /// Notes the roles, state and credentials that the request gave to an account.
-pub(crate) fn note_account(change: AccountUpdate) {
-    update(|details| details.account = Some(change.into()));
+pub(crate) fn note_account(change: AccountChange) {
+    update(|details| details.account = Some(change));
 }
 
 /// Notes the number of items that goods-in set aside.

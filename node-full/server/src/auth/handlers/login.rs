@@ -93,7 +93,9 @@ pub(crate) async fn add(State(app): State<SharedState>, context: RequestContext,
     let new: NewAccount = request::json_with_names(&context, &bytes)?;
     let account = app.accounts.add(&administrator(&app, &context)?, &context.call, new).await?;
     details::note_target(&account.account.name);
-    details::note_account(AccountUpdate { staff: Some(account.account.staff.clone()), ..AccountUpdate::default() });
+    details::note_account(
+        AccountUpdate { staff: Some(account.account.staff.clone()), ..AccountUpdate::default() }.into(),
+    );
     Ok(secret_response(StatusCode::CREATED, &account))
 }
 
@@ -106,7 +108,7 @@ pub(crate) async fn change(
 ) -> HandlerResult {
     let update: AccountUpdate = request::json(&context, &bytes)?;
     let account = app.accounts.change(&administrator(&app, &context)?, &context.call, &name, update.clone()).await?;
-    details::note_account(update);
+    details::note_account(update.into());
     Ok(secret_response(StatusCode::OK, &account))
 }
 

@@ -1,5 +1,6 @@
 //! User accounts and login by password or badge.
 
+use crate::audit::types::AccountChange;
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, de::Error};
 use std::collections::BTreeMap;
@@ -177,4 +178,10 @@ pub struct AccountWithCredentials {
     /// The code of the badge.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub badge: Option<String>,
+}
+
+impl From<AccountUpdate> for AccountChange {
+    fn from(AccountUpdate { staff, closed, new_password, new_badge }: AccountUpdate) -> Self {
+        Self { staff, closed, new_password, new_badge }
+    }
 }

@@ -4,12 +4,12 @@ mod storage;
 mod words;
 
 use crate::{
-    api::{invalid, names::product_text, problem::Problem},
+    api::{invalid, invalid::to_node_error, names::product_text, problem::Problem},
     catalogue::types::{
         CatalogueColumn, CatalogueEntries, CatalogueEntry, CatalogueImport, CatalogueList, CatalogueMessage,
         CatalogueSummary,
     },
-    medicines::{service::import::to_node_error, types::MedicineInfo},
+    medicines::types::MedicineInfo,
     services::Services,
 };
 use medproof_basics::{

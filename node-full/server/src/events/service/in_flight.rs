@@ -1,7 +1,7 @@
 //! Tracks events that are waiting for a quorum. A retried request then resends the same event, so the event is applied
 //! only once.
 
-use crate::{audit::service::details, status::service::network::delay_reason};
+use crate::{audit::service::details, events::service::network::delay_reason};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},

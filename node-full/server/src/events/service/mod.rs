@@ -2,6 +2,7 @@
 
 pub(crate) mod call;
 pub mod in_flight;
+pub(crate) mod network;
 pub mod outbox;
 pub(crate) mod queued;
 pub mod role;

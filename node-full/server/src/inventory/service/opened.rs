@@ -2,7 +2,7 @@
 
 use crate::{
     history,
-    packs::types::{OpenedPack, OpenedPacks},
+    inventory::types::stock::{OpenedPack, OpenedPacks},
     projection::{Cursor, Projected, Projection, events_of},
 };
 use medproof_basics::{

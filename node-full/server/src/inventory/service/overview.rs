@@ -2,16 +2,12 @@
 
 use super::{book::StockBook, holds, holds::HoldNotes, levels, opened, stock};
 use crate::{
-    api::{
-        names::{self, parameter},
-        problem::Problem,
-    },
+    api::{names, names::parameter, problem::Problem},
     bulk::service::overview::add_to_stock,
     inventory::types::{
         NewReorderLevel, ReorderLevels,
-        stock::{OwnStock, Statistics},
+        stock::{OpenedPacks, OwnStock, Statistics},
     },
-    packs::types::OpenedPacks,
     projection::Projected,
     services::Services,
 };

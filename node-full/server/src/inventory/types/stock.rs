@@ -76,3 +76,25 @@ pub struct Statistics {
     /// Counts of the packs of the caller's member, by status.
     pub own_packs: BTreeMap<String, u64>,
 }
+
+/// Partly dispensed packs.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct OpenedPacks {
+    /// The packs, most recently used first.
+    pub opened: Vec<OpenedPack>,
+}
+
+/// A partly dispensed pack.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct OpenedPack {
+    /// Its product's code.
+    pub product: String,
+    /// Its serial.
+    pub serial: String,
+    /// Its lot.
+    pub lot: Option<String>,
+    /// The number of doses, such as tablets, left in the pack.
+    pub left: u16,
+    /// The date on which doses were last taken from the pack.
+    pub since: String,
+}

@@ -8,7 +8,7 @@
 //! If a member creates two requests before sending either, the ledger accepts only the first to arrive. A request also
 //! expires within a week, so an approval cannot be held back and used when the validators would no longer agree.
 
-use crate::public::types::chain::{ChainParameterValues, ValidatorSummary};
+use crate::members::types::governance::{ChainParameterValues, ValidatorSummary};
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_basics::{
     clock,

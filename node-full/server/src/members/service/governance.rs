@@ -7,7 +7,7 @@ use super::{
 use crate::{
     api::{names::parameter, problem::Problem},
     events::service::call::MemberRequest,
-    public::types::chain::{
+    members::types::governance::{
         ChainParameterValues, CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetResponse,
     },
     services::Services,

@@ -13,18 +13,17 @@ use crate::{
         app_state::SharedState,
         idempotency::DoNotCache,
         query::Query,
-        request::{self, MemberContext, RequestContext, member_request},
+        request,
+        request::{MemberContext, RequestContext, member_request},
         response, warnings,
     },
     packs::{
         handlers::action_params::{ActionQueryParams, OwnParams, PackParams},
-        service::{self, ActionRequest, ActionResult, action::ActionParams},
-        types::{ItemResult, PackActionResult, ScannedItemInput},
+        service,
+        service::{ActionRequest, ActionResult, action::ActionParams},
+        types::{ItemResult, MovementResult, PackActionResult, ScannedItemInput},
     },
-    trade::{
-        service::orders::movement,
-        types::orders::{MovementResult, OrderComparison},
-    },
+    trade::{service::orders::movement, types::orders::OrderComparison},
 };
 use axum::{
     body::Bytes,

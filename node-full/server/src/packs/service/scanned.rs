@@ -1,10 +1,7 @@
 //! Resolves scans and compares a pack's printed data with the ledger, by applying the verdict rules of `medproof_core`
 //! to the node's state.
 
-use crate::{
-    api::{names::product_text, problem::Problem},
-    packs::types::ItemIdentifier,
-};
+use crate::api::{names::product_text, problem::Problem};
 use medproof_basics::{code::Code, error::Result};
 use medproof_core::{
     identity::{PackId, Sscc},
@@ -15,6 +12,8 @@ use medproof_core::{
 use medproof_epcis::case_number;
 use medproof_ledger::{chain::tip, index::LedgerIndex, items::ItemReference, proofs};
 use medproof_rules::Rule;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// Returns the scanned pack or unit.
@@ -142,4 +141,19 @@ pub(crate) fn printed_data_mismatch(index: &LedgerIndex<'_>, reading: &ScanInter
     let reasons = local_verdict(index, reading)?.reasons;
     let differing = [Rule::CodesDiffer, Rule::LotMismatch, Rule::ExpiryMismatch];
     Ok(differing.into_iter().find(|rule| reasons.contains(&rule.code())))
+}
+
+/// The identifier of a pack or unit.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "ItemName")]
+pub struct ItemIdentifier {
+    /// A pack's product.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub product: Option<String>,
+    /// A pack's serial.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub serial: Option<String>,
+    /// A unit's SSCC.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sscc: Option<String>,
 }

@@ -2,6 +2,11 @@
 
 pub mod goods;
 
+use crate::trade::types::orders::OrderComparison;
+pub use crate::{
+    inventory::types::stock::{OpenedPack, OpenedPacks},
+    packs::service::scanned::ItemIdentifier,
+};
 use schemars::JsonSchema;
 use serde::{
     Deserialize, Deserializer, Serialize,
@@ -101,21 +106,6 @@ pub struct ItemResult {
     pub problem: Map<String, Value>,
 }
 
-/// The identifier of a pack or unit.
-#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
-#[schemars(rename = "ItemName")]
-pub struct ItemIdentifier {
-    /// A pack's product.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub product: Option<String>,
-    /// A pack's serial.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub serial: Option<String>,
-    /// A unit's SSCC.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub sscc: Option<String>,
-}
-
 /// The events waiting to reach the ledger.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Outbox {
@@ -168,24 +158,14 @@ pub struct NodeVerdict {
     pub undoable: Option<u16>,
 }
 
-/// Partly dispensed packs.
+/// The result of shipping or receiving packs.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct OpenedPacks {
-    /// The packs, most recently used first.
-    pub opened: Vec<OpenedPack>,
-}
-
-/// A partly dispensed pack.
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct OpenedPack {
-    /// Its product's code.
-    pub product: String,
-    /// Its serial.
-    pub serial: String,
-    /// Its lot.
-    pub lot: Option<String>,
-    /// The number of doses, such as tablets, left in the pack.
-    pub left: u16,
-    /// The date on which doses were last taken from the pack.
-    pub since: String,
+pub struct MovementResult {
+    /// The event, and the result for each item.
+    #[serde(flatten)]
+    pub result: PackActionResult,
+    /// The comparison with the order that the request names, directly or through a trade step. It covers this request
+    /// and all earlier deliveries.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub order: Option<OrderComparison>,
 }

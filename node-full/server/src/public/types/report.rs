@@ -1,5 +1,6 @@
 //! Reports that the public can submit without a token.
 
+pub use crate::suspects::types::WarningSign;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -22,27 +23,6 @@ pub struct SuspiciousPackReport {
     /// The proof behind the verdict, as `mp1=` text.
     #[serde(default)]
     pub proof: Option<String>,
-}
-
-/// A warning sign that prompted a report.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-#[schemars(rename = "Sign")]
-pub enum WarningSign {
-    /// The ledger shows the pack as dispensed to another person.
-    NotGivenToMe,
-    /// The seal was broken.
-    SealBroken,
-    /// The pack looks wrong.
-    PackLooksWrong,
-    /// The medicine looks wrong.
-    MedicineLooksWrong,
-    /// The medicine had an unexpected effect.
-    UnexpectedEffect,
-    /// It was bought online.
-    BoughtOnline,
-    /// Something else.
-    Other,
 }
 
 /// The receipt for a submitted report.

@@ -5,8 +5,7 @@
 
 use super::MINUTE_MS;
 use crate::{
-    api::{invalid, problem::Problem},
-    medicines::service::import::to_node_error,
+    api::{invalid, invalid::to_node_error, problem::Problem},
     readings::types::ReadingsImport,
 };
 use base64::{Engine, engine::general_purpose::STANDARD};

@@ -4,7 +4,7 @@
 //! boot its change is exactly the jump. After a reboot only the newest block's time is known, and the jump includes the
 //! downtime. `clock.json` holds the last accepted boot time.
 
-use super::network::network_status;
+use crate::events::service::network::network_status;
 use medproof_basics::{
     clock::{BootTime, Clock, FUTURE_TOLERANCE_MS, MAX_STEP_MS, format_second},
     code::Code,

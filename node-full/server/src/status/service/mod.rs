@@ -6,7 +6,9 @@ pub mod network;
 pub mod warnings;
 
 use crate::{
-    api::problem::Problem, public::types::chain::ReadinessResponse, services::Services, status::types::NodeHealth,
+    api::problem::Problem,
+    services::Services,
+    status::types::{NodeHealth, ReadinessResponse},
 };
 use medproof_basics::{
     clock::{FUTURE_TOLERANCE_MS, require_not_ahead},

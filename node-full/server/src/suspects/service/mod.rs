@@ -19,7 +19,7 @@ use crate::{
     },
     events::service::outbox,
     job,
-    packs::{service::scanned, types::ItemIdentifier},
+    packs::service::{scanned, scanned::ItemIdentifier},
     services::Services,
     suspects::types::{AlertDetails, FollowUpState, NewSuspicion, SuspectPack, SuspectReason, SuspectStatus},
 };

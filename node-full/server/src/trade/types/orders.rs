@@ -219,18 +219,6 @@ pub struct OrderComparison {
     pub comparison: OrderMatch,
 }
 
-/// The result of shipping or receiving packs.
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct MovementResult {
-    /// The event, and the result for each item.
-    #[serde(flatten)]
-    pub result: PackActionResult,
-    /// The comparison with the order that the request names, directly or through a trade step. It covers this request
-    /// and all earlier deliveries.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub order: Option<OrderComparison>,
-}
-
 /// A comparison of a delivery with its despatch advice and its order.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct CheckedDelivery {

@@ -18,22 +18,17 @@ mod step;
 pub mod suppliers;
 mod workflow;
 
+pub use crate::api::invalid::to_node_error;
 pub use layout::{ReadFile, read_list};
-pub use part::{ImportChunk, parts, parts_in_tree_order};
-pub use plan::{ImportPlan, OutcomeCounts, RowOutcome, RowPreview};
-pub use step::ImportStep;
-pub(crate) use workflow::{apply, prepare, preview};
-
 use medproof_basics::{
     error::NodeError,
     messages::{self, Language},
 };
+pub use part::{ImportChunk, parts, parts_in_tree_order};
+pub use plan::{ImportPlan, OutcomeCounts, RowOutcome, RowPreview};
 use serde_json::{Value, json};
-
-/// Converts a list error to a node error.
-pub fn to_node_error(cause: &medproof_lists::ListError) -> NodeError {
-    cause.values().iter().fold(NodeError::new(cause.code()), |error, (name, value)| error.with(name, value))
-}
+pub use step::ImportStep;
+pub(crate) use workflow::{apply, prepare, preview};
 
 /// Formats an error or note about one row in the caller's language.
 pub fn view(cause: &medproof_lists::ListError, language: Language) -> Value {

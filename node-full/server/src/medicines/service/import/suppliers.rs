@@ -1,8 +1,8 @@
 //! Stores the column mapping for each supplier's lists, in the node's own rows.
 
-use super::{layout, to_node_error};
+use super::layout;
 use crate::{
-    api::{invalid, problem::Problem},
+    api::{invalid, invalid::to_node_error, problem::Problem},
     medicines::types::columns::{ListMapping, SupplierMapping},
     services::Services,
 };

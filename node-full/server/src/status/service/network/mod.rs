@@ -3,10 +3,10 @@
 mod reload;
 mod watch;
 
-pub use reload::reload_peers;
-pub use watch::watch;
-
-use crate::public::service::witnesses::WitnessClient;
+use crate::{
+    events::service::network::{network_status, report},
+    public::service::witnesses::WitnessClient,
+};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -24,10 +24,12 @@ use medproof_ledger::{
     report::{NodeOwner, SigningStatus, StatusReport},
 };
 use medproof_rules::RULES_VERSION;
+pub use reload::reload_peers;
 use std::{
     collections::BTreeMap,
     time::{Duration, Instant},
 };
+pub use watch::watch;
 
 /// Returns the status of every node and the problems found.
 pub(crate) fn health(node: &Node, witnesses: &WitnessClient, language: Language) -> Result<NetworkHealth> {
@@ -85,44 +87,6 @@ fn peer_findings(
 pub(crate) async fn connections(node: &Node) -> Vec<PeerConnection> {
     let Some(link) = node.link() else { return Vec::new() };
     tokio::time::timeout(ENGINE_TIMEOUT, link.connections()).await.unwrap_or_default()
-}
-
-/// Returns the reason why a pending event is not in a block yet.
-pub(crate) fn delay_reason(node: &Node) -> NodeError {
-    NodeError::new(if network_status(node).is_ok_and(|survey| survey.has_quorum) {
-        Code::NodeSlow
-    } else {
-        Code::NodeQuorum
-    })
-}
-
-pub(super) fn network_status(node: &Node) -> Result<NetworkStatus> {
-    let member = Some(node.config().member.id()).filter(|member| node.author().members().contains(member));
-    let validator = to_hex(&public_key(&validator_key(node.folder())?.key).0);
-    let own = (
-        peer_name(node.folder())?,
-        NodeOwner { member: member.map(|member| member.0), validator: Some(validator) },
-        report(node)?,
-    );
-    let set = chain::signing_set(&node.view())?;
-    Ok(node.ledger().peers().survey(own, &set, Instant::now()))
-}
-
-fn report(node: &Node) -> Result<StatusReport> {
-    let role = node.link().filter(|link| !link.has_ended()).map(|link| link.role());
-    Ok(StatusReport {
-        height: chain::tip(&node.view())?.height().0,
-        time_ms: node.clock().now().0,
-        signing: match role {
-            Some(VotingRole::Validator) => SigningStatus::Yes,
-            Some(VotingRole::LostLog(_)) => SigningStatus::Later,
-            _ => SigningStatus::No,
-        },
-        version: env!("CARGO_PKG_VERSION").into(),
-        rules_version: RULES_VERSION,
-        connections: Some(node.ledger().peers().connections()),
-        voted_height: if let Some(VotingRole::LostLog(height)) = role { Some(height.0) } else { None },
-    })
 }
 
 fn peer_health(node: &NodeStatus, own: bool, height: u64, index: &LedgerIndex<'_>, language: Language) -> PeerHealth {

@@ -1,7 +1,7 @@
 //! Sends the node's status to its peers once a second, and logs when problems start and end.
 
-use super::{health, network_status, report};
-use crate::public::service::witnesses::WitnessClient;
+use super::{health, report};
+use crate::{events::service::network::network_status, public::service::witnesses::WitnessClient};
 use medproof_basics::{
     error::{NodeError, Result},
     folder,

@@ -1,7 +1,8 @@
 //! Members, their roles and their keys.
 
-pub use medproof_basics::role::Role;
+pub mod governance;
 
+pub use medproof_basics::role::Role;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
