@@ -1,16 +1,18 @@
 //! Deprecated names from earlier releases. New code must not use them.
 
 use crate::{
-    epcis::service::{
+    domain::members::service::approval::{ApprovalProgress, ApprovalRequest, DecodedRequest},
+    http::{IdempotencyStore, android_app::AndroidApp, middleware::AuthMiddleware, pages::StaticPages},
+    interop::epcis::service::{
         capture::{CaptureService, CapturedEvent, EventCommitmentProof},
         subscriptions::{SubscribedQuery, SubscriptionCursor, SubscriptionService},
     },
-    events::service::outbox::{ItemLockGuard, Outbox},
-    http::{IdempotencyStore, android_app::AndroidApp, middleware::AuthMiddleware, pages::StaticPages},
-    medicines::{service::import::ImportPlan, types::import::RowOutcome},
-    members::service::approval::{ApprovalProgress, ApprovalRequest, DecodedRequest},
-    public::service::witnesses::WitnessClient,
+    platform::{
+        submit::outbox::{ItemLockGuard, Outbox},
+        witnesses::WitnessClient,
+    },
     services::Services,
+    workflows::lists::{import::ImportPlan, types::import::RowOutcome},
 };
 use medproof_basics::{
     error::{NodeError, Result},

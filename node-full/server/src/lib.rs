@@ -11,43 +11,46 @@
 
 pub mod access;
 pub(crate) mod alerts;
-pub mod api;
 pub mod audit;
 pub mod auth;
+pub mod automation;
 pub mod bulk;
 pub mod catalogue;
 mod compat;
-pub(crate) mod contract_log;
 pub mod contracts;
 pub mod dispensing;
+pub mod domain;
 pub mod epcis;
 pub mod events;
 pub mod explorer;
 pub mod fhir;
 pub mod goods_in;
-pub(crate) mod history;
 pub mod http;
+pub mod interop;
 pub mod inventory;
 pub mod items;
-pub(crate) mod job;
 pub mod labels;
 pub mod leaflets;
 pub mod medicines;
 pub mod members;
 pub mod packs;
-pub(crate) mod projection;
+pub mod platform;
 pub mod public;
+pub mod queries;
 pub mod readings;
 pub mod recalls;
-pub mod replication;
 pub(crate) mod reports;
 pub mod search;
 pub mod services;
 pub mod status;
 pub mod stocktakes;
 pub mod suspects;
-pub mod tls;
 pub mod trade;
+pub mod workflows;
 
 #[doc(hidden)]
-pub use compat::PACK_ACTIONS;
+pub use crate::compat::PACK_ACTIONS;
+pub use crate::{
+    interop::replication,
+    platform::{api, tls},
+};

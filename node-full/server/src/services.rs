@@ -1,30 +1,36 @@
 //! The node's services and their background tasks.
 
 use crate::{
-    api::problem::Problem,
-    audit::service::{AuditLog, anchor},
-    auth::service::accounts::{AccountStore, openid::OpenIdClient},
-    bulk, contracts,
-    contracts::service::alerts::ContractAlerts,
-    dispensing::service::counted,
-    epcis::service::{capture::CaptureService, subscriptions::SubscriptionService},
-    events::service::{in_flight::InFlightEvents, outbox::Outbox, queued},
-    explorer::service::hashes,
-    fhir::service::commitments,
-    goods_in::service::execution::Receiving,
-    inventory::service::{Inventory, book, holds::HoldNotes, opened::OpenedPackList},
-    items::service::goods_history::GoodsEvents,
-    job, projection,
-    projection::Projection,
-    public::service::witnesses::WitnessClient,
-    readings::service::lookup::ReadingEvents,
-    recalls::service::enforcement,
-    replication,
-    stocktakes::service::booking,
-    suspects,
-    trade::service::{
-        orders::index::OrderIndex,
-        parties::{StepsByMember, TradeIndex},
+    automation::{contracts, contracts::service::alerts::ContractAlerts},
+    compat::{Inventory, TradeIndex},
+    domain::{
+        restrictions::enforcement,
+        stock::{
+            counted as bulk,
+            inventory::service::{book, holds::HoldNotes, opened::OpenedPackList},
+        },
+        suspects,
+        trade::service::{orders::index::OrderIndex, parties::StepsByMember},
+    },
+    interop::{
+        epcis::service::{capture::CaptureService, subscriptions::SubscriptionService},
+        events::queued,
+        fhir::service::commitments,
+        replication,
+    },
+    platform::{
+        api::problem::Problem,
+        audit::service::{AuditLog, anchor},
+        auth::service::accounts::{AccountStore, openid::OpenIdClient},
+        job, projection,
+        projection::Projection,
+        submit::{in_flight::InFlightEvents, outbox::Outbox},
+        witnesses::WitnessClient,
+    },
+    queries::{explorer::service::hashes, items::service::goods_history::GoodsEvents},
+    workflows::{
+        dispensing::service::counted, goods_in::service::execution::Receiving,
+        readings::service::lookup::ReadingEvents, stocktakes::service::booking,
     },
 };
 use medproof_basics::{error::Result, rows::RowStore};

@@ -18,7 +18,7 @@ use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError, folder};
 use medproof_server::{
     dispensing::types::UndoDispensingRequest, labels::service::serials::random as random_serials,
-    packs::types::goods::PackRegistration,
+    packs::types::goods::PackRegistration, trade::types::orders::MovementResult,
 };
 use serde_json::{Value, json};
 use std::{

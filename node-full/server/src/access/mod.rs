@@ -4,13 +4,10 @@
 //! allow. The token must have a listed staff role and a listed purpose. The caller's member organization must have a
 //! listed member role on the ledger. Requests for undeclared endpoints are refused.
 
-pub(crate) mod permission;
-
+use crate::platform::permission::Permission;
 pub use medproof_basics::caller::{Caller, PurposeOfUse, StaffRole};
-
 use medproof_basics::code::Code;
 use medproof_ledger::genesis_file::Role;
-use permission::Permission;
 
 /// An HTTP method that the node supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,15 +1,12 @@
 //! The alert inbox for staff.
 
 use crate::{
-    alerts::service::{self, AlertQuery},
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request::{self, RequestContext},
-        response,
+    domain::{
+        alerts::{service, service::AlertQuery},
+        suspects::service as suspects,
     },
-    suspects::service as suspects,
+    http::{app_state::SharedState, query::Query, request, request::RequestContext, response},
+    platform::api::problem::Problem,
 };
 use axum::{
     body::Bytes,

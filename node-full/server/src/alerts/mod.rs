@@ -2,4 +2,3 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub(crate) mod service;

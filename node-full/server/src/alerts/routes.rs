@@ -3,18 +3,22 @@
 use crate::{
     access::{
         RateLimitClass,
-        StaffRole::{self, Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Records, Regulator},
+        StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Records, Regulator},
     },
     alerts::handlers,
+    domain::suspects::types::{AlertDetails, NewSuspicion},
     http::{
         handler::on,
         response::FORK,
         route::{KIB, Route},
     },
-    public::{handlers::report, types::report::SubmissionReceipt},
-    suspects::types::{AlertDetails, NewSuspicion},
+    public::handlers::report,
+    workflows::reports::submission_types::SubmissionReceipt,
 };
-use medproof_basics::alert::{Alert, AlertList, NewAlertOutcome};
+use medproof_basics::{
+    alert::{Alert, AlertList, NewAlertOutcome},
+    caller::StaffRole,
+};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/forks", |method| on(method, report::fork))

@@ -1,14 +1,6 @@
 //! Listing and exporting the audit entries that the caller may read.
 
 use crate::{
-    api::{invalid, page::cursor_page_len, problem::Problem},
-    audit::{
-        service::{
-            list::{self, AuditFilter},
-            query::{self as audit_query, AuditQuery, AuditReader},
-        },
-        types::Outcome,
-    },
     http::{
         app_state::{AppState, SharedState},
         middleware,
@@ -16,6 +8,18 @@ use crate::{
         query::Query,
         request::RequestContext,
         response,
+    },
+    platform::{
+        api::{invalid, page::cursor_page_len, problem::Problem},
+        audit::{
+            service::{
+                list,
+                list::AuditFilter,
+                query as audit_query,
+                query::{AuditQuery, AuditReader},
+            },
+            types::Outcome,
+        },
     },
 };
 use axum::{extract::State, response::Response};

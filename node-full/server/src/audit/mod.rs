@@ -2,6 +2,5 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub(crate) mod summary;
-pub(crate) mod types;
+
+pub use crate::platform::audit::service;

@@ -2,8 +2,9 @@
 
 use crate::{
     access::StaffRole::{Admin, Auditor},
-    audit::{handlers, types::AuditPage},
+    audit::handlers,
     http::{handler::on, route::Route},
+    platform::audit::types::AuditPage,
 };
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -2,5 +2,15 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+/// Accounts, sessions and tokens.
+pub mod service {
+    pub use crate::platform::auth::service::*;
+
+    /// First-run set-up
+    pub mod setup {
+        pub use crate::platform::auth::service::setup::*;
+        // ADAPT auth::service::setup
+    }
+}
+pub use crate::platform::auth::types;

@@ -1,29 +1,25 @@
 //! Endpoints for logins, accounts and API keys.
 
 use crate::{
-    access::{
-        RateLimitClass,
-        StaffRole::{self, Admin},
-    },
-    auth::{
-        handlers::{api_keys, demo, login, me, setup},
-        types::{
-            account::{
-                Account, AccountList, AccountUpdate, AccountWithCredentials, LoginCredentials, LoginMethods,
-                NewAccount, NewPassword, OpenIdLoginRequest, OpenIdRedirect, Session, SessionRenewalRequest,
-            },
-            api_key::{ApiKey, ApiKeyList, CreatedApiKey, NewApiKey},
-            demo::{DemoLoginRequest, DemoToken},
-            setup::{SetupRequest, SetupStatus},
-        },
-    },
+    access::{RateLimitClass, StaffRole::Admin},
+    auth::handlers::{api_keys, demo, login, me, setup},
+    domain::members::types::CallerInfo,
     http::{
         handler::on,
         route::{KIB, Route},
     },
-    members::types::CallerInfo,
+    platform::auth::types::{
+        account::{
+            Account, AccountList, AccountUpdate, AccountWithCredentials, LoginCredentials, LoginMethods, NewAccount,
+            NewPassword, OpenIdLoginRequest, OpenIdRedirect, Session, SessionRenewalRequest,
+        },
+        api_key::{ApiKey, ApiKeyList, CreatedApiKey, NewApiKey},
+        demo::{DemoLoginRequest, DemoToken},
+        setup::{SetupRequest, SetupStatus},
+    },
 };
 use axum::http::StatusCode;
+use medproof_basics::caller::StaffRole;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/login", |method| on(method, login::log_in))

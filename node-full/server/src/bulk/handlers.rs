@@ -1,18 +1,13 @@
 //! Booking and reading stock without serials.
 
 use crate::{
-    api::problem::Problem,
-    bulk::{
-        service::{self, Booking, overview, requests},
+    domain::stock::counted::{
+        service,
+        service::{Booking, overview, requests},
         types::{JournalAnchored, JournalEntry, JournalPage},
     },
-    http::{
-        app_state::SharedState,
-        params::CursorParams,
-        query::Query,
-        request::{self, RequestContext},
-        response,
-    },
+    http::{app_state::SharedState, params::CursorParams, query::Query, request, request::RequestContext, response},
+    platform::api::problem::Problem,
     services::Services,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};

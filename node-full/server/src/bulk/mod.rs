@@ -2,5 +2,10 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+/// Books and reads stock without serials.
+pub mod service {
+    pub use crate::domain::stock::counted::service::*;
+    // ADAPT bulk::service
+}
+pub use crate::domain::stock::counted::types;

@@ -1,18 +1,14 @@
 //! Endpoints for stock without serials.
 
 use crate::{
-    access::{
-        StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa},
-        permission::{STOCK_READERS, SUPPLY_CHAIN},
-    },
-    bulk::{
-        handlers,
-        types::{
-            CountedBalances, JournalAnchored, JournalCheck, JournalPage, StockDeliveryRequest, StockMoveRequest,
-            StockWriteOffRequest,
-        },
+    access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa},
+    bulk::handlers,
+    domain::stock::counted::types::{
+        CountedBalances, JournalAnchored, JournalCheck, JournalPage, StockDeliveryRequest, StockMoveRequest,
+        StockWriteOffRequest,
     },
     http::{handler::on, route::Route},
+    platform::permission::{STOCK_READERS, SUPPLY_CHAIN},
 };
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -1,17 +1,9 @@
 //! Handlers that import, list, search and remove catalogues.
 
 use crate::{
-    api::{invalid, problem::Problem},
-    catalogue::{
-        service::{self, CatalogueQuery},
-        types::RemoveCatalogue,
-    },
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request::{self, RequestContext},
-        response,
-    },
+    domain::catalogue::{service, service::CatalogueQuery, types::RemoveCatalogue},
+    http::{app_state::SharedState, query::Query, request, request::RequestContext, response},
+    platform::api::{invalid, problem::Problem},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{CatalogueField, CatalogueOptions};

@@ -3,5 +3,10 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+/// Imports catalogues and looks medicines up in them.
+pub mod service {
+    pub use crate::domain::catalogue::service::*;
+    // ADAPT catalogue::service
+}
+pub use crate::domain::catalogue::types;

@@ -1,16 +1,13 @@
 //! Endpoints for importing and searching catalogues.
 
 use crate::{
-    access::{
-        StaffRole::{self, Admin, Machine, Pharmacist, Qa},
-        permission::ALL_STAFF,
-    },
-    catalogue::{
-        handlers,
-        types::{CatalogueEntries, CatalogueImport, CatalogueList, CatalogueSummary, RemoveCatalogue},
-    },
+    access::StaffRole::{Admin, Machine, Pharmacist, Qa},
+    catalogue::handlers,
+    domain::catalogue::types::{CatalogueEntries, CatalogueImport, CatalogueList, CatalogueSummary, RemoveCatalogue},
     http::{handler::on, route::Route},
+    platform::permission::ALL_STAFF,
 };
+use medproof_basics::caller::StaffRole;
 use medproof_lists::MAX_CATALOGUE_BYTES;
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -1,18 +1,20 @@
 //! Contracts of the caller's member.
 
-use super::{
-    service::{self, ContractKey, activity, code, ledger, node::proposals, trial},
-    types::{FreezeRequest, NewContractCall, NewContractCode},
-};
 use crate::{
-    api::problem::Problem,
+    automation::contracts::{
+        service,
+        service::{ContractKey, activity, code, ledger, node::proposals, trial},
+        types::{FreezeRequest, NewContractCall, NewContractCode},
+    },
     http::{
         app_state::SharedState,
         params::PageParams,
         query::Query,
-        request::{self, MemberContext, RequestContext, member_request},
+        request,
+        request::{MemberContext, RequestContext, member_request},
         response,
     },
+    platform::api::problem::Problem,
 };
 use axum::{
     body::Bytes,

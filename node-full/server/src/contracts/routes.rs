@@ -1,23 +1,20 @@
 //! Endpoints for contracts.
 
 use crate::{
-    access::{
-        StaffRole::{self, Admin, GoodsIn, Machine, Pharmacist, Qa, Regulator},
-        permission::{CALL_CONTRACT, EVENT_READERS},
+    access::StaffRole::{Admin, GoodsIn, Machine, Pharmacist, Qa, Regulator},
+    automation::contracts::types::{
+        ActivityEntry, Contract, ContractActivity, ContractAnswer, ContractCallResult, ContractCodeChange,
+        ContractList, ContractProposalList, ContractQueryRequest, ContractState, ContractTrial, DeclineRequest,
+        FreezeRequest, NewContract, NewContractCall, NewContractCode, NewContractTrial,
     },
-    contracts::{
-        handlers,
-        types::{
-            ActivityEntry, Contract, ContractActivity, ContractAnswer, ContractCallResult, ContractCodeChange,
-            ContractList, ContractProposalList, ContractQueryRequest, ContractState, ContractTrial, DeclineRequest,
-            FreezeRequest, NewContract, NewContractCall, NewContractCode, NewContractTrial,
-        },
-    },
+    contracts::handlers,
     http::{
         handler::on,
         route::{MIB, Route},
     },
+    platform::permission::{CALL_CONTRACT, EVENT_READERS},
 };
+use medproof_basics::caller::StaffRole;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/contracts", |method| on(method, handlers::list))

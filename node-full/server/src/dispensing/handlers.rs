@@ -1,17 +1,18 @@
 //! Dispensing to a patient, listing a pack's dispensings, and reversing one.
 
 use crate::{
-    api::problem::Problem,
-    bulk::types::BatchName,
-    dispensing::service::{self, counted},
+    domain::{action::ActionParams, stock::counted::types::BatchName},
     http::{
         app_state::SharedState,
         idempotency::DoNotCache,
         query::Query,
-        request::{self, MemberContext, RequestContext, member_request, parameter},
+        request,
+        request::{MemberContext, RequestContext, member_request, parameter},
         response, warnings,
     },
-    packs::{handlers::action_params::ActionQueryParams, service::action::ActionParams},
+    packs::handlers::action_params::ActionQueryParams,
+    platform::api::problem::Problem,
+    workflows::dispensing::{service, service::counted},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use schemars::JsonSchema;

@@ -1,15 +1,11 @@
 //! Endpoints for dispensing to patients.
 
 use crate::{
-    access::{
-        StaffRole::{Machine, Nurse, Pharmacist, Qa},
-        permission::{CARE_PROVIDERS, TREATMENT, UNDO_DISPENSING},
-    },
-    dispensing::{
-        handlers::{self, SiteParams},
-        types::{DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest},
-    },
+    access::StaffRole::{Machine, Nurse, Pharmacist, Qa},
+    dispensing::{handlers, handlers::SiteParams},
     http::{handler::on, query::describe, route::Route},
+    platform::permission::{CARE_PROVIDERS, TREATMENT, UNDO_DISPENSING},
+    workflows::dispensing::types::{DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest},
 };
 
 pub(crate) const ROUTES: &[Route] = &[

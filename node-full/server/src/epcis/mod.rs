@@ -2,4 +2,5 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
+
+pub use crate::interop::epcis::service;

@@ -1,16 +1,14 @@
 //! Endpoints of the EPCIS 2.0 REST binding.
 
 use crate::{
-    access::{
-        StaffRole::{Auditor, Machine, Qa},
-        permission::Permission,
-    },
+    access::StaffRole::{Auditor, Machine, Qa},
     epcis::handlers::{capture, events, queries, subscriptions},
     http::{
         handler::{BoundHandler, on},
         response::JSON,
         route::{KIB, MIB, Route, XML},
     },
+    platform::permission::Permission,
 };
 use axum::{http::StatusCode, routing::MethodFilter};
 

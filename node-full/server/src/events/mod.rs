@@ -2,5 +2,9 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+/// Submitting events that members have already signed, and reading committed and pending events.
+pub mod service {
+    pub use crate::platform::submit::{in_flight, outbox, role};
+}
+pub use crate::platform::submit::types;

@@ -1,20 +1,15 @@
 //! Endpoints for signed events, the event stream and the outbox.
 
 use crate::{
-    access::{
-        StaffRole::{Auditor, Machine, Nurse, Pharmacist, Qa},
-        permission::EVENT_READERS,
-    },
-    events::{
-        handlers::{self, outbox},
-        types::LedgerReceipt,
-    },
+    access::StaffRole::{Auditor, Machine, Nurse, Pharmacist, Qa},
+    events::{handlers, handlers::outbox},
     http::{
         handler::on,
         response::EVENT,
         route::{MIB, Route},
     },
-    packs::types::Outbox,
+    platform::{permission::EVENT_READERS, submit::types::LedgerReceipt},
+    workflows::packs::types::Outbox,
 };
 
 pub(crate) const ROUTES: &[Route] = &[

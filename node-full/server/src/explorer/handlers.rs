@@ -1,8 +1,6 @@
 //! Reading blocks and events.
 
 use crate::{
-    api::{page::cursor_page_len, problem::Problem},
-    explorer::service::{Reader, events::EventQuery},
     http::{
         app_state::SharedState,
         params::CursorParams,
@@ -10,6 +8,8 @@ use crate::{
         request::{RequestContext, parameter},
         response,
     },
+    platform::api::{page::cursor_page_len, problem::Problem},
+    queries::explorer::service::{Reader, events::EventQuery},
 };
 use axum::{
     extract::{Path, State},

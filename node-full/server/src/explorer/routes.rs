@@ -2,11 +2,9 @@
 
 use crate::{
     access::RateLimitClass,
-    explorer::{
-        handlers,
-        types::{BlockPage, EventPage, InclusionProofs, LedgerBlock},
-    },
+    explorer::handlers,
     http::{handler::on, route::Route},
+    queries::explorer::types::{BlockPage, EventPage, InclusionProofs, LedgerBlock},
 };
 
 pub(crate) const ROUTES: &[Route] = &[

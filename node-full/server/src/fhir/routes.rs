@@ -2,13 +2,12 @@
 
 use crate::{
     access::{
-        PurposeOfUse, RateLimitClass,
+        RateLimitClass,
         StaffRole::{Admin, Auditor, Patient, Records},
-        permission::{CARE, CARE_PROVIDERS, READ_RECORDS, WRITE_RECORDS},
     },
     fhir::{
-        handlers::{self, FHIR_JSON, bundle, merge, patient_access, search},
-        types::{Invitation, PatientToken, RedeemInvitationRequest},
+        handlers,
+        handlers::{FHIR_JSON, bundle, merge, patient_access, search},
     },
     http::{
         handler::on,
@@ -16,8 +15,11 @@ use crate::{
         response::{DISCLOSURE, JSON},
         route::{FORM, KIB, Route},
     },
+    interop::fhir::types::{Invitation, PatientToken, RedeemInvitationRequest},
+    platform::permission::{CARE, CARE_PROVIDERS, READ_RECORDS, WRITE_RECORDS},
 };
 use axum::http::StatusCode;
+use medproof_basics::caller::PurposeOfUse;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/fhir/metadata", |method| on(method, handlers::metadata))

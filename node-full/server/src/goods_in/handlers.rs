@@ -1,8 +1,6 @@
 //! Handlers for goods-in.
 
 use crate::{
-    api::problem::Problem,
-    goods_in::{service, types::NewDelivery},
     http::{
         app_state::SharedState,
         query::Query,
@@ -10,6 +8,8 @@ use crate::{
         request::{MemberContext, RequestContext},
         response, warnings,
     },
+    platform::api::problem::Problem,
+    workflows::goods_in::{service, types::NewDelivery},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use schemars::JsonSchema;

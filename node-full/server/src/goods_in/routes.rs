@@ -1,18 +1,14 @@
 //! Endpoints for goods-in.
 
 use crate::{
-    access::{
-        StaffRole::{GoodsIn, Machine, Pharmacist},
-        permission::STOCK_READERS,
-    },
-    goods_in::{
-        handlers,
-        types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery},
-    },
+    access::StaffRole::{GoodsIn, Machine, Pharmacist},
+    goods_in::handlers,
     http::{
         handler::on,
         route::{MIB, Route},
     },
+    platform::permission::STOCK_READERS,
+    workflows::goods_in::types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery},
 };
 use medproof_ledger::genesis_file::Role;
 

@@ -1,7 +1,8 @@
 //! Renders `docs/access.md` from the endpoint declarations.
 
 use super::ENDPOINTS;
-use crate::access::{AccessPolicy, Endpoint, PurposeOfUse, RateLimitClass, StaffRole, role_name};
+use crate::access::{AccessPolicy, Endpoint, RateLimitClass, role_name};
+use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use std::fmt::Write;
 
 /// Renders the page. A test compares the result with the committed file.

@@ -12,8 +12,7 @@ use super::{
     widget_archive, with_middleware,
 };
 use crate::{
-    access::Caller,
-    auth::service::{
+    platform::auth::service::{
         demo::DemoLogins,
         token::{TokenVerifier, issuer},
     },
@@ -21,6 +20,7 @@ use crate::{
 };
 use axum::{Extension, Router};
 use medproof_basics::{
+    caller::Caller,
     code::Code,
     error::{NodeError, Result},
 };

@@ -3,7 +3,7 @@
 //! Bytes count against the budget only when they arrive, so a client that declares a length and sends nothing cannot
 //! exhaust the budget.
 
-use crate::api::problem::Problem;
+use crate::platform::api::problem::Problem;
 use axum::{
     body::{Body, Bytes},
     extract::Request,

@@ -1,6 +1,6 @@
 //! The request header with which a person overrides ledger contracts.
 
-use crate::api::problem::Problem;
+use crate::platform::api::problem::Problem;
 use axum::http::HeaderMap;
 use medproof_core::leaf::ContractId;
 use medproof_ledger::contracts::OverrideRequest;

@@ -3,7 +3,7 @@
 use super::router;
 use crate::{
     access::{AccessPolicy, HttpMethod},
-    api::problem::Problem,
+    platform::api::problem::Problem,
 };
 use axum::{
     http::{HeaderName, HeaderValue, StatusCode, header},

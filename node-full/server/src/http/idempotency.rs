@@ -14,9 +14,8 @@
 //! different request with the same key on another node counts as a separate request.
 
 use crate::{
-    access::{Caller, Endpoint},
-    api::problem::Problem,
-    audit,
+    access::Endpoint,
+    platform::{api::problem::Problem, audit},
 };
 use axum::{
     body::{Body, HttpBody},
@@ -26,6 +25,7 @@ use axum::{
 };
 use http_body_util::BodyExt;
 use medproof_basics::{
+    caller::Caller,
     code::Code,
     db::{Database, Json, Table, Transaction},
     error::Result,
@@ -306,7 +306,7 @@ async fn to_cacheable(response: Response) -> (Response, Option<CachedResponse>) 
 const RESPONSES: Table<Digest, Json<CacheEntry>> = Table::new("answer");
 
 const PROBLEM: &str = "application/problem+json";
-const WARNINGS: HeaderName = HeaderName::from_static(crate::api::warning::Warning::HEADER);
+const WARNINGS: HeaderName = HeaderName::from_static(crate::platform::api::warning::Warning::HEADER);
 const KEY_HEADER: HeaderName = HeaderName::from_static("idempotency-key");
 const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 const MAX_KEY_BYTES: usize = 128;

@@ -1,17 +1,13 @@
 //! Rate limiting: one quota per endpoint class, keyed by token or address.
 
-pub use medproof_basics::config::RateLimits;
-
 use super::body::{MemoryBudget, PHOTO_MEMORY_BYTES};
-use crate::{
-    access::{Caller, RateLimitClass},
-    api::problem::Problem,
-};
+use crate::{access::RateLimitClass, platform::api::problem::Problem};
 use governor::{
     DefaultKeyedRateLimiter, Quota, RateLimiter,
     clock::{Clock, DefaultClock},
 };
-use medproof_basics::code::Code;
+pub use medproof_basics::config::RateLimits;
+use medproof_basics::{caller::Caller, code::Code};
 use std::{
     hash::{DefaultHasher, Hash, Hasher},
     net::IpAddr,

@@ -3,9 +3,8 @@
 //! `prometheus-client` writes the OpenMetrics format. This module omits that format's `# EOF` marker, and adjusts the
 //! lines that have a different meaning in the text format.
 
-pub use crate::status::types::GaugeSample;
-
-use crate::status::types::{NodeWarning, WarningSeverity};
+pub use crate::queries::status::types::GaugeSample;
+use crate::queries::status::types::{NodeWarning, WarningSeverity};
 use axum::http::Method;
 use medproof_basics::{code::Code, log_queue};
 use medproof_consensus::PeerConnection;

@@ -13,10 +13,13 @@ use super::{
     router, warnings,
 };
 use crate::{
-    access::{self, AccessPolicy, Caller, Endpoint, HttpMethod},
-    api::{problem::Problem, warning::Warning},
-    audit::service::{AuditEntry, AuditLog, AuditOutcome, actor, details},
-    auth::service::token::{self, TokenVerifier},
+    access,
+    access::{AccessPolicy, Endpoint, HttpMethod},
+    platform::{
+        api::{problem::Problem, warning::Warning},
+        audit::service::{AuditEntry, AuditLog, AuditOutcome, actor, details},
+        auth::service::{token, token::TokenVerifier},
+    },
 };
 use axum::{
     RequestExt,
@@ -26,6 +29,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use medproof_basics::{
+    caller::Caller,
     clock::Clock,
     code::Code,
     error::{NodeError, Result},

@@ -35,13 +35,12 @@ mod widget_archive;
 pub use crate::epcis::handlers::capture::encoded as path_segment;
 pub use access_page::render_access_page;
 pub use app_state::{AppState, SharedState};
-pub use idempotency::{IdempotencyStore, RequestDigest};
-pub use pages::StaticPages;
-pub use router::{ENDPOINTS, endpoints_at, find_endpoint};
-
 use axum::{Router, extract::DefaultBodyLimit, middleware::from_fn_with_state};
+pub use idempotency::{IdempotencyStore, RequestDigest};
 use medproof_basics::code::Code;
 use middleware::AuthMiddleware;
+pub use pages::StaticPages;
+pub use router::{ENDPOINTS, endpoints_at, find_endpoint};
 use std::sync::Arc;
 
 /// Wraps `routes` in the auth and logging middleware.
@@ -49,7 +48,7 @@ pub fn with_middleware(routes: Router, auth: &Arc<AuthMiddleware>) -> Router {
     routes
         // The auth middleware enforces each endpoint's own body limit.
         .layer(DefaultBodyLimit::disable())
-        .fallback(|| async { crate::api::problem::Problem::new(Code::RequestPath) })
+        .fallback(|| async { crate::platform::api::problem::Problem::new(Code::RequestPath) })
         .layer(from_fn_with_state(Arc::clone(auth), middleware::pass))
         .layer(from_fn_with_state(Arc::clone(auth), observe::observe))
 }

@@ -6,7 +6,7 @@ use super::{
     compression, headers,
     middleware::{AuthMiddleware, PAGES, RequestId},
 };
-use crate::{api::problem::Problem, epcis::handlers as epcis};
+use crate::{epcis::handlers as epcis, platform::api::problem::Problem};
 use axum::{
     extract::{MatchedPath, Request, State},
     http::{HeaderValue, Method, header},

@@ -1,6 +1,6 @@
 //! The query parameters that several features share.
 
-use crate::api::{names, page::Page, problem::Problem};
+use crate::platform::api::{names, page::Page, problem::Problem};
 use medproof_core::{
     header::Height,
     identity::{Lot, ProductCode},

@@ -4,7 +4,7 @@
 //! `Option` or `#[serde(default)]` makes one optional. `#[serde(flatten)]` is not supported: to share parameters, a
 //! handler takes several [`Query`] arguments.
 
-use crate::api::{invalid, problem::Problem};
+use crate::platform::api::{invalid, problem::Problem};
 use axum::{
     extract::{FromRequestParts, Request, State},
     http::{Uri, request::Parts},

@@ -1,14 +1,13 @@
 //! Request parsing: the caller, the body and the identifiers in it.
 
-pub(crate) use crate::api::names::{day, lot, parameter, product};
-
 use super::{idempotency, limits::RateLimitKey, middleware::ClientOrigin, params::RoleParams, query::Query};
-use crate::{access::Caller, api::problem::Problem, events::service::call::MemberRequest};
+pub(crate) use crate::platform::api::names::{day, lot, parameter, product};
+use crate::platform::{api::problem::Problem, submit::call::MemberRequest};
 use axum::{
     extract::{self, FromRequestParts},
     http::{HeaderMap, header, request::Parts},
 };
-use medproof_basics::{code::Code, messages::Language, text};
+use medproof_basics::{caller::Caller, code::Code, messages::Language, text};
 use medproof_core::hash::Digest;
 use medproof_epcis::source;
 use serde::de::DeserializeOwned;
@@ -145,7 +144,7 @@ fn media_type(context: &RequestContext) -> &str {
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::api::names::product_text;
+    use crate::platform::api::names::product_text;
     use medproof_basics::clock::format_day;
 
     #[test]

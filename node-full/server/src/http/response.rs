@@ -1,6 +1,6 @@
 //! Response helpers: content negotiation, binary messages and their JSON views.
 
-use crate::api::problem::Problem;
+use crate::platform::api::problem::Problem;
 use axum::{
     http::{HeaderMap, HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},

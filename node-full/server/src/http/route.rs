@@ -1,11 +1,12 @@
 //! The builder that declares an endpoint: route, handler, permission, limits and schema.
 
 use super::{handler::BoundHandler, query::QueryParam, response::JSON};
-use crate::access::{
-    AccessPolicy, Endpoint, HttpMethod, PurposeOfUse, RateLimitClass, StaffRole,
-    permission::{self, Permission},
+use crate::{
+    access::{AccessPolicy, Endpoint, HttpMethod, RateLimitClass},
+    platform::{permission, permission::Permission},
 };
 use axum::{http::StatusCode, routing::MethodFilter};
+use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use medproof_core::event::EventKind;
 use medproof_ledger::genesis_file::Role;
 use schemars::{JsonSchema, Schema, SchemaGenerator};

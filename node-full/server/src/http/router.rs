@@ -109,10 +109,7 @@ const fn count(features: &[&[Route]]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        PACK_ACTIONS,
-        access::{AccessPolicy, permission},
-    };
+    use crate::{PACK_ACTIONS, access::AccessPolicy, platform::permission};
     use medproof_rules::body::number;
     use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! The HTTP listener: loopback or TLS, with per-client connection limits and timeouts.
 
 use super::connection::{ConnectionCounts, LimitedAcceptor};
-use crate::tls::TlsCertificate;
+use crate::platform::tls::TlsCertificate;
 use axum::Router;
 use axum_server::{Handle, Server, tls_rustls::RustlsAcceptor};
 use hyper_util::rt::{TokioExecutor, TokioTimer};

@@ -1,6 +1,6 @@
 //! The response header that lists warnings.
 
-use crate::api::warning::Warning;
+use crate::platform::api::warning::Warning;
 use axum::{http::HeaderValue, response::Response};
 
 /// Adds the warnings to those of `response`.

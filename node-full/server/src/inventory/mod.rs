@@ -2,5 +2,9 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+/// A member's internal inventory
+pub mod service {
+    pub use crate::compat::Inventory;
+}
+pub use crate::domain::stock::inventory::types;

@@ -1,22 +1,17 @@
 //! Endpoints for stock, reorder levels, wards and statistics.
 
 use crate::{
-    access::{
-        StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
-        permission::{CARE_PROVIDERS, STOCK_READERS, SUPPLY_CHAIN},
+    access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
+    domain::stock::inventory::types::{
+        MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
+        balance::StockBalance,
+        quarantine::QuarantineList,
+        stock::{OpenedPacks, OwnStock, Statistics},
     },
     http::{handler::on, params::RoleParams, query::describe, route::Route},
-    inventory::{
-        handlers,
-        handlers::stats,
-        types::{
-            MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
-            balance::StockBalance,
-            quarantine::QuarantineList,
-            stock::{OpenedPacks, OwnStock, Statistics},
-        },
-    },
+    inventory::{handlers, handlers::stats},
     packs::handlers::action_params::PackParams,
+    platform::permission::{CARE_PROVIDERS, STOCK_READERS, SUPPLY_CHAIN},
 };
 
 pub(crate) const ROUTES: &[Route] = &[

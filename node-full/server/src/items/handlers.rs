@@ -1,7 +1,6 @@
 //! Handlers for the details of packs, cases, batches and medicines.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         params::{PageParams, ProductParams},
@@ -9,7 +8,8 @@ use crate::{
         request::{RequestContext, lot, product},
         response,
     },
-    items::service::{Viewer, batch, item, medicine},
+    platform::api::problem::Problem,
+    queries::items::service::{Viewer, batch, item, medicine},
 };
 use axum::{extract::State, response::Response};
 use schemars::JsonSchema;

@@ -2,5 +2,5 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub(crate) mod service;
-pub mod types;
+
+pub use crate::queries::items::types;

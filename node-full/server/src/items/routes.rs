@@ -1,12 +1,10 @@
 //! Endpoints for the details of packs, cases, batches and medicines.
 
 use crate::{
-    access::permission::{ALL_STAFF, STOCK_READERS},
     http::{handler::on, route::Route},
-    items::{
-        handlers,
-        types::{BatchDetails, BatchPackPage, BatchPage, ItemDetails, MedicineOverview},
-    },
+    items::handlers,
+    platform::permission::{ALL_STAFF, STOCK_READERS},
+    queries::items::types::{BatchDetails, BatchPackPage, BatchPage, ItemDetails, MedicineOverview},
 };
 
 pub(crate) const ROUTES: &[Route] = &[

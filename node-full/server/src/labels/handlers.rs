@@ -1,14 +1,16 @@
 //! Handlers that generate serials, SSCCs and labels.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, MemberContext, RequestContext},
+        request,
+        request::{MemberContext, RequestContext},
         response,
     },
-    labels::{
-        service::{self, serials, ssccs},
+    platform::api::problem::Problem,
+    workflows::labels::{
+        service,
+        service::{serials, ssccs},
         types::{LabelFormat, LabelRequest},
     },
 };

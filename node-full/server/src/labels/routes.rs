@@ -1,18 +1,14 @@
 //! Endpoints for serials, SSCCs and labels.
 
 use crate::{
-    access::{
-        StaffRole::{GoodsIn, Machine, Qa},
-        permission::SUPPLY_CHAIN,
-    },
+    access::StaffRole::{GoodsIn, Machine, Qa},
     http::{
         handler::on,
         route::{MIB, Route},
     },
-    labels::{
-        handlers,
-        types::{GenerateSerials, GenerateSsccs, GeneratedSerials, GeneratedSsccs, LabelRequest},
-    },
+    labels::handlers,
+    platform::permission::SUPPLY_CHAIN,
+    workflows::labels::types::{GenerateSerials, GenerateSsccs, GeneratedSerials, GeneratedSsccs, LabelRequest},
 };
 use medproof_rules::body::number;
 

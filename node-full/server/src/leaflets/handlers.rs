@@ -1,16 +1,18 @@
 //! Handlers for leaflets.
 
-use super::service::{self, read};
 use crate::{
-    api::problem::Problem,
+    domain::leaflets::{service, service::read},
     http::{
         app_state::SharedState,
         compression,
         params::{HaveParams, ProductParams},
         query::Query,
-        request::{self, MemberContext, RequestContext, parameter},
-        response::{self, BINARY, LEAFLET},
+        request,
+        request::{MemberContext, RequestContext, parameter},
+        response,
+        response::{BINARY, LEAFLET},
     },
+    platform::api::problem::Problem,
 };
 use axum::{
     body::Bytes,

@@ -1,19 +1,17 @@
 //! Endpoints for leaflets.
 
-use super::{
-    handlers,
-    types::{LeafletHistory, LeafletPreview, LeafletWithdrawal, NewLeaflet, PublishedLeaflet},
-};
+use super::handlers;
 use crate::{
-    access::{
-        RateLimitClass,
-        permission::{ALL_STAFF, CHANGE_PRODUCT},
-    },
-    events::types::LedgerReceipt,
+    access::RateLimitClass,
+    domain::leaflets::types::{LeafletHistory, LeafletPreview, LeafletWithdrawal, NewLeaflet, PublishedLeaflet},
     http::{
         handler::on,
         response::{BINARY, JPEG, LEAFLET},
         route::{MIB, Route},
+    },
+    platform::{
+        permission::{ALL_STAFF, CHANGE_PRODUCT},
+        submit::types::LedgerReceipt,
     },
 };
 

@@ -2,5 +2,19 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+/// Medicine search and product changes.
+pub mod service {
+    pub use crate::{
+        domain::medicines::service::*,
+        workflows::lists::{export, import},
+    };
+}
+
+/// Medicines and their lots.
+pub mod types {
+    pub use crate::{
+        domain::medicines::types::*,
+        workflows::lists::types::{columns, import},
+    };
+}

@@ -1,11 +1,11 @@
 //! Endpoints for the product catalogue, and for importing and exporting lists.
 
 use crate::{
-    access::{
-        StaffRole::{Admin, Machine, Pharmacist, Qa},
-        permission::{ALL_STAFF, CHANGE_PRODUCT, CORRECT_LOT, ISSUERS, STOCK_READERS, TAKE_OVER_PRODUCT},
+    access::StaffRole::{Admin, Machine, Pharmacist, Qa},
+    domain::medicines::types::{
+        MedicineSearchResults, NewMedicine, NewProductAlias, RegisteredMedicine,
+        corrections::{ExpiryCorrection, MedicineHistory},
     },
-    events::types::LedgerReceipt,
     http::{
         handler::on,
         query::describe,
@@ -13,12 +13,17 @@ use crate::{
         route::{KIB, MIB, Route},
     },
     medicines::{
-        handlers::{self, corrections, export, import},
-        service::import::ImportChunk,
+        handlers,
+        handlers::{corrections, export, import},
+    },
+    platform::{
+        permission::{ALL_STAFF, CHANGE_PRODUCT, CORRECT_LOT, ISSUERS, STOCK_READERS, TAKE_OVER_PRODUCT},
+        submit::types::LedgerReceipt,
+    },
+    workflows::lists::{
+        import::ImportChunk,
         types::{
-            MedicineSearchResults, NewMedicine, NewProductAlias, RegisteredMedicine,
             columns::{ListPreviewWithColumns, RemoveMapping, SupplierMapping, SupplierMappings},
-            corrections::{ExpiryCorrection, MedicineHistory},
             import::{ListImportResult, WithStock},
         },
     },

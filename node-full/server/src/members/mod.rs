@@ -2,5 +2,5 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+pub use crate::domain::members::{service, types};

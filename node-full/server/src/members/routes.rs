@@ -1,26 +1,22 @@
 //! Endpoints for members, their keys, validators and chain parameters.
 
 use crate::{
-    access::{
-        StaffRole::{Admin, Regulator},
-        permission::ALL_STAFF,
-    },
+    access::StaffRole::{Admin, Regulator},
     auth::handlers::me,
-    events::types::LedgerReceipt,
-    http::{
-        handler::on,
-        query::describe,
-        route::{MIB, Route},
-    },
-    members::{
-        handlers,
-        handlers::approval,
+    domain::members::{
         service::approval::ApprovalRequest,
         types::{
             KeyUpdate, MemberList, MemberUpdate, NewMember,
             governance::{CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetResponse},
         },
     },
+    http::{
+        handler::on,
+        query::describe,
+        route::{MIB, Route},
+    },
+    members::{handlers, handlers::approval},
+    platform::{permission::ALL_STAFF, submit::types::LedgerReceipt},
 };
 use schemars::JsonSchema;
 

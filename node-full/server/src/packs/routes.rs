@@ -1,11 +1,7 @@
 //! Endpoints that register, verify and move packs and units.
 
 use crate::{
-    access::{
-        StaffRole::{GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
-        permission::ISSUERS,
-    },
-    events::types::LedgerReceipt,
+    access::StaffRole::{GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
     http::{
         handler::on,
         query::describe,
@@ -20,10 +16,11 @@ use crate::{
             },
             goods, verify,
         },
-        types::{
-            MovementResult, PackActionResult, ScannedItemInput, VerdictList,
-            goods::{NewLot, NewPackAliases, PackRegistration, UnitContents},
-        },
+    },
+    platform::{permission::ISSUERS, submit::types::LedgerReceipt},
+    workflows::packs::types::{
+        MovementResult, PackActionResult, ScannedItemInput, VerdictList,
+        goods::{NewLot, NewPackAliases, PackRegistration, UnitContents},
     },
 };
 use medproof_rules::body::number;

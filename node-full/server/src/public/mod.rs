@@ -2,5 +2,13 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+/// Queries that need no token
+pub mod service {
+    pub use crate::platform::witnesses;
+}
+
+/// Request and response types of the public endpoints.
+pub mod types {
+    pub use crate::{queries::public::types::*, workflows::reports::submission_types as report};
+}

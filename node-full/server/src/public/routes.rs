@@ -2,20 +2,18 @@
 
 use crate::{
     access::RateLimitClass,
+    domain::medicines::types::Product,
     http::{
         handler::on,
         openapi,
         response::{ANCHOR, BUCKET, BUNDLE, JSON, NOTICE, PROOF, REFUSAL, UPDATE},
         route::{MIB, Route},
     },
-    medicines::types::Product,
-    public::{
-        handlers::{bundle, chain, link, notice, page, product, proof, tile, timeline, verification},
-        types::{
-            chain::{AnchorSummary, HeaderSummary, UpdateSummary},
-            proof::{BucketProofSummary, ProofBundleSummary, ProofRequest, ProofSummary, RecalledLots, Timeline},
-            verification::{ConnectivityResponse, VerificationResponse},
-        },
+    public::handlers::{bundle, chain, link, notice, page, product, proof, tile, timeline, verification},
+    queries::public::types::{
+        chain::{AnchorSummary, HeaderSummary, UpdateSummary},
+        proof::{BucketProofSummary, ProofBundleSummary, ProofRequest, ProofSummary, RecalledLots, Timeline},
+        verification::{ConnectivityResponse, VerificationResponse},
     },
 };
 

@@ -1,14 +1,15 @@
 //! Importing and listing temperature readings.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         query::Query,
-        request::{self, MemberContext, member_request},
+        request,
+        request::{MemberContext, member_request},
         response,
     },
-    readings::service,
+    platform::api::problem::Problem,
+    workflows::readings::service,
 };
 use axum::{body::Bytes, extract::State, response::Response};
 use schemars::JsonSchema;

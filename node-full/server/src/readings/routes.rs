@@ -1,18 +1,14 @@
 //! Endpoints for temperature readings.
 
 use crate::{
-    access::{
-        StaffRole::{Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
-        permission::SUPPLY_CHAIN,
-    },
+    access::StaffRole::{Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
     http::{
         handler::on,
         route::{MIB, Route},
     },
-    readings::{
-        handlers,
-        types::{ReadingSeries, ReadingsImport, ReadingsImportResult},
-    },
+    platform::permission::SUPPLY_CHAIN,
+    readings::handlers,
+    workflows::readings::types::{ReadingSeries, ReadingsImport, ReadingsImportResult},
 };
 
 pub(crate) const ROUTES: &[Route] = &[

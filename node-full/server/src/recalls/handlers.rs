@@ -1,18 +1,17 @@
 //! Recalls and other restrictions on lots and products, and their impact.
 
 use crate::{
-    api::problem::Problem,
+    domain::restrictions::{notices, types::LiftNoticeRequest},
     http::{
         app_state::SharedState,
         params::TargetParams,
         query::Query,
-        request::{self, MemberContext, RequestContext},
+        request,
+        request::{MemberContext, RequestContext},
         response,
     },
-    recalls::{
-        service::{self, notices},
-        types::notice::LiftNoticeRequest,
-    },
+    platform::api::problem::Problem,
+    workflows::recalls::service,
 };
 use axum::{
     body::Bytes,

@@ -1,18 +1,13 @@
 //! Endpoints for recalls and withdrawals.
 
 use crate::{
-    access::{
-        StaffRole::{Auditor, GoodsIn, Machine, Pharmacist, Qa, Regulator},
-        permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE},
-    },
+    access::StaffRole::{Auditor, GoodsIn, Machine, Pharmacist, Qa, Regulator},
+    domain::restrictions::types::{LiftNoticeRequest, NewStockNotice, StockNoticeList, StockNoticeResult},
     http::{handler::on, route::Route},
-    recalls::{
-        handlers,
-        types::{
-            NewRestriction, RecallImpact, RecordedRestriction, RestrictionList,
-            notice::{LiftNoticeRequest, NewStockNotice, StockNoticeList, StockNoticeResult},
-            progress::RecallProgress,
-        },
+    platform::permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE},
+    recalls::handlers,
+    workflows::recalls::types::{
+        NewRestriction, RecallImpact, RecordedRestriction, RestrictionList, progress::RecallProgress,
     },
 };
 use medproof_rules::body::number;

@@ -1,14 +1,9 @@
 //! Reports from the public, and their notes, places and photos for staff.
 
-use super::service;
 use crate::{
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request::{self, RequestContext},
-        response::{self, JPEG},
-    },
+    http::{app_state::SharedState, query::Query, request, request::RequestContext, response, response::JPEG},
+    platform::api::problem::Problem,
+    workflows::reports::service,
 };
 use axum::{
     body::Bytes,

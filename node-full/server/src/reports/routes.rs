@@ -1,18 +1,17 @@
 //! Endpoints for public reports and their private parts.
 
-use super::{
-    handlers,
-    types::{NewReport, ReportDetails, ReportReceipt},
-};
+use super::handlers;
 use crate::{
-    access::{RateLimitClass, StaffRole},
+    access::RateLimitClass,
     http::{
         handler::on,
         response::JPEG,
         route::{KIB, Route},
     },
+    workflows::reports::types::{NewReport, ReportDetails, ReportReceipt},
 };
 use axum::http::StatusCode;
+use medproof_basics::caller::StaffRole;
 use medproof_records::ReportStore;
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -1,13 +1,9 @@
 //! The search handler.
 
 use crate::{
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        request::{self, RequestContext},
-        response,
-    },
-    search::{service, types::SearchRequest},
+    http::{app_state::SharedState, request, request::RequestContext, response},
+    platform::api::problem::Problem,
+    queries::search::{service, types::SearchRequest},
 };
 use axum::{body::Bytes, extract::State, response::Response};
 use tokio::task::block_in_place;

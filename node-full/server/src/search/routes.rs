@@ -1,15 +1,13 @@
 //! The search endpoint.
 
 use crate::{
-    access::permission::ALL_STAFF,
     http::{
         handler::on,
         route::{KIB, Route},
     },
-    search::{
-        handlers,
-        types::{SearchHits, SearchRequest},
-    },
+    platform::permission::ALL_STAFF,
+    queries::search::types::{SearchHits, SearchRequest},
+    search::handlers,
 };
 
 pub(crate) const ROUTES: &[Route] = &[Route::post("/v1/search", |method| on(method, handlers::search))

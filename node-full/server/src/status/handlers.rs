@@ -1,14 +1,16 @@
 //! Health checks and metrics for operators.
 
 use crate::{
-    api::problem::Problem,
     http::{app_state::SharedState, metrics, query::Query, request::RequestContext, response},
-    public::types::chain::LivenessResponse,
-    status::{
-        service::{self, gauges, network, warnings},
-        types::{NodeHealthResponse, NodeWarnings},
+    platform::{api::problem::Problem, tls::TlsCertificate},
+    queries::{
+        public::types::chain::LivenessResponse,
+        status::{
+            service,
+            service::{gauges, network, warnings},
+            types::{NodeHealthResponse, NodeWarnings},
+        },
     },
-    tls::TlsCertificate,
 };
 use axum::{Extension, extract::State, response::Response};
 use medproof_basics::messages::Language;

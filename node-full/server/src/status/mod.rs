@@ -2,5 +2,15 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+/// Readiness and health of this node.
+pub mod service {
+    pub use crate::queries::status::service::*;
+
+    /// The one list of warnings that `status`, `doctor`, the console, the metrics and the log show.
+    pub mod warnings {
+        pub use crate::queries::status::service::warnings::*;
+        // ADAPT status::service::warnings
+    }
+}
+pub use crate::queries::status::types;

@@ -3,11 +3,11 @@
 use crate::{
     access::{RateLimitClass, StaffRole::Admin},
     http::{handler::on, route::Route},
-    public::types::chain::LivenessResponse,
-    status::{
-        handlers,
-        types::{NodeHealthResponse, NodeWarnings, ReadinessResponse},
+    queries::{
+        public::types::chain::LivenessResponse,
+        status::types::{NodeHealthResponse, NodeWarnings, ReadinessResponse},
     },
+    status::handlers,
 };
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -1,20 +1,21 @@
 //! Stocktakes of the caller's member.
 
-use super::{
-    service::{self, booking, counting, differences},
-    types::{NewStocktake, ReasonRequest},
-};
 use crate::{
-    api::{invalid, page::Page, problem::Problem},
     http::{
         app_state::SharedState,
         idempotency::DoNotCache,
         params::PageParams,
         query::Query,
-        request::{self, MemberContext, RequestContext, member_request},
+        request,
+        request::{MemberContext, RequestContext, member_request},
         response,
     },
-    stocktakes::types::StocktakeStatus,
+    platform::api::{invalid, page::Page, problem::Problem},
+    workflows::stocktakes::{
+        service,
+        service::{booking, counting, differences},
+        types::{NewStocktake, ReasonRequest, StocktakeStatus},
+    },
 };
 use axum::{
     body::Bytes,

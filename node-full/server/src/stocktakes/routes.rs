@@ -1,22 +1,19 @@
 //! Endpoints for stocktakes.
 
 use crate::{
-    access::{
-        StaffRole::{self, Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa},
-        permission::SUPPLY_CHAIN,
-    },
+    access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa},
     http::{
         handler::on,
         route::{MIB, Route},
     },
-    stocktakes::{
-        handlers,
-        types::{
-            ApprovalRequest, CountRequest, CountResult, NewStocktake, ReasonRequest, Stocktake, StocktakeList,
-            StocktakeReport,
-        },
+    platform::permission::SUPPLY_CHAIN,
+    stocktakes::handlers,
+    workflows::stocktakes::types::{
+        ApprovalRequest, CountRequest, CountResult, NewStocktake, ReasonRequest, Stocktake, StocktakeList,
+        StocktakeReport,
     },
 };
+use medproof_basics::caller::StaffRole;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/stocktakes", |method| on(method, handlers::list))

@@ -1,4 +1,8 @@
 //! Suspect packs: alerts about them, and reports to the regulator and the issuer.
 
-pub mod service;
-pub mod types;
+/// Raises alerts about suspect packs, and carries a suspicion to the regulator and the issuer.
+pub mod service {
+    pub use crate::domain::suspects::service::*;
+    // ADAPT suspects::service
+}
+pub use crate::domain::suspects::types;

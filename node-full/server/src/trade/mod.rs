@@ -2,5 +2,24 @@
 
 pub(crate) mod handlers;
 pub(crate) mod routes;
-pub mod service;
-pub mod types;
+
+/// Trade steps.
+pub mod service {
+    pub use crate::domain::trade::service::*;
+    // ADAPT trade::service
+
+    /// An index of trade steps by member, including expected deliveries and unshipped orders.
+    pub mod parties {
+        pub use crate::compat::TradeIndex;
+    }
+}
+
+/// Trades
+pub mod types {
+    pub use crate::domain::trade::types::*;
+
+    /// Purchase orders
+    pub mod orders {
+        pub use crate::{domain::trade::types::orders::*, workflows::packs::types::MovementResult};
+    }
+}

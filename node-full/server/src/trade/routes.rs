@@ -1,22 +1,21 @@
 //! Endpoints for orders and deliveries.
 
 use crate::{
-    access::{
-        StaffRole::{Auditor, GoodsIn, Machine, Pharmacist},
-        permission::READ_ORDERS,
-    },
-    http::{handler::on, params::CursorParams, query::describe, route::Route},
-    packs::types::ScannedItemInput,
-    trade::{
-        handlers::{self, delivery, orders},
-        types::{
-            NewTradeStep, RecordedTradeStep, TradeStepPage,
-            orders::{
-                CancelOrderRequest, CheckedDelivery, NewInvoice, NewOrder, OrderInvoice, OrderInvoiceList,
-                PurchaseOrder, PurchaseOrderPage,
-            },
+    access::StaffRole::{Auditor, GoodsIn, Machine, Pharmacist},
+    domain::trade::types::{
+        NewTradeStep, RecordedTradeStep, TradeStepPage,
+        orders::{
+            CancelOrderRequest, CheckedDelivery, NewInvoice, NewOrder, OrderInvoice, OrderInvoiceList, PurchaseOrder,
+            PurchaseOrderPage,
         },
     },
+    http::{handler::on, params::CursorParams, query::describe, route::Route},
+    platform::permission::READ_ORDERS,
+    trade::{
+        handlers,
+        handlers::{delivery, orders},
+    },
+    workflows::packs::types::ScannedItemInput,
 };
 use medproof_rules::body::number;
 

@@ -2,13 +2,11 @@
 
 use super::login::{administrator, secret_response};
 use crate::{
-    api::problem::Problem,
-    audit::service::details,
-    auth::types::api_key::{ApiKeyList, NewApiKey},
-    http::{
-        app_state::SharedState,
-        request::{self, RequestContext},
-        response,
+    http::{app_state::SharedState, request, request::RequestContext, response},
+    platform::{
+        api::problem::Problem,
+        audit::service::details,
+        auth::types::api_key::{ApiKeyList, NewApiKey},
     },
 };
 use axum::{

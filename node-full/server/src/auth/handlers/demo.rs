@@ -1,15 +1,13 @@
 //! The login without a password, which only `medproof demo` offers.
 
 use crate::{
-    api::problem::Problem,
-    auth::{
-        service::demo::DemoLogins,
-        types::demo::{DemoLoginRequest, DemoToken},
-    },
-    http::{
-        app_state::SharedState,
-        request::{self, RequestContext},
-        response,
+    http::{app_state::SharedState, request, request::RequestContext, response},
+    platform::{
+        api::problem::Problem,
+        auth::{
+            service::demo::DemoLogins,
+            types::demo::{DemoLoginRequest, DemoToken},
+        },
     },
 };
 use axum::{

@@ -1,22 +1,25 @@
 //! Login and account management.
 
 use crate::{
-    api::problem::Problem,
-    audit::service::details,
-    auth::{
-        service::{accounts::Administrator, login},
-        types::account::{
-            AccountList, AccountUpdate, LoginCredentials, LoginMethods, NewAccount, NewPassword, OpenIdLoginRequest,
-            SessionRenewalRequest,
-        },
-    },
     http::{
         app_state::{AppState, SharedState},
         idempotency::DoNotCache,
         limits::RateLimitKey,
         middleware::ClientOrigin,
-        request::{self, RequestContext},
+        request,
+        request::RequestContext,
         response,
+    },
+    platform::{
+        api::problem::Problem,
+        audit::service::details,
+        auth::{
+            service::{accounts::Administrator, login},
+            types::account::{
+                AccountList, AccountUpdate, LoginCredentials, LoginMethods, NewAccount, NewPassword,
+                OpenIdLoginRequest, SessionRenewalRequest,
+            },
+        },
     },
 };
 use axum::{

@@ -1,9 +1,9 @@
 //! Handlers that return the caller's identity and the list of members.
 
 use crate::{
-    api::problem::Problem,
+    domain::members::service as members,
     http::{app_state::SharedState, request::RequestContext, response},
-    members::service as members,
+    platform::api::problem::Problem,
 };
 use axum::{extract::State, response::Response};
 

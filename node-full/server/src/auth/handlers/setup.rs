@@ -1,15 +1,13 @@
 //! First-run set-up.
 
 use crate::{
-    api::problem::Problem,
-    auth::{
-        service::setup,
-        types::setup::{SetupRequest, SetupStatus},
-    },
-    http::{
-        app_state::SharedState,
-        request::{self, RequestContext},
-        response,
+    http::{app_state::SharedState, request, request::RequestContext, response},
+    platform::{
+        api::problem::Problem,
+        auth::{
+            service::setup,
+            types::setup::{SetupRequest, SetupStatus},
+        },
     },
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};

@@ -2,13 +2,16 @@
 
 use super::{events, refused, with_gs1_headers};
 use crate::{
-    api::problem::Problem,
-    epcis::service::capture::{CaptureService, CapturedEvent, corrupt_event, event_key, find_job, limits, load_event},
     http::{
         app_state::{SharedState, not_found},
         request::{RequestContext, charset, parameter},
-        response::{self, set},
+        response,
+        response::set,
     },
+    interop::epcis::service::capture::{
+        CaptureService, CapturedEvent, corrupt_event, event_key, find_job, limits, load_event,
+    },
+    platform::api::problem::Problem,
 };
 use axum::{
     body::Bytes,

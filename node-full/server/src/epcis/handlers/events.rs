@@ -2,16 +2,17 @@
 
 use super::with_gs1_headers;
 use crate::{
-    api::problem::Problem,
-    epcis::service::{
-        capture::{CapturedEvent, corrupt_event},
-        query as epcis_query,
-    },
     http::{
         app_state::{AppState, SharedState},
         request::{RequestContext, parameter},
-        response::{self, JSON},
+        response,
+        response::JSON,
     },
+    interop::epcis::service::{
+        capture::{CapturedEvent, corrupt_event},
+        query as epcis_query,
+    },
+    platform::api::problem::Problem,
 };
 use axum::{
     extract::{Path, Query as Parameters, State},

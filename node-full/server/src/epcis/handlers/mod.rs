@@ -8,7 +8,7 @@ pub(crate) mod queries;
 pub(crate) mod subscriptions;
 mod watch;
 
-use crate::{api::problem::Problem, epcis::service::capture::error_view};
+use crate::{interop::epcis::service::capture::error_view, platform::api::problem::Problem};
 use axum::{
     http::{HeaderValue, StatusCode},
     response::{IntoResponse, Response},
@@ -38,7 +38,7 @@ pub(crate) fn discovery() -> Response {
 
 /// Adds the EPCIS version and limit headers to a response.
 fn with_gs1_headers(mut response: Response) -> Response {
-    let limits: ParseLimits = crate::epcis::service::capture::limits();
+    let limits: ParseLimits = crate::interop::epcis::service::capture::limits();
     let numbers = [("gs1-epcis-capture-limit", limits.events), ("gs1-epcis-capture-file-size-limit", limits.bytes)];
     let headers = response.headers_mut();
     for (name, number) in numbers {

@@ -5,13 +5,14 @@ use super::{
     events, watch, with_gs1_headers,
 };
 use crate::{
-    api::problem::Problem,
-    epcis::service::named_queries::{self, NamedQuery},
     http::{
         app_state::{AppState, SharedState, not_found},
-        request::{self, RequestContext, parameter},
+        request,
+        request::{RequestContext, parameter},
         response,
     },
+    interop::epcis::service::{named_queries, named_queries::NamedQuery},
+    platform::api::problem::Problem,
 };
 use axum::{
     body::Bytes,

@@ -6,13 +6,16 @@ use super::{
     queries, with_gs1_headers,
 };
 use crate::{
-    api::problem::Problem,
-    epcis::service::subscriptions::{DeliveryTrigger, Schedule, Subscription, SubscriptionParams, format_time},
     http::{
         app_state::{SharedState, not_found},
-        request::{self, RequestContext, parameter},
+        request,
+        request::{RequestContext, parameter},
         response,
     },
+    interop::epcis::service::subscriptions::{
+        DeliveryTrigger, Schedule, Subscription, SubscriptionParams, format_time,
+    },
+    platform::api::problem::Problem,
 };
 use axum::{
     body::Bytes,

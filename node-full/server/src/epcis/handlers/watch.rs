@@ -5,12 +5,12 @@ use super::{
     subscriptions::{delivery_mode, time},
 };
 use crate::{
-    api::problem::Problem,
-    epcis::service::{
+    http::{app_state::SharedState, request::RequestContext},
+    interop::epcis::service::{
         named_queries::NamedQuery,
         subscriptions::{Schedule, SubscribedQuery, SubscriptionCursor, TICK, parsed},
     },
-    http::{app_state::SharedState, request::RequestContext},
+    platform::api::problem::Problem,
 };
 use axum::{
     extract::ws::{CloseFrame, Message, WebSocket, WebSocketUpgrade, close_code},

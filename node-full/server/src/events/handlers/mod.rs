@@ -3,15 +3,10 @@
 pub(crate) mod outbox;
 
 use crate::{
-    api::problem::Problem,
-    events::service,
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request::RequestContext,
-        response::{self, EVENT},
-    },
-    public::types::proof::StreamedEvent,
+    http::{app_state::SharedState, query::Query, request::RequestContext, response, response::EVENT},
+    interop::events as service,
+    platform::api::problem::Problem,
+    queries::public::types::proof::StreamedEvent,
 };
 use axum::{
     body::Bytes,

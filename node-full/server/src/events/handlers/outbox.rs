@@ -1,9 +1,9 @@
 //! Events queued while no quorum was reachable.
 
 use crate::{
-    api::problem::Problem,
-    events::service,
     http::{app_state::SharedState, request::RequestContext, response},
+    interop::events as service,
+    platform::api::problem::Problem,
 };
 use axum::{extract::State, response::Response};
 

@@ -5,7 +5,6 @@ use super::{
     search,
 };
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::{AppState, SharedState},
         idempotency::DoNotCache,
@@ -13,6 +12,7 @@ use crate::{
         request::RequestContext,
         response::set,
     },
+    platform::api::problem::Problem,
 };
 use axum::{body::Bytes, extract::State};
 use medproof_basics::{clock, code::Code};

@@ -2,8 +2,8 @@
 
 use super::{HandlerResult, fhir_response, normalized_body, preferences::ClientPreferences, request_actor};
 use crate::{
-    api::problem::Problem,
     http::{app_state::SharedState, request::RequestContext},
+    platform::api::problem::Problem,
 };
 use axum::{
     body::Bytes,

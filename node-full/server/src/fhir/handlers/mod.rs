@@ -19,17 +19,18 @@ pub(crate) mod search;
 mod view;
 
 use crate::{
-    api::problem::Problem,
-    fhir::service::warnings::of_resource,
-    fhir::types::RemovedRecords,
     http::{
         app_state::{AppState, SharedState},
         idempotency::DoNotCache,
         query::Query,
-        request::{self, RequestContext, parameter},
-        response::{self, DISCLOSURE, JSON, ResponseFormat, negotiate},
+        request,
+        request::{RequestContext, parameter},
+        response,
+        response::{DISCLOSURE, JSON, ResponseFormat, negotiate},
         warnings,
     },
+    interop::fhir::{service::warnings::of_resource, types::RemovedRecords},
+    platform::api::problem::Problem,
 };
 use axum::{
     body::Bytes,
@@ -159,7 +160,7 @@ pub(crate) async fn erase(
     context: RequestContext,
 ) -> HandlerResult {
     let (actor, id) = (request_actor(&app, &context)?, id.parse::<ResourceId>()?);
-    block_in_place(|| crate::fhir::service::erasure::erase(&app.services, actor, id))?;
+    block_in_place(|| crate::interop::fhir::service::erasure::erase(&app.services, actor, id))?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 

@@ -2,14 +2,10 @@
 
 use super::HandlerResult;
 use crate::{
-    fhir::{
+    http::{app_state::SharedState, request, request::RequestContext, response},
+    interop::fhir::{
         service::patient_login,
         types::{Invitation, RedeemInvitationRequest},
-    },
-    http::{
-        app_state::SharedState,
-        request::{self, RequestContext},
-        response,
     },
 };
 use axum::{

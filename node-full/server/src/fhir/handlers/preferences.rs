@@ -1,8 +1,8 @@
 //! The client's response preferences, and the host name that it uses for this node.
 
 use crate::{
-    api::problem::Problem,
     http::{app_state::SharedState, handler::ReadsQuery, response::JSON},
+    platform::api::problem::Problem,
 };
 use axum::{
     extract::FromRequestParts,

@@ -2,13 +2,14 @@
 
 use super::{HandlerResult, fhir_response, find_kind, preferences::ClientPreferences, request_actor, view};
 use crate::{
-    api::{problem::Problem, warning::Warning},
-    fhir::service::{search as record_search, warnings::of_search},
     http::{
         app_state::{AppState, SharedState},
-        request::{self, RequestContext},
+        request,
+        request::RequestContext,
         warnings,
     },
+    interop::fhir::service::{search as record_search, warnings::of_search},
+    platform::api::{problem::Problem, warning::Warning},
 };
 use axum::{
     body::Bytes,

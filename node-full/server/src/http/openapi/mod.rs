@@ -7,9 +7,10 @@ use super::{
     route::Route,
     router,
 };
-use crate::access::{AccessPolicy, Endpoint, PurposeOfUse, StaffRole, role_name};
+use crate::access::{AccessPolicy, Endpoint, role_name};
 use axum::response::Response;
 use content::SchemaGenerators;
+use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use serde_json::{Map, Value, json};
 
 /// Serves the OpenAPI document.

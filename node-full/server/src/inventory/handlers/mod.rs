@@ -2,18 +2,14 @@
 
 pub(crate) mod stats;
 
-use super::service;
 use crate::{
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        request::{self, RequestContext},
-        response,
-    },
-    inventory::{
+    domain::stock::inventory::{
+        service,
         service::{balance, overview},
         types::{NewWard, WardList},
     },
+    http::{app_state::SharedState, request, request::RequestContext, response},
+    platform::api::problem::Problem,
 };
 use axum::{body::Bytes, extract::State, response::Response};
 use tokio::task::block_in_place;

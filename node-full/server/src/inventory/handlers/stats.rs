@@ -1,18 +1,9 @@
 //! Stock and statistics.
 
 use crate::{
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        params::PageParams,
-        query::Query,
-        request::{self, RequestContext},
-        response,
-    },
-    inventory::service::{
-        balance::{self, BalanceQuery},
-        overview, quarantine,
-    },
+    domain::stock::inventory::service::{balance, balance::BalanceQuery, overview, quarantine},
+    http::{app_state::SharedState, params::PageParams, query::Query, request, request::RequestContext, response},
+    platform::api::problem::Problem,
 };
 use axum::{extract::State, response::Response};
 use schemars::JsonSchema;

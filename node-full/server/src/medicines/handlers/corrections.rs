@@ -1,18 +1,15 @@
 //! Handlers for corrections and takeovers.
 
 use crate::{
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        params::ProductParams,
-        query::Query,
-        request::{self, MemberContext},
-        response, warnings,
-    },
-    medicines::{
+    domain::medicines::{
         service::{corrections, plausibility::lot_warnings},
         types::corrections::ExpiryCorrection,
     },
+    http::{
+        app_state::SharedState, params::ProductParams, query::Query, request, request::MemberContext, response,
+        warnings,
+    },
+    platform::api::problem::Problem,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use tokio::task::block_in_place;

@@ -1,14 +1,14 @@
 //! Export of lists as spreadsheets.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         query::Query,
         request::{RequestContext, parameter},
         response,
     },
-    medicines::service::export::ExportKind,
+    platform::api::problem::Problem,
+    workflows::lists::export::ExportKind,
 };
 use axum::{
     extract::{Path, State},

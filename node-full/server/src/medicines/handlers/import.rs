@@ -1,15 +1,17 @@
 //! Previewing and importing a list of medicines, lots and packs.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::{AppState, SharedState},
         query::Query,
-        request::{self, MemberContext, RequestContext, parameter},
+        request,
+        request::{MemberContext, RequestContext, parameter},
         response,
     },
-    medicines::{
-        service::import::{self, ImportChunk, ImportPlan, suppliers},
+    platform::api::problem::Problem,
+    workflows::lists::{
+        import,
+        import::{ImportChunk, ImportPlan, suppliers},
         types::{
             columns::{ListLayout, ListPreviewWithColumns, RemoveMapping, SupplierMappings},
             import::WithStock,

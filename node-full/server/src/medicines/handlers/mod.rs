@@ -5,14 +5,9 @@ pub(crate) mod export;
 pub(crate) mod import;
 
 use crate::{
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request::{self, MemberContext},
-        response,
-    },
-    medicines::service::{self, MedicineQuery},
+    domain::medicines::{service, service::MedicineQuery},
+    http::{app_state::SharedState, query::Query, request, request::MemberContext, response},
+    platform::api::problem::Problem,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use schemars::JsonSchema;

@@ -1,14 +1,14 @@
 //! Governance endpoints: the current validators and parameters, approval requests, and submitting approved ones.
 
 use crate::{
-    api::problem::Problem,
-    events::service::call::recorded,
+    domain::members::service::{approving, governance},
     http::{
         app_state::SharedState,
-        request::{self, MemberContext, RequestContext},
+        request,
+        request::{MemberContext, RequestContext},
         response,
     },
-    members::service::{approving, governance},
+    platform::{api::problem::Problem, submit::call::recorded},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 

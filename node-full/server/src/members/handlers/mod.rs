@@ -7,14 +7,15 @@
 pub(crate) mod approval;
 
 use crate::{
-    api::problem::Problem,
+    domain::members::{service, service::ChangeOutcome},
     http::{
         app_state::SharedState,
         query::Query,
-        request::{self, MemberContext, parameter},
+        request,
+        request::{MemberContext, parameter},
         response,
     },
-    members::service::{self, ChangeOutcome},
+    platform::api::problem::Problem,
 };
 use axum::{
     body::Bytes,

@@ -1,12 +1,10 @@
 //! Query parameters of requests that act on packs.
 
 use crate::{
-    api::{invalid, problem::Problem},
-    bulk::service as bulk,
+    domain::{action::ActionParams, stock::counted::service as bulk, trade::service as trade},
     http::{app_state::SharedState, query, request::parameter},
-    packs::service::action::ActionParams,
+    platform::api::{invalid, problem::Problem},
     services::Services,
-    trade::service as trade,
 };
 use medproof_core::{event::EventKind, identity::MemberId};
 use medproof_rules::body::{CountryCode, SiteId, TradeId, number};

@@ -1,14 +1,10 @@
 //! Handlers that create lots, packs and logistic units (cases and pallets).
 
 use crate::{
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        request::{self, MemberContext},
-        response, warnings,
-    },
-    medicines::service::plausibility::lot_warnings,
-    packs::{service::goods, types::goods::NewLot},
+    domain::medicines::service::plausibility::lot_warnings,
+    http::{app_state::SharedState, request, request::MemberContext, response, warnings},
+    platform::api::problem::Problem,
+    workflows::packs::{service::goods, types::goods::NewLot},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 

@@ -5,10 +5,11 @@ pub(crate) mod goods;
 pub(crate) mod verify;
 
 use crate::{
-    api::problem::Problem,
-    bulk::service as bulk,
-    dispensing::service as dispensing,
-    events::{service::call::recorded, types::LedgerReceipt},
+    domain::{
+        action::ActionParams,
+        stock::counted::service as bulk,
+        trade::{service::orders::movement, types::orders::OrderComparison},
+    },
     http::{
         app_state::SharedState,
         idempotency::DoNotCache,
@@ -17,13 +18,19 @@ use crate::{
         request::{MemberContext, RequestContext, member_request},
         response, warnings,
     },
-    packs::{
-        handlers::action_params::{ActionQueryParams, OwnParams, PackParams},
-        service,
-        service::{ActionRequest, ActionResult, action::ActionParams},
-        types::{ItemResult, MovementResult, PackActionResult, ScannedItemInput},
+    packs::handlers::action_params::{ActionQueryParams, OwnParams, PackParams},
+    platform::{
+        api::problem::Problem,
+        submit::{call::recorded, types::LedgerReceipt},
     },
-    trade::{service::orders::movement, types::orders::OrderComparison},
+    workflows::{
+        dispensing::service as dispensing,
+        packs::{
+            service,
+            service::{ActionRequest, ActionResult},
+            types::{ItemResult, MovementResult, PackActionResult, ScannedItemInput},
+        },
+    },
 };
 use axum::{
     body::Bytes,

@@ -1,14 +1,15 @@
 //! Verdicts for clients that cannot verify proofs themselves.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         query::Query,
-        request::{self, MemberContext, member_request},
+        request,
+        request::{MemberContext, member_request},
         response,
     },
-    packs::{service::verdicts::verdicts, types::ScannedItemInput},
+    platform::api::problem::Problem,
+    workflows::packs::{service::verdicts::verdicts, types::ScannedItemInput},
 };
 use axum::{body::Bytes, extract::State, response::Response};
 use medproof_basics::code::Code;

@@ -3,15 +3,16 @@
 
 use super::proof::guess_quota;
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         params::HaveParams,
         query::Query,
         request::{RequestContext, parameter},
-        response::{self, BUNDLE, JSON, ResponseFormat, negotiate},
+        response,
+        response::{BUNDLE, JSON, ResponseFormat, negotiate},
     },
-    public::service::bundles,
+    platform::api::problem::Problem,
+    queries::public::service::bundles,
 };
 use axum::{extract::State, response::Response};
 use medproof_core::info::is_domain;

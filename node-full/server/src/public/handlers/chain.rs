@@ -1,15 +1,16 @@
 //! Handlers that serve the chain's trust anchor, block headers and light client updates.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         query::Query,
         request::{RequestContext, parameter},
-        response::{self, ANCHOR, JSON, ResponseFormat, UPDATE, negotiate},
+        response,
+        response::{ANCHOR, JSON, ResponseFormat, UPDATE, negotiate},
     },
-    public::{
-        service::chain::{self, header_view},
+    platform::api::problem::Problem,
+    queries::public::{
+        service::{chain, chain::header_view},
         types::chain::UpdateSummary,
     },
 };

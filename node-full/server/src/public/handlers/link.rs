@@ -2,15 +2,16 @@
 
 use super::{page, proof::guess_quota};
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         params::HaveParams,
         query::Query,
         request::RequestContext,
-        response::{self, PROOF, ResponseFormat, negotiate},
+        response,
+        response::{PROOF, ResponseFormat, negotiate},
     },
-    public::service::proofs,
+    platform::api::problem::Problem,
+    queries::public::service::proofs,
 };
 use axum::{
     extract::{Request, State},

@@ -1,14 +1,15 @@
 //! Recall notices for people who hold a recalled pack.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         params::{HaveParams, TargetParams},
         query::Query,
-        response::{self, NOTICE},
+        response,
+        response::NOTICE,
     },
-    public::service::proofs,
+    platform::api::problem::Problem,
+    queries::public::service::proofs,
 };
 use axum::{extract::State, response::Response};
 

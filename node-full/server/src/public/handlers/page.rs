@@ -1,14 +1,14 @@
 //! Handlers for the web pages and their static files.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::{AppState, SharedState},
         pages::StaticPages,
         request::RequestContext,
         response,
     },
-    public::service::demo,
+    platform::api::problem::Problem,
+    queries::public::service::demo,
 };
 use axum::{
     extract::State,

@@ -1,15 +1,17 @@
 //! Public product details, as they should be printed on the box.
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         params::HaveParams,
         query::Query,
-        request::{self, RequestContext, parameter},
-        response::{self, JSON, PROOF, ResponseFormat, negotiate},
+        request,
+        request::{RequestContext, parameter},
+        response,
+        response::{JSON, PROOF, ResponseFormat, negotiate},
     },
-    public::service::products,
+    platform::api::problem::Problem,
+    queries::public::service::products,
 };
 use axum::{
     extract::{Path, State},

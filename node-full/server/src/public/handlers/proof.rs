@@ -2,16 +2,21 @@
 //! prefix).
 
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::{AppState, SharedState},
         params::HaveParams,
         query::Query,
-        request::{self, RequestContext, parameter},
-        response::{self, BUCKET, JSON, PROOF, REFUSAL, ResponseFormat, negotiate},
+        request,
+        request::{RequestContext, parameter},
+        response,
+        response::{BUCKET, JSON, PROOF, REFUSAL, ResponseFormat, negotiate},
     },
-    public::{
-        service::proofs::{self, BucketProofContext, GuessQuota},
+    platform::api::problem::Problem,
+    queries::public::{
+        service::{
+            proofs,
+            proofs::{BucketProofContext, GuessQuota},
+        },
         types::proof::{BucketProofSummary, ProofRequest, ProofSummary},
     },
 };

@@ -1,13 +1,9 @@
 //! Fork evidence from the public.
 
 use crate::{
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        request::RequestContext,
-        response::{self, FORK},
-    },
-    public::service::submissions,
+    http::{app_state::SharedState, request::RequestContext, response, response::FORK},
+    platform::api::problem::Problem,
+    workflows::reports::submissions,
 };
 use axum::{
     body::Bytes,

@@ -3,9 +3,9 @@
 //! Tiles hold log entries and their hashes. An entry reveals the event kind, the day and the role.
 
 use crate::{
-    api::problem::Problem,
     http::{app_state::SharedState, response},
-    public::service::tiles,
+    platform::api::problem::Problem,
+    queries::public::service::tiles,
 };
 use axum::{
     extract::{Path, State},

@@ -2,14 +2,14 @@
 
 use super::proof::guess_quota;
 use crate::{
-    api::problem::Problem,
     http::{
         app_state::SharedState,
         query::Query,
         request::{RequestContext, parameter},
         response,
     },
-    public::service::timeline,
+    platform::api::problem::Problem,
+    queries::public::service::timeline,
 };
 use axum::{extract::State, response::Response};
 use schemars::JsonSchema;

@@ -5,10 +5,13 @@
 
 use super::proof::guess_quota;
 use crate::{
-    api::{names::parameter, problem::Problem},
     http::{app_state::SharedState, query::Query, request::RequestContext, response},
-    public::{
-        service::verification::{self, VerificationRequest, own_gln},
+    platform::api::{names::parameter, problem::Problem},
+    queries::public::{
+        service::{
+            verification,
+            verification::{VerificationRequest, own_gln},
+        },
         types::verification::ConnectivityResponse,
     },
 };

@@ -1,15 +1,10 @@
 //! Compares a delivery with the shipment recorded on the ledger.
 
 use crate::{
-    api::problem::Problem,
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request::{self, RequestContext},
-        response,
-    },
-    packs::types::ScannedItemInput,
-    trade::service::delivery,
+    domain::trade::service::delivery,
+    http::{app_state::SharedState, query::Query, request, request::RequestContext, response},
+    platform::api::problem::Problem,
+    workflows::packs::types::ScannedItemInput,
 };
 use axum::{body::Bytes, extract::State, response::Response};
 use schemars::JsonSchema;

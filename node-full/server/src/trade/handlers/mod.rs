@@ -7,15 +7,16 @@ pub(crate) mod delivery;
 pub(crate) mod orders;
 
 use crate::{
-    api::problem::Problem,
+    domain::trade::{service, service::parties::TradeStepFilter},
     http::{
         app_state::SharedState,
         params::CursorParams,
         query::Query,
-        request::{self, MemberContext, RequestContext},
+        request,
+        request::{MemberContext, RequestContext},
         response,
     },
-    trade::service::{self, parties::TradeStepFilter},
+    platform::api::problem::Problem,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_core::log::LeafIndex;

@@ -1,17 +1,18 @@
 //! Places, lists, shows, cancels and invoices purchase orders.
 
 use crate::{
-    api::{invalid, problem::Problem},
+    domain::trade::{
+        service::{orders, orders::view::OrderQuery},
+        types::orders::OrderStatus,
+    },
     http::{
         app_state::SharedState,
         query::Query,
-        request::{self, MemberContext, RequestContext},
+        request,
+        request::{MemberContext, RequestContext},
         response,
     },
-    trade::{
-        service::orders::{self, view::OrderQuery},
-        types::orders::OrderStatus,
-    },
+    platform::api::{invalid, problem::Problem},
 };
 use axum::{
     body::Bytes,

@@ -1,0 +1,115 @@
+//! Operations on contracts, wherever they run.
+
+pub(crate) mod activity;
+pub(crate) mod alerts;
+pub(crate) mod code;
+mod form;
+pub(crate) mod ledger;
+pub(crate) mod node;
+pub(crate) mod trial;
+
+use super::types::{Contract, ContractAnswer, ContractList, ContractQueryRequest, ContractState, NewContract};
+pub(crate) use crate::platform::contract_log::types::ContractKey;
+use crate::{
+    platform::{
+        api::{invalid, page::Page, problem::Problem},
+        submit::call::MemberRequest,
+    },
+    services::Services,
+};
+use medproof_core::identity::MemberId;
+use tokio::task::block_in_place;
+
+/// Lists the contracts and the available code.
+pub(crate) fn list(services: &Services, member: MemberId) -> Result<ContractList, Problem> {
+    let (mut contracts, others) = ledger::list(services, member)?;
+    contracts.extend(node::list(services, member)?);
+    Ok(ContractList { contracts, others, available: code::list(services, member)? })
+}
+
+/// Returns one contract.
+pub(crate) fn show(services: &Services, member: MemberId, key: ContractKey) -> Result<Contract, Problem> {
+    match key {
+        ContractKey::Ledger(contract) => ledger::describe(services, member, contract),
+        ContractKey::Node(number) => node::describe(services, member, number),
+    }
+}
+
+/// Switches a new contract on.
+pub(crate) async fn enable(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    new: &NewContract,
+) -> Result<Contract, Problem> {
+    let member = call.caller.member;
+    let program = block_in_place(|| code::program(services, member, &code::find(services, member, &new.code)?))?;
+    let parameters = form::complete(services, &program.manifest()?.parameters, &new.parameters)?;
+    let replaces = new.replaces.as_deref().map(ContractKey::parse).transpose()?;
+    let is_node_contract = program.manifest()?.node.is_some();
+    if replaces.is_some_and(|key| matches!(key, ContractKey::Node(_)) != is_node_contract) {
+        return Err(invalid::parameter("replaces").because("invalid.contract-place"));
+    }
+    let key = if is_node_contract {
+        ContractKey::Node(node::enable(services, call, &program, &parameters, (new, replaces)).await?)
+    } else if new.is_automatic.is_some() || new.daily_limit.is_some() {
+        let name = if new.is_automatic.is_some() { "is_automatic" } else { "daily_limit" };
+        return Err(invalid::parameter(name).because("invalid.contract-node-setting"));
+    } else {
+        let predecessor = replaces.map(ContractKey::on_ledger).transpose()?;
+        ContractKey::Ledger(ledger::create(services, call, &program, &parameters, predecessor).await?)
+    };
+    block_in_place(|| show(services, member, key))
+}
+
+/// Switches an existing contract on.
+pub(crate) async fn follow(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    key: ContractKey,
+) -> Result<Contract, Problem> {
+    match key {
+        ContractKey::Ledger(contract) => ledger::follow(services, call, contract).await?,
+        ContractKey::Node(number) => node::resume(services, call, number).await?,
+    }
+    block_in_place(|| show(services, call.caller.member, key))
+}
+
+/// Switches a contract off.
+pub(crate) async fn leave(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    key: ContractKey,
+) -> Result<Contract, Problem> {
+    match key {
+        ContractKey::Ledger(contract) => ledger::leave(services, call, contract).await?,
+        ContractKey::Node(number) => node::disable(services, call, number).await?,
+    }
+    block_in_place(|| show(services, call.caller.member, key))
+}
+
+/// Asks a contract a question.
+pub(crate) fn query(
+    services: &Services,
+    member: MemberId,
+    key: ContractKey,
+    query: &ContractQueryRequest,
+) -> Result<ContractAnswer, Problem> {
+    match key {
+        ContractKey::Ledger(contract) => ledger::query(services, member, contract, query),
+        ContractKey::Node(number) => node::query(services, member, number, query),
+    }
+}
+
+/// Lists a contract's stored values.
+pub(crate) fn state(
+    services: &Services,
+    member: MemberId,
+    key: ContractKey,
+    page: Page,
+) -> Result<ContractState, Problem> {
+    show(services, member, key)?;
+    match key {
+        ContractKey::Ledger(contract) => ledger::state(services, contract, page),
+        ContractKey::Node(number) => node::state(services, member, number, page),
+    }
+}

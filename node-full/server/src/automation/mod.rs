@@ -1,0 +1,3 @@
+//! Work that the node does by itself.
+
+pub mod contracts;

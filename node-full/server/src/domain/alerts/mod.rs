@@ -1,0 +1,3 @@
+//! The alert inbox.
+
+pub(crate) mod service;

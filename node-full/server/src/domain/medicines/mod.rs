@@ -1,0 +1,4 @@
+//! Medicines and lots: search, registration, import and export.
+
+pub mod service;
+pub mod types;

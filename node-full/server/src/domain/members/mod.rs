@@ -1,0 +1,4 @@
+//! Members, their keys, validators and chain parameters.
+
+pub mod service;
+pub mod types;

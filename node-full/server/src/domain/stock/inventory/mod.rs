@@ -1,0 +1,4 @@
+//! A member's stock, wards, reorder levels and statistics.
+
+pub mod service;
+pub mod types;

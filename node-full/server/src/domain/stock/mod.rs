@@ -1,0 +1,4 @@
+//! A member's stock: packs with serials, and counted stock without them.
+
+pub mod counted;
+pub mod inventory;

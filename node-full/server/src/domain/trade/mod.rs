@@ -1,0 +1,4 @@
+//! Orders, sales and deliveries.
+
+pub mod service;
+pub mod types;

@@ -1,0 +1,6 @@
+//! Exchange with other systems.
+
+pub mod epcis;
+pub mod events;
+pub mod fhir;
+pub mod replication;

@@ -1,0 +1,132 @@
+//! Requests made on behalf of a member. Each is signed and submitted only once, however often it is retried.
+
+use super::role;
+use crate::{
+    platform::{api::problem::Problem, contract_log, submit::types::LedgerReceipt},
+    services::Services,
+};
+use medproof_basics::{caller::Caller, code::Code, error::NodeError, keyring::to_hex, text};
+use medproof_core::{
+    encoding::Message,
+    event::{Event, EventKind},
+    hash::Digest,
+    log::LeafIndex,
+};
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex, pool::EventReceipt};
+use medproof_rules::body::{Act, Capacity, EventBody};
+use std::time::Duration;
+
+/// An authenticated request made on behalf of a member.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct MemberRequest<'a> {
+    pub(crate) caller: &'a Caller,
+    /// The member role that the caller requested, if any.
+    pub(crate) role: Option<&'a str>,
+    /// The request ID stored in the event body. All zero if there is no idempotency key.
+    pub(crate) id: Digest,
+}
+
+impl MemberRequest<'_> {
+    /// Chooses the member role for sending an event of `kind`.
+    pub(crate) fn role(
+        &self,
+        services: &Services,
+        kind: EventKind,
+        capacity: Option<Capacity>,
+    ) -> Result<Role, Problem> {
+        Ok(role::requested_or_default_role(&services.node, self.caller, self.role, kind, capacity)?)
+    }
+
+    /// Dry-runs an action against the newest state. Nothing is sent.
+    pub(crate) fn check(&self, services: &Services, act: Act) -> Result<(), Problem> {
+        let role = self.role(services, act.kind(), act.items().map(|items| items.capacity))?;
+        Ok(services.node.check(self.caller.member, role, &EventBody::new(Digest::ZERO, act))?)
+    }
+
+    /// Validates the text fields of an action, then signs and sends the action.
+    pub(crate) async fn submit(&self, services: &Services, act: Act) -> Result<LedgerReceipt, Problem> {
+        text::check_act(&act)?;
+        Ok(recorded(&self.send(services, EventBody::new(self.id, act), None).await?))
+    }
+
+    /// Signs and sends a body.
+    pub(crate) async fn send(
+        &self,
+        services: &Services,
+        body: EventBody,
+        capacity: Option<Capacity>,
+    ) -> Result<EventReceipt, Problem> {
+        self.send_as(services, body, |kind| self.role(services, kind, capacity)).await
+    }
+
+    /// Like [`Self::send`], but uses `role` to choose the member role.
+    pub(crate) async fn send_as(
+        &self,
+        services: &Services,
+        body: EventBody,
+        role: impl FnOnce(EventKind) -> Result<Role, Problem>,
+    ) -> Result<EventReceipt, Problem> {
+        let kind = body.kind();
+        if let Some((_, receipt)) = self.sent_before(services)? {
+            return Ok(receipt);
+        }
+        let role = role(kind)?;
+        let sent =
+            services.sent.send(&services.node, (self.caller.member, role), &body, commit_timeout(services)).await;
+        // If sending failed, look for this request on the ledger again. An attempt made before the node restarted may
+        // have been committed in the meantime, in which case the request succeeded.
+        if sent.is_err()
+            && let Some((_, receipt)) = self.sent_before(services)?
+        {
+            return Ok(receipt);
+        }
+        match &sent {
+            Ok(receipt) => contract_log::note_quarantines(&services.node, kind, receipt.index)?,
+            Err(error) => contract_log::record_refusal(&services.node, self.caller.member, error)?,
+        }
+        sent.map_err(|error| match error.code() {
+            Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(error).retry_after_s(RETRY_S),
+            _ => Problem::from(error).of_kind(kind),
+        })
+    }
+
+    /// Returns this request's event if it is already on the ledger. That happens if the node crashed between committing
+    /// and responding, or if another of the member's nodes handled the request first.
+    pub(crate) fn sent_before(&self, services: &Services) -> Result<Option<(Event, EventReceipt)>, Problem> {
+        let index = LedgerIndex::new(&services.node.view()).find_by_request(self.caller.member, &self.id)?;
+        let Some((event, receipt)) = index.map(|index| event_with_receipt(services, index)).transpose()? else {
+            return Ok(None);
+        };
+        contract_log::note_quarantines(&services.node, event.head().kind, receipt.index)?;
+        Ok(Some((event, receipt)))
+    }
+}
+
+/// Returns the event at a log index, with its receipt.
+pub(crate) fn event_with_receipt(services: &Services, index: LeafIndex) -> Result<(Event, EventReceipt), Problem> {
+    let view = services.node.view();
+    let to_problem = |cause| Problem::from(NodeError::from(cause));
+    let placed = view.event(index).map_err(to_problem)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
+    let header = view.header(placed.height).map_err(to_problem)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
+    let event = Event::from_bytes(&placed.event).map_err(|_| Problem::new(Code::NodeIndex))?;
+    let receipt = EventReceipt { id: event.head().id(), height: placed.height, time: header.time(), index };
+    Ok((event, receipt))
+}
+
+/// Converts a receipt to its JSON form.
+pub(crate) fn recorded(receipt: &EventReceipt) -> LedgerReceipt {
+    LedgerReceipt {
+        event: to_hex(&receipt.id.0),
+        height: receipt.height.0,
+        index: receipt.index.0,
+        time_ms: receipt.time.0,
+    }
+}
+
+/// Returns how long a request waits for the ledger.
+pub(crate) fn commit_timeout(services: &Services) -> Duration {
+    services.node.config().api.timeouts.change_s.duration()
+}
+
+/// The suggested retry delay, in seconds.
+pub(crate) const RETRY_S: u64 = 10;

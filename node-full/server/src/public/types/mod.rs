@@ -1,6 +1,0 @@
-//! Request and response types of the public endpoints.
-
-pub mod chain;
-pub mod proof;
-pub mod report;
-pub mod verification;

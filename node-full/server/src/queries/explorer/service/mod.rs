@@ -1,0 +1,29 @@
+//! Reads blocks and events for the explorer.
+//!
+//! Anyone gets what headers, certificates and tiles already publish. Staff also get the validators' names and the
+//! contents of their own member's events.
+
+mod blocks;
+pub(crate) mod events;
+pub(crate) mod hashes;
+
+use crate::{platform::permission::EVENT_READERS, services::Services};
+use medproof_basics::caller::Caller;
+use medproof_core::identity::MemberId;
+use medproof_store::StoreView;
+
+/// One caller's view of the ledger at one height. Its methods block on the store.
+pub(crate) struct Reader<'a> {
+    services: &'a Services,
+    view: StoreView,
+    /// The member whose events the caller may read.
+    member: Option<MemberId>,
+}
+
+impl<'a> Reader<'a> {
+    /// Opens the newest state for `caller`, or for the public.
+    pub(crate) fn new(services: &'a Services, caller: Option<&Caller>) -> Self {
+        let staff = caller.filter(|caller| caller.staff.iter().any(|role| EVENT_READERS.contains(role)));
+        Self { services, view: services.node.view(), member: staff.map(|caller| caller.member) }
+    }
+}

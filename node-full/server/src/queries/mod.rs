@@ -1,0 +1,7 @@
+//! Read-only views across features.
+
+pub mod explorer;
+pub mod items;
+pub mod public;
+pub mod search;
+pub mod status;

@@ -1,0 +1,4 @@
+//! Health checks and monitoring.
+
+pub mod service;
+pub mod types;

@@ -1,0 +1,4 @@
+//! Dispensing to patients, and its reversal.
+
+pub mod service;
+pub mod types;

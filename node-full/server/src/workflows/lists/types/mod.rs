@@ -1,0 +1,4 @@
+//! The requests and responses of list imports.
+
+pub mod columns;
+pub mod import;
