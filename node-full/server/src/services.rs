@@ -24,7 +24,7 @@ use crate::{
         auth::service::accounts::{AccountStore, openid::OpenIdClient},
         job, projection,
         projection::Projection,
-        submit::{in_flight::InFlightEvents, outbox::Outbox},
+        submit::{Submitter, in_flight::InFlightEvents, outbox::Outbox},
         witnesses::WitnessClient,
     },
     queries::{explorer::service::hashes, items::service::goods_history::GoodsEvents},
@@ -99,6 +99,11 @@ impl Services {
         })
     }
 
+    /// Returns the parts that send events.
+    pub(crate) fn submitter(&self) -> Submitter<'_> {
+        Submitter { node: &self.node, sent: &self.sent, outbox: &self.outbox }
+    }
+
     /// Returns a placeholder without state.
     #[expect(deprecated, reason = "the field keeps its released name")]
     pub const fn inventory(&self) -> &Inventory {
@@ -115,10 +120,10 @@ impl Services {
         for round in 0_u64.. {
             tick.tick().await;
             let now = self.node.clock().now();
-            let mut done = self.audit.flush(now).and(queued::retry_outbox(&self).await);
+            let mut done = self.audit.flush(now).and(queued::retry_outbox(self.submitter()).await);
             done = done.and(block_in_place(|| self.refresh_projections()));
             drop(timeout(JOB_TIMEOUT, self.resume_jobs()).await);
-            done = done.and(block_in_place(|| counted::catch_up(&self)));
+            done = done.and(block_in_place(|| counted::catch_up(&self.node, &self.records)));
 
             if round % HOURLY_ROUNDS == 0 {
                 // Erasure is final, and a node with peers starts even with a doubtful clock.
@@ -133,7 +138,9 @@ impl Services {
                 done = done.and(anchored.map_or(Ok(()), |anchored| anchored.map(|_| ())));
             }
             if round % HOURLY_ROUNDS == 0 {
-                done = done.and(timeout(ANCHOR_TIMEOUT, bulk::service::anchor_due(&self, now)).await.unwrap_or(Ok(())));
+                done = done.and(
+                    timeout(ANCHOR_TIMEOUT, bulk::service::anchor_due(self.submitter(), now)).await.unwrap_or(Ok(())),
+                );
             }
             if let Err(error) = done {
                 tracing::error!(code = error.code().as_str(), "the node's own records were not kept");
@@ -157,7 +164,7 @@ impl Services {
 
     /// Reports suspect packs on the ledger, and raises alerts for other members' reports, until the node stops.
     pub async fn run_suspect_reports(self: Arc<Self>) {
-        suspects::service::run(self).await;
+        suspects::service::run(self.submitter()).await;
     }
 
     /// Raises contracts' alerts after each block, until the node stops.
@@ -167,17 +174,17 @@ impl Services {
 
     /// Runs the members' node contracts on their triggers and timers, until the node stops.
     pub async fn run_node_contracts(self: Arc<Self>) {
-        contracts::service::node::scheduler::run(&self).await;
+        contracts::service::node::scheduler::run(self.submitter(), &self.audit).await;
     }
 
     /// Runs each node contract once, and sends its automatic actions.
     pub async fn run_node_contracts_once(&self) -> std::result::Result<(), Problem> {
-        contracts::service::node::scheduler::run_all(self).await
+        contracts::service::node::scheduler::run_all(self.submitter(), &self.audit).await
     }
 
     /// Keeps the packs of recall notices in quarantine, until the node stops.
     pub async fn run_recall_notices(self: Arc<Self>) {
-        enforcement::run(self).await;
+        enforcement::run(self.submitter()).await;
     }
 
     /// Submits record commitments to the ledger as they become due, until the node stops.
@@ -199,15 +206,15 @@ impl Services {
 
     /// Books the differences of approved stocktakes that a crash or a missing quorum interrupted.
     pub async fn resume_stocktakes(&self) -> Result {
-        job::resume_all(self.node.db(), &booking::StocktakeBooking(self)).await;
+        job::resume_all(self.node.db(), &booking::StocktakeBooking(self.submitter())).await;
         Ok(())
     }
 
     /// Completes the goods receipts and stocktakes that a crash or a missing quorum interrupted.
     pub async fn resume_jobs(&self) {
         let db = self.node.db();
-        let receiving = Receiving::new(self);
-        let booking = booking::StocktakeBooking(self);
+        let receiving = Receiving::new(self.submitter());
+        let booking = booking::StocktakeBooking(self.submitter());
         tokio::join!(job::resume_all(db, &receiving), job::resume_all(db, &booking));
     }
 

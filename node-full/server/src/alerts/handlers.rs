@@ -46,7 +46,7 @@ pub(crate) async fn list(
         before: query.before.as_deref(),
         only_open: query.open,
     };
-    Ok(response::json(&service::list(&app, member, &query)?))
+    Ok(response::json(&service::list(&app.node, member, &query)?))
 }
 
 /// Returns one alert with the state of its packs.
@@ -56,7 +56,7 @@ pub(crate) async fn show(
     context: RequestContext,
 ) -> Result<Response, Problem> {
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| service::details(&app, member, &id))?))
+    Ok(response::json(&block_in_place(|| service::details(&app.node, member, &id))?))
 }
 
 /// Raises an alert for a pack that staff find suspect.
@@ -66,7 +66,7 @@ pub(crate) async fn report(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (caller, report) = (context.caller()?, request::json(&context, &bytes)?);
-    Ok(response::with_status(StatusCode::CREATED, &suspects::report(&app, caller, &report).await?))
+    Ok(response::with_status(StatusCode::CREATED, &suspects::report(app.submitter(), caller, &report).await?))
 }
 
 /// Records the outcome of an alert.
@@ -77,5 +77,7 @@ pub(crate) async fn settle(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let NewAlertOutcome { outcome } = request::json(&context, &bytes)?;
-    Ok(response::json(&service::resolve(&app, context.caller()?, &id, outcome, app.auth().clock.now()).await?))
+    Ok(response::json(
+        &service::resolve(app.submitter(), context.caller()?, &id, outcome, app.auth().clock.now()).await?,
+    ))
 }

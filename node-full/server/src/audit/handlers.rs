@@ -44,7 +44,7 @@ pub(crate) async fn export(
     query: Query<ExportParams>,
 ) -> Result<Response, Problem> {
     let query = AuditQuery { reader: reader(&app, &context)?, from: query.from, last: query.last };
-    let text = block_in_place(|| audit_query::export(&app, &query, app.auth().clock.now()))?;
+    let text = block_in_place(|| audit_query::export(&app.audit, &app.accounts, &query, app.auth().clock.now()))?;
     Ok(response::bytes(text.into_bytes(), "text/plain; charset=utf-8"))
 }
 
@@ -79,7 +79,9 @@ pub(crate) async fn entries(
         len: cursor_page_len(cursor.most)?,
     };
     let reader = reader(&app, &context)?;
-    Ok(response::json(&block_in_place(|| list::page(&app, reader, &filter, context.language))?))
+    Ok(response::json(&block_in_place(|| {
+        list::page(&app.node, &app.audit, &app.accounts, reader, &filter, context.language)
+    })?))
 }
 
 fn reader(app: &AppState, context: &RequestContext) -> Result<AuditReader, Problem> {

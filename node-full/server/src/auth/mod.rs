@@ -9,8 +9,7 @@ pub mod service {
 
     /// First-run set-up
     pub mod setup {
-        pub use crate::platform::auth::service::setup::*;
-        // ADAPT auth::service::setup
+        pub use crate::compat::adapters::setup::{open, remove_link};
     }
 }
 pub use crate::platform::auth::types;

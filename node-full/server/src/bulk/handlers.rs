@@ -8,9 +8,9 @@ use crate::{
     },
     http::{app_state::SharedState, params::CursorParams, query::Query, request, request::RequestContext, response},
     platform::api::problem::Problem,
-    services::Services,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_ledger::node::Node;
 use schemars::JsonSchema;
 use serde::{Deserialize, de::DeserializeOwned};
 use tokio::task::block_in_place;
@@ -20,17 +20,17 @@ type HandlerResult = Result<Response, Problem>;
 /// Books a receipt.
 pub(crate) async fn receive(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let request = request::json(&context, &bytes)?;
-    Ok(created(requests::receive(&app, booking(&context)?, &request).await?))
+    Ok(created(requests::receive(&app.node, booking(&context)?, &request).await?))
 }
 
 /// Books a move.
 pub(crate) async fn transfer(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    book(&app, &context, &bytes, requests::transfer)
+    book(&app.node, &context, &bytes, requests::transfer)
 }
 
 /// Books a write-off.
 pub(crate) async fn write_off(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    book(&app, &context, &bytes, requests::write_off)
+    book(&app.node, &context, &bytes, requests::write_off)
 }
 
 /// Books a return to the supplier.
@@ -39,7 +39,7 @@ pub(crate) async fn return_to_supplier(
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    book(&app, &context, &bytes, requests::return_to_supplier)
+    book(&app.node, &context, &bytes, requests::return_to_supplier)
 }
 
 /// The filters for balances and journal entries.
@@ -66,7 +66,7 @@ pub(crate) async fn balances(
     query: Query<LocationParams>,
 ) -> HandlerResult {
     let (member, filter) = (context.caller()?.member, filter(&batch)?);
-    Ok(response::json(&block_in_place(|| overview::list(&app, member, &filter, query.location.as_deref()))?))
+    Ok(response::json(&block_in_place(|| overview::list(&app.node, member, &filter, query.location.as_deref()))?))
 }
 
 /// Returns a page of the journal.
@@ -78,28 +78,30 @@ pub(crate) async fn journal(
 ) -> HandlerResult {
     let (member, filter) = (context.caller()?.member, filter(&batch)?);
     let CursorParams { before, most: limit } = *cursor;
-    Ok(response::json(&block_in_place(|| overview::journal_page(&app, member, &filter, before, limit))?))
+    Ok(response::json(&block_in_place(|| overview::journal_page(&app.node, member, &filter, before, limit))?))
 }
 
 /// Checks the journal.
 pub(crate) async fn verify(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| service::verify(&app, member))?))
+    Ok(response::json(&block_in_place(|| service::verify(&app.node, member))?))
 }
 
 /// Anchors the journal.
 pub(crate) async fn anchor(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    Ok(response::json(&JournalAnchored { anchored_entries: service::anchor(&app, context.caller()?.member).await? }))
+    Ok(response::json(&JournalAnchored {
+        anchored_entries: service::anchor(app.submitter(), context.caller()?.member).await?,
+    }))
 }
 
 fn book<R: DeserializeOwned>(
-    services: &Services,
+    node: &Node,
     context: &RequestContext,
     bytes: &[u8],
-    perform: impl FnOnce(&Services, Booking<'_>, &R) -> Result<Vec<JournalEntry>, Problem>,
+    perform: impl FnOnce(&Node, Booking<'_>, &R) -> Result<Vec<JournalEntry>, Problem>,
 ) -> HandlerResult {
     let request = request::json(context, bytes)?;
-    Ok(created(block_in_place(|| perform(services, booking(context)?, &request))?))
+    Ok(created(block_in_place(|| perform(node, booking(context)?, &request))?))
 }
 
 fn booking(context: &RequestContext) -> Result<Booking<'_>, Problem> {

@@ -13,7 +13,7 @@ use tokio::task::block_in_place;
 
 /// Lists the caller's catalogues.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    Ok(response::json(&service::list(&app, context.caller()?.member)?))
+    Ok(response::json(&service::list(&app.node, context.caller()?.member)?))
 }
 
 /// The name of a catalogue, and how to read its file.
@@ -43,7 +43,7 @@ pub(crate) async fn import(
     options.sheet = sheet;
     options.columns = columns.lines().map(column).collect::<Result<_, _>>()?;
     let member = context.caller()?.member;
-    let imported = service::import(&app, member, &name, &bytes, &options, is_dry_run, context.language).await?;
+    let imported = service::import(&app.node, member, &name, &bytes, &options, is_dry_run, context.language).await?;
     Ok(response::with_status(if is_dry_run { StatusCode::OK } else { StatusCode::CREATED }, &imported))
 }
 
@@ -71,7 +71,7 @@ pub(crate) async fn search(
     let query =
         CatalogueQuery { text: &query.q, catalogue: query.catalogue.as_deref(), offset: query.from, limit: query.most };
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| service::search(&app, member, &query))?))
+    Ok(response::json(&block_in_place(|| service::search(&app.node, member, &query))?))
 }
 
 /// Removes a catalogue.
@@ -81,7 +81,7 @@ pub(crate) async fn remove(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let RemoveCatalogue { name } = request::json(&context, &bytes)?;
-    Ok(response::json(&service::remove(&app, context.caller()?.member, &name).await?))
+    Ok(response::json(&service::remove(&app.node, context.caller()?.member, &name).await?))
 }
 
 /// Parses `FIELD=HEADING`.

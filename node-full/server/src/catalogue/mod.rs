@@ -6,7 +6,6 @@ pub(crate) mod routes;
 
 /// Imports catalogues and looks medicines up in them.
 pub mod service {
-    pub use crate::domain::catalogue::service::*;
-    // ADAPT catalogue::service
+    pub use crate::compat::adapters::catalogue::find;
 }
 pub use crate::domain::catalogue::types;

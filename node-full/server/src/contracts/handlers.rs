@@ -30,13 +30,13 @@ pub(crate) const WASM: &str = "application/wasm";
 /// Lists the contracts and the available code.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| service::list(&app, member))?))
+    Ok(response::json(&block_in_place(|| service::list(&app.node, member))?))
 }
 
 /// Switches a contract on.
 pub(crate) async fn enable(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
     let new = request::json(&context, &bytes)?;
-    Ok(response::json(&service::enable(&app, &member_request(&context)?, &new).await?))
+    Ok(response::json(&service::enable(app.submitter(), &member_request(&context)?, &new).await?))
 }
 
 /// Returns a contract.
@@ -46,7 +46,7 @@ pub(crate) async fn show(
     context: RequestContext,
 ) -> HandlerResult {
     let (member, key) = (context.caller()?.member, ContractKey::parse(&id)?);
-    Ok(response::json(&block_in_place(|| service::show(&app, member, key))?))
+    Ok(response::json(&block_in_place(|| service::show(&app.node, member, key))?))
 }
 
 /// Switches an existing contract on.
@@ -55,7 +55,7 @@ pub(crate) async fn follow(
     Path(id): Path<String>,
     context: MemberContext,
 ) -> HandlerResult {
-    Ok(response::json(&service::follow(&app, &member_request(&context)?, ContractKey::parse(&id)?).await?))
+    Ok(response::json(&service::follow(app.submitter(), &member_request(&context)?, ContractKey::parse(&id)?).await?))
 }
 
 /// Switches a contract off.
@@ -64,7 +64,7 @@ pub(crate) async fn leave(
     Path(id): Path<String>,
     context: MemberContext,
 ) -> HandlerResult {
-    Ok(response::json(&service::leave(&app, &member_request(&context)?, ContractKey::parse(&id)?).await?))
+    Ok(response::json(&service::leave(app.submitter(), &member_request(&context)?, ContractKey::parse(&id)?).await?))
 }
 
 /// Calls a ledger contract.
@@ -75,7 +75,9 @@ pub(crate) async fn call(
     bytes: Bytes,
 ) -> HandlerResult {
     let (new, contract) = (request::json::<NewContractCall>(&context, &bytes)?, ContractKey::parse(&id)?.on_ledger()?);
-    Ok(response::json(&ledger::call_with_json(&app, &member_request(&context)?, contract, &new.argument).await?))
+    Ok(response::json(
+        &ledger::call_with_json(app.submitter(), &member_request(&context)?, contract, &new.argument).await?,
+    ))
 }
 
 /// Answers a query.
@@ -86,7 +88,7 @@ pub(crate) async fn query(
     bytes: Bytes,
 ) -> HandlerResult {
     let (member, key, query) = (context.caller()?.member, ContractKey::parse(&id)?, request::json(&context, &bytes)?);
-    Ok(response::json(&block_in_place(|| service::query(&app, member, key, &query))?))
+    Ok(response::json(&block_in_place(|| service::query(&app.node, member, key, &query))?))
 }
 
 /// Lists a contract's values.
@@ -97,7 +99,7 @@ pub(crate) async fn state(
     page: Query<PageParams>,
 ) -> HandlerResult {
     let (member, key, page) = (context.caller()?.member, ContractKey::parse(&id)?, page.checked()?);
-    Ok(response::json(&block_in_place(|| service::state(&app, member, key, page))?))
+    Ok(response::json(&block_in_place(|| service::state(&app.node, member, key, page))?))
 }
 
 /// Lists a contract's activity.
@@ -108,13 +110,13 @@ pub(crate) async fn activity(
     page: Query<PageParams>,
 ) -> HandlerResult {
     let (member, key, page) = (context.caller()?.member, ContractKey::parse(&id)?, page.checked()?);
-    Ok(response::json(&block_in_place(|| activity::list(&app, member, key, page))?))
+    Ok(response::json(&block_in_place(|| activity::list(&app.node, member, key, page))?))
 }
 
 /// Lists the open proposals.
 pub(crate) async fn proposals(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     let caller = context.caller()?;
-    Ok(response::json(&block_in_place(|| proposals::list(&app, caller))?))
+    Ok(response::json(&block_in_place(|| proposals::list(&app.node, caller))?))
 }
 
 /// Accepts a proposal.
@@ -123,7 +125,7 @@ pub(crate) async fn accept(
     Path(number): Path<String>,
     context: MemberContext,
 ) -> HandlerResult {
-    Ok(response::json(&proposals::accept(&app, &member_request(&context)?, &number).await?))
+    Ok(response::json(&proposals::accept(app.submitter(), &member_request(&context)?, &number).await?))
 }
 
 /// Declines a proposal.
@@ -134,13 +136,13 @@ pub(crate) async fn decline(
     bytes: Bytes,
 ) -> HandlerResult {
     let request = request::json(&context, &bytes)?;
-    Ok(response::json(&proposals::decline(&app, &member_request(&context)?, &number, &request).await?))
+    Ok(response::json(&proposals::decline(&app.node, &member_request(&context)?, &number, &request).await?))
 }
 
 /// Publishes code.
 pub(crate) async fn publish(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
     let (new, call) = (request::json::<NewContractCode>(&context, &bytes)?, member_request(&context)?);
-    Ok(response::json(&block_in_place(|| code::publish(&app, &call, code::decode(&new.wasm)?))?))
+    Ok(response::json(&block_in_place(|| code::publish(&app.node, &call, code::decode(&new.wasm)?))?))
 }
 
 /// Returns a module.
@@ -150,7 +152,7 @@ pub(crate) async fn download(
     context: RequestContext,
 ) -> HandlerResult {
     let member = context.caller()?.member;
-    Ok(response::bytes(block_in_place(|| code::wasm(&app, member, &code::find(&app, member, &name)?))?, WASM))
+    Ok(response::bytes(block_in_place(|| code::wasm(&app.node, member, &code::find(&app.node, member, &name)?))?, WASM))
 }
 
 /// Freezes or unfreezes code.
@@ -161,11 +163,11 @@ pub(crate) async fn freeze(
     bytes: Bytes,
 ) -> HandlerResult {
     let FreezeRequest { is_frozen } = request::json(&context, &bytes)?;
-    Ok(response::json(&code::freeze(&app, &member_request(&context)?, &name, is_frozen).await?))
+    Ok(response::json(&code::freeze(app.submitter(), &member_request(&context)?, &name, is_frozen).await?))
 }
 
 /// Tries a contract on the member's history.
 pub(crate) async fn trial(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let (member, new) = (context.caller()?.member, request::json(&context, &bytes)?);
-    Ok(response::json(&block_in_place(|| trial::run(&app, member, &new))?))
+    Ok(response::json(&block_in_place(|| trial::run(&app.node, member, &new))?))
 }

@@ -35,11 +35,11 @@ pub(crate) async fn create(
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
     let params = ActionQueryParams::new(&app, context.caller()?.member).at_site(query.site);
-    let done = service::dispense(&app, member_request(&context)?, params, &request).await?;
+    let done = service::dispense(app.submitter(), &app.records, member_request(&context)?, params, &request).await?;
     let status = if done.ledger.is_some() { StatusCode::ACCEPTED } else { StatusCode::CREATED };
     let member = context.caller()?.member;
     // The dispensing is booked, so a failure to look for a repeat must not fail the request.
-    let warning = block_in_place(|| counted::repeat_warning(&app, member, &done)).ok().flatten();
+    let warning = block_in_place(|| counted::repeat_warning(&app.node, &app.records, member, &done)).ok().flatten();
     let mut response = warnings::attach(response::with_status(status, &done), warning);
     // Keep this response out of the idempotency cache. It links a patient to a pack, and a cached copy would survive
     // erasure of the patient's data.
@@ -68,11 +68,11 @@ pub(crate) async fn list(
 ) -> Result<Response, Problem> {
     let caller = context.caller()?;
     let name = BatchName { code: query.code.as_deref(), product: query.product.as_deref(), lot: query.lot.as_deref() };
-    if let Some(list) = block_in_place(|| counted::list(&app, caller, name, query.before))? {
+    if let Some(list) = block_in_place(|| counted::list(&app.node, &app.records, caller, name, query.before))? {
         return Ok(response::json(&list));
     }
     let code = name.code.ok_or_else(|| parameter("code"))?;
-    Ok(response::json(&block_in_place(|| service::list(&app, caller, code))?))
+    Ok(response::json(&block_in_place(|| service::list(&app.node, &app.records, caller, code))?))
 }
 
 /// Reverses one dispensing, or a part of it.
@@ -84,5 +84,5 @@ pub(crate) async fn undo(
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
     let site = ActionQueryParams::new(&app, context.caller()?.member).at_site(query.site).site()?;
-    Ok(response::json(&service::undo(&app, member_request(&context)?, site, &request).await?))
+    Ok(response::json(&service::undo(app.submitter(), &app.records, member_request(&context)?, site, &request).await?))
 }

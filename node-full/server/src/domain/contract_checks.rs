@@ -1,13 +1,13 @@
 //! Asks a member's ledger contracts about goods before any event exists, so that goods-in can answer each scan.
 
-use crate::{automation::contracts::types::BilingualText, services::Services};
+use crate::automation::contracts::types::BilingualText;
 use medproof_basics::{
     clock::day_of,
     error::{NodeError, Result},
 };
 use medproof_contracts::Budget;
 use medproof_core::{event::EventKind, hash::Digest, identity::MemberId, leaf::ContractId};
-use medproof_ledger::{contracts, index::LedgerIndex};
+use medproof_ledger::{contracts, index::LedgerIndex, node::Node};
 use medproof_rules::{
     ReadError, Refusal, Rule,
     contract::{
@@ -27,13 +27,13 @@ pub(crate) struct Objection {
 
 /// Runs the contracts that an event of `kind` with these lots would run. Nothing is written.
 pub(crate) fn objections(
-    services: &Services,
+    node: &Node,
     mut index: LedgerIndex<'_>,
     member: MemberId,
     kind: EventKind,
     lots: Vec<TriggerLot>,
 ) -> Result<Vec<Objection>> {
-    let today = day_of(services.node.clock().now());
+    let today = day_of(node.clock().now());
     let event = TriggerEvent { kind, sender: member, today, counterparty: None, lots, argument: Vec::new() };
     let mut objections = Vec::new();
     for (contract, code) in index.triggered(member, kind)? {

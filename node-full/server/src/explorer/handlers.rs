@@ -37,8 +37,9 @@ pub(crate) async fn blocks(
     query: Query<BlockParams>,
 ) -> HandlerResult {
     let len = cursor_page_len(cursor.most)?;
-    let page =
-        block_in_place(|| Reader::new(&app, context.caller.as_ref()).blocks(cursor.before, len, query.with_events))?;
+    let page = block_in_place(|| {
+        Reader::new(&app.node, context.caller.as_ref()).blocks(cursor.before, len, query.with_events)
+    })?;
     Ok(response::json(&page))
 }
 
@@ -48,7 +49,7 @@ pub(crate) async fn block(
     Path(name): Path<String>,
     context: RequestContext,
 ) -> HandlerResult {
-    Ok(response::json(&block_in_place(|| Reader::new(&app, context.caller.as_ref()).find_block(&name))?))
+    Ok(response::json(&block_in_place(|| Reader::new(&app.node, context.caller.as_ref()).find_block(&name))?))
 }
 
 /// The filters for events.
@@ -80,7 +81,7 @@ pub(crate) async fn events(
     if query.is_own {
         context.caller()?;
     }
-    Ok(response::json(&block_in_place(|| Reader::new(&app, context.caller.as_ref()).events(&query))?))
+    Ok(response::json(&block_in_place(|| Reader::new(&app.node, context.caller.as_ref()).events(&query))?))
 }
 
 /// The events to prove.
@@ -97,5 +98,5 @@ pub(crate) async fn inclusions(State(app): State<SharedState>, query: Query<Incl
     let indexes: Result<Vec<u64>, _> = query.indexes.split(',').map(str::parse).collect();
     let indexes = indexes.map_err(|_| parameter("indexes"))?;
     cursor_page_len(Some(indexes.len())).map_err(|_| parameter("indexes"))?;
-    Ok(response::json(&block_in_place(|| Reader::new(&app, None).inclusions(query.size, &indexes))?))
+    Ok(response::json(&block_in_place(|| Reader::new(&app.node, None).inclusions(query.size, &indexes))?))
 }

@@ -24,7 +24,7 @@ pub(crate) async fn preview(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (delivery, member) = (request::json(&context, &bytes)?, context.caller()?.member);
-    let preview = block_in_place(|| service::preview(&app, member, &delivery, context.language))?;
+    let preview = block_in_place(|| service::preview(&app.node, member, &delivery, context.language))?;
     let found: BTreeSet<_> = preview.lines.iter().flat_map(|line| line.warnings.clone()).collect();
     Ok(warnings::attach(response::with_status(StatusCode::OK, &preview), found))
 }
@@ -36,7 +36,7 @@ pub(crate) async fn receive(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (delivery, call): (NewDelivery, _) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-    let receipt = service::receive(&app, call, &delivery, context.language).await?;
+    let receipt = service::receive(app.submitter(), call, &delivery, context.language).await?;
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), receipt.warnings))
 }
 

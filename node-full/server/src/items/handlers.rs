@@ -86,5 +86,5 @@ fn respond<T: Serialize>(
     context: &RequestContext,
     query: impl FnOnce(&Viewer<'_>) -> Result<T, Problem>,
 ) -> Result<Response, Problem> {
-    block_in_place(|| Ok(response::json(&query(&Viewer::new(app, context.caller()?)?)?)))
+    block_in_place(|| Ok(response::json(&query(&Viewer::new(app.submitter(), context.caller()?)?)?)))
 }

@@ -24,7 +24,8 @@ pub(crate) async fn serials(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let generated =
-        serials::generate(&app, &request::member_request(&context)?, request::json(&context, &bytes)?).await?;
+        serials::generate(app.submitter(), &request::member_request(&context)?, request::json(&context, &bytes)?)
+            .await?;
     Ok(response::with_status(StatusCode::CREATED, &generated))
 }
 
@@ -35,7 +36,7 @@ pub(crate) async fn ssccs(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (member, request) = (context.caller()?.member, request::json(&context, &bytes)?);
-    Ok(response::with_status(StatusCode::CREATED, &block_in_place(|| ssccs::generate(&app, member, &request))?))
+    Ok(response::with_status(StatusCode::CREATED, &block_in_place(|| ssccs::generate(&app.node, member, &request))?))
 }
 
 /// Returns labels as a file.
@@ -45,7 +46,7 @@ pub(crate) async fn labels(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (member, request) = (context.caller()?.member, request::json::<LabelRequest>(&context, &bytes)?);
-    let file = block_in_place(|| service::print(&app, member, &request))?;
+    let file = block_in_place(|| service::print(&app.node, member, &request))?;
     Ok(response::bytes(file, if request.format == LabelFormat::Pdf { PDF } else { ZPL }))
 }
 

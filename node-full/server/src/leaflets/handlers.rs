@@ -51,7 +51,7 @@ pub(crate) async fn proof(
     let query = LeafletQuery { product: request::product(&product)?, language, market };
     let client_height = have.height();
     block_in_place(|| {
-        let proof = read::proof(&app, &query, client_height)?.to_bytes();
+        let proof = read::proof(&app.node, &query, client_height)?.to_bytes();
         // The middleware's fast level would leave a long text half as large again.
         let gzip =
             compression::accepts_gzip(&context.headers).then(|| compression::gzip(&proof, Compression::default()));
@@ -72,7 +72,7 @@ pub(crate) struct PictureParams {
 /// Returns a picture by its hash.
 pub(crate) async fn picture(State(app): State<SharedState>, query: Query<PictureParams>) -> Result<Response, Problem> {
     let hash = from_hex(&query.hash).ok_or_else(|| parameter("hash"))?;
-    let (file, media_type) = block_in_place(|| read::picture(&app, &Digest(hash)))?;
+    let (file, media_type) = block_in_place(|| read::picture(&app.node, &Digest(hash)))?;
     Ok(download(file, media_type))
 }
 
@@ -83,7 +83,7 @@ pub(crate) async fn history(
     context: MemberContext,
 ) -> Result<Response, Problem> {
     let call = request::member_request(&context)?;
-    Ok(response::json(&block_in_place(|| read::history(&app, &call, &query.product))?))
+    Ok(response::json(&block_in_place(|| read::history(&app.node, &call, &query.product))?))
 }
 
 /// One of a leaflet's files.
@@ -103,7 +103,7 @@ pub(crate) async fn original(
     query: Query<OriginalParams>,
 ) -> Result<Response, Problem> {
     let version = LeafletVersion(query.version);
-    Ok(download(block_in_place(|| read::original(&app, &query.product, version, query.index))?, BINARY))
+    Ok(download(block_in_place(|| read::original(&app.node, &query.product, version, query.index))?, BINARY))
 }
 
 /// Converts a leaflet without publishing it.
@@ -114,7 +114,7 @@ pub(crate) async fn preview(
 ) -> Result<Response, Problem> {
     block_in_place(|| {
         let (leaflet, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-        Ok(response::json(&service::preview(&app, &call, &leaflet, context.language)?))
+        Ok(response::json(&service::preview(&app.node, &call, &leaflet, context.language)?))
     })
 }
 
@@ -125,7 +125,7 @@ pub(crate) async fn publish(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (leaflet, call) = (block_in_place(|| request::json(&context, &bytes))?, request::member_request(&context)?);
-    Ok(response::with_status(StatusCode::CREATED, &service::publish(&app, &call, &leaflet).await?))
+    Ok(response::with_status(StatusCode::CREATED, &service::publish(app.submitter(), &call, &leaflet).await?))
 }
 
 /// Withdraws a leaflet.
@@ -135,7 +135,7 @@ pub(crate) async fn withdraw(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (withdrawal, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-    Ok(response::with_status(StatusCode::CREATED, &service::withdraw(&app, &call, &withdrawal).await?))
+    Ok(response::with_status(StatusCode::CREATED, &service::withdraw(app.submitter(), &call, &withdrawal).await?))
 }
 
 /// Sends a file that another member may have written. The headers keep browsers from treating it as a document.

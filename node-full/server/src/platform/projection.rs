@@ -12,10 +12,7 @@ use medproof_basics::{
 use medproof_core::{event::EventKind, identity::MemberId, log::LeafIndex};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_store::StoreView;
-use std::{
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 use tokio::task::block_in_place;
 
 /// A function from a sequence of entries to rows.
@@ -130,7 +127,7 @@ pub(crate) fn refresh_if_used(node: &Node, projection: &dyn Projection) -> Resul
 }
 
 /// Catches up at the start and after new blocks, at most once in `interval`, until the node stops.
-pub(crate) async fn follow(node: &Arc<Node>, projection: &dyn Projection, interval: Duration) {
+pub(crate) async fn follow(node: &Node, projection: &dyn Projection, interval: Duration) {
     let mut tip = node.ledger().tip();
     loop {
         let result = block_in_place(|| catch_up(node, projection));

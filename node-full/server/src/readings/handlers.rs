@@ -23,7 +23,7 @@ pub(crate) async fn import(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::json(&service::import(&app, member_request(&context)?, &request).await?))
+    Ok(response::json(&service::import(app.submitter(), member_request(&context)?, &request).await?))
 }
 
 /// A page of an item's readings.
@@ -40,5 +40,5 @@ pub(crate) struct SeriesParams {
 
 /// Returns one page of an item's readings.
 pub(crate) async fn series(State(app): State<SharedState>, query: Query<SeriesParams>) -> Result<Response, Problem> {
-    Ok(response::json(&block_in_place(|| service::series(&app, &query.code, query.from, query.most))?))
+    Ok(response::json(&block_in_place(|| service::series(&app.node, &query.code, query.from, query.most))?))
 }

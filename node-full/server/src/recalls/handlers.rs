@@ -32,13 +32,13 @@ pub(crate) async fn restrict(
     let request = request::json(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &service::apply(&app, &request::member_request(&context)?, &request).await?,
+        &service::apply(app.submitter(), &request::member_request(&context)?, &request).await?,
     ))
 }
 
 /// Lists the restrictions in force.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    Ok(response::json(&service::in_force(&app, context.caller()?.member)?))
+    Ok(response::json(&service::in_force(&app.node, context.caller()?.member)?))
 }
 
 /// Returns pack counts by member for a product or lot. The regulator and the issuer see all members; others see only
@@ -59,7 +59,9 @@ pub(crate) async fn progress(
     target: Query<TargetParams>,
 ) -> Result<Response, Problem> {
     let (caller, (product, lot)) = (context.caller()?, target.parse()?);
-    Ok(response::json(&block_in_place(|| service::progress::progress(&app, caller, &product, lot.as_ref()))?))
+    Ok(response::json(&block_in_place(|| {
+        service::progress::progress(&app.node, &app.records, caller, &product, lot.as_ref())
+    })?))
 }
 
 /// A page of recall notices.
@@ -85,7 +87,7 @@ pub(crate) async fn enter_notice(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(StatusCode::CREATED, &notices::enter(&app, context.caller()?, &request).await?))
+    Ok(response::with_status(StatusCode::CREATED, &notices::enter(app.submitter(), context.caller()?, &request).await?))
 }
 
 /// Lifts a recall notice.
@@ -96,5 +98,5 @@ pub(crate) async fn lift_notice(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let LiftNoticeRequest { reason } = request::json(&context, &bytes)?;
-    Ok(response::json(&notices::lift(&app, context.caller()?, &id, &reason).await?))
+    Ok(response::json(&notices::lift(app.submitter(), context.caller()?, &id, &reason).await?))
 }

@@ -5,8 +5,7 @@ pub(crate) mod routes;
 
 /// Recalls and other restrictions on lots and products.
 pub mod service {
-    pub use crate::workflows::recalls::service::*;
-    // ADAPT recalls::service
+    pub use crate::compat::adapters::recalls::require_no_notice;
 }
 
 /// Recalls and other restrictions on lots and products.

@@ -23,7 +23,7 @@ pub(crate) async fn submit(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let report = request::json(&context, &bytes)?;
-    let receipt = block_in_place(|| service::submit(&app, report, app.auth().clock.now()))?;
+    let receipt = block_in_place(|| service::submit(&app.node, report, app.auth().clock.now()))?;
     Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
 }
 
@@ -46,7 +46,7 @@ pub(crate) async fn add_photo(
         return Err(Problem::new(Code::RequestMediaType));
     }
     let ticket = query.0.ticket;
-    Ok(response::json(&block_in_place(|| service::add_photo(&app, &id, &ticket, bytes, app.auth().clock.now()))?))
+    Ok(response::json(&block_in_place(|| service::add_photo(&app.node, &id, &ticket, bytes, app.auth().clock.now()))?))
 }
 
 /// Returns a report's note and place.
@@ -56,7 +56,9 @@ pub(crate) async fn details(
     context: RequestContext,
 ) -> Result<Response, Problem> {
     let caller = context.caller()?;
-    Ok(response::json(&block_in_place(|| service::details(&app, caller, &id, app.auth().clock.now()))?))
+    Ok(response::json(&block_in_place(|| {
+        service::details(&app.node, &app.audit, caller, &id, app.auth().clock.now())
+    })?))
 }
 
 /// Returns a report's photo. A stranger chose its bytes, so the headers keep browsers from treating it as a document.
@@ -66,7 +68,7 @@ pub(crate) async fn photo(
     context: RequestContext,
 ) -> Result<Response, Problem> {
     let caller = context.caller()?;
-    let photo = block_in_place(|| service::photo(&app, caller, &id, app.auth().clock.now()))?;
+    let photo = block_in_place(|| service::photo(&app.node, &app.audit, caller, &id, app.auth().clock.now()))?;
     let headers = [
         (header::CONTENT_DISPOSITION, "attachment; filename=\"photo.jpg\""),
         (header::CONTENT_SECURITY_POLICY, response::SANDBOX_POLICY),
@@ -83,6 +85,6 @@ pub(crate) async fn erase(
     context: RequestContext,
 ) -> Result<StatusCode, Problem> {
     let caller = context.caller()?;
-    block_in_place(|| service::erase(&app, caller, &id, app.auth().clock.now()))?;
+    block_in_place(|| service::erase(&app.node, &app.audit, caller, &id, app.auth().clock.now()))?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -15,5 +15,5 @@ pub(crate) async fn search(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let SearchRequest { text } = request::json(&context, &bytes)?;
-    block_in_place(|| Ok(response::json(&service::search(&app, context.caller()?, &text)?)))
+    block_in_place(|| Ok(response::json(&service::search(app.submitter(), context.caller()?, &text)?)))
 }

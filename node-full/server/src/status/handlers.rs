@@ -28,7 +28,7 @@ pub(crate) async fn live() -> Response {
 /// The node stays ready if it has only lost the validator quorum, because its proofs stay fresh for minutes and it can
 /// queue dispensing events.
 pub(crate) async fn ready(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    Ok(response::json(&service::readiness(&app, app.auth().clock.now(), context.language)?))
+    Ok(response::json(&service::readiness(&app.node, &app.witnesses, app.auth().clock.now(), context.language)?))
 }
 
 /// Reports block, disk and backup status, and the warnings, for administrators.
@@ -37,8 +37,8 @@ pub(crate) async fn node(
     certificate: Certificate,
     context: RequestContext,
 ) -> Result<Response, Problem> {
-    let health = service::node_health(&app, context.language)?;
-    let warnings = warnings::of_running_node(&app, certificate.as_deref(), context.language);
+    let health = service::node_health(&app.node, &app.witnesses, context.language)?;
+    let warnings = warnings::of_running_node(&app.node, &app.witnesses, certificate.as_deref(), context.language);
     Ok(response::json(&NodeHealthResponse { health, warnings }))
 }
 
@@ -48,7 +48,7 @@ pub(crate) async fn warnings(
     certificate: Certificate,
     context: RequestContext,
 ) -> Response {
-    let warnings = warnings::of_running_node(&app, certificate.as_deref(), context.language);
+    let warnings = warnings::of_running_node(&app.node, &app.witnesses, certificate.as_deref(), context.language);
     response::json(&NodeWarnings { warnings })
 }
 
@@ -66,8 +66,8 @@ pub(crate) async fn metrics(
     query: Query<MetricsParams>,
 ) -> Result<Response, Problem> {
     let network = network::health(&app.node, &app.witnesses, Language::English)?;
-    let warnings = warnings::of_running_node(&app, certificate.as_deref(), Language::English);
-    let mut gauges = gauges::of_chain(&app, &network)?;
+    let warnings = warnings::of_running_node(&app.node, &app.witnesses, certificate.as_deref(), Language::English);
+    let mut gauges = gauges::of_chain(&app.node, &app.audit, &app.witnesses, &network)?;
     gauges.extend(gauges::of_upkeep(&app.node, certificate.as_deref()));
     if query.deprecated.unwrap_or(true) {
         gauges.extend(gauges::deprecated(&app.node)?);

@@ -9,8 +9,7 @@ pub mod service {
 
     /// The one list of warnings that `status`, `doctor`, the console, the metrics and the log show.
     pub mod warnings {
-        pub use crate::queries::status::service::warnings::*;
-        // ADAPT status::service::warnings
+        pub use crate::{compat::adapters::warnings::watch, queries::status::service::warnings::*};
     }
 }
 pub use crate::queries::status::types;

@@ -33,13 +33,13 @@ pub(crate) async fn list(
     context: RequestContext,
     page: Query<PageParams>,
 ) -> HandlerResult {
-    Ok(response::json(&service::list(&app, context.caller()?.member, page.checked()?)?))
+    Ok(response::json(&service::list(&app.node, context.caller()?.member, page.checked()?)?))
 }
 
 /// Starts a stocktake.
 pub(crate) async fn start(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
     let (new, call) = (request::json::<NewStocktake>(&context, &bytes)?, member_request(&context)?);
-    Ok(response::json(&block_in_place(|| service::start(&app, &call, new.location.as_deref()))?))
+    Ok(response::json(&block_in_place(|| service::start(&app.node, &call, new.location.as_deref()))?))
 }
 
 /// Returns a stocktake with its differences.
@@ -50,7 +50,7 @@ pub(crate) async fn show(
     page: Query<PageParams>,
 ) -> HandlerResult {
     let (id, page) = (id(&context, &number)?, page.checked()?);
-    Ok(response::json(&block_in_place(|| differences::report(&app, id, page, context.language))?))
+    Ok(response::json(&block_in_place(|| differences::report(app.submitter(), id, page, context.language))?))
 }
 
 /// Adds scans and counts.
@@ -61,7 +61,7 @@ pub(crate) async fn count(
     bytes: Bytes,
 ) -> HandlerResult {
     let (id, count, caller) = (id(&context, &number)?, request::json(&context, &bytes)?, context.caller()?);
-    let result = block_in_place(|| counting::add(&app, id, caller, &count, context.language))?;
+    let result = block_in_place(|| counting::add(&app.node, id, caller, &count, context.language))?;
     let status = if result.rejected.is_empty() { StatusCode::OK } else { StatusCode::MULTI_STATUS };
     Ok(response::with_status(status, &result))
 }
@@ -74,7 +74,7 @@ pub(crate) async fn approve(
     bytes: Bytes,
 ) -> HandlerResult {
     let (id, approval, caller) = (id(&context, &number)?, request::json(&context, &bytes)?, context.caller()?);
-    block_in_place(|| service::approve(&app, id, caller, &approval))?;
+    block_in_place(|| service::approve(app.submitter(), id, caller, &approval))?;
     book(&app, id, &context).await
 }
 
@@ -87,7 +87,7 @@ pub(crate) async fn write_off(
 ) -> HandlerResult {
     let (id, caller) = (id(&context, &number)?, context.caller()?);
     let ReasonRequest { reason } = request::json(&context, &bytes)?;
-    block_in_place(|| service::write_off(&app, id, caller, &reason))?;
+    block_in_place(|| service::write_off(&app.node, id, caller, &reason))?;
     book(&app, id, &context).await
 }
 
@@ -100,13 +100,13 @@ pub(crate) async fn cancel(
 ) -> HandlerResult {
     let (id, caller) = (id(&context, &number)?, context.caller()?);
     let ReasonRequest { reason } = request::json(&context, &bytes)?;
-    Ok(response::json(&block_in_place(|| service::cancel(&app, id, caller, &reason))?))
+    Ok(response::json(&block_in_place(|| service::cancel(&app.node, id, caller, &reason))?))
 }
 
 /// Books the pending differences. Responds with 202 if some are left for the node to book later.
 async fn book(app: &SharedState, id: service::StocktakeId, context: &RequestContext) -> HandlerResult {
-    booking::run_within_timeout(app, id).await;
-    let report = block_in_place(|| differences::report(app, id, Page::FIRST, context.language))?;
+    booking::run_within_timeout(app.submitter(), id).await;
+    let report = block_in_place(|| differences::report(app.submitter(), id, Page::FIRST, context.language))?;
     if report.stocktake.status != StocktakeStatus::Booking {
         return Ok(response::json(&report));
     }

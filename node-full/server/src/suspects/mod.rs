@@ -2,7 +2,6 @@
 
 /// Raises alerts about suspect packs, and carries a suspicion to the regulator and the issuer.
 pub mod service {
-    pub use crate::domain::suspects::service::*;
-    // ADAPT suspects::service
+    pub use crate::compat::adapters::suspects::refused_at_goods_in;
 }
 pub use crate::domain::suspects::types;

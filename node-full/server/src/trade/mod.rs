@@ -5,8 +5,10 @@ pub(crate) mod routes;
 
 /// Trade steps.
 pub mod service {
-    pub use crate::domain::trade::service::*;
-    // ADAPT trade::service
+    pub use crate::{
+        compat::adapters::trade::{book_receipt, book_return, check_receipt, run_document_exchange},
+        domain::trade::service::*,
+    };
 
     /// An index of trade steps by member, including expected deliveries and unshipped orders.
     pub mod parties {

@@ -32,7 +32,7 @@ pub(crate) async fn log_in(
         return Err(Problem::new(Code::AccessLoopback));
     }
     let DemoLoginRequest { role } = request::json(&context, &bytes)?;
-    Ok(response::json(&DemoToken { token: logins.log_in(&app, &role)? }))
+    Ok(response::json(&DemoToken { token: logins.log_in(&app.node, &app.audit, &role)? }))
 }
 
 /// Returns true if the request comes from a page that this node served under a loopback name.

@@ -43,9 +43,9 @@ pub(crate) async fn log_in(
     bytes: Bytes,
 ) -> HandlerResult {
     let login: LoginCredentials = request::json(&context, &bytes)?;
-    let authenticated = login::authenticate(&app, &login, address_key(origin)).await;
+    let authenticated = login::authenticate(&app.audit, &app.accounts, &app.openid, &login, address_key(origin)).await;
     let authenticated = authenticated.map_err(|error| refused(&app, &login, origin, error))?;
-    Ok(response::json(&login::start_session(&app, &authenticated)?))
+    Ok(response::json(&login::start_session(&app.node, &app.audit, &app.accounts, &authenticated)?))
 }
 
 /// Reports whether an OpenID provider is configured.
@@ -71,7 +71,7 @@ pub(crate) async fn renew(State(app): State<SharedState>, context: RequestContex
         app.accounts.end(&renewal);
         return Ok(StatusCode::NO_CONTENT.into_response());
     }
-    Ok(response::json(&login::renew_session(&app, renewal)?))
+    Ok(response::json(&login::renew_session(&app.node, &app.accounts, renewal)?))
 }
 
 /// Changes a password.

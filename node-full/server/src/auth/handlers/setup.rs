@@ -26,5 +26,8 @@ pub(crate) async fn complete(
 ) -> Result<Response, Problem> {
     let request: SetupRequest = request::json(&context, &bytes)?;
     check_name("name", &request.name)?;
-    Ok(response::with_status(StatusCode::CREATED, &setup::complete(&app, &request).await?))
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &setup::complete(&app.node, &app.audit, &app.accounts, &request).await?,
+    ))
 }

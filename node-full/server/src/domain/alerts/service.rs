@@ -2,8 +2,7 @@
 
 use crate::{
     domain::suspects::{service as suspects, types::AlertDetails},
-    platform::{api::problem::Problem, audit::service as audit},
-    services::Services,
+    platform::{api::problem::Problem, audit::service as audit, submit::Submitter},
 };
 use medproof_basics::{
     alert::{Alert, AlertList, AlertOutcomeKind, storage as alert, storage::AlertFilter},
@@ -26,40 +25,40 @@ pub(crate) struct AlertQuery<'a> {
 }
 
 /// Returns one page of a member's alerts, newest first.
-pub(crate) fn list(services: &Services, member: MemberId, query: &AlertQuery<'_>) -> Result<AlertList, Problem> {
+pub(crate) fn list(node: &Node, member: MemberId, query: &AlertQuery<'_>) -> Result<AlertList, Problem> {
     let limit = query.limit.unwrap_or(MAX_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
     let filter = AlertFilter { member, cause: query.cause, only_open: query.only_open, before: query.before };
-    let mut alerts = alert::newest(services.node.db(), filter, limit + 1)?;
+    let mut alerts = alert::newest(node.db(), filter, limit + 1)?;
     let has_more = alerts.len() > limit;
     alerts.truncate(limit);
     let next = alerts.last().filter(|_| has_more).map(|alert| alert.id.clone());
-    Ok(AlertList { alerts: alerts.into_iter().map(|alert| redact_for(&services.node, member, alert)).collect(), next })
+    Ok(AlertList { alerts: alerts.into_iter().map(|alert| redact_for(node, member, alert)).collect(), next })
 }
 
 /// Returns an alert with the state of its packs.
-pub(crate) fn details(services: &Services, member: MemberId, id: &str) -> Result<AlertDetails, Problem> {
-    let alert = redact_for(&services.node, member, find(&services.node.view(), member, id)?);
-    Ok(suspects::details(services, member, alert)?)
+pub(crate) fn details(node: &Node, member: MemberId, id: &str) -> Result<AlertDetails, Problem> {
+    let alert = redact_for(node, member, find(&node.view(), member, id)?);
+    Ok(suspects::details(node, member, alert)?)
 }
 
 /// Records the outcome of an alert. Confirming an alert about packs also reports and quarantines them.
 pub(crate) async fn resolve(
-    services: &Services,
+    submitter: Submitter<'_>,
     caller: &Caller,
     id: &str,
     outcome: AlertOutcomeKind,
     now: UnixMillis,
 ) -> Result<Alert, Problem> {
-    let alert = services.node.db().write(alert::SCOPE, |tx| {
+    let alert = submitter.node.db().write(alert::SCOPE, |tx| {
         let alert = find(tx, caller.member, id)?;
         let by = if alert.member.is_some() { caller.subject.clone() } else { audit::actor(caller) };
         let alert = alert.resolve(outcome, &by, now)?;
         alert.save(tx)?;
-        suspects::note_outcome(services, tx, caller.member, &alert)?;
+        suspects::note_outcome(submitter.node, tx, caller.member, &alert)?;
         Ok::<_, Problem>(alert)
     })?;
-    suspects::act_on(services, caller.member, &alert).await?;
-    Ok(redact_for(&services.node, caller.member, alert))
+    suspects::act_on(submitter, caller.member, &alert).await?;
+    Ok(redact_for(submitter.node, caller.member, alert))
 }
 
 fn find(rows: &impl Readable, member: MemberId, id: &str) -> Result<Alert, Problem> {

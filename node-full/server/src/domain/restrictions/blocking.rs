@@ -1,7 +1,7 @@
 //! Refuses actions on stock that is under one of the member's recall notices.
 
 use super::notices::{covering, has_any};
-use crate::{platform::api::problem::Problem, services::Services};
+use crate::platform::api::problem::Problem;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -13,18 +13,19 @@ use medproof_core::{
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem},
+    node::Node,
 };
 use medproof_rules::body::{Act, number};
 
 /// Fails if `member` has a recall notice in force for the lot or its product. `product` may be any code of the product,
 /// and neither has to be on the ledger.
 pub fn require_no_notice(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     product: &ProductCode,
     lot: &Lot,
 ) -> std::result::Result<(), Problem> {
-    match covering(&LedgerIndex::new(&services.node.view()), member, (product, Some(lot)))? {
+    match covering(&LedgerIndex::new(&node.view()), member, (product, Some(lot)))? {
         Some(id) => Err(Problem::new(Code::NodeNoticeRecalled).extra("notice", id)),
         None => Ok(()),
     }

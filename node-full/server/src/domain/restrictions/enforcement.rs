@@ -5,18 +5,19 @@
 use super::{blocking, notices};
 use crate::{
     domain::restrictions::{holds, holds::Hold, types::StockNotice},
-    platform::{api::problem::Problem, job, job::Job},
-    services::Services,
+    platform::{api::problem::Problem, job, job::Job, submit::Submitter},
 };
 use medproof_basics::{
     db::{Scope, Table},
     error::Result,
 };
 use medproof_core::identity::{MemberId, PackId};
-use medproof_ledger::index::{LedgerIndex, StockEntry, StockStatus};
+use medproof_ledger::{
+    index::{LedgerIndex, StockEntry, StockStatus},
+    node::Node,
+};
 use std::{
     collections::HashMap,
-    sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::{task::block_in_place, time::timeout};
@@ -25,15 +26,15 @@ use tokio::{task::block_in_place, time::timeout};
 type CheckedStock = HashMap<String, Vec<StockEntry>>;
 
 /// Enforces all notices, until the node stops.
-pub(crate) async fn run(services: Arc<Services>) {
+pub(crate) async fn run(submitter: Submitter<'_>) {
     let (mut checked, mut since) = (CheckedStock::new(), Instant::now());
     loop {
         if since.elapsed() > RECHECK_INTERVAL {
             (checked, since) = (CheckedStock::new(), Instant::now());
         }
-        job::resume_all(services.node.db(), &NoticeRelease(&services)).await;
-        for member in services.node.author().members() {
-            if let Err(error) = enforce(&services, member, &mut checked).await {
+        job::resume_all(submitter.node.db(), &NoticeRelease(submitter)).await;
+        for member in submitter.node.author().members() {
+            if let Err(error) = enforce(submitter, member, &mut checked).await {
                 tracing::error!(code = error.code().as_str(), "the ledger lags behind a recall notice");
             }
         }
@@ -50,23 +51,23 @@ pub(super) async fn attempt<E: Into<Problem>>(work: impl Future<Output = std::re
 }
 
 /// Quarantines the member's packs that a notice covers. Returns true once the ledger shows all of them in quarantine.
-pub(super) async fn quarantine(services: &Services, member: MemberId, notice: &StockNotice) -> Result<bool> {
+pub(super) async fn quarantine(submitter: Submitter<'_>, member: MemberId, notice: &StockNotice) -> Result<bool> {
     // A release must not overtake a quarantine of the same packs.
-    let _guard = services.node.db().mutex(NoticeRelease::PENDING.name(), &member).lock_owned().await;
+    let _guard = submitter.node.db().mutex(NoticeRelease::PENDING.name(), &member).lock_owned().await;
     let mut is_done = true;
-    for packs in block_in_place(|| unquarantined(services, member, notice))?.chunks(holds::BATCH_SIZE) {
-        is_done &= holds::quarantine(services, member, packs, Hold::Notice).await?;
+    for packs in block_in_place(|| unquarantined(submitter.node, member, notice))?.chunks(holds::BATCH_SIZE) {
+        is_done &= holds::quarantine(submitter, member, packs, Hold::Notice).await?;
     }
     Ok(is_done)
 }
 
 /// Releases the packs of the member's lifted notices. Returns true once none is left.
-pub(super) async fn release(services: &Services, member: MemberId) -> std::result::Result<bool, Problem> {
-    job::run(services.node.db(), &NoticeRelease(services), &member).await
+pub(super) async fn release(submitter: Submitter<'_>, member: MemberId) -> std::result::Result<bool, Problem> {
+    job::run(submitter.node.db(), &NoticeRelease(submitter), &member).await
 }
 
 /// The job that releases the packs of a member's lifted notices. Its intent is the ID of the newest one.
-pub(super) struct NoticeRelease<'a>(&'a Services);
+pub(super) struct NoticeRelease<'a>(Submitter<'a>);
 
 impl Job for NoticeRelease<'_> {
     type Key = MemberId;
@@ -86,13 +87,13 @@ impl Job for NoticeRelease<'_> {
     }
 }
 
-async fn enforce(services: &Services, member: MemberId, checked: &mut CheckedStock) -> Result {
+async fn enforce(submitter: Submitter<'_>, member: MemberId, checked: &mut CheckedStock) -> Result {
     let mut result = Ok(());
-    for notice in notices::in_force(&services.node.view(), member)? {
+    for notice in notices::in_force(&submitter.node.view(), member)? {
         // Finding the packs reads every pack of the product, so do it only when the member's counts have changed.
-        let stock = block_in_place(|| stock(services, member, &notice))?;
+        let stock = block_in_place(|| stock(submitter.node, member, &notice))?;
         if checked.get(&notice.id) != Some(&stock) {
-            match quarantine(services, member, &notice).await {
+            match quarantine(submitter, member, &notice).await {
                 Ok(true) => drop(checked.insert(notice.id, stock)),
                 unfinished => result = result.and(unfinished.map(drop)),
             }
@@ -101,8 +102,8 @@ async fn enforce(services: &Services, member: MemberId, checked: &mut CheckedSto
     result
 }
 
-fn stock(services: &Services, member: MemberId, notice: &StockNotice) -> Result<Vec<StockEntry>> {
-    let view = services.node.view();
+fn stock(node: &Node, member: MemberId, notice: &StockNotice) -> Result<Vec<StockEntry>> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let Some((product, lots)) = notices::scope(&index, notice)? else { return Ok(Vec::new()) };
     let mut stock = Vec::new();
@@ -112,15 +113,13 @@ fn stock(services: &Services, member: MemberId, notice: &StockNotice) -> Result<
     Ok(stock)
 }
 
-fn unquarantined(services: &Services, member: MemberId, notice: &StockNotice) -> Result<Vec<PackId>> {
+fn unquarantined(node: &Node, member: MemberId, notice: &StockNotice) -> Result<Vec<PackId>> {
     let is_in_stock = |row: &StockEntry| matches!(row.standing, StockStatus::Held | StockStatus::InTransit);
     // The notice may have been lifted while this task waited for its turn.
-    if !notices::is_in_force(&services.node.view(), member, notice)?
-        || !stock(services, member, notice)?.iter().any(is_in_stock)
-    {
+    if !notices::is_in_force(&node.view(), member, notice)? || !stock(node, member, notice)?.iter().any(is_in_stock) {
         return Ok(Vec::new());
     }
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let Some((product, lots)) = notices::scope(&index, notice)? else { return Ok(Vec::new()) };
     holds::unquarantined(&index, member, &product, &lots)

@@ -2,7 +2,7 @@
 //!
 //! The node remembers the packs that it quarantined for a notice, so that lifting the notice releases only those.
 
-use crate::{platform::submit::role, services::Services};
+use crate::platform::submit::{Submitter, role};
 use medproof_basics::{
     caller::Caller,
     code::Code,
@@ -21,7 +21,7 @@ use medproof_ledger::{
     genesis_file::Role,
     index::{LedgerIndex, StockStatus},
     items::CanonicalItem,
-    node::SubmitStatus,
+    node::{Node, SubmitStatus},
 };
 use medproof_rules::{
     ItemId,
@@ -40,16 +40,21 @@ pub(crate) enum Hold {
 
 /// Quarantines those of `packs` that are in the member's stock and not yet in quarantine. Returns true once the ledger
 /// shows all of them in quarantine, and false if the caller must try again.
-pub(crate) async fn quarantine(services: &Services, member: MemberId, packs: &[PackId], hold: Hold) -> Result<bool> {
+pub(crate) async fn quarantine(
+    submitter: Submitter<'_>,
+    member: MemberId,
+    packs: &[PackId],
+    hold: Hold,
+) -> Result<bool> {
     let mut free = Vec::new();
     for item in packs.iter().cloned().map(CanonicalItem::Pack) {
-        if services.outbox.waiting(&item)?.is_none() {
+        if submitter.outbox.waiting(&item)?.is_none() {
             free.push(item);
         }
     }
     let is_all = free.len() == packs.len();
-    let guard = services.outbox.hold(&free).await?;
-    let items = block_in_place(|| prepare_quarantine(services, member, &free, hold))?;
+    let guard = submitter.outbox.hold(&free).await?;
+    let items = block_in_place(|| prepare_quarantine(submitter.node, member, &free, hold))?;
     if items.is_empty() {
         return Ok(is_all);
     }
@@ -59,8 +64,8 @@ pub(crate) async fn quarantine(services: &Services, member: MemberId, packs: &[P
         Hold::Contract => PackHoldReason::Quality,
     };
     let body = EventBody::new(Digest(random()?), Act::Quarantine(Quarantine { reason, items }));
-    let sender = (member, role_for(services, member, &body)?);
-    let status = services.outbox.submit(&guard, sender, &body, COMMIT_TIMEOUT).await?;
+    let sender = (member, role_for(submitter.node, member, &body)?);
+    let status = submitter.outbox.submit(&guard, sender, &body, COMMIT_TIMEOUT).await?;
     Ok(is_all && matches!(status, SubmitStatus::Accepted(_)))
 }
 
@@ -68,7 +73,7 @@ pub(crate) async fn quarantine(services: &Services, member: MemberId, packs: &[P
 /// that has had another event since stays in quarantine, for quality assurance to judge. Returns false if the caller must
 /// try again.
 pub(crate) async fn release(
-    services: &Services,
+    submitter: Submitter<'_>,
     member: MemberId,
     is_recalled: impl Fn(&LedgerIndex<'_>, &PackId) -> Result<bool> + Send + Sync,
 ) -> Result<bool> {
@@ -76,7 +81,7 @@ pub(crate) async fn release(
     let mut last = None;
     loop {
         let page = NOTICE_HOLDS
-            .under(&services.node.view(), &member)
+            .under(&submitter.node.view(), &member)
             .after(last.as_ref())
             .limit(BATCH_SIZE)
             .collect::<Result<Vec<_>>>()?;
@@ -84,11 +89,11 @@ pub(crate) async fn release(
         last = Some(key.clone());
         let (mut items, mut finished) = (EventItems::new(Capacity::Holder), Vec::new());
         block_in_place(|| -> Result {
-            let view = services.node.view();
+            let view = submitter.node.view();
             let index = LedgerIndex::new(&view);
             for (key, events) in page {
                 let pack = key.1.clone();
-                if services.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_some() {
+                if submitter.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_some() {
                     is_done = false;
                 } else if !is_recalled(&index, &pack)? {
                     let is_untouched = |leaf: &leaf::Pack| is_quarantined(leaf) && events == leaf.events;
@@ -100,16 +105,16 @@ pub(crate) async fn release(
         })?;
         if !items.is_empty() {
             let act = Act::Release(Release { allowance_minutes: 0, items });
-            send(services, member, &EventBody::new(Digest::ZERO, act)).await?;
+            send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
         }
-        services.node.db().write(member, |tx| finished.iter().try_for_each(|key| NOTICE_HOLDS.remove(tx, key)))?;
+        submitter.node.db().write(member, |tx| finished.iter().try_for_each(|key| NOTICE_HOLDS.remove(tx, key)))?;
     }
 }
 
 /// Sends an event that no request is waiting for. Fails unless the ledger records it within a few seconds.
-pub(crate) async fn send(services: &Services, member: MemberId, body: &EventBody) -> Result {
-    let sender = (member, role_for(services, member, body)?);
-    services.sent.send(&services.node, sender, body, COMMIT_TIMEOUT).await.map(drop)
+pub(crate) async fn send(submitter: Submitter<'_>, member: MemberId, body: &EventBody) -> Result {
+    let sender = (member, role_for(submitter.node, member, body)?);
+    submitter.sent.send(submitter.node, sender, body, COMMIT_TIMEOUT).await.map(drop)
 }
 
 /// Returns true if the pack is on the member's shelves or on its way to them.
@@ -144,16 +149,11 @@ pub(crate) fn is_quarantined(pack: &leaf::Pack) -> bool {
 }
 
 /// Selects the packs to quarantine, and notes whether lifting a notice may release them.
-fn prepare_quarantine(
-    services: &Services,
-    member: MemberId,
-    packs: &[CanonicalItem],
-    hold: Hold,
-) -> Result<EventItems> {
-    let view = services.node.view();
+fn prepare_quarantine(node: &Node, member: MemberId, packs: &[CanonicalItem], hold: Hold) -> Result<EventItems> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let mut items = EventItems::new(Capacity::Holder);
-    services.node.db().write(member, |tx| {
+    node.db().write(member, |tx| {
         for item in packs {
             let CanonicalItem::Pack(pack) = item else { continue };
             let added = add_if(&index, member, pack.clone(), |leaf| !is_quarantined(leaf), &mut items)?;
@@ -186,9 +186,9 @@ fn add_if(
     Ok(Some(leaf))
 }
 
-fn role_for(services: &Services, member: MemberId, body: &EventBody) -> Result<Role> {
+fn role_for(node: &Node, member: MemberId, body: &EventBody) -> Result<Role> {
     let caller = Caller { subject: String::new(), member, staff: Vec::new(), purpose: None };
-    role::default_role(&services.node, &caller, body.kind(), body.act.items().map(|items| items.capacity))
+    role::default_role(node, &caller, body.kind(), body.act.items().map(|items| items.capacity))
 }
 
 /// Maximum number of packs in one event.

@@ -10,8 +10,8 @@ use crate::{
             problem::Problem,
         },
         job::Job,
+        submit::Submitter,
     },
-    services::Services,
 };
 use medproof_basics::{
     caller::Caller,
@@ -24,34 +24,34 @@ use medproof_basics::{
     text::check_name,
 };
 use medproof_core::identity::{Lot, MemberId, ProductCode};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::{RecallReason, Severity};
 use tokio::task::block_in_place;
 
 /// Stores a notice and quarantines the member's packs. Entering the same notice again returns the first.
 pub(crate) async fn enter(
-    services: &Services,
+    submitter: Submitter<'_>,
     caller: &Caller,
     new: &NewStockNotice,
 ) -> Result<StockNoticeResult, Problem> {
-    let notice = block_in_place(|| draft(services, caller, new))?;
-    let notice = services.node.db().write(caller.member, |tx| store(tx, caller.member, notice))?;
-    let is_done = enforcement::attempt(enforcement::quarantine(services, caller.member, &notice)).await;
-    result(services, notice, is_done)
+    let notice = block_in_place(|| draft(submitter.node, caller, new))?;
+    let notice = submitter.node.db().write(caller.member, |tx| store(tx, caller.member, notice))?;
+    let is_done = enforcement::attempt(enforcement::quarantine(submitter, caller.member, &notice)).await;
+    result(submitter.node, notice, is_done)
 }
 
 /// Lifts a notice and releases the packs that were quarantined for it.
 pub(crate) async fn lift(
-    services: &Services,
+    submitter: Submitter<'_>,
     caller: &Caller,
     id: &str,
     reason: &str,
 ) -> Result<StockNoticeResult, Problem> {
-    let (reason, time_ms) = (text("reason", reason)?, services.node.clock().now().0);
+    let (reason, time_ms) = (text("reason", reason)?, submitter.node.clock().now().0);
     let lifting = NoticeLifting { reason, by: caller.subject.clone(), time_ms };
-    let notice = services.node.db().write(caller.member, |tx| store_lifting(tx, caller.member, id, lifting))?;
-    let is_done = enforcement::attempt(enforcement::release(services, caller.member)).await;
-    result(services, notice, is_done)
+    let notice = submitter.node.db().write(caller.member, |tx| store_lifting(tx, caller.member, id, lifting))?;
+    let is_done = enforcement::attempt(enforcement::release(submitter, caller.member)).await;
+    result(submitter.node, notice, is_done)
 }
 
 /// Returns one page of the member's notices, newest first, including the lifted ones.
@@ -118,9 +118,9 @@ pub(crate) fn matching_lots(
 }
 
 /// Validates a request, and spells its product and lot as the ledger does.
-fn draft(services: &Services, caller: &Caller, new: &NewStockNotice) -> Result<StockNotice, Problem> {
+fn draft(node: &Node, caller: &Caller, new: &NewStockNotice) -> Result<StockNotice, Problem> {
     let (product, lot) = (names::product(new.product.trim())?, new.lot.as_deref().map(str::trim).map(names::lot));
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let product = index.product(&product)?.map_or(product, |(canonical, _)| canonical);
     let mut lot = lot.transpose()?;
@@ -131,7 +131,7 @@ fn draft(services: &Services, caller: &Caller, new: &NewStockNotice) -> Result<S
     }
     Severity::from_number(new.severity).ok_or_else(|| parameter("severity"))?;
     RecallReason::from_number(new.cause).ok_or_else(|| parameter("cause"))?;
-    let (time_ms, suffix) = (services.node.clock().now().0, random()?);
+    let (time_ms, suffix) = (node.clock().now().0, random()?);
     Ok(StockNotice {
         id: format!("{time_ms:012x}-{}", to_hex(suffix.get(..4).unwrap_or_default())),
         product: product_text(&product),
@@ -181,8 +181,8 @@ fn store_lifting(
     Ok(notice)
 }
 
-fn result(services: &Services, notice: StockNotice, is_done: bool) -> Result<StockNoticeResult, Problem> {
-    let is_known = scope(&LedgerIndex::new(&services.node.view()), &notice)?.is_some_and(|(_, lots)| !lots.is_empty());
+fn result(node: &Node, notice: StockNotice, is_done: bool) -> Result<StockNoticeResult, Problem> {
+    let is_known = scope(&LedgerIndex::new(&node.view()), &notice)?.is_some_and(|(_, lots)| !lots.is_empty());
     Ok(StockNoticeResult { notice, is_known, is_pending: !is_done })
 }
 

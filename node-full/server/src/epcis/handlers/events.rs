@@ -56,7 +56,7 @@ pub(crate) async fn one(
     request_context: RequestContext,
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
-    let events = epcis_query::find_by_id(&app, request_context.caller()?.member, &id)?;
+    let events = epcis_query::find_by_id(&*app.events, request_context.caller()?.member, &id)?;
     let events = events.into_iter().map(|stored| Ok((stored.context()?, stored)));
     let events = events.collect::<Result<Vec<_>, Problem>>()?;
     document(&app, &request_context, SIMPLE, events.iter().map(|(context, stored)| (stored, &**context)))
@@ -68,7 +68,7 @@ pub(crate) async fn proof(
     request_context: RequestContext,
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
-    let proof = epcis_query::proof(&app, request_context.caller()?.member, &id)?;
+    let proof = epcis_query::proof(&app.node, &*app.events, request_context.caller()?.member, &id)?;
     Ok(with_gs1_headers(response::json(&serde_json::json!(proof))))
 }
 
@@ -79,7 +79,7 @@ pub(super) fn query_response(
     query: EventQuery,
     (name, pairs): (&str, &[(String, String)]),
 ) -> Result<Response, Problem> {
-    let (found, has_more) = epcis_query::matching(app, request_context.caller()?.member, &query)?;
+    let (found, has_more) = epcis_query::matching(&*app.events, request_context.caller()?.member, &query)?;
     let mut response =
         document(app, request_context, name, found.iter().map(|event| (&event.stored, &*event.context)))?;
     if let (true, Some(last)) = (has_more, found.last()) {

@@ -36,7 +36,7 @@ pub(crate) async fn submit(
         return Err(Problem::new(Code::RequestMediaType));
     }
     let event = Event::from_bytes(&bytes).map_err(|cause| Problem::new(Code::NodeEvent).with("cause", cause.code()))?;
-    Ok(response::with_status(StatusCode::CREATED, &service::submit(&app, context.caller()?.member, event).await?))
+    Ok(response::with_status(StatusCode::CREATED, &service::submit(&app.node, context.caller()?.member, event).await?))
 }
 
 /// The start of a stream.

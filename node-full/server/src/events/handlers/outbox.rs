@@ -9,5 +9,5 @@ use axum::{extract::State, response::Response};
 
 /// Lists the member's events that have not reached the ledger yet. These can be dispensing, quarantine or lock events.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    Ok(response::json(&service::pending(&app, context.caller()?.member)?))
+    Ok(response::json(&service::pending(app.submitter(), context.caller()?.member)?))
 }

@@ -29,7 +29,10 @@ use crate::{
         response::{DISCLOSURE, JSON, ResponseFormat, negotiate},
         warnings,
     },
-    interop::fhir::{service::warnings::of_resource, types::RemovedRecords},
+    interop::fhir::{
+        service::{erasure, warnings::of_resource},
+        types::RemovedRecords,
+    },
     platform::api::problem::Problem,
 };
 use axum::{
@@ -73,7 +76,7 @@ pub(crate) async fn create(
     };
     let done = block_in_place(|| app.records.create_unless(actor, &context.call, (unless.as_ref(), resource)))?;
     let status = if done.is_new { StatusCode::CREATED } else { StatusCode::OK };
-    let found = block_in_place(|| of_resource(&app, actor.caller.member, &done.kept));
+    let found = block_in_place(|| of_resource(&app.node, &app.records, actor.caller.member, &done.kept));
     Ok(warnings::attach(write_response(status, &preferences, &context, &done.kept)?, found))
 }
 
@@ -96,7 +99,7 @@ pub(crate) async fn update(
     let version = version.ok_or_else(|| parameter("If-Match (W/\"1\") | meta.versionId"))?;
     let (actor, id) = (request_actor(&app, &context)?, id.parse()?);
     let stored = block_in_place(|| app.records.update(actor, id, version, resource))?;
-    let found = block_in_place(|| of_resource(&app, actor.caller.member, &stored));
+    let found = block_in_place(|| of_resource(&app.node, &app.records, actor.caller.member, &stored));
     Ok(warnings::attach(write_response(StatusCode::OK, &preferences, &context, &stored)?, found))
 }
 
@@ -160,7 +163,7 @@ pub(crate) async fn erase(
     context: RequestContext,
 ) -> HandlerResult {
     let (actor, id) = (request_actor(&app, &context)?, id.parse::<ResourceId>()?);
-    block_in_place(|| crate::interop::fhir::service::erasure::erase(&app.services, actor, id))?;
+    block_in_place(|| erasure::erase(&app.node, &app.records, actor, id))?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 

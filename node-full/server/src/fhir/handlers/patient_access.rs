@@ -32,5 +32,5 @@ pub(crate) async fn invite(
 /// Exchanges an invitation code for a token.
 pub(crate) async fn token(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let redemption: RedeemInvitationRequest = request::json(&context, &bytes)?;
-    Ok(response::json(&patient_login::redeem(&app, &redemption.code)?))
+    Ok(response::json(&patient_login::redeem(&app.node, &app.records, &redemption.code)?))
 }

@@ -139,9 +139,9 @@ fn run_search<T>(
 ) -> Result<T, Problem> {
     let search = FhirSearch::read(Some(find_kind(kind)?), &request::pairs(&raw_search.text)?, preferences.is_strict())?;
     let actor = request_actor(app, context)?;
-    let found = block_in_place(|| record_search::run(app, &search, actor))?;
+    let found = block_in_place(|| record_search::run(&app.node, &app.records, &search, actor))?;
     let links = raw_search.links(app, preferences, search.next(&found), |name| search.is_used(name, &found))?;
-    render(&view::bundle(&found, links), block_in_place(|| of_search(app, &search))?)
+    render(&view::bundle(&found, links), block_in_place(|| of_search(&app.node, &search))?)
 }
 
 impl RawSearch {

@@ -7,12 +7,12 @@ use crate::{
     platform::{
         api::{names::parameter, problem::Problem},
         submit::{
+            Submitter,
             call::{event_with_receipt, recorded},
             types::LedgerReceipt,
         },
     },
     queries::public::{service::timeline::entry_view, types::proof::StreamedEvent},
-    services::Services,
     workflows::packs::types::Outbox,
 };
 use medproof_basics::{code::Code, error::NodeError, text};
@@ -21,7 +21,7 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::EventBody;
 
 /// Submits an event that `member` signed. Submitting it again returns the same receipt.
-pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) -> Result<LedgerReceipt, Problem> {
+pub(crate) async fn submit(node: &Node, member: MemberId, event: Event) -> Result<LedgerReceipt, Problem> {
     if event.head().member != member {
         return Err(Problem::new(Code::AccessMemberOther));
     }
@@ -29,18 +29,18 @@ pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) 
     // A body that cannot be decoded is not checked here, because the rules will refuse it.
     if let Ok(body) = EventBody::decode(kind, event.body()) {
         text::check_act(&body.act)?;
-        let view = services.node.view();
+        let view = node.view();
         let index = LedgerIndex::new(&view);
         if index.event_index(&id)?.is_none() {
             blocking::check_act(&index, member, &body.act)?;
         }
     }
-    let receipt = match services.node.submit(event).await {
+    let receipt = match node.submit(event).await {
         Ok(receipt) => receipt,
-        Err(fault) => match LedgerIndex::new(&services.node.view()).event_index(&id)? {
+        Err(fault) => match LedgerIndex::new(&node.view()).event_index(&id)? {
             // The submission failed, but the event is already on the ledger. The request is therefore a retry, so
             // return the original receipt.
-            Some(index) => event_with_receipt(services, index)?.1,
+            Some(index) => event_with_receipt(node, index)?.1,
             None => return Err(Problem::from(fault).of_kind(kind)),
         },
     };
@@ -48,8 +48,8 @@ pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) 
 }
 
 /// Lists a member's events that wait in the outbox for a quorum.
-pub(crate) fn pending(services: &Services, member: MemberId) -> Result<Outbox, Problem> {
-    let pending = services.outbox.of_member(member)?;
+pub(crate) fn pending(submitter: Submitter<'_>, member: MemberId) -> Result<Outbox, Problem> {
+    let pending = submitter.outbox.of_member(member)?;
     Ok(Outbox { waiting: pending.iter().map(|entry| queued::view(&entry.event, Some(entry.since))).collect() })
 }
 

@@ -2,8 +2,7 @@
 
 use crate::{
     domain::{scanned::item_name, suspects::service as suspects},
-    platform::submit::outbox::items,
-    services::Services,
+    platform::submit::{Submitter, outbox::items},
     workflows::packs::types::WaitingEvent,
 };
 use medproof_basics::{
@@ -16,14 +15,14 @@ use medproof_core::{event::Event, header::UnixMillis};
 use serde_json::json;
 
 /// Retries the queued events and raises an alert for each one that the rules reject.
-pub(crate) async fn retry_outbox(services: &Services) -> Result {
+pub(crate) async fn retry_outbox(submitter: Submitter<'_>) -> Result {
     let alert = |tx: &Transaction<'_>, event: &Event, error: &NodeError| {
         let mut alert =
-            Alert::new("outbox", error.code().as_str(), services.node.clock().now(), json!(view(event, None)))?;
-        suspects::refused_in_outbox(services, tx, event, &mut alert)?;
+            Alert::new("outbox", error.code().as_str(), submitter.node.clock().now(), json!(view(event, None)))?;
+        suspects::refused_in_outbox(submitter.node, tx, event, &mut alert)?;
         alert.for_member(event.head().member).save(tx)
     };
-    services.outbox.retry(alert).await.map(|_| ())
+    submitter.outbox.retry(alert).await.map(|_| ())
 }
 
 /// Returns the API view of a queued event, with the time it was queued if known.

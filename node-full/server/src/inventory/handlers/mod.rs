@@ -31,17 +31,17 @@ pub(crate) async fn name_ward(State(app): State<SharedState>, context: RequestCo
 /// Lists the reorder levels.
 pub(crate) async fn levels(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| overview::reorder_levels(&app, member))?))
+    Ok(response::json(&block_in_place(|| overview::reorder_levels(&app.node, member))?))
 }
 
 /// Sets a reorder level, and returns the updated list.
 pub(crate) async fn set_level(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let (request, member) = (request::json(&context, &bytes)?, context.caller()?.member);
-    Ok(response::json(&block_in_place(|| overview::set_reorder_level(&app, member, &request))?))
+    Ok(response::json(&block_in_place(|| overview::set_reorder_level(&app.node, member, &request))?))
 }
 
 /// Returns the monthly totals of packs received and dispensed.
 pub(crate) async fn monthly_totals(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| balance::monthly_totals(&app, member))?))
+    Ok(response::json(&block_in_place(|| balance::monthly_totals(&app.node, member))?))
 }

@@ -29,7 +29,7 @@ pub(crate) async fn stock(
     let member = context.caller()?.member;
     let product = query.product.as_deref().map(request::product).transpose()?;
     let is_by_ward = query.wards;
-    Ok(response::json(&block_in_place(|| overview::own_stock(&app, member, product.as_ref(), is_by_ward))?))
+    Ok(response::json(&block_in_place(|| overview::own_stock(&app.node, member, product.as_ref(), is_by_ward))?))
 }
 
 /// The period and product of a balance.
@@ -58,7 +58,7 @@ pub(crate) async fn balance(
         language: context.language,
     };
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| balance::report(&app, member, &query))?))
+    Ok(response::json(&block_in_place(|| balance::report(&app.node, member, &query))?))
 }
 
 /// Lists the quarantined and locked packs of the caller's member.
@@ -68,7 +68,7 @@ pub(crate) async fn quarantine(
     page: Query<PageParams>,
 ) -> Result<Response, Problem> {
     let (member, page) = (context.caller()?.member, page.checked()?);
-    Ok(response::json(&block_in_place(|| quarantine::list(&app, member, page))?))
+    Ok(response::json(&block_in_place(|| quarantine::list(&app.node, member, page))?))
 }
 
 /// Lists the partly dispensed packs of the caller's member.

@@ -22,8 +22,8 @@ pub(crate) async fn correct_expiry(
 ) -> Result<Response, Problem> {
     let (correction, call): (ExpiryCorrection, _) =
         (request::json(&context, &bytes)?, request::member_request(&context)?);
-    let receipt = corrections::correct_expiry(&app, &call, &correction).await?;
-    let found = lot_warnings(&app, &correction.product, &correction.lot, &correction.expiry);
+    let receipt = corrections::correct_expiry(app.submitter(), &call, &correction).await?;
+    let found = lot_warnings(&app.node, &correction.product, &correction.lot, &correction.expiry);
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), found))
 }
 
@@ -34,10 +34,10 @@ pub(crate) async fn take_over(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (medicine, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-    Ok(response::with_status(StatusCode::CREATED, &corrections::take_over(&app, &call, medicine).await?))
+    Ok(response::with_status(StatusCode::CREATED, &corrections::take_over(app.submitter(), &call, medicine).await?))
 }
 
 /// Lists the changes to a medicine and its batches.
 pub(crate) async fn history(State(app): State<SharedState>, query: Query<ProductParams>) -> Result<Response, Problem> {
-    Ok(response::with_status(StatusCode::OK, &block_in_place(|| corrections::history(&app, &query.product))?))
+    Ok(response::with_status(StatusCode::OK, &block_in_place(|| corrections::history(&app.node, &query.product))?))
 }

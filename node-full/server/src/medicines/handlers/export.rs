@@ -38,7 +38,7 @@ pub(crate) async fn export(
     let extension = query.format.as_deref().unwrap_or("xlsx");
     let format = ListFileFormat::of_name(extension).ok_or_else(|| parameter("format"))?;
     let member = context.caller()?.member;
-    let bytes = block_in_place(|| export.file(&app, member, context.language, format))?;
+    let bytes = block_in_place(|| export.file(&app.node, member, context.language, format))?;
     let media_type = if format == ListFileFormat::Csv { CSV } else { XLSX };
     let mut response = response::bytes(bytes, media_type);
     if let Ok(name) = HeaderValue::from_str(&format!("attachment; filename=\"{name}.{}\"", extension.to_lowercase())) {

@@ -80,7 +80,7 @@ pub(crate) async fn preview(
         }
         list => (list.map_err(|error| problem(&error, layout.as_ref()))?, None),
     };
-    let plan = block_in_place(|| import::prepare(&app, context.caller()?.member, list))?;
+    let plan = block_in_place(|| import::prepare(&app.node, context.caller()?.member, list))?;
     let limit = query.most.unwrap_or(MAX_ROWS).min(MAX_ROWS);
     let mut answer = import::preview(&plan, context.language, limit);
     if query.parts.as_deref() == Some("true") {
@@ -109,14 +109,15 @@ pub(crate) async fn register(
     let plan = block_in_place(|| plan(&app, &context, &list_params, &bytes))?;
     drop((bytes, reading));
     let proceed = query.proceed.as_deref() == Some("true");
-    let registered = import::apply(&app, &request::member_request(&context)?, &plan, proceed, context.language).await?;
+    let registered =
+        import::apply(app.submitter(), &request::member_request(&context)?, &plan, proceed, context.language).await?;
     let status = if registered.list.failed.is_empty() { StatusCode::CREATED } else { StatusCode::MULTI_STATUS };
     Ok(response::with_status(status, &registered))
 }
 
 /// Lists the mappings that the caller's member has saved.
 pub(crate) async fn mappings(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    Ok(response::json(&SupplierMappings { mappings: suppliers::list(&app, context.caller()?.member)? }))
+    Ok(response::json(&SupplierMappings { mappings: suppliers::list(&app.node, context.caller()?.member)? }))
 }
 
 /// Saves the mapping for a supplier.
@@ -126,7 +127,7 @@ pub(crate) async fn save_mapping(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (member, mapping) = (context.caller()?.member, request::json(&context, &bytes)?);
-    Ok(response::json(&block_in_place(|| suppliers::save(&app, member, mapping))?))
+    Ok(response::json(&block_in_place(|| suppliers::save(&app.node, member, mapping))?))
 }
 
 /// Removes the mapping for a supplier.
@@ -136,12 +137,12 @@ pub(crate) async fn remove_mapping(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (member, RemoveMapping { supplier }) = (context.caller()?.member, request::json(&context, &bytes)?);
-    Ok(response::json(&block_in_place(|| suppliers::remove(&app, member, &supplier))?))
+    Ok(response::json(&block_in_place(|| suppliers::remove(&app.node, member, &supplier))?))
 }
 
 fn plan(app: &AppState, context: &RequestContext, query: &ListParams, bytes: &[u8]) -> Result<ImportPlan, Problem> {
     let (layout, list) = parse_list(app, context, query, bytes)?;
-    import::prepare(app, context.caller()?.member, list.map_err(|error| problem(&error, layout.as_ref()))?)
+    import::prepare(&app.node, context.caller()?.member, list.map_err(|error| problem(&error, layout.as_ref()))?)
 }
 
 /// Parses the body as a list: either an uploaded file, which has a layout, or a JSON part from a preview.
@@ -155,7 +156,7 @@ fn parse_list(
         return Ok((None, request::json::<ImportChunk>(context, bytes)?.into_list()));
     }
     let member = context.caller()?.member;
-    let saved = query.supplier.as_deref().map(|supplier| suppliers::find(app, member, supplier)).transpose()?;
+    let saved = query.supplier.as_deref().map(|supplier| suppliers::find(&app.node, member, supplier)).transpose()?;
     let columns: Vec<String> = query.columns.lines().map(String::from).collect();
     let chosen = (&*columns, query.heading_row);
     let file = import::read_list(bytes, options(query)?, chosen, &saved.unwrap_or_default(), context.language);

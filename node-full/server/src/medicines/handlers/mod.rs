@@ -55,7 +55,7 @@ pub(crate) async fn register(
     let request = request::json(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &service::register(&app, &request::member_request(&context)?, request).await?,
+        &service::register(app.submitter(), &request::member_request(&context)?, request).await?,
     ))
 }
 
@@ -68,7 +68,7 @@ pub(crate) async fn change(
     let request = request::json(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &service::change(&app, &request::member_request(&context)?, request).await?,
+        &service::change(app.submitter(), &request::member_request(&context)?, request).await?,
     ))
 }
 
@@ -81,6 +81,6 @@ pub(crate) async fn alias(
     let request = request::json(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &service::add_alias(&app, &request::member_request(&context)?, request).await?,
+        &service::add_alias(app.submitter(), &request::member_request(&context)?, request).await?,
     ))
 }

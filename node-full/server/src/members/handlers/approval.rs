@@ -24,7 +24,7 @@ pub(crate) async fn change_validators(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::json(&governance::propose_validators(&app, &request::member_request(&context)?, request)?))
+    Ok(response::json(&governance::propose_validators(&app.node, &request::member_request(&context)?, request)?))
 }
 
 /// Returns the current parameters and rules version.
@@ -39,7 +39,7 @@ pub(crate) async fn change_parameters(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::json(&governance::propose_parameters(&app, &request::member_request(&context)?, request)?))
+    Ok(response::json(&governance::propose_parameters(&app.node, &request::member_request(&context)?, request)?))
 }
 
 /// Signs and submits an approved request. A retry gets the same response.
@@ -48,6 +48,6 @@ pub(crate) async fn send(
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let receipt = approving::send(&app, context.caller()?, &request::json(&context, &bytes)?).await?;
+    let receipt = approving::send(&app.node, context.caller()?, &request::json(&context, &bytes)?).await?;
     Ok(response::with_status(StatusCode::CREATED, &recorded(&receipt)))
 }

@@ -42,7 +42,10 @@ pub(crate) async fn admit(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(respond(service::admit(&app, &request::member_request(&context)?, request, query.approval.as_deref()).await?))
+    Ok(respond(
+        service::admit(app.submitter(), &request::member_request(&context)?, request, query.approval.as_deref())
+            .await?,
+    ))
 }
 
 /// Changes a member's details, roles or status.
@@ -55,7 +58,14 @@ pub(crate) async fn change(
 ) -> Result<Response, Problem> {
     let (member, update) = (parse_member_id(&member)?, request::json(&context, &bytes)?);
     Ok(respond(
-        service::change(&app, &request::member_request(&context)?, member, update, query.approval.as_deref()).await?,
+        service::change(
+            app.submitter(),
+            &request::member_request(&context)?,
+            member,
+            update,
+            query.approval.as_deref(),
+        )
+        .await?,
     ))
 }
 
@@ -69,8 +79,14 @@ pub(crate) async fn keys(
 ) -> Result<Response, Problem> {
     let (member, update) = (parse_member_id(&member)?, request::json(&context, &bytes)?);
     Ok(respond(
-        service::change_keys(&app, &request::member_request(&context)?, member, update, query.approval.as_deref())
-            .await?,
+        service::change_keys(
+            app.submitter(),
+            &request::member_request(&context)?,
+            member,
+            update,
+            query.approval.as_deref(),
+        )
+        .await?,
     ))
 }
 

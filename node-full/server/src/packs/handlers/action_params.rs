@@ -4,9 +4,9 @@ use crate::{
     domain::{action::ActionParams, stock::counted::service as bulk, trade::service as trade},
     http::{app_state::SharedState, query, request::parameter},
     platform::api::{invalid, problem::Problem},
-    services::Services,
 };
 use medproof_core::{event::EventKind, identity::MemberId};
+use medproof_ledger::node::Node;
 use medproof_rules::body::{CountryCode, SiteId, TradeId, number};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -14,7 +14,7 @@ use serde::Deserialize;
 /// The parameters of an action, from its query or body. Each is checked only when the action needs it.
 #[derive(Clone, Copy)]
 pub(crate) struct ActionQueryParams<'a> {
-    services: &'a Services,
+    node: &'a Node,
     member: MemberId,
     site: Option<u64>,
     ward: Option<&'a str>,
@@ -34,7 +34,7 @@ impl<'a> ActionQueryParams<'a> {
     /// Returns the defaults for an action of `member`.
     pub(crate) fn new(app: &'a SharedState, member: MemberId) -> Self {
         Self {
-            services: app,
+            node: &app.node,
             member,
             site: None,
             ward: None,
@@ -71,9 +71,9 @@ impl ActionParams for ActionQueryParams<'_> {
 
     fn site(&self) -> Result<SiteId, Problem> {
         match (self.ward, self.site) {
-            (Some(ward), None) => bulk::ward(self.services, self.member, ward),
+            (Some(ward), None) => bulk::ward(self.node, self.member, ward),
             (Some(_), Some(_)) => Err(parameter("site").because("invalid.ward-and-site")),
-            (None, site) => Ok(SiteId(site.unwrap_or(self.services.node.config().member.site))),
+            (None, site) => Ok(SiteId(site.unwrap_or(self.node.config().member.site))),
         }
     }
 

@@ -15,8 +15,8 @@ pub(crate) async fn release(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request: NewLot = request::json(&context, &bytes)?;
-    let found = lot_warnings(&app, &request.product, &request.lot, &request.expiry);
-    let receipt = goods::release_lot(&app, &request::member_request(&context)?, request).await?;
+    let found = lot_warnings(&app.node, &request.product, &request.lot, &request.expiry);
+    let receipt = goods::release_lot(app.submitter(), &request::member_request(&context)?, request).await?;
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), found))
 }
 
@@ -29,7 +29,7 @@ pub(crate) async fn register(
     let request = request::json(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &goods::register_packs(&app, &request::member_request(&context)?, request).await?,
+        &goods::register_packs(app.submitter(), &request::member_request(&context)?, request).await?,
     ))
 }
 
@@ -42,7 +42,7 @@ pub(crate) async fn alias(
     let request = request::json(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &goods::add_aliases(&app, &request::member_request(&context)?, request).await?,
+        &goods::add_aliases(app.submitter(), &request::member_request(&context)?, request).await?,
     ))
 }
 
@@ -55,7 +55,7 @@ pub(crate) async fn pack(
     let request = request::json(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &goods::pack(&app, &request::member_request(&context)?, request).await?,
+        &goods::pack(app.submitter(), &request::member_request(&context)?, request).await?,
     ))
 }
 
@@ -68,6 +68,6 @@ pub(crate) async fn unpack(
     let request = request::json(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &goods::unpack(&app, &request::member_request(&context)?, request).await?,
+        &goods::unpack(app.submitter(), &request::member_request(&context)?, request).await?,
     ))
 }

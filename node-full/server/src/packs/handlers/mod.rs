@@ -60,21 +60,22 @@ pub(crate) async fn act<P: OwnParams>(
     let items: Vec<_> = items.into_iter().map(service::RequestItem::from).collect();
     if kind != number::UNDO {
         let member = request.call.caller.member;
-        let warning = if kind == number::WARD_ISSUE { bulk::ward_warning(&app, member, params.site()?)? } else { None };
+        let warning =
+            if kind == number::WARD_ISSUE { bulk::ward_warning(&app.node, member, params.site()?)? } else { None };
         let note = bulk::checked_text("note", params.note)?;
-        let done = service::act(&app, request, items).await?;
+        let done = service::act(app.submitter(), request, items).await?;
         if let (Some(note), Some(SubmitStatus::Accepted(receipt))) = (note, &done.acted) {
             // If this fails, a retry with the same idempotency key finds the event and stores the note.
             block_in_place(|| service::notes::save(app.node.db(), member, recorded(receipt).index, note))?;
         }
         // The event is already recorded, so a failure to describe its order must not fail the request.
-        let compare = || movement::comparison(&app, member, kind, &params, &done.left_out).ok().flatten();
+        let compare = || movement::comparison(&app.node, member, kind, &params, &done.left_out).ok().flatten();
         let order = if movement::is_compared(kind) { block_in_place(compare) } else { None };
         return Ok(warnings::attach(build_response(&context, kind, done, order), warning));
     }
-    let default_undone = block_in_place(|| dispensing::default_kind(&app, request.call.caller, &items));
+    let default_undone = block_in_place(|| dispensing::default_kind(&app.node, request.call.caller, &items));
     let request = ActionRequest { params: params.with_default_undone(default_undone), ..request };
-    let (kind, done) = dispensing::undo_items(&app, request, items).await?;
+    let (kind, done) = dispensing::undo_items(app.submitter(), &app.records, request, items).await?;
     Ok(build_response(&context, kind, done, None))
 }
 

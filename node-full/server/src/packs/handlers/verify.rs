@@ -37,7 +37,13 @@ pub(crate) async fn verify(
     let scans: Vec<String> = items.into_iter().map(ScannedItemInput::into_code).collect();
     let work = tokio::task::spawn_blocking(move || {
         let purpose = (query.purpose.as_deref().unwrap_or("dispenser"), query.lookup);
-        Ok(response::json(&verdicts(&app, &member_request(&context)?, &scans, purpose, app.auth().clock.now())?))
+        Ok(response::json(&verdicts(
+            app.submitter(),
+            &member_request(&context)?,
+            &scans,
+            purpose,
+            app.auth().clock.now(),
+        )?))
     });
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
 }

@@ -145,6 +145,18 @@ impl Problem {
         }
     }
 
+    /// Returns true if the node is at fault or unavailable, so that the same request may succeed later.
+    pub const fn is_server_error(&self) -> bool {
+        self.status().as_u16() >= 500
+    }
+
+    /// Adds the field `status`, for a problem that is one item of a list.
+    #[must_use]
+    pub fn with_status(self) -> Self {
+        let status = self.status().as_u16();
+        self.extra("status", status)
+    }
+
     /// Renders the problem as JSON without an HTTP status, for one item of a batch request.
     pub fn to_item(&self, language: Language) -> Value {
         let mut message = messages::render(self.code(), &self.values, language);

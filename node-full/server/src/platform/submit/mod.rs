@@ -8,3 +8,17 @@ pub mod outbox;
 pub mod role;
 pub mod types;
 pub(crate) mod unpacking;
+
+use self::{in_flight::InFlightEvents, outbox::Outbox};
+use medproof_ledger::node::Node;
+
+/// A node together with the state that sending its members' events needs.
+#[derive(Clone, Copy)]
+pub(crate) struct Submitter<'a> {
+    /// The node.
+    pub(crate) node: &'a Node,
+    /// The events that are not in a block yet.
+    pub(crate) sent: &'a InFlightEvents,
+    /// The events that wait for a quorum.
+    pub(crate) outbox: &'a Outbox,
+}

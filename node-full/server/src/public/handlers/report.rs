@@ -22,6 +22,6 @@ pub(crate) async fn fork(
     if context.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != FORK) {
         return Err(Problem::new(Code::RequestMediaType));
     }
-    let receipt = submissions::fork(&app, &bytes, app.auth().clock.now())?;
+    let receipt = submissions::fork(&app.node, &bytes, app.auth().clock.now())?;
     Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
 }

@@ -8,9 +8,9 @@ use crate::{
     platform::{
         api::{names::parameter, problem::Problem},
         permission::READ_ORDERS,
+        submit::Submitter,
     },
     queries::{items::service::Viewer, search::types::SearchHits},
-    services::Services,
 };
 use icu_normalizer::ComposingNormalizerBorrowed;
 use medproof_basics::{
@@ -29,14 +29,14 @@ use medproof_ledger::items::CanonicalItem;
 use std::collections::BTreeSet;
 
 /// Returns the first matches of each kind.
-pub(crate) fn search(services: &Services, caller: &Caller, text: &str) -> Result<SearchHits, Problem> {
+pub(crate) fn search(submitter: Submitter<'_>, caller: &Caller, text: &str) -> Result<SearchHits, Problem> {
     if text.trim().is_empty() || text.chars().count() > MAX_CHARS {
         return Err(parameter("text").because("invalid.search-text").with("expected", MAX_CHARS));
     }
     // Chinese input methods type full-width letters and digits.
     let text = ComposingNormalizerBorrowed::new_nfkc().normalize(text.trim());
     let code: String = text.split_whitespace().collect();
-    let viewer = Viewer::new(services, caller)?;
+    let viewer = Viewer::new(submitter, caller)?;
     let (index, mut truncated) = (viewer.index(), Vec::new());
     let lots = index.lot_numbers()?;
     let (products, similar) = medicines::find_by_text(&index, &text)?;
@@ -48,11 +48,11 @@ pub(crate) fn search(services: &Services, caller: &Caller, text: &str) -> Result
     let items = first("items", items(&viewer, &lots, &code)?, &mut truncated);
     let batches = first("batches", batches(&lots, &code), &mut truncated);
     let orders = if viewer.has(READ_ORDERS) {
-        orders::search(services, caller.member, &text, MAX_HITS + 1)?
+        orders::search(submitter.node, caller.member, &text, MAX_HITS + 1)?
     } else {
         Vec::new()
     };
-    let mut members = members::service::list(&services.node)?.members;
+    let mut members = members::service::list(submitter.node)?.members;
     members.retain(|member| is_named(member, &text));
     Ok(SearchHits {
         medicines,
@@ -110,7 +110,7 @@ fn is_visible(viewer: &Viewer<'_>, pack: &PackId) -> error::Result<bool> {
     if viewer.oversees(&pack.product)? || viewer.holder(&CanonicalItem::Pack(pack.clone()))? == viewer.member() {
         return Ok(true);
     }
-    Ok(StockBook::open(&viewer.services.node, viewer.member())?.pack(pack)?.is_some())
+    Ok(StockBook::open(viewer.submitter.node, viewer.member())?.pack(pack)?.is_some())
 }
 
 /// Returns true if each word of `text` is in one of the member's names, or is its GLN.

@@ -30,5 +30,5 @@ pub(crate) async fn check(
     let items: Vec<ScannedItemInput> = request::json(&context, &bytes)?;
     let scans: Vec<String> = items.into_iter().map(ScannedItemInput::into_code).collect();
     let (member, advice) = (context.caller()?.member, query.advice.as_deref());
-    Ok(response::json(&block_in_place(|| delivery::report(&app, member, advice, &scans, context.language))?))
+    Ok(response::json(&block_in_place(|| delivery::report(&app.node, member, advice, &scans, context.language))?))
 }

@@ -32,7 +32,7 @@ pub(crate) async fn step(
     let request = request::json_with_names(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &service::record_step(&app, &request::member_request(&context)?, &request).await?,
+        &service::record_step(app.submitter(), &request::member_request(&context)?, &request).await?,
     ))
 }
 
@@ -62,5 +62,5 @@ pub(crate) async fn list(
         (_, true) => TradeStepFilter::Unsent,
         _ => TradeStepFilter::All,
     };
-    Ok(response::json(&service::list(&app, member, filter, before, limit)?))
+    Ok(response::json(&service::list(&app.node, member, filter, before, limit)?))
 }

@@ -33,7 +33,7 @@ pub(crate) async fn create(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let new = request::json_with_names(&context, &bytes)?;
-    let order = orders::create(&app, &request::member_request(&context)?, &new).await?;
+    let order = orders::create(app.submitter(), &request::member_request(&context)?, &new).await?;
     Ok(response::with_status(StatusCode::CREATED, &order))
 }
 
@@ -70,7 +70,7 @@ pub(crate) async fn list(
         limit: query.most,
     };
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| orders::view::list(&app, member, &query))?))
+    Ok(response::json(&block_in_place(|| orders::view::list(&app.node, member, &query))?))
 }
 
 /// Returns one order, by its number or ID.
@@ -80,7 +80,7 @@ pub(crate) async fn show(
     Path(name): Path<String>,
 ) -> Result<Response, Problem> {
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| orders::show(&app, member, &name))?))
+    Ok(response::json(&block_in_place(|| orders::show(&app.node, member, &name))?))
 }
 
 /// Cancels the outstanding part of an order.
@@ -91,7 +91,9 @@ pub(crate) async fn cancel(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let cancellation = request::json_with_names(&context, &bytes)?;
-    Ok(response::json(&orders::cancel(&app, &request::member_request(&context)?, &name, &cancellation).await?))
+    Ok(response::json(
+        &orders::cancel(app.submitter(), &request::member_request(&context)?, &name, &cancellation).await?,
+    ))
 }
 
 /// Issues an invoice for an order.
@@ -102,7 +104,7 @@ pub(crate) async fn create_invoice(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let new = request::json_with_names(&context, &bytes)?;
-    let invoice = orders::invoices::create(&app, &request::member_request(&context)?, &name, &new).await?;
+    let invoice = orders::invoices::create(app.submitter(), &request::member_request(&context)?, &name, &new).await?;
     Ok(response::with_status(StatusCode::CREATED, &invoice))
 }
 
@@ -113,7 +115,7 @@ pub(crate) async fn list_invoices(
     Path(name): Path<String>,
 ) -> Result<Response, Problem> {
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| orders::invoices::list(&app, member, &name))?))
+    Ok(response::json(&block_in_place(|| orders::invoices::list(&app.node, member, &name))?))
 }
 
 fn status(text: &str) -> Result<OrderStatus, Problem> {

@@ -7,7 +7,6 @@ use crate::{
         inventory::service::holds::{HoldNotes, packs_on_hold},
     },
     platform::projection::Projected,
-    services::Services,
 };
 use medproof_basics::{
     error::Result,
@@ -18,7 +17,10 @@ use medproof_core::{
     info::ProductInfo,
     leaf::{Leaf, State, StateCode},
 };
-use medproof_ledger::index::{LedgerIndex, StockStatus};
+use medproof_ledger::{
+    index::{LedgerIndex, StockStatus},
+    node::Node,
+};
 use medproof_lists::{CellValue, ListFileFormat, product_text};
 use std::collections::BTreeMap;
 
@@ -72,16 +74,16 @@ impl ExportKind {
     /// hold in rows of their own.
     pub(crate) fn file(
         self,
-        services: &Services,
+        node: &Node,
         member: MemberId,
         language: Language,
         format: ListFileFormat,
     ) -> Result<Vec<u8>> {
         let table = match self {
             Self::Stock => {
-                ExportTable { headings: self.headings(language).to_vec(), rows: all_stock(services, member, language)? }
+                ExportTable { headings: self.headings(language).to_vec(), rows: all_stock(node, member, language)? }
             }
-            _ => self.table(&LedgerIndex::new(&services.node.view()), member, language)?,
+            _ => self.table(&LedgerIndex::new(&node.view()), member, language)?,
         };
         medproof_lists::write(format, &table.headings, &table.rows).map_err(|cause| import::to_node_error(&cause))
     }
@@ -176,17 +178,15 @@ fn lots(
     Ok(rows)
 }
 
-fn all_stock(services: &Services, member: MemberId, language: Language) -> Result<Vec<Vec<CellValue>>> {
-    let projected = Projected::read(&services.node, &[&HoldNotes])?;
+fn all_stock(node: &Node, member: MemberId, language: Language) -> Result<Vec<Vec<CellValue>>> {
+    let projected = Projected::read(node, &[&HoldNotes])?;
     let mut on_hold = BTreeMap::new();
-    for held in packs_on_hold(&services.node, &projected, member)?
-        .iter()
-        .filter(|held| held.state.standing == StockStatus::Held)
+    for held in packs_on_hold(node, &projected, member)?.iter().filter(|held| held.state.standing == StockStatus::Held)
     {
         *on_hold.entry((held.pack.product.clone(), held.lot.clone())).or_default() += 1;
     }
     let mut rows = stock(&projected.index(), member, language, &on_hold)?;
-    rows.extend(counted_stock(services, &projected.index(), member, language)?);
+    rows.extend(counted_stock(node, &projected.index(), member, language)?);
     Ok(rows)
 }
 
@@ -214,13 +214,13 @@ fn stock(
 
 /// Returns one row for each lot without serials, summed over its locations.
 fn counted_stock(
-    services: &Services,
+    node: &Node,
     index: &LedgerIndex<'_>,
     member: MemberId,
     language: Language,
 ) -> Result<Vec<Vec<CellValue>>> {
     let mut totals = BTreeMap::<_, u64>::new();
-    for balance in bulk::service::balances(services, member, None, None)? {
+    for balance in bulk::service::balances(node, member, None, None)? {
         *totals.entry((balance.product, balance.lot)).or_default() += balance.quantity;
     }
     let mut rows = Vec::new();

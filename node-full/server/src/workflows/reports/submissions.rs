@@ -2,7 +2,6 @@
 
 use crate::{
     platform::api::problem::Problem,
-    services::Services,
     workflows::reports::submission_types::{SubmissionReceipt, SuspiciousPackReport},
 };
 use medproof_basics::{
@@ -19,14 +18,14 @@ use medproof_core::{
     scan::ScanError,
     text::{FRAGMENT_PREFIX, to_fragment},
 };
-use medproof_ledger::{chain, proofs};
+use medproof_ledger::{chain, node::Node, proofs};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
 
 /// Adds a report to the alert inbox and returns its ID. A report with private parts is marked as such, and is never
 /// merged with an identical one.
 pub(crate) fn report(
-    services: &Services,
+    node: &Node,
     mut report: SuspiciousPackReport,
     has_private_parts: bool,
     now: UnixMillis,
@@ -42,34 +41,34 @@ pub(crate) fn report(
     }
     let mut alert = Alert::new("report", "report.suspected", now, json!(report))?;
     if !has_private_parts {
-        return file_alert(services, &alert);
+        return file_alert(node, &alert);
     }
     if let Some(details) = alert.details.as_object_mut() {
         details.insert("has_private_parts".into(), true.into());
     }
-    services.node.db().write(alert::SCOPE, |tx| alert.submit_distinct(tx)).map_err(inbox_problem)
+    node.db().write(alert::SCOPE, |tx| alert.submit_distinct(tx)).map_err(inbox_problem)
 }
 
 /// Verifies evidence of a fork (two certified headers at the same height) and raises an alert.
-pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result<SubmissionReceipt, Problem> {
+pub(crate) fn fork(node: &Node, bytes: &[u8], now: UnixMillis) -> Result<SubmissionReceipt, Problem> {
     let fork =
         ForkEvidence::from_bytes(bytes).map_err(|cause| Problem::new(Code::RequestBody).with("cause", cause.code()))?;
     fork.verify().map_err(|cause| Problem::new(Code::RequestBody).with("cause", cause.code()))?;
-    let (view, height) = (services.node.view(), fork.height());
+    let (view, height) = (node.view(), fork.height());
     let own = view.header(height).map_err(NodeError::from)?;
     let [(header, _), _] = fork.sides();
     // The evidence must be signed by this chain's validator set at that height. If this node has not reached the height
     // yet, use the validator set that will sign its next block.
     let next = chain::tip(&view)?.next_set_hash();
     let set_hash = own.as_ref().map_or(next, |own| own.set_hash());
-    let is_ours = header.chain_id() == services.node.ledger().chain_id() && set_hash == fork.set().hash();
+    let is_ours = header.chain_id() == node.ledger().chain_id() && set_hash == fork.set().hash();
     if !is_ours {
         return Err(Problem::new(TrustError::OtherChain));
     }
     tracing::error!(height = height.0, "two certified headers of one height were handed in");
     let details = json!({ "height": height.0, "fork": to_fragment(bytes) });
     let alert = Alert::new("fork", "trust.fork", now, details)?;
-    Ok(SubmissionReceipt { id: file_alert(services, &alert)?, height: Some(height.0) })
+    Ok(SubmissionReceipt { id: file_alert(node, &alert)?, height: Some(height.0) })
 }
 
 /// Rejects a report if its reason codes or proof look like free text. Also rejects lists that are longer than the web
@@ -103,8 +102,8 @@ fn strip_free_text(code: &str) -> String {
 }
 
 /// Adds an alert to the inbox and returns its ID.
-fn file_alert(services: &Services, alert: &Alert) -> Result<String, Problem> {
-    services.node.db().write(alert::SCOPE, |tx| alert.submit(tx)).map_err(inbox_problem)
+fn file_alert(node: &Node, alert: &Alert) -> Result<String, Problem> {
+    node.db().write(alert::SCOPE, |tx| alert.submit(tx)).map_err(inbox_problem)
 }
 
 /// Converts an error of the inbox. If the inbox is full, the problem asks the client to retry in an hour.

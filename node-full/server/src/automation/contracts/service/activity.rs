@@ -8,32 +8,32 @@ use crate::{
         contract_log,
         history::block_time,
     },
-    services::Services,
 };
 use medproof_basics::{error::Result, phrases::phrase};
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
     contracts,
     index::{LedgerIndex, LoggedRun},
+    node::Node,
 };
 use medproof_rules::contract::{ContractLeaves, NoticeKind};
 
 /// Lists a contract's activity: all of it on the ledger, and that of `member` on this node.
 pub(crate) fn list(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     key: ContractKey,
     page: Page,
 ) -> std::result::Result<ContractActivity, Problem> {
-    super::show(services, member, key)?;
+    super::show(node, member, key)?;
     let key = match key {
-        ContractKey::Node(number) => super::node::activity_key(services, member, number)?,
+        ContractKey::Node(number) => super::node::activity_key(node, member, number)?,
         ContractKey::Ledger(_) => key,
     };
     let limit = page.end().saturating_add(1);
-    let mut entries = contract_log::newest(&services.node.view(), member, key, limit)?;
+    let mut entries = contract_log::newest(&node.view(), member, key, limit)?;
     if let ContractKey::Ledger(contract) = key {
-        let view = services.node.view();
+        let view = node.view();
         let index = LedgerIndex::new(&view);
         for run in index.runs_of(contract, limit)? {
             entries.extend(of_run(index, &run)?);

@@ -3,7 +3,6 @@
 use crate::{
     automation::contracts::types::{ContractAnswer, ContractQueryRequest},
     platform::api::{invalid, names::product_text, problem::Problem},
-    services::Services,
 };
 use medproof_basics::{
     clock::day_of,
@@ -18,14 +17,14 @@ use medproof_contracts::{
     sdk::{Day, Value, abi::Input},
 };
 use medproof_core::identity::MemberId;
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::{body::MAX_PARAMETER_BYTES, contract::RunError};
 use serde_json::{Map, Value as Json};
 use std::collections::BTreeSet;
 
 /// Validates the values of a form, fills in its defaults, and replaces product codes with their canonical form.
-pub(super) fn complete(services: &Services, form: &[ContractParameter], given: &Map<String, Json>) -> Result<Value> {
-    let view = services.node.view();
+pub(super) fn complete(node: &Node, form: &[ContractParameter], given: &Map<String, Json>) -> Result<Value> {
+    let view = node.view();
     let values =
         parameters::complete(form, given, &|parameter, value| resolve(LedgerIndex::new(&view), parameter, value))?;
     if values.to_bytes().len() > MAX_PARAMETER_BYTES {
@@ -36,7 +35,7 @@ pub(super) fn complete(services: &Services, form: &[ContractParameter], given: &
 
 /// Runs a query on a contract's parameters and state.
 pub(super) fn answer(
-    services: &Services,
+    node: &Node,
     (member, program, parameters): (MemberId, &Program, Value),
     query: &ContractQueryRequest,
     state: &mut StateReader<'_>,
@@ -46,8 +45,8 @@ pub(super) fn answer(
         let names: Vec<_> = queries.iter().map(|declared| declared.name.as_str()).collect();
         return Err(invalid::parameter("name").because("invalid.contract-query").with("expected", names.join(", ")));
     };
-    let data = (&query.name, complete(services, &declared.parameters, &query.parameters)?).into();
-    let input = Input { member: member.0, today: Day(day_of(services.node.clock().now()).0.into()), parameters, data };
+    let data = (&query.name, complete(node, &declared.parameters, &query.parameters)?).into();
+    let input = Input { member: member.0, today: Day(day_of(node.clock().now()).0.into()), parameters, data };
     match program.run(EntryPoint::Query, input, state, Limits::NODE).0 {
         Ok(output) => Ok(ContractAnswer { answer: json::from_value(&output.answer) }),
         Err(RunError::Failed(cause)) => Err(Problem::new(Code::NodeContractInvalid).with("cause", cause)),

@@ -7,7 +7,6 @@ use crate::{
         api::{invalid, problem::Problem},
         contract_log, history,
     },
-    services::Services,
 };
 use medproof_basics::{
     clock::day_of,
@@ -22,7 +21,7 @@ use medproof_core::{
     leaf::Leaf,
     log::LeafIndex,
 };
-use medproof_ledger::{contracts, index::LedgerIndex, items};
+use medproof_ledger::{contracts, index::LedgerIndex, items, node::Node};
 use medproof_rules::{
     body::Act,
     contract::{TriggerEvent, TriggerLot, counterparty},
@@ -47,27 +46,27 @@ pub(super) struct Trial<'a> {
 
 /// Lists what a contract would have done.
 pub(crate) fn run(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     new: &NewContractTrial,
 ) -> std::result::Result<ContractTrial, Problem> {
     let program = match (&new.code, &new.wasm) {
-        (Some(name), None) => code::program(services, member, &code::find(services, member, name)?)?,
+        (Some(name), None) => code::program(node, member, &code::find(node, member, name)?)?,
         (None, Some(wasm)) => Arc::new(Program::load(&code::decode(wasm)?)?),
         _ => return Err(invalid::missing("code")),
     };
-    let view = services.node.view();
+    let view = node.view();
     let mut trial = Trial {
         index: LedgerIndex::new(&view),
         member,
         program: &program,
-        parameters: form::complete(services, &program.manifest()?.parameters, &new.parameters)?,
-        since: UnixMillis(services.node.clock().now().0.saturating_sub(PERIOD_MS)),
+        parameters: form::complete(node, &program.manifest()?.parameters, &new.parameters)?,
+        since: UnixMillis(node.clock().now().0.saturating_sub(PERIOD_MS)),
         deadline: Instant::now() + TIMEOUT,
         result: ContractTrial::default(),
     };
     if program.manifest()?.node.is_some() {
-        node::replay::run(services, &mut trial)?;
+        node::replay::run(node, &mut trial)?;
     } else {
         trial.replay_events()?;
     }

@@ -12,7 +12,6 @@ use crate::{
         medicines::types::MedicineInfo,
     },
     platform::api::{invalid, invalid::to_node_error, names::product_text, problem::Problem},
-    services::Services,
 };
 use medproof_basics::{
     code::Code,
@@ -24,6 +23,7 @@ use medproof_core::{
     identity::{MemberId, ProductCode},
     info::ProductInfo,
 };
+use medproof_ledger::node::Node;
 use medproof_lists::{CatalogueOptions, ListError, read_catalogue};
 use medproof_store::StoreView;
 use storage::StoredCatalogue;
@@ -46,8 +46,8 @@ pub(crate) struct CatalogueQuery<'a> {
 }
 
 /// Looks a product up in a member's catalogues, newest first. The texts are valid for the ledger.
-pub fn find(services: &Services, member: MemberId, product: &ProductCode) -> Result<Option<ProductInfo>, Problem> {
-    let view = services.node.view();
+pub fn find(node: &Node, member: MemberId, product: &ProductCode) -> Result<Option<ProductInfo>, Problem> {
+    let view = node.view();
     for catalogue in storage::of_member(&view, member)? {
         if let Some(position) = catalogue.position(&view, product)? {
             return Ok(Some(catalogue.entry(&view, position)?.info));
@@ -57,21 +57,17 @@ pub fn find(services: &Services, member: MemberId, product: &ProductCode) -> Res
 }
 
 /// Lists a member's catalogues.
-pub(crate) fn list(services: &Services, member: MemberId) -> Result<CatalogueList, Problem> {
-    let catalogues = storage::of_member(&services.node.view(), member)?;
+pub(crate) fn list(node: &Node, member: MemberId) -> Result<CatalogueList, Problem> {
+    let catalogues = storage::of_member(&node.view(), member)?;
     Ok(CatalogueList { catalogues: catalogues.into_iter().map(|catalogue| catalogue.summary).collect() })
 }
 
 /// Returns one page of the entries that match. Entries with the scanned or typed code take precedence over words.
-pub(crate) fn search(
-    services: &Services,
-    member: MemberId,
-    query: &CatalogueQuery<'_>,
-) -> Result<CatalogueEntries, Problem> {
+pub(crate) fn search(node: &Node, member: MemberId, query: &CatalogueQuery<'_>) -> Result<CatalogueEntries, Problem> {
     if query.text.len() > MAX_QUERY_BYTES {
         return Err(invalid::value("q", query.text, "invalid.value"));
     }
-    let view = services.node.view();
+    let view = node.view();
     let mut catalogues = storage::of_member(&view, member)?;
     if let Some(name) = query.catalogue {
         catalogues = vec![named(catalogues, name)?];
@@ -105,7 +101,7 @@ fn entry_view(catalogue: &str, row: u32, codes: &[ProductCode], list_code: &str,
 /// Imports a file as the catalogue `name`. The old catalogue of that name answers until the new one is complete. A dry
 /// run stores nothing.
 pub(crate) async fn import(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     name: &str,
     file: &[u8],
@@ -119,7 +115,7 @@ pub(crate) async fn import(
         return Err(invalid::value("name", name, "invalid.catalogue-name").with("most", MAX_NAME_CHARS));
     }
     let _writing = WRITE_LOCK.lock().await;
-    let existing = list(services, member)?.catalogues;
+    let existing = list(node, member)?.catalogues;
     let replaced = existing.iter().find(|catalogue| catalogue.name == name).cloned();
     if replaced.is_none() && existing.len() >= MAX_CATALOGUES {
         return Err(invalid::value("name", name, "invalid.catalogue-count").with("most", MAX_CATALOGUES));
@@ -130,10 +126,10 @@ pub(crate) async fn import(
             name: name.to_owned(),
             entries: parsed.rows.len(),
             entries_with_code: parsed.rows.iter().filter(|row| !row.codes.is_empty()).count(),
-            imported_ms: services.node.clock().now().0,
+            imported_ms: node.clock().now().0,
         };
         if !is_dry_run {
-            storage::save(services.node.db(), member, catalogue.clone(), &parsed.rows)?;
+            storage::save(node.db(), member, catalogue.clone(), &parsed.rows)?;
         }
         let first = parsed.rows.iter().take(DEFAULT_RESULTS);
         let render = |errors: &[ListError]| errors.iter().map(|error| message(error, language)).collect::<Vec<_>>();
@@ -153,10 +149,10 @@ pub(crate) async fn import(
 }
 
 /// Removes a catalogue, and returns its summary.
-pub(crate) async fn remove(services: &Services, member: MemberId, name: &str) -> Result<CatalogueSummary, Problem> {
+pub(crate) async fn remove(node: &Node, member: MemberId, name: &str) -> Result<CatalogueSummary, Problem> {
     let _writing = WRITE_LOCK.lock().await;
-    let summary = named(storage::of_member(&services.node.view(), member)?, name)?.summary;
-    block_in_place(|| storage::delete(services.node.db(), member, &summary.name))?;
+    let summary = named(storage::of_member(&node.view(), member)?, name)?.summary;
+    block_in_place(|| storage::delete(node.db(), member, &summary.name))?;
     Ok(summary)
 }
 

@@ -8,7 +8,6 @@ use crate::{
         jpeg,
         submit::call::MemberRequest,
     },
-    services::Services,
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
@@ -24,7 +23,7 @@ use medproof_core::{
     leaflet::{LeafletEntry, LeafletList, MAX_FILE_BYTES, MAX_LOTS, picture_type},
 };
 use medproof_leaflets::{Conversion, ConvertError, convert};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::{
     Rule,
     body::{Act, EventBody, LeafletOriginal, LeafletPublish, number},
@@ -46,7 +45,7 @@ pub(super) struct Draft {
 impl Draft {
     /// Converts and checks the request. `product` is the canonical code.
     pub(super) fn new(
-        services: &Services,
+        node: &Node,
         call: &MemberRequest<'_>,
         product: ProductCode,
         request: &NewLeaflet,
@@ -57,7 +56,7 @@ impl Draft {
         let conversion = convert(&source, &decode_pictures(&request.pictures)?).map_err(refusal)?;
         let language = request.language.as_ref().or(conversion.language.as_ref());
         let language = language.ok_or_else(|| names::parameter("language").because("invalid.leaflet-no-language"))?;
-        let view = services.node.view();
+        let view = node.view();
         let index = LedgerIndex::new(&view);
         let act = LeafletPublish {
             previous: index.leaflets(&product)?.unwrap_or_default(),
@@ -75,10 +74,8 @@ impl Draft {
                 .zip(original.as_ref())
                 .map(|(file, bytes)| LeafletOriginal::new(&file.name, bytes)),
         };
-        let role = MemberRole(call.role(services, number::LEAFLET_PUBLISH, None)? as u8);
-        let list = act
-            .next_list(call.caller.member, role, clock::day_of(services.node.clock().now()))
-            .map_err(Problem::new)?;
+        let role = MemberRole(call.role(node, number::LEAFLET_PUBLISH, None)? as u8);
+        let list = act.next_list(call.caller.member, role, clock::day_of(node.clock().now())).map_err(Problem::new)?;
         let entry = list.entries.first().cloned().ok_or_else(|| Problem::new(Rule::LeafletAbsent))?;
         let originals = [source].into_iter().chain(original).collect();
         let draft = Self { act, entry, list, conversion, photo, originals };

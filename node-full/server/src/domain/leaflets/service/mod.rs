@@ -13,12 +13,12 @@ use crate::{
     platform::{
         api::problem::Problem,
         submit::{
+            Submitter,
             call::{MemberRequest, recorded},
             role::is_regulator,
             types::LedgerReceipt,
         },
     },
-    services::Services,
 };
 use draft::Draft;
 use futures_util::future::try_join_all;
@@ -28,7 +28,7 @@ use medproof_core::{
     identity::ProductCode,
     leaflet::LeafletVersion,
 };
-use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex, node::Node};
 use medproof_rules::{
     Rule,
     body::{Act, Blob, EventBody, LeafletFile, LeafletWithdraw},
@@ -41,53 +41,53 @@ use tokio::task::block_in_place;
 /// Its files go onto the ledger first, and nobody sees the leaflet before the last event. A retry skips the files that
 /// are already there.
 pub(crate) async fn publish(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: &NewLeaflet,
 ) -> Result<PublishedLeaflet, Problem> {
-    if let Some((event, receipt)) = call.sent_before(services)?
+    if let Some((event, receipt)) = call.sent_before(submitter.node)?
         && let Ok(EventBody { act: Act::LeafletPublish(act), .. }) = EventBody::decode(event.head().kind, event.body())
     {
         return Ok(PublishedLeaflet { version: act.previous.version.0 + 1, recorded: recorded(&receipt) });
     }
-    let (product, call) = authorize(services, call, &request.product)?;
-    let draft = block_in_place(|| Draft::new(services, &call, product, request))?;
+    let (product, call) = authorize(submitter.node, call, &request.product)?;
+    let draft = block_in_place(|| Draft::new(submitter.node, &call, product, request))?;
     if request.confirmation != Some(draft.confirmation()) {
         return Err(Problem::new(Code::RequestLeafletUnconfirmed));
     }
     // Only the last event carries the request's ID, so that a retry does not mistake a file for the publication.
     let upload = MemberRequest { id: Digest::ZERO, ..call };
-    for files in new_files(services, &draft)?.chunks(MAX_CONCURRENT_FILES) {
-        try_join_all(files.iter().map(|file| upload.submit(services, file_act(&draft.act.product, file)))).await?;
+    for files in new_files(submitter.node, &draft)?.chunks(MAX_CONCURRENT_FILES) {
+        try_join_all(files.iter().map(|file| upload.submit(submitter, file_act(&draft.act.product, file)))).await?;
     }
-    let recorded = call.submit(services, Act::LeafletPublish(Box::new(draft.act))).await?;
+    let recorded = call.submit(submitter, Act::LeafletPublish(Box::new(draft.act))).await?;
     Ok(PublishedLeaflet { version: draft.entry.version.0, recorded })
 }
 
 /// Withdraws a current leaflet.
 pub(crate) async fn withdraw(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: &LeafletWithdrawal,
 ) -> Result<LedgerReceipt, Problem> {
-    let (product, call) = authorize(services, call, &request.product)?;
-    let previous = LedgerIndex::new(&services.node.view()).leaflets(&product)?.unwrap_or_default();
+    let (product, call) = authorize(submitter.node, call, &request.product)?;
+    let previous = LedgerIndex::new(&submitter.node.view()).leaflets(&product)?.unwrap_or_default();
     let version = LeafletVersion(request.version);
-    call.submit(services, Act::LeafletWithdraw(LeafletWithdraw { product, previous, version })).await
+    call.submit(submitter, Act::LeafletWithdraw(LeafletWithdraw { product, previous, version })).await
 }
 
 /// Asks the rules whether the caller may change a product's leaflets, as its issuer or else as a regulator. Returns the
 /// product's canonical code, and the request in that role.
 fn authorize<'a>(
-    services: &Services,
+    node: &Node,
     call: &MemberRequest<'a>,
     code: &str,
 ) -> Result<(ProductCode, MemberRequest<'a>), Problem> {
-    let product = canonical(&LedgerIndex::new(&services.node.view()), code)?;
-    let Err(problem) = call.check(services, file_act(&product, &[])) else { return Ok((product, *call)) };
+    let product = canonical(&LedgerIndex::new(&node.view()), code)?;
+    let Err(problem) = call.check(node, file_act(&product, &[])) else { return Ok((product, *call)) };
     match problem.known() {
-        Some(Code::Rule(Rule::IssuerOther)) if call.role.is_none() && is_regulator(&services.node, call.caller)? => {
-            authorize(services, &MemberRequest { role: Some(role_name(Role::Regulator)), ..*call }, code)
+        Some(Code::Rule(Rule::IssuerOther)) if call.role.is_none() && is_regulator(node, call.caller)? => {
+            authorize(node, &MemberRequest { role: Some(role_name(Role::Regulator)), ..*call }, code)
         }
         Some(Code::Rule(Rule::IssuerOther)) => Err(problem.because("invalid.leaflet-issuer")),
         Some(Code::Rule(Rule::EventKind)) => Err(Problem::new(Code::RequestLeafletOldRules)),
@@ -96,8 +96,8 @@ fn authorize<'a>(
 }
 
 /// Returns the draft's files that are not on the ledger yet, each once.
-fn new_files<'d>(services: &Services, draft: &'d Draft) -> Result<Vec<&'d [u8]>, Problem> {
-    let view = services.node.view();
+fn new_files<'d>(node: &Node, draft: &'d Draft) -> Result<Vec<&'d [u8]>, Problem> {
+    let view = node.view();
     let (index, mut files) = (LedgerIndex::new(&view), Vec::new());
     for file in draft.files() {
         if !files.contains(&file) && index.leaf(&index.paths().leaflet_file(&sha256(file)))?.is_none() {

@@ -9,24 +9,23 @@ use super::{
 use crate::{
     domain::leaflets::types::{LeafletPreview, LeafletUpload, NewLeaflet},
     platform::{api::problem::Problem, submit::call::MemberRequest},
-    services::Services,
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{keyring::to_hex, messages::Language};
 use medproof_core::{hash::sha256, info::ProductInfo, plain::LeafletNode};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::Rule;
 
 /// Converts a leaflet and describes the effect of publishing it. Nothing is stored.
 pub(crate) fn preview(
-    services: &Services,
+    node: &Node,
     call: &MemberRequest<'_>,
     request: &NewLeaflet,
     language: Language,
 ) -> Result<LeafletPreview, Problem> {
-    let (product, call) = authorize(services, call, &request.product)?;
-    let draft = Draft::new(services, &call, product, request)?;
-    let (view, act) = (services.node.view(), &draft.act);
+    let (product, call) = authorize(node, call, &request.product)?;
+    let draft = Draft::new(node, &call, product, request)?;
+    let (view, act) = (node.view(), &draft.act);
     let index = LedgerIndex::new(&view);
     let info = index.product_info(&act.product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
     let upload = |file: &[u8]| LeafletUpload { name: to_hex(&sha256(file).0), content: STANDARD.encode(file) };

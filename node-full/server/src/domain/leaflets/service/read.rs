@@ -7,7 +7,6 @@ use crate::{
         medicines::service::corrections::canonical,
     },
     platform::{api::problem::Problem, permission::CHANGE_PRODUCT, submit::call::MemberRequest},
-    services::Services,
 };
 use medproof_basics::{clock::format_day, code::Code, keyring::to_hex};
 use medproof_core::{
@@ -17,33 +16,29 @@ use medproof_core::{
     identity::ProductCode,
     leaflet::{LeafletEntry, LeafletList, LeafletProof, LeafletVersion, picture_type},
 };
-use medproof_ledger::{index::LedgerIndex, leaflets};
+use medproof_ledger::{index::LedgerIndex, leaflets, node::Node};
 use medproof_rules::body::LeafletOriginal;
 
 /// Builds the proof of a product's leaflets.
-pub(crate) fn proof(
-    services: &Services,
-    query: &LeafletQuery,
-    client_height: Option<Height>,
-) -> Result<LeafletProof, Problem> {
-    Ok(leaflets::prove(&services.node.view(), query, client_height)?)
+pub(crate) fn proof(node: &Node, query: &LeafletQuery, client_height: Option<Height>) -> Result<LeafletProof, Problem> {
+    Ok(leaflets::prove(&node.view(), query, client_height)?)
 }
 
 /// Returns a picture and its media type.
-pub(crate) fn picture(services: &Services, hash: &Digest) -> Result<(Vec<u8>, &'static str), Problem> {
-    let file = LedgerIndex::new(&services.node.view()).leaflet_content(hash)?.ok_or_else(not_found)?;
+pub(crate) fn picture(node: &Node, hash: &Digest) -> Result<(Vec<u8>, &'static str), Problem> {
+    let file = LedgerIndex::new(&node.view()).leaflet_content(hash)?.ok_or_else(not_found)?;
     let media_type = picture_type(&file).ok_or_else(not_found)?;
     Ok((file, media_type))
 }
 
 /// Returns one of a leaflet's originals. The default is the last: the approved original, or else the source.
 pub(crate) fn original(
-    services: &Services,
+    node: &Node,
     code: &str,
     version: LeafletVersion,
     position: Option<usize>,
 ) -> Result<Vec<u8>, Problem> {
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let record = index.leaflet(&canonical(&index, code)?, version)?;
     let originals = record.ok_or_else(|| not_found().because("invalid.leaflet-version"))?.originals;
@@ -52,8 +47,8 @@ pub(crate) fn original(
 }
 
 /// Lists all versions of a product's leaflets, newest first.
-pub(crate) fn history(services: &Services, call: &MemberRequest<'_>, code: &str) -> Result<LeafletHistory, Problem> {
-    let view = services.node.view();
+pub(crate) fn history(node: &Node, call: &MemberRequest<'_>, code: &str) -> Result<LeafletHistory, Problem> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let product = canonical(&index, code)?;
     let list = index.leaflets(&product)?.unwrap_or_default();
@@ -61,9 +56,9 @@ pub(crate) fn history(services: &Services, call: &MemberRequest<'_>, code: &str)
     let leaflets =
         versions.map(|version| summarize_version(&index, &product, &list, version)).collect::<Result<_, _>>()?;
     // Under older rules the preview explains the upgrade, which a hidden button would not.
-    let refusal = authorize(services, call, code).err();
+    let refusal = authorize(node, call, code).err();
     let is_authorized = refusal.is_none_or(|problem| problem.known() == Some(Code::RequestLeafletOldRules));
-    let has_permission = CHANGE_PRODUCT.check(call.caller, &services.node.roles(call.caller.member)?).is_ok();
+    let has_permission = CHANGE_PRODUCT.check(call.caller, &node.roles(call.caller.member)?).is_ok();
     Ok(LeafletHistory { leaflets, may_publish: is_authorized && has_permission })
 }
 

@@ -9,15 +9,15 @@ use crate::{
     platform::{
         api::{names, names::parameter, problem::Problem},
         submit::{
+            Submitter,
             call::{MemberRequest, event_with_receipt, recorded},
             types::LedgerReceipt,
         },
     },
-    services::Services,
 };
 use medproof_basics::{clock::format_day, code::Code};
 use medproof_core::{event::EventKind, identity::ProductCode, leaf::Leaf, log::LeafIndex};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::{
     Rule,
     body::{Act, EventBody, HoldReason, LotCorrection, ProductRecord, number},
@@ -26,15 +26,15 @@ use medproof_rules::{
 
 /// Corrects a batch's expiry date.
 pub(crate) async fn correct_expiry(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: &ExpiryCorrection,
 ) -> Result<LedgerReceipt, Problem> {
-    if let Some((_, receipt)) = call.sent_before(services)? {
+    if let Some((_, receipt)) = call.sent_before(submitter.node)? {
         return Ok(recorded(&receipt));
     }
-    let act = correction(&LedgerIndex::new(&services.node.view()), request)?;
-    call.submit(services, act).await
+    let act = correction(&LedgerIndex::new(&submitter.node.view()), request)?;
+    call.submit(submitter, act).await
 }
 
 fn correction(index: &LedgerIndex<'_>, request: &ExpiryCorrection) -> Result<Act, Problem> {
@@ -49,7 +49,7 @@ fn correction(index: &LedgerIndex<'_>, request: &ExpiryCorrection) -> Result<Act
 
 /// Makes the caller's member the manufacturer of a product that a hospital recorded.
 pub(crate) async fn take_over(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     medicine: NewMedicine,
 ) -> Result<LedgerReceipt, Problem> {
@@ -61,8 +61,8 @@ pub(crate) async fn take_over(
         return Err(Problem::new(Rule::ProductRandomSerials));
     }
     let product = names::product(&medicine.product)?;
-    let info = medicine.into_info(LedgerIndex::new(&services.node.view()).product_info(&product)?);
-    let submitted = call.submit(services, Act::ProductTakeOver(ProductRecord { product, info })).await;
+    let info = medicine.into_info(LedgerIndex::new(&submitter.node.view()).product_info(&product)?);
+    let submitted = call.submit(submitter, Act::ProductTakeOver(ProductRecord { product, info })).await;
     submitted.map_err(|problem| match problem.known() {
         Some(Code::Rule(Rule::ProductOwned)) => problem.because("invalid.taken-over").advise("advice.taken-over"),
         _ => problem,
@@ -70,8 +70,8 @@ pub(crate) async fn take_over(
 }
 
 /// Lists the events that set a product's details or corrected one of its batches, oldest first.
-pub(crate) fn history(services: &Services, code: &str) -> Result<MedicineHistory, Problem> {
-    let view = services.node.view();
+pub(crate) fn history(node: &Node, code: &str) -> Result<MedicineHistory, Problem> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let (product, mut changes) = (canonical(&index, code)?, Vec::new());
     for position in index.of_kinds_since(&KINDS, LeafIndex(0), usize::MAX)? {
@@ -88,7 +88,7 @@ pub(crate) fn history(services: &Services, code: &str) -> Result<MedicineHistory
             changes.push(MedicineChange {
                 kind: kind::find(body.kind()).map_or("", |kind| kind.name).to_owned(),
                 member: event.head().member.0,
-                recorded: recorded(&event_with_receipt(services, position)?.1),
+                recorded: recorded(&event_with_receipt(node, position)?.1),
                 info: info.map(MedicineInfo::from),
                 lot: correction.map(|act| act.lot.as_str().to_owned()),
                 previous_expiry: correction.map(|act| format_day(act.previous)),

@@ -17,9 +17,8 @@ use crate::{
             names::{parameter, state_name},
             problem::Problem,
         },
-        submit::{call::MemberRequest, types::LedgerReceipt},
+        submit::{Submitter, call::MemberRequest, types::LedgerReceipt},
     },
-    services::Services,
 };
 use medproof_basics::{clock, code::Code, error::NodeError, text::check_name};
 use medproof_core::{
@@ -87,7 +86,7 @@ pub(crate) fn by_codes(node: &Node, codes: &str) -> Result<MedicineSearchResults
 
 /// Registers a product.
 pub(crate) async fn register(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     medicine: NewMedicine,
 ) -> Result<RegisteredMedicine, Problem> {
@@ -96,7 +95,7 @@ pub(crate) async fn register(
         return Err(parameter("issuer"));
     }
     let is_recorded = |(_, leaf): (_, leaf::Product)| leaf.issuer == NO_ISSUER;
-    if LedgerIndex::new(&services.node.view()).product(&product)?.is_some_and(is_recorded) {
+    if LedgerIndex::new(&submitter.node.view()).product(&product)?.is_some_and(is_recorded) {
         return Err(Problem::new(Rule::ProductPresent).because("invalid.recorded-product"));
     }
     let random_serials = medicine.random_serials.unwrap_or_default();
@@ -104,28 +103,28 @@ pub(crate) async fn register(
     let info = medicine.into_info(None);
     let registered = MedicineInfo::from(&info);
     let recorded =
-        call.submit(services, Act::ProductRegister(ProductRegister { product, info, random_serials })).await?;
+        call.submit(submitter, Act::ProductRegister(ProductRegister { product, info, random_serials })).await?;
     Ok(RegisteredMedicine { recorded, info: registered })
 }
 
 /// Changes a product, and its issuer if the request names one.
 pub(crate) async fn change(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     medicine: NewMedicine,
 ) -> Result<LedgerReceipt, Problem> {
-    let act = change_action(&LedgerIndex::new(&services.node.view()), medicine)?;
-    call.submit(services, act).await
+    let act = change_action(&LedgerIndex::new(&submitter.node.view()), medicine)?;
+    call.submit(submitter, act).await
 }
 
 /// Registers another code for a product.
 pub(crate) async fn add_alias(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: NewProductAlias,
 ) -> Result<LedgerReceipt, Problem> {
     let alias = ProductAlias { alias: names::product(&request.alias)?, canonical: names::product(&request.product)? };
-    call.submit(services, Act::ProductAlias(alias)).await
+    call.submit(submitter, Act::ProductAlias(alias)).await
 }
 
 /// Builds the JSON form of a product from its leaf, aliases and information.

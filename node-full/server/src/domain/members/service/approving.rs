@@ -1,10 +1,7 @@
 //! Creates approval requests and submits the approved events.
 
 use super::approval::{ApprovalRequest, unsigned};
-use crate::{
-    platform::{api::problem::Problem, submit::call::event_with_receipt},
-    services::Services,
-};
+use crate::platform::{api::problem::Problem, submit::call::event_with_receipt};
 use medproof_basics::{
     caller::{Caller, StaffRole},
     code::Code,
@@ -18,13 +15,14 @@ use medproof_ledger::{
     chain,
     genesis_file::Role,
     index::LedgerIndex,
+    node::Node,
     pool::EventReceipt,
 };
 use medproof_rules::{Rule, body::EventBody, kind};
 
 /// Creates an approval request for `member` to send `body` in `role`.
 pub(crate) fn request(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     role: Role,
     mut body: EventBody,
@@ -33,10 +31,10 @@ pub(crate) fn request(
         // Always set a request ID, so that duplicates are detected even without an idempotency key.
         body.idempotency = Digest(random()?);
     }
-    let (node, intent) = (&services.node, EventSigningParams { member, role, kind: body.kind() });
+    let (node, intent) = (node, EventSigningParams { member, role, kind: body.kind() });
     let view = node.view();
     let set = chain::signing_set(&view)?;
-    require_approvable(services, intent, &body, &set)?;
+    require_approvable(node, intent, &body, &set)?;
     let at = node.author().next_to_approve(member, &|path| LedgerIndex::new(&view).leaf(path))?;
     Ok(ApprovalRequest::new(&node.genesis().chain_id(), intent, at, node.clock().now(), &body, &set))
 }
@@ -46,12 +44,12 @@ pub(crate) fn request(
 /// The check attaches an unsigned approval, because the rules accept a suspended member's event only if it has an
 /// approval.
 fn require_approvable(
-    services: &Services,
+    node: &Node,
     intent: EventSigningParams,
     body: &EventBody,
     set: &ValidatorSet,
 ) -> Result<(), Problem> {
-    let check = |body: &EventBody| services.node.check(intent.member, intent.role, body);
+    let check = |body: &EventBody| node.check(intent.member, intent.role, body);
     let to_problem = |error| Problem::from(error).of_kind(intent.kind);
     match check(&unsigned(body, set)?) {
         Err(error) if error.code() == Code::Rule(Rule::GovernancePowerShort) => Ok(()),
@@ -61,12 +59,8 @@ fn require_approvable(
 }
 
 /// Signs and submits an approved event. A retry returns the original receipt.
-pub(crate) async fn send(
-    services: &Services,
-    caller: &Caller,
-    request: &ApprovalRequest,
-) -> Result<EventReceipt, Problem> {
-    let (node, member) = (&services.node, caller.member);
+pub(crate) async fn send(node: &Node, caller: &Caller, request: &ApprovalRequest) -> Result<EventReceipt, Problem> {
+    let (node, member) = (node, caller.member);
     if request.member() != member {
         return Err(Problem::new(Code::AccessMemberOther));
     }
@@ -78,7 +72,7 @@ pub(crate) async fn send(
     if needs_regulator && !caller.staff.contains(&StaffRole::Regulator) {
         return Err(Problem::new(Code::AccessStaffRole));
     }
-    if let Some(receipt) = existing_receipt(services, request, &body)? {
+    if let Some(receipt) = existing_receipt(node, request, &body)? {
         return Ok(receipt);
     }
     text::check_act(&body.act)?;
@@ -90,7 +84,7 @@ pub(crate) async fn send(
         // The submission failed, but a concurrent request may have submitted the same event. If so, return that event's
         // receipt.
         Err(error) => {
-            existing_receipt(services, request, &body)?.ok_or_else(|| rejection_problem(error).of_kind(body.kind()))
+            existing_receipt(node, request, &body)?.ok_or_else(|| rejection_problem(error).of_kind(body.kind()))
         }
     }
 }
@@ -106,13 +100,9 @@ fn rejection_problem(error: NodeError) -> Problem {
 const OUTDATED: [Rule; 4] = [Rule::GovernanceSet, Rule::EventKey, Rule::EventNumberUsed, Rule::EventNumberOld];
 
 /// Returns the receipt of the requested event if it is already on the ledger.
-fn existing_receipt(
-    services: &Services,
-    request: &ApprovalRequest,
-    body: &EventBody,
-) -> Result<Option<EventReceipt>, Problem> {
-    let index = LedgerIndex::new(&services.node.view()).find_by_request(request.member(), &body.idempotency)?;
-    let Some((event, receipt)) = index.map(|index| event_with_receipt(services, index)).transpose()? else {
+fn existing_receipt(node: &Node, request: &ApprovalRequest, body: &EventBody) -> Result<Option<EventReceipt>, Problem> {
+    let index = LedgerIndex::new(&node.view()).find_by_request(request.member(), &body.idempotency)?;
+    let Some((event, receipt)) = index.map(|index| event_with_receipt(node, index)).transpose()? else {
         return Ok(None);
     };
     Ok((request.at() == EventSequence::of(event.head())).then_some(receipt))

@@ -12,7 +12,6 @@ use crate::{
         api::{names::parameter, problem::Problem},
         submit::call::MemberRequest,
     },
-    services::Services,
 };
 use medproof_basics::{code::Code, keyring::from_hex};
 use medproof_core::{
@@ -36,7 +35,7 @@ pub(crate) fn validators(node: &Node) -> Result<ValidatorSetResponse, Problem> {
 
 /// Builds the approval request for a new validator set.
 pub(crate) fn propose_validators(
-    services: &Services,
+    node: &Node,
     call: &MemberRequest<'_>,
     new: ValidatorChangeRequest,
 ) -> Result<ApprovalRequest, Problem> {
@@ -50,14 +49,14 @@ pub(crate) fn propose_validators(
         return Err(parameter("validators").because("invalid.no-validators"));
     }
     let set = ValidatorSet::new(validators).map_err(|_| parameter("validators"))?;
-    if set == chain::signing_set(&services.node.view())? {
+    if set == chain::signing_set(&node.view())? {
         return Err(Problem::new(Rule::GovernanceSame));
     }
     if set.validators().iter().any(|validator| validator.key.check_registrable().is_err()) {
         return Err(Problem::new(Rule::KeyRefused));
     }
     let act = Act::Validators(ValidatorSetChangeBody { set, approval: None, signatures: Vec::new() });
-    request_approval(services, call, EventBody::new(call.id, act))
+    request_approval(node, call, EventBody::new(call.id, act))
 }
 
 /// Returns the current parameters and the version of the rules.
@@ -69,7 +68,7 @@ pub(crate) fn parameters(node: &Node) -> Result<CurrentParameters, Problem> {
 
 /// Builds the approval request for new parameters or a new rules version. Omitted parameters keep their values.
 pub(crate) fn propose_parameters(
-    services: &Services,
+    node: &Node,
     call: &MemberRequest<'_>,
     new: ParameterChangeRequest,
 ) -> Result<ApprovalRequest, Problem> {
@@ -78,9 +77,9 @@ pub(crate) fn propose_parameters(
             return Err(parameter("rules_version"));
         }
         let act = Act::RulesVersion(RulesVersion { version, approval: None });
-        return request_approval(services, call, EventBody::new(call.id, act));
+        return request_approval(node, call, EventBody::new(call.id, act));
     }
-    let current = services.node.ledger().parameters(&services.node.view())?;
+    let current = node.ledger().parameters(&node.view())?;
     let parameters = ChainParameters {
         heartbeat_ms: new.heartbeat_ms.unwrap_or(current.heartbeat_ms),
         undo_days: new.undo_days.unwrap_or(current.undo_days),
@@ -91,14 +90,10 @@ pub(crate) fn propose_parameters(
     }
     let body = EventBody::new(call.id, Act::Parameters(ParametersChange { parameters, approval: None }));
     EventBody::decode(body.kind(), &body.to_bytes()).map_err(|_| Problem::new(Code::ApprovalParameters))?;
-    request_approval(services, call, body)
+    request_approval(node, call, body)
 }
 
-fn request_approval(
-    services: &Services,
-    call: &MemberRequest<'_>,
-    body: EventBody,
-) -> Result<ApprovalRequest, Problem> {
-    let role = call.role(services, body.kind(), None)?;
-    approving::request(services, call.caller.member, role, body)
+fn request_approval(node: &Node, call: &MemberRequest<'_>, body: EventBody) -> Result<ApprovalRequest, Problem> {
+    let role = call.role(node, body.kind(), None)?;
+    approving::request(node, call.caller.member, role, body)
 }

@@ -13,12 +13,12 @@ use crate::{
     platform::{
         api::{invalid, names::parameter, problem::Problem},
         submit::{
+            Submitter,
             call::{MemberRequest, recorded},
             role,
             types::LedgerReceipt,
         },
     },
-    services::Services,
 };
 use approval::ApprovalRequest;
 use medproof_basics::{
@@ -88,7 +88,7 @@ pub(crate) fn list(node: &Node) -> Result<MemberList, Problem> {
 
 /// Admits a member with its first key.
 pub(crate) async fn admit(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     new: NewMember,
     approval: Option<&str>,
@@ -106,7 +106,7 @@ pub(crate) async fn admit(
         key_signature: parse_signature(&new.signature)?,
         approval: None,
     });
-    submit(services, call, act, approval).await
+    submit(submitter, call, act, approval).await
 }
 
 /// Refuses a 13-digit GLN with a wrong check digit. Other text passes, because the ledger stores the field as free text.
@@ -120,7 +120,7 @@ fn checked_gln(gln: String) -> Result<String, Problem> {
 
 /// Changes a member's information, roles or status.
 pub(crate) async fn change(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     member: MemberId,
     update: MemberUpdate,
@@ -142,28 +142,28 @@ pub(crate) async fn change(
         MemberUpdate::Resume { reason } => Act::MemberResume(status_change(reason)?),
         MemberUpdate::Exclude { reason } => Act::MemberExclude(status_change(reason)?),
     };
-    submit(services, call, act, approval).await
+    submit(submitter, call, act, approval).await
 }
 
 /// Rotates, registers or revokes a member's key, or marks it as compromised.
 pub(crate) async fn change_keys(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     member: MemberId,
     update: KeyUpdate,
     approval: Option<&str>,
 ) -> Result<ChangeOutcome, Problem> {
-    if let Some((_, receipt)) = call.sent_before(services)? {
+    if let Some((_, receipt)) = call.sent_before(submitter.node)? {
         // Return early on a retry: rotating again would create another key.
         return Ok(ChangeOutcome::Recorded(recorded(&receipt)));
     }
     // Stop a member from giving up its own last key. Approval requests skip this check, because the ledger rules refuse
     // them later. Under rules versions 0 to 2, the resulting error says that no approval is needed.
     if member == call.caller.member && approval.is_none() {
-        keys::protect_last(&LedgerIndex::new(&services.node.view()), member, &update)?;
+        keys::protect_last(&LedgerIndex::new(&submitter.node.view()), member, &update)?;
     }
     let act = match update {
-        KeyUpdate::Rotate => Act::KeyRotate(keys::rotation(&services.node, call.caller, member)?),
+        KeyUpdate::Rotate => Act::KeyRotate(keys::rotation(submitter.node, call.caller, member)?),
         KeyUpdate::Register { key, signature: text, valid_from_ms } => {
             let (key, key_signature) = (parse_public_key(&key)?, parse_signature(&text)?);
             let new = NewKey { member, key, key_signature, valid_from: UnixMillis(valid_from_ms) };
@@ -175,27 +175,28 @@ pub(crate) async fn change_keys(
             Act::KeyCompromised(KeyCompromised { member, number, since, approval: None })
         }
     };
-    submit(services, call, act, approval).await
+    submit(submitter, call, act, approval).await
 }
 
 /// Sends an action, or builds its approval request. If the caller is a regulator, the regulator role is used for every
 /// action except key rotation.
 async fn submit(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     act: Act,
     approval: Option<&str>,
 ) -> Result<ChangeOutcome, Problem> {
     text::check_act(&act)?;
     let is_own = matches!(act, Act::KeyRotate(_));
-    let is_regulator = role::is_regulator(&services.node, call.caller)?;
+    let is_regulator = role::is_regulator(submitter.node, call.caller)?;
     let body = EventBody::new(call.id, act);
-    let role_for = |kind| if is_regulator && !is_own { Ok(Role::Regulator) } else { call.role(services, kind, None) };
+    let role_for =
+        |kind| if is_regulator && !is_own { Ok(Role::Regulator) } else { call.role(submitter.node, kind, None) };
     match approval {
-        None => Ok(ChangeOutcome::Recorded(recorded(&call.send_as(services, body, role_for).await?))),
+        None => Ok(ChangeOutcome::Recorded(recorded(&call.send_as(submitter, body, role_for).await?))),
         Some("request") if !is_own => {
             let role = role_for(body.kind())?;
-            let request = approving::request(services, call.caller.member, role, body)?;
+            let request = approving::request(submitter.node, call.caller.member, role, body)?;
             Ok(ChangeOutcome::ApprovalRequest(Box::new(request)))
         }
         Some(_) => Err(parameter("approval")),

@@ -8,8 +8,7 @@ use crate::{
         restrictions::{holds, holds::Hold},
         suspects::types::{FollowUpState, SuspectReason},
     },
-    platform::{api::problem::Problem, job::Job},
-    services::Services,
+    platform::{api::problem::Problem, job::Job, submit::Submitter},
 };
 use medproof_basics::{
     alert::{Alert, storage as alert},
@@ -22,7 +21,10 @@ use medproof_core::{
     identity::{MemberId, PackId},
     leaf::Leaf,
 };
-use medproof_ledger::index::{LedgerIndex, StockStatus};
+use medproof_ledger::{
+    index::{LedgerIndex, StockStatus},
+    node::Node,
+};
 use medproof_rules::body::{self, Act, EventBody, PackIdList, Suspicion, SuspicionReason};
 use medproof_store::StoreView;
 
@@ -38,7 +40,7 @@ pub(crate) struct Step {
 struct_codec!(Step { member, pack, action });
 
 /// The job that takes one step.
-pub(crate) struct FollowUp<'a>(pub(crate) &'a Services);
+pub(crate) struct FollowUp<'a>(pub(crate) Submitter<'a>);
 
 impl Step {
     pub(super) fn report(member: MemberId, pack: &PackId, reason: SuspectReason) -> Self {
@@ -75,17 +77,17 @@ impl Job for FollowUp<'_> {
     }
 
     async fn advance(&self, step: &Step, alert: &String) -> std::result::Result<Option<()>, Problem> {
-        let Self(services) = *self;
+        let Self(submitter) = *self;
         let Step { member, pack, action } = step.clone();
         if action == QUARANTINE {
-            let is_done = !may_come_back(services, member, &pack, alert)?
-                && holds::quarantine(services, member, &[pack], Hold::Suspect).await?;
+            let is_done = !may_come_back(submitter.node, member, &pack, alert)?
+                && holds::quarantine(submitter, member, &[pack], Hold::Suspect).await?;
             return Ok(is_done.then_some(()));
         }
-        if !step.is_reported(&services.node.view())? {
+        if !step.is_reported(&submitter.node.view())? {
             let reason = SuspicionReason::from_number(action).ok_or_else(|| STEPS.damaged())?;
             let act = Act::Suspicion(Suspicion { reason, packs: PackIdList(vec![pack]) });
-            holds::send(services, member, &EventBody::new(step.request_id(), act)).await?;
+            holds::send(submitter, member, &EventBody::new(step.request_id(), act)).await?;
         }
         Ok(Some(()))
     }
@@ -93,19 +95,19 @@ impl Job for FollowUp<'_> {
 
 /// Returns the state of the member's report of a pack.
 pub(super) fn report_state(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     pack: &PackId,
     reason: SuspectReason,
 ) -> Result<FollowUpState> {
     let step = Step::report(member, pack, reason);
-    let view = services.node.view();
+    let view = node.view();
     Ok(state(step.is_reported(&view)?, STEPS.contains(&view, &step)?))
 }
 
 /// Returns the state of a pack's quarantine, or `None` if the member does not have the pack in stock.
-pub(super) fn quarantine_state(services: &Services, member: MemberId, pack: &PackId) -> Result<Option<FollowUpState>> {
-    let view = services.node.view();
+pub(super) fn quarantine_state(node: &Node, member: MemberId, pack: &PackId) -> Result<Option<FollowUpState>> {
+    let view = node.view();
     let is_queued = STEPS.contains(&view, &Step::quarantine(member, pack))?;
     let index = LedgerIndex::new(&view);
     let path = index.paths().pack(pack);
@@ -116,8 +118,8 @@ pub(super) fn quarantine_state(services: &Services, member: MemberId, pack: &Pac
 
 /// Returns true if the member has dispensed the pack and its alert is not dismissed. The quarantine then waits, because
 /// an undo or a patient's return would put the pack back on the shelf.
-fn may_come_back(services: &Services, member: MemberId, pack: &PackId, alert: &str) -> Result<bool> {
-    let view = services.node.view();
+fn may_come_back(node: &Node, member: MemberId, pack: &PackId, alert: &str) -> Result<bool> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let path = index.paths().pack(pack);
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(false) };

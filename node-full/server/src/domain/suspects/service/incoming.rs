@@ -14,7 +14,6 @@ use crate::{
         projection,
         projection::{Cursor, Projection, events_of},
     },
-    services::Services,
 };
 use clap::ValueEnum;
 use medproof_basics::{
@@ -34,12 +33,12 @@ use serde_json::json;
 use std::collections::BTreeSet;
 
 /// Queues the reports that are new on the ledger, and raises the alerts for which there is room.
-pub(super) fn catch_up(services: &Services) -> Result {
-    projection::catch_up(&services.node, &IncomingReports(&services.node))?;
-    let view = services.node.view();
+pub(super) fn catch_up(node: &Node) -> Result {
+    projection::catch_up(node, &IncomingReports(node))?;
+    let view = node.view();
     let mut last = None;
     while let Some(((queue, _), ())) = QUEUE.all(&view).after(last.as_ref()).first()? {
-        services.node.db().write(alert::SCOPE, |tx| admit(services, tx, queue))?;
+        node.db().write(alert::SCOPE, |tx| admit(node, tx, queue))?;
         last = Some((queue, LeafIndex(u64::MAX)));
     }
     Ok(())
@@ -84,11 +83,11 @@ impl Projection for IncomingReports<'_> {
 }
 
 /// Raises alerts for the oldest reports of a queue, until it has [`MAX_OPEN`] open ones.
-fn admit(services: &Services, tx: &Transaction<'_>, queue: QueueId) -> Result {
-    let view = services.node.view();
+fn admit(node: &Node, tx: &Transaction<'_>, queue: QueueId) -> Result {
+    let view = node.view();
     let room = MAX_OPEN - OPEN.under(tx, &queue).limit(MAX_OPEN).total()?;
     for key in QUEUE.under(tx, &queue).limit(room).keys().collect::<Result<Vec<_>>>()? {
-        let alert = alert(services, &LedgerIndex::new(&view), queue.0, key.1)?;
+        let alert = alert(node, &LedgerIndex::new(&view), queue.0, key.1)?;
         alert.save(tx)?;
         OPEN.insert(tx, &(queue, alert.id), &())?;
         QUEUE.remove(tx, &key)?;
@@ -97,7 +96,7 @@ fn admit(services: &Services, tx: &Transaction<'_>, queue: QueueId) -> Result {
 }
 
 /// Builds the alert for one report. An issuer's or holder's alert lists only its own packs.
-fn alert(services: &Services, index: &LedgerIndex<'_>, recipient: MemberId, position: LeafIndex) -> Result<Alert> {
+fn alert(node: &Node, index: &LedgerIndex<'_>, recipient: MemberId, position: LeafIndex) -> Result<Alert> {
     let (reporter, report) = read(index, position)?;
     let (sees_all, mut packs) = (is_regulator(index, recipient)?, Vec::new());
     for pack in &report.packs.0 {
@@ -122,7 +121,7 @@ fn alert(services: &Services, index: &LedgerIndex<'_>, recipient: MemberId, posi
     let items: Vec<_> = packs.into_iter().map(|pack| item_name(&ItemReference::Pack(pack))).collect();
     let details =
         json!({ "reporter": reporter.0, "index": position.0, "count": count, "items": items, "suspects": suspects });
-    Ok(Alert::new(CAUSE, Code::NodeSuspectPack.as_str(), services.node.clock().now(), details)?.for_member(recipient))
+    Ok(Alert::new(CAUSE, Code::NodeSuspectPack.as_str(), node.clock().now(), details)?.for_member(recipient))
 }
 
 fn read(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<(MemberId, Suspicion)> {

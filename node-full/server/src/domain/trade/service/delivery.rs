@@ -20,7 +20,6 @@ use crate::{
         names::{parameter, state_name},
         problem::Problem,
     },
-    services::Services,
 };
 use medproof_basics::{clock, code::Code, messages::Language};
 use medproof_core::{
@@ -31,6 +30,7 @@ use medproof_core::{
 use medproof_ledger::{
     index::LedgerIndex,
     items::{CanonicalItem, ItemReference},
+    node::Node,
 };
 use medproof_rules::{
     Rule,
@@ -83,7 +83,7 @@ struct ScanResults {
 
 /// Compares `scans` with a despatch advice and its order, and explains each difference in `language`.
 pub(crate) fn report(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     advice: Option<&str>,
     scans: &[String],
@@ -93,7 +93,7 @@ pub(crate) fn report(
         return Err(Problem::new(Code::ProofKeys).with("most", MAX_SCANS));
     }
     let id = advice.and_then(trade::id).ok_or_else(|| parameter("advice"))?;
-    let found = check(services, &LedgerIndex::new(&services.node.view()), member, id, scans)?;
+    let found = check(node, &LedgerIndex::new(&node.view()), member, id, scans)?;
     let explain =
         |findings: Vec<ScanDiscrepancy>| findings.into_iter().map(|finding| finding_view(finding, language)).collect();
     let report = DeliveryReport {
@@ -121,7 +121,7 @@ fn finding_view(ScanDiscrepancy { scan_index: place, problem, item }: ScanDiscre
 
 /// Compares `scans` with the shipment to `member` under a despatch advice.
 pub(crate) fn check(
-    services: &Services,
+    node: &Node,
     index: &LedgerIndex<'_>,
     member: MemberId,
     advice: TradeId,
@@ -134,7 +134,7 @@ pub(crate) fn check(
     }
     let senders: Vec<_> = shipment.from.iter().copied().collect();
     let arrived = tally.arrived.iter().map(|(place, (_, packs))| (*place, packs.clone())).collect();
-    let (order, differences) = compare_delivery(services, (member, advice), &senders, arrived)?.unzip();
+    let (order, differences) = compare_delivery(node, (member, advice), &senders, arrived)?.unzip();
     for (place, problem) in differences.into_iter().flatten() {
         tally.add_order_difference(place, problem);
     }

@@ -9,9 +9,11 @@ use crate::{
     platform::{
         api::{names::parameter, problem::Problem},
         projection::Projected,
-        submit::call::{MemberRequest, event_with_receipt, recorded},
+        submit::{
+            Submitter,
+            call::{MemberRequest, event_with_receipt, recorded},
+        },
     },
-    services::Services,
 };
 use medproof_basics::{
     clock,
@@ -46,21 +48,21 @@ pub(crate) struct SerializedTradePage {
 
 /// Stores the document of a trade step and records its commitment on the ledger.
 pub(crate) async fn record_step(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     new: &NewTradeStep,
 ) -> Result<RecordedTradeStep, Problem> {
     let follows = new.follows.as_deref().map(|text| id(text).ok_or_else(|| parameter("follows"))).transpose()?;
-    let receipt = match call.sent_before(services)? {
+    let receipt = match call.sent_before(submitter.node)? {
         Some((_, receipt)) => receipt,
         None => {
-            let (trade, counterparty) = (new_id(&services.node, new.trade.as_deref())?, MemberId(new.counterparty));
+            let (trade, counterparty) = (new_id(submitter.node, new.trade.as_deref())?, MemberId(new.counterparty));
             let fields = body::TradeStep { trade, follows, counterparty };
-            block_in_place(|| orders::sequence::check(services, call.caller.member, new.step, &fields))?;
-            submit_step(services, call, act(new.step, fields), &new.document).await?
+            block_in_place(|| orders::sequence::check(submitter.node, call.caller.member, new.step, &fields))?;
+            submit_step(submitter, call, act(new.step, fields), &new.document).await?
         }
     };
-    let (event, _) = event_with_receipt(services, receipt.index)?;
+    let (event, _) = event_with_receipt(submitter.node, receipt.index)?;
     let (fields, commitments) = parties::read(&event).ok_or_else(|| Problem::new(Code::NodeIndex))?;
     Ok(RecordedTradeStep {
         recorded: recorded(&receipt),
@@ -71,20 +73,20 @@ pub(crate) async fn record_step(
 
 /// Returns one page of a member's trade steps before the log index `before`, newest first.
 pub(crate) fn list(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     filter: TradeStepFilter,
     before: LeafIndex,
     limit: Option<usize>,
 ) -> Result<SerializedTradePage, Problem> {
-    let rows = Projected::read(&services.node, &[&parties::StepsByMember])?;
+    let rows = Projected::read(node, &[&parties::StepsByMember])?;
     let index = rows.index();
     let limit = limit.unwrap_or(MAX_PAGE_STEPS).clamp(1, MAX_PAGE_STEPS);
     let (mut steps, mut next, mut len_bytes) = (Vec::new(), None, 0);
     for place in parties::steps(&rows, member, filter, before, limit)? {
         let Some(event) = index.event(place)? else { continue };
         let Some((fields, documents)) = parties::read(&event) else { continue };
-        let step = to_raw_value(&step_view(services, place, &event, &fields, &documents)?);
+        let step = to_raw_value(&step_view(node, place, &event, &fields, &documents)?);
         let step = step.map_err(|_| Problem::new(Code::NodeIndex))?;
         len_bytes += step.get().len();
         steps.push(step);
@@ -104,26 +106,26 @@ pub(crate) fn id(text: &str) -> Option<TradeId> {
 /// Stores a step's document and submits the step. After an error, the document is deleted unless the step may still
 /// reach the ledger.
 async fn submit_step(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     act: Act,
     document: &Value,
 ) -> Result<EventReceipt, Problem> {
-    let commitment = documents::store(&**services.node.ledger(), document)?;
+    let commitment = documents::store(&**submitter.node.ledger(), document)?;
     let body = EventBody::new(call.id, act).with_documents(vec![commitment]);
-    let sent = call.send(services, body, None).await;
-    if sent.as_ref().is_err_and(|problem| is_permanent_failure(services, problem)) {
-        documents::remove(&**services.node.ledger(), &commitment)?;
+    let sent = call.send(submitter, body, None).await;
+    if sent.as_ref().is_err_and(|problem| is_permanent_failure(submitter.node, problem)) {
+        documents::remove(&**submitter.node.ledger(), &commitment)?;
     }
     sent
 }
 
 /// Returns true if a failed step can never be accepted. A rejection by the ledger rules is permanent only on a node
 /// without peers, because other validators may have a newer state and still accept the step.
-fn is_permanent_failure(services: &Services, problem: &Problem) -> bool {
+fn is_permanent_failure(node: &Node, problem: &Problem) -> bool {
     match problem.known() {
         Some(Code::NodeStopped | Code::NodeQuorum | Code::NodeSlow) => false,
-        Some(Code::Rule(_)) => services.node.is_alone(),
+        Some(Code::Rule(_)) => node.is_alone(),
         _ => true,
     }
 }
@@ -143,7 +145,7 @@ fn new_id(node: &Node, chosen: Option<&str>) -> Result<TradeId, Problem> {
 }
 
 fn step_view(
-    services: &Services,
+    node: &Node,
     log_index: LeafIndex,
     event: &Event,
     fields: &body::TradeStep,
@@ -151,7 +153,7 @@ fn step_view(
 ) -> Result<TradeStep, Problem> {
     let mut stored = Vec::new();
     for commitment in documents {
-        let document = documents::read(&services.node.view(), commitment)?;
+        let document = documents::read(&node.view(), commitment)?;
         stored.push(TradeDocument { commitment: to_hex(&commitment.0), document });
     }
     let head = event.head();

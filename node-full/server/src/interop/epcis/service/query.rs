@@ -1,14 +1,15 @@
 //! Queries over a member's stored EPCIS events.
 
 use super::capture::{CapturedEvent, EventCommitmentProof, list_event_keys, load_event};
-use crate::{platform::api::problem::Problem, services::Services};
-use medproof_basics::{code::Code, keyring::to_hex};
+use crate::platform::api::problem::Problem;
+use medproof_basics::{code::Code, keyring::to_hex, rows::RowStore};
 use medproof_core::identity::MemberId;
 use medproof_epcis::{
     context::JsonLdContext,
     query::{EventQuery, IndexField, OrderBy},
     time::UnixMicros,
 };
+use medproof_ledger::node::Node;
 use std::sync::Arc;
 
 /// An event that matches a query.
@@ -20,13 +21,13 @@ pub(crate) struct QueryMatch {
 }
 
 /// Returns a member's events with this id, oldest first: the event and its error declarations.
-pub(crate) fn find_by_id(services: &Services, member: MemberId, id: &str) -> Result<Vec<CapturedEvent>, Problem> {
+pub(crate) fn find_by_id(events: &dyn RowStore, member: MemberId, id: &str) -> Result<Vec<CapturedEvent>, Problem> {
     let mut found = Vec::new();
-    for (_, key) in list_event_keys(&*services.events, member, Some((IndexField::EventId, id)), 0, MAX_EVENTS_PER_ID)? {
+    for (_, key) in list_event_keys(events, member, Some((IndexField::EventId, id)), 0, MAX_EVENTS_PER_ID)? {
         if found.iter().map(|event: &CapturedEvent| event.bytes.len()).sum::<usize>() > MAX_BYTES_PER_ID {
             return Err(Problem::new(Code::RequestTooLarge));
         }
-        found.extend(load_event(&*services.events, member, &key)?);
+        found.extend(load_event(events, member, &key)?);
     }
     if found.is_empty() {
         return Err(Problem::new(Code::RequestNotFound));
@@ -36,22 +37,27 @@ pub(crate) fn find_by_id(services: &Services, member: MemberId, id: &str) -> Res
 }
 
 /// Builds the proof that the event with this id is anchored on the ledger.
-pub(crate) fn proof(services: &Services, member: MemberId, id: &str) -> Result<EventCommitmentProof, Problem> {
-    let events = find_by_id(services, member, id)?;
+pub(crate) fn proof(
+    node: &Node,
+    events: &dyn RowStore,
+    member: MemberId,
+    id: &str,
+) -> Result<EventCommitmentProof, Problem> {
+    let events = find_by_id(events, member, id)?;
     let first = events.first().ok_or_else(|| Problem::new(Code::RequestNotFound))?;
-    EventCommitmentProof::build(&services.node.view(), &services.node.anchors().in_use(), first)?
+    EventCommitmentProof::build(&node.view(), &node.anchors().in_use(), first)?
         .ok_or_else(|| Problem::new(Code::ProofNoBlock))
 }
 
 /// Returns the page of events that follows the page token, sorted as the query specifies. Also returns whether there
 /// are more events.
 pub(crate) fn matching(
-    services: &Services,
+    events: &dyn RowStore,
     member: MemberId,
     query: &EventQuery,
 ) -> Result<(Vec<QueryMatch>, bool), Problem> {
     let limit = query.per_page.min(EventQuery::MAX_PER_PAGE);
-    let mut candidates = candidates(services, member, query)?;
+    let mut candidates = candidates(events, member, query)?;
     if query.is_descending {
         candidates.reverse();
     }
@@ -63,7 +69,7 @@ pub(crate) fn matching(
     let total = query.event_count_limit.unwrap_or(usize::MAX);
     for (time, key) in candidates {
         let token = format!("{time:016x}{}", to_hex(&key));
-        let Some(event) = load_event(&*services.events, member, &key)? else { continue };
+        let Some(event) = load_event(events, member, &key)? else { continue };
         let context = event.context()?;
         if !event.matches(&context, query)? {
             continue;
@@ -89,7 +95,7 @@ pub(crate) fn matching(
 
 /// Returns the time and key of every event that might match. They are sorted by event time or record time, as the query
 /// specifies.
-fn candidates(services: &Services, member: MemberId, query: &EventQuery) -> Result<Vec<(u64, Vec<u8>)>, Problem> {
+fn candidates(events: &dyn RowStore, member: MemberId, query: &EventQuery) -> Result<Vec<(u64, Vec<u8>)>, Problem> {
     // Rows are sorted by event time, so a query for recent events can skip the older ones.
     let from = match query.order_by {
         OrderBy::EventTime => query.time_range().0,
@@ -98,16 +104,10 @@ fn candidates(services: &Services, member: MemberId, query: &EventQuery) -> Resu
     let from_ms = from.map_or(0, UnixMicros::unix_millis);
     let mut all = Vec::new();
     match query.lookup() {
-        None => all = list_event_keys(&*services.events, member, None, from_ms, MAX_SCANNED + 1)?,
+        None => all = list_event_keys(events, member, None, from_ms, MAX_SCANNED + 1)?,
         Some(lookup) => {
             for key in &lookup.keys {
-                all.extend(list_event_keys(
-                    &*services.events,
-                    member,
-                    Some((lookup.field, key)),
-                    from_ms,
-                    MAX_SCANNED + 1,
-                )?);
+                all.extend(list_event_keys(events, member, Some((lookup.field, key)), from_ms, MAX_SCANNED + 1)?);
                 if all.len() > MAX_SCANNED {
                     break;
                 }
@@ -119,7 +119,7 @@ fn candidates(services: &Services, member: MemberId, query: &EventQuery) -> Resu
     }
     if query.order_by == OrderBy::RecordTime {
         for (time, key) in &mut all {
-            *time = load_event(&*services.events, member, key)?.map_or(*time, |event| event.record_ms);
+            *time = load_event(events, member, key)?.map_or(*time, |event| event.record_ms);
         }
     }
     all.sort();

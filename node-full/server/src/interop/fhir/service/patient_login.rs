@@ -3,16 +3,17 @@
 use crate::{
     interop::fhir::types::PatientToken,
     platform::auth::service::token::{MAX_HOURS, issuer},
-    services::Services,
 };
 use medproof_basics::{clock::Clock, error::Result};
+use medproof_ledger::node::Node;
+use medproof_records::PatientRecordStore;
 use tokio::task::block_in_place;
 
 /// Accepts an invitation code and issues the patient's token.
-pub(crate) fn redeem(services: &Services, code: &str) -> Result<PatientToken> {
+pub(crate) fn redeem(node: &Node, records: &PatientRecordStore, code: &str) -> Result<PatientToken> {
     let now = Clock::wall().now();
-    let caller = services.records.accept(code, now)?;
-    let token = block_in_place(|| issuer(&services.node)?.issue(&caller, now, TOKEN_LIFETIME_HOURS))?;
+    let caller = records.accept(code, now)?;
+    let token = block_in_place(|| issuer(node)?.issue(&caller, now, TOKEN_LIFETIME_HOURS))?;
     let until_ms = now.0 + u64::from(TOKEN_LIFETIME_HOURS) * 3_600_000;
     Ok(PatientToken { token, until_ms, patient: caller.subject })
 }

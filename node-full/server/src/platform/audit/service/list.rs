@@ -1,19 +1,16 @@
 //! Lists and filters audit entries for people.
 
 use super::{
-    AuditEntry, AuditOutcome, BY_TIME, DETAILS, ENTRIES, SCOPE,
-    query::{AuditReader, person_and_member},
+    AuditEntry, AuditLog, AuditOutcome, BY_TIME, DETAILS, ENTRIES, SCOPE,
+    query::{AccountDirectory, AuditReader, person_and_member},
 };
-use crate::{
-    platform::audit::types::{AuditDetails, AuditPage, AuditRow, Outcome},
-    services::Services,
-};
+use crate::platform::audit::types::{AuditDetails, AuditPage, AuditRow, Outcome};
 use medproof_basics::{
     db::{Database, Snapshot},
     error::Result,
     messages::{self, Language},
 };
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use std::{collections::BTreeMap, ops::Range};
 
 /// The filters and page of a list of audit entries.
@@ -33,23 +30,25 @@ type Candidates<'a> = Box<dyn Iterator<Item = Result<(u64, AuditEntry)>> + 'a>;
 
 /// Flushes the log and returns a page of the entries that `reader` may see, newest first.
 pub(crate) fn page(
-    services: &Services,
+    node: &Node,
+    audit: &AuditLog,
+    accounts: &dyn AccountDirectory,
     reader: AuditReader,
     filter: &AuditFilter<'_>,
     language: Language,
 ) -> Result<AuditPage> {
-    services.audit.flush(services.node.clock().now())?;
-    let snapshot = indexed_snapshot(&services.audit.db, &filter.time_ms)?;
+    audit.flush(node.clock().now())?;
+    let snapshot = indexed_snapshot(&audit.db, &filter.time_ms)?;
     let mut entries = Vec::new();
     let mut last = filter.before.unwrap_or(u64::MAX);
     for (scanned, candidate) in candidates(&snapshot, &filter.time_ms, last)?.enumerate() {
         let (number, entry) = candidate?;
-        let is_match = filter.matches(services, &entry) && reader.may_see(services, &entry);
+        let is_match = filter.matches(accounts, &entry) && reader.may_see(accounts, &entry);
         if scanned == MAX_SCANNED || (is_match && entries.len() == filter.len) {
             return Ok(AuditPage { entries, next: Some(last) });
         }
         if is_match {
-            entries.push(row(services, number, entry, language)?);
+            entries.push(row(node, audit, accounts, number, entry, language)?);
         }
         last = number;
     }
@@ -79,16 +78,23 @@ fn candidates<'a>(snapshot: &'a Snapshot, time_ms: &Range<u64>, before: u64) -> 
 }
 
 impl AuditFilter<'_> {
-    fn matches(&self, services: &Services, entry: &AuditEntry) -> bool {
-        let is_person = |part: &String| person_and_member(services, entry).0.to_lowercase().contains(part.as_str());
+    fn matches(&self, accounts: &dyn AccountDirectory, entry: &AuditEntry) -> bool {
+        let is_person = |part: &String| person_and_member(accounts, entry).0.to_lowercase().contains(part.as_str());
         self.outcome.is_none_or(|wanted| wanted == outcome(entry))
             && self.actions.is_none_or(|actions| actions.split(',').any(|wanted| wanted == action(entry)))
             && self.person.as_ref().is_none_or(is_person)
     }
 }
 
-fn row(services: &Services, number: u64, entry: AuditEntry, language: Language) -> Result<AuditRow> {
-    let (person, member) = person_and_member(services, &entry);
+fn row(
+    node: &Node,
+    audit: &AuditLog,
+    accounts: &dyn AccountDirectory,
+    number: u64,
+    entry: AuditEntry,
+    language: Language,
+) -> Result<AuditRow> {
+    let (person, member) = person_and_member(accounts, &entry);
     let code = (!entry.code.is_empty()).then(|| entry.code.clone());
     Ok(AuditRow {
         number,
@@ -99,15 +105,15 @@ fn row(services: &Services, number: u64, entry: AuditEntry, language: Language) 
         reason: code.as_ref().map(|code| messages::render(code, &BTreeMap::new(), language).title),
         code,
         count: entry.count,
-        details: details(services, number)?,
+        details: details(node, audit, number)?,
         action: action(&entry).to_owned(),
         request: entry.request,
     })
 }
 
-fn details(services: &Services, number: u64) -> Result<AuditDetails> {
-    let mut details = DETAILS.get(&services.audit.db.read(), &number)?.unwrap_or_default();
-    let view = services.node.view();
+fn details(node: &Node, audit: &AuditLog, number: u64) -> Result<AuditDetails> {
+    let mut details = DETAILS.get(&audit.db.read(), &number)?.unwrap_or_default();
+    let view = node.view();
     for change in &mut details.changes {
         change.add_names(&LedgerIndex::new(&view))?;
     }

@@ -1,9 +1,9 @@
 //! Logins without a password, for the start page of `medproof demo`.
 
 use super::{login::logged_in, token::issuer};
-use crate::{
-    platform::api::{names::parameter, problem::Problem},
-    services::Services,
+use crate::platform::{
+    api::{names::parameter, problem::Problem},
+    audit::service::AuditLog,
 };
 use medproof_basics::{caller::Caller, clock::Clock};
 use medproof_ledger::node::Node;
@@ -21,11 +21,11 @@ impl DemoLogins {
     }
 
     /// Issues a token for the identity `role`, and records the login in the audit log.
-    pub(crate) fn log_in(&self, services: &Services, role: &str) -> Result<String, Problem> {
+    pub(crate) fn log_in(&self, node: &Node, audit: &AuditLog, role: &str) -> Result<String, Problem> {
         let caller = self.0.get(role).ok_or_else(|| parameter("role"))?;
         block_in_place(|| {
-            services.audit.record(logged_in(services, caller), Vec::new())?;
-            Ok(issuer(&services.node)?.issue(caller, Clock::wall().now(), TOKEN_LIFETIME_HOURS)?)
+            audit.record(logged_in(node, caller), Vec::new())?;
+            Ok(issuer(node)?.issue(caller, Clock::wall().now(), TOKEN_LIFETIME_HOURS)?)
         })
     }
 }

@@ -1,30 +1,29 @@
 //! Logging in, and issuing the tokens of a session.
 
 use super::{
-    accounts::{AuthenticatedUser, session_id},
+    accounts::{AccountStore, AuthenticatedUser, openid::OpenIdClient, session_id},
     token::{TokenScope, issuer},
 };
-use crate::{
-    platform::{
-        audit::service::{AuditEntry, AuditOutcome, LOGIN_ACTION, actor},
-        auth::types::account::{LoginCredentials, Session},
-    },
-    services::Services,
+use crate::platform::{
+    audit::service::{AuditEntry, AuditLog, AuditOutcome, LOGIN_ACTION, actor, query::AccountDirectory},
+    auth::types::account::{LoginCredentials, Session},
 };
 use medproof_basics::{caller::Caller, clock::Clock, error::Result};
+use medproof_ledger::node::Node;
 use tokio::task::block_in_place;
 
 /// Checks the credentials. A failure is recorded in the audit log and counts against the rate limit for the client's IP
 /// `address`.
 pub(crate) async fn authenticate(
-    services: &Services,
+    audit: &AuditLog,
+    accounts: &AccountStore,
+    openid: &OpenIdClient,
     login: &LoginCredentials,
     address: u64,
 ) -> Result<AuthenticatedUser> {
-    let accounts = &services.accounts;
     let entered = match login {
         LoginCredentials::OpenId { code, state } => {
-            block_in_place(|| accounts.log_in_with_identity(services.openid.identify(code, state)?))
+            block_in_place(|| accounts.log_in_with_identity(openid.identify(code, state)?))
         }
         _ => accounts.log_in(login, address).await,
     };
@@ -35,35 +34,40 @@ pub(crate) async fn authenticate(
             LoginCredentials::Password { name, .. } if accounts.member_of(name).is_some() => name.as_str(),
             _ => "",
         };
-        services.audit.refused(actor, LOGIN_ACTION, fault.code().as_str());
+        audit.refused(actor, LOGIN_ACTION, fault.code().as_str());
     })
 }
 
 /// Starts a session, and records the login in the audit log.
-pub(crate) fn start_session(services: &Services, entered: &AuthenticatedUser) -> Result<Session> {
+pub(crate) fn start_session(
+    node: &Node,
+    audit: &AuditLog,
+    accounts: &AccountStore,
+    entered: &AuthenticatedUser,
+) -> Result<Session> {
     // Tokens follow the wall clock, even on a demonstration chain with a simulated time.
-    let renewal = services.accounts.begin(entered, Clock::wall().now().0)?;
-    block_in_place(|| services.audit.record(logged_in(services, &entered.caller), Vec::new()))?;
-    session(services, &entered.caller, renewal, entered.is_initial)
+    let renewal = accounts.begin(entered, Clock::wall().now().0)?;
+    block_in_place(|| audit.record(logged_in(node, &entered.caller), Vec::new()))?;
+    session(node, &entered.caller, renewal, entered.is_initial)
 }
 
 /// Issues a new token for an open session.
-pub(crate) fn renew_session(services: &Services, renewal: String) -> Result<Session> {
-    let caller = services.accounts.renew(&renewal, Clock::wall().now().0)?;
-    session(services, &caller, renewal, false)
+pub(crate) fn renew_session(node: &Node, accounts: &AccountStore, renewal: String) -> Result<Session> {
+    let caller = accounts.renew(&renewal, Clock::wall().now().0)?;
+    session(node, &caller, renewal, false)
 }
 
-fn session(services: &Services, caller: &Caller, renewal: String, is_initial: bool) -> Result<Session> {
+fn session(node: &Node, caller: &Caller, renewal: String, is_initial: bool) -> Result<Session> {
     let now = Clock::wall().now();
     let scope = TokenScope { session: Some(session_id(&renewal)), is_operator: false };
-    let token = block_in_place(|| issuer(&services.node)?.issue_scoped(caller, scope, now, TOKEN_LIFETIME_HOURS))?;
+    let token = block_in_place(|| issuer(node)?.issue_scoped(caller, scope, now, TOKEN_LIFETIME_HOURS))?;
     let until_ms = now.0 + u64::from(TOKEN_LIFETIME_HOURS) * 3_600_000;
     Ok(Session { token, until_ms, renewal, name: caller.subject.clone(), is_initial })
 }
 
-pub(super) fn logged_in(services: &Services, caller: &Caller) -> AuditEntry {
+pub(super) fn logged_in(node: &Node, caller: &Caller) -> AuditEntry {
     AuditEntry {
-        time_ms: services.node.clock().now().0,
+        time_ms: node.clock().now().0,
         actor: actor(caller),
         action: LOGIN_ACTION.into(),
         decision: AuditOutcome::Done,

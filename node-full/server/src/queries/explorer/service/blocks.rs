@@ -56,7 +56,7 @@ impl Reader<'_> {
     fn height_by_hash(&self, hash: &Digest) -> Result<Option<Height>> {
         match LedgerIndex::new(&self.view).event_index(hash)? {
             Some(index) => Ok(self.view.height_of(index)?),
-            None => hashes::find(&self.services.node, hash),
+            None => hashes::find(self.node, hash),
         }
     }
 
@@ -123,7 +123,7 @@ impl Reader<'_> {
         if self.member.is_none() {
             return Ok(Operators::new());
         }
-        let node = &self.services.node;
+        let node = self.node;
         let owners = node.ledger().peers().owners().into_values();
         let mut operators: Operators =
             owners.filter_map(|owner| Some((owner.validator?, MemberId(owner.member?)))).collect();

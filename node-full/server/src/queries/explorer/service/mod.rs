@@ -7,14 +7,15 @@ mod blocks;
 pub(crate) mod events;
 pub(crate) mod hashes;
 
-use crate::{platform::permission::EVENT_READERS, services::Services};
+use crate::platform::permission::EVENT_READERS;
 use medproof_basics::caller::Caller;
 use medproof_core::identity::MemberId;
+use medproof_ledger::node::Node;
 use medproof_store::StoreView;
 
 /// One caller's view of the ledger at one height. Its methods block on the store.
 pub(crate) struct Reader<'a> {
-    services: &'a Services,
+    node: &'a Node,
     view: StoreView,
     /// The member whose events the caller may read.
     member: Option<MemberId>,
@@ -22,8 +23,8 @@ pub(crate) struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     /// Opens the newest state for `caller`, or for the public.
-    pub(crate) fn new(services: &'a Services, caller: Option<&Caller>) -> Self {
+    pub(crate) fn new(node: &'a Node, caller: Option<&Caller>) -> Self {
         let staff = caller.filter(|caller| caller.staff.iter().any(|role| EVENT_READERS.contains(role)));
-        Self { services, view: services.node.view(), member: staff.map(|caller| caller.member) }
+        Self { node, view: node.view(), member: staff.map(|caller| caller.member) }
     }
 }

@@ -70,12 +70,12 @@ pub(crate) fn packs(
 ) -> Result<BatchPackPage, Problem> {
     let (product, _) = viewer.product(product)?;
     viewer.lot(&product, lot)?;
-    let book = StockBook::open(&viewer.services.node, viewer.member())?;
+    let book = StockBook::open(viewer.submitter.node, viewer.member())?;
     let total = book.totals_of(&product, Some(lot))?.iter().filter(|row| row.0.is_serialised).map(|row| row.1).sum();
     let listed = book.packs_of(&product, lot, page)?;
 
     // The book may have packs that are newer than the first view.
-    let viewer = Viewer::new(viewer.services, viewer.call.caller)?;
+    let viewer = Viewer::new(viewer.submitter, viewer.call.caller)?;
     let mut packs = Vec::new();
     for (location, pack) in listed {
         packs.push(ItemSummary { ward: viewer.ward(location), ..viewer.item(&CanonicalItem::Pack(pack))? });
@@ -92,5 +92,5 @@ pub(super) fn on_hand(
     if !viewer.has(Permission::staff(STOCK_READERS)) {
         return Ok(None);
     }
-    StockBook::open(&viewer.services.node, viewer.member())?.totals_of(product, lot).map(Some)
+    StockBook::open(viewer.submitter.node, viewer.member())?.totals_of(product, lot).map(Some)
 }

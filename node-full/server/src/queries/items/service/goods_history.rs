@@ -29,7 +29,7 @@ use medproof_rules::{
 
 /// Returns the events of a lot, or of the product itself, oldest first.
 pub(super) fn read(viewer: &Viewer<'_>, product: &ProductCode, lot: Option<&Lot>) -> Result<Vec<HistoryEntry>> {
-    let projected = Projected::read(&viewer.services.node, &[&GoodsEvents])?;
+    let projected = Projected::read(viewer.submitter.node, &[&GoodsEvents])?;
     let index = viewer.index();
     let sees_all = viewer.oversees(product)?;
     let mut history = Vec::new();

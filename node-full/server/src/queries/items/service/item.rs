@@ -65,7 +65,7 @@ pub(crate) fn details(viewer: &Viewer<'_>, code: &str) -> Result<ItemDetails, Pr
         inside: enclosing(&index, &item)?.iter().map(|unit| unit.id.sscc.digits()).collect(),
         contents,
         mismatch: mismatch.map(|rule| rule.code().to_owned()),
-        waiting: viewer.services.outbox.waiting(&item)?.map(kind_name),
+        waiting: viewer.submitter.outbox.waiting(&item)?.map(kind_name),
         history: journey.entries(holder)?,
         actions,
     })
@@ -78,14 +78,14 @@ fn try_action(
     action: ItemAction,
     kind: EventKind,
 ) -> Result<Option<AllowedItemAction>, Problem> {
-    let (services, plain) = (viewer.services, AllowedItemAction { action, capacity: None, kind: None });
+    let (node, plain) = (viewer.submitter, AllowedItemAction { action, capacity: None, kind: None });
     let trial = match (action, item) {
         (ItemAction::UndoDispensing, CanonicalItem::Pack(pack)) if viewer.has(UNDO_DISPENSING) => {
-            return Ok(has_reversible(services, &viewer.call, pack)?.then_some(plain));
+            return Ok(has_reversible(node, &viewer.call, pack)?.then_some(plain));
         }
         (ItemAction::Unpack, CanonicalItem::Unit(unit)) if viewer.may_record(kind) => {
-            let act = units::unpacking(&services.node, &unit.sscc.digits(), &[]);
-            return Ok(allowed::is_accepted(act.and_then(|act| viewer.call.check(services, act)))?.then_some(plain));
+            let act = units::unpacking(node.node, &unit.sscc.digits(), &[]);
+            return Ok(allowed::is_accepted(act.and_then(|act| viewer.call.check(node.node, act)))?.then_some(plain));
         }
         (ItemAction::UndoDispensing | ItemAction::Unpack, _) => return Ok(None),
         (ItemAction::Undo, _) => Trial { kind: number::UNDO, undone: Some(kind) },
@@ -94,7 +94,7 @@ fn try_action(
     if !viewer.may_record(trial.kind) {
         return Ok(None);
     }
-    let capacity = allowed::capacity_for(services, viewer.call, trial, code)?;
+    let capacity = allowed::capacity_for(node, viewer.call, trial, code)?;
     let undone = trial.undone.map(|kind| kind.0);
     Ok(capacity.map(|name| AllowedItemAction { capacity: Some(name.to_owned()), kind: undone, ..plain }))
 }
@@ -116,7 +116,7 @@ fn status(viewer: &Viewer<'_>, item: &CanonicalItem) -> error::Result<StockStatu
 /// Returns the location of an item on hand. The stock book lists only packs, so a unit is where its packs are.
 fn location(viewer: &Viewer<'_>, item: &CanonicalItem) -> error::Result<Location> {
     let Some(pack) = any_pack(viewer, item.clone())? else { return Ok(Location::STORE) };
-    let booked = StockBook::open(&viewer.services.node, viewer.member())?.pack(&pack)?;
+    let booked = StockBook::open(viewer.submitter.node, viewer.member())?.pack(&pack)?;
     Ok(booked.map_or(Location::STORE, |booked| booked.location))
 }
 

@@ -78,7 +78,7 @@ impl<'a> Journey<'a> {
         entry.member = if is_regulator { viewer.name(step.sender)? } else { self.name(step.sender)? };
         entry.consignee = step.consignee.map(|consignee| self.name(consignee)).transpose()?.flatten();
         if matches!(step.kind, number::RELEASE | number::UNLOCK) {
-            entry.note = notes::read(&viewer.services.node.view(), own, step.position.0)?;
+            entry.note = notes::read(&viewer.submitter.node.view(), own, step.position.0)?;
         }
         // Decode only these kinds. A registration can be large, and may be in the archive.
         if !DETAILED_KINDS.contains(&step.kind) || !(self.sees_all || own == step.sender || own == holder) {

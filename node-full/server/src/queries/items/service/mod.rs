@@ -15,10 +15,9 @@ use crate::{
         api::{names::product_text, problem::Problem},
         permission,
         permission::{ENTER_NOTICE, Permission},
-        submit::{call::MemberRequest, role},
+        submit::{Submitter, call::MemberRequest, role},
     },
     queries::items::types::{GoodsAction, HistoryEntry, MemberName},
-    services::Services,
     workflows::{
         packs::service::allowed::is_accepted,
         recalls::types::{NewRestriction, RestrictionAction},
@@ -49,7 +48,7 @@ use medproof_store::StoreView;
 
 /// A caller with a view of the ledger.
 pub(crate) struct Viewer<'a> {
-    pub(crate) services: &'a Services,
+    pub(crate) submitter: Submitter<'a>,
     call: MemberRequest<'a>,
     view: StoreView,
     roles: Vec<Role>,
@@ -59,14 +58,14 @@ pub(crate) struct Viewer<'a> {
 
 impl<'a> Viewer<'a> {
     /// Opens the newest state for `caller`.
-    pub(crate) fn new(services: &'a Services, caller: &'a Caller) -> Result<Self> {
+    pub(crate) fn new(submitter: Submitter<'a>, caller: &'a Caller) -> Result<Self> {
         Ok(Self {
-            services,
+            submitter,
             call: MemberRequest { caller, role: None, id: Digest::ZERO },
-            view: services.node.view(),
-            roles: services.node.roles(caller.member)?,
-            is_regulator: role::is_regulator(&services.node, caller)?,
-            wards: crate::domain::stock::inventory::service::wards::list(&services.node.view(), caller.member)?,
+            view: submitter.node.view(),
+            roles: submitter.node.roles(caller.member)?,
+            is_regulator: role::is_regulator(submitter.node, caller)?,
+            wards: crate::domain::stock::inventory::service::wards::list(&submitter.node.view(), caller.member)?,
         })
     }
 
@@ -94,7 +93,7 @@ impl<'a> Viewer<'a> {
 
     /// Returns true if the rules would accept the action from the caller.
     fn accepts(&self, act: Act) -> std::result::Result<bool, Problem> {
-        is_accepted(self.call.check(self.services, act))
+        is_accepted(self.call.check(self.submitter.node, act))
     }
 
     /// Returns the restrictions that the caller may impose on a lot or product, or lift from it.
@@ -108,7 +107,7 @@ impl<'a> Viewer<'a> {
             let (product, lot) = (product_text(product), lot.map(|lot| lot.as_str().to_owned()));
             let depth = RecallDepth::Patients as u8;
             let request = NewRestriction { measure, product, lot, severity: 0, depth, reason: 0, cause: 0 };
-            if is_accepted(request.act().and_then(|act| self.call.check(self.services, act)))? {
+            if is_accepted(request.act().and_then(|act| self.call.check(self.submitter.node, act)))? {
                 allowed.push(measure);
             }
         }

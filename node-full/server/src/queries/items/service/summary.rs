@@ -32,7 +32,7 @@ impl Viewer<'_> {
             info: index.product_info(product)?.as_ref().map(MedicineInfo::from),
             lot: lot.as_str().to_owned(),
             expiry: format_day(leaf.expiry),
-            is_expired: leaf.expiry < day_of(self.services.node.clock().now()),
+            is_expired: leaf.expiry < day_of(self.submitter.node.clock().now()),
             state: state_name(if notice.is_some() { State::Recalled.into() } else { state }).to_owned(),
             notice,
         })

@@ -4,15 +4,23 @@ use super::{
     age,
     warnings::{CheckInput, anchor_expiry, backup_age_ms, disk_usage},
 };
-use crate::{platform::tls::TlsCertificate, queries::status::types::GaugeSample, services::Services};
+use crate::{
+    platform::{audit::service::AuditLog, tls::TlsCertificate, witnesses::WitnessClient},
+    queries::status::types::GaugeSample,
+};
 use medproof_basics::{clock::Clock, error::Result};
 use medproof_ledger::{chain::tip, health::NetworkHealth, node::Node};
 
 /// Samples the chain, the clocks and the replicas.
-pub(crate) fn of_chain(services: &Services, network: &NetworkHealth) -> Result<Vec<GaugeSample>> {
-    let (node, view) = (&services.node, services.node.view());
+pub(crate) fn of_chain(
+    node: &Node,
+    audit: &AuditLog,
+    witnesses: &WitnessClient,
+    network: &NetworkHealth,
+) -> Result<Vec<GaugeSample>> {
+    let (node, view) = (node, node.view());
     let (header, now) = (tip(&view)?, node.clock().now());
-    let witness_faults = services.witnesses.errors(view.log_size()).len() as u64;
+    let witness_faults = witnesses.errors(view.log_size()).len() as u64;
     let servers_late = node.lags().filter(|lag| lag.is_late()).count() as u64;
     Ok(samples([
         ("quorum", "1 if enough validators vote", Some(network.quorum.into())),
@@ -23,7 +31,7 @@ pub(crate) fn of_chain(services: &Services, network: &NetworkHealth) -> Result<V
         ("chain_ahead_seconds", "Lead of the newest header over the clock", Some(seconds(age(header.time(), now)))),
         ("log_entries", "Events since the beginning", Some(view.log_size().0)),
         ("pool_events", "Events that wait for a block", Some(node.ledger().pool().len() as u64)),
-        ("audit_entries", "Entries of the audit log", Some(services.audit.head().count)),
+        ("audit_entries", "Entries of the audit log", Some(audit.head().count)),
         ("clock_seconds", "The node's Unix time", Some(seconds(now.0))),
         ("wall_clock_seconds", "The machine's Unix time", Some(seconds(Clock::wall().now().0))),
         ("postgres_height", "The newest block in PostgreSQL", node.database().map(|server| server.lag.height().0)),

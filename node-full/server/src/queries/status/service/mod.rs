@@ -6,9 +6,8 @@ pub mod network;
 pub mod warnings;
 
 use crate::{
-    platform::api::problem::Problem,
+    platform::{api::problem::Problem, witnesses::WitnessClient},
     queries::status::types::{NodeHealth, ReadinessResponse},
-    services::Services,
 };
 use medproof_basics::{
     clock::{FUTURE_TOLERANCE_MS, require_not_ahead},
@@ -21,16 +20,17 @@ use medproof_ledger::{backup, chain::tip, node::Node};
 
 /// Checks that the newest block is recent and not in the future, and that the node's clock agrees with its peers.
 pub(crate) fn readiness(
-    services: &Services,
+    node: &Node,
+    witnesses: &WitnessClient,
     now: UnixMillis,
     language: Language,
 ) -> Result<ReadinessResponse, Problem> {
-    let header = tip(&services.node.view())?.clone();
+    let header = tip(&node.view())?.clone();
     let age_ms = age(now, header.time());
-    let network = network::health(&services.node, &services.witnesses, language)?;
+    let network = network::health(node, witnesses, language)?;
     let fault = if network.is_own_clock_off() {
         Some(NodeError::new(Code::NodeClock))
-    } else if is_late(&services.node, age_ms)? {
+    } else if is_late(node, age_ms)? {
         Some(NodeError::new(Code::NodeNotReady))
     } else {
         require_not_ahead(header.time(), now, FUTURE_TOLERANCE_MS).err()
@@ -45,22 +45,22 @@ pub(crate) fn readiness(
 }
 
 /// Reports on blocks, disk space and backups.
-pub(crate) fn node_health(services: &Services, language: Language) -> Result<NodeHealth, Problem> {
-    let input = warnings::CheckInput::of(&services.node, None);
+pub(crate) fn node_health(node: &Node, witnesses: &WitnessClient, language: Language) -> Result<NodeHealth, Problem> {
+    let input = warnings::CheckInput::of(node, None);
     let (header, now) = (tip(&input.view)?, input.now);
     let (free_bytes, ledger_bytes) = warnings::disk_usage(input.folder)?;
-    let backup = backup::last(&**services.node.ledger())?;
+    let backup = backup::last(&**node.ledger())?;
     Ok(NodeHealth {
         version: env!("CARGO_PKG_VERSION").into(),
         height: header.height().0,
         time_ms: header.time().0,
-        late: is_late(&services.node, age(now, header.time()))?,
-        waiting: services.node.ledger().pool().len(),
+        late: is_late(node, age(now, header.time()))?,
+        waiting: node.ledger().pool().len(),
         ledger_bytes,
         free_bytes,
         backup_ms: backup.map(|time| time.0),
         days_without_backup: warnings::backup_age_ms(&input)? / DAY_MS,
-        network: network::health(&services.node, &services.witnesses, language)?,
+        network: network::health(node, witnesses, language)?,
     })
 }
 

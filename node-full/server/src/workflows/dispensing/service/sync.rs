@@ -11,7 +11,6 @@ use crate::{
         projection::{Cursor, Projection, events_of},
         submit::actor::RequestActor,
     },
-    services::Services,
 };
 use medproof_basics::{
     code::Code,
@@ -28,25 +27,28 @@ use medproof_core::{
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem},
+    node::Node,
 };
-use medproof_records::{AccessContext, DispensedPack, DispensingKey, ResourceId, record_for_product};
+use medproof_records::{
+    AccessContext, DispensedPack, DispensingKey, PatientRecordStore, ResourceId, record_for_product,
+};
 use medproof_rules::body::{EventBody, number};
 use serde_json::{Value, json};
-use std::{sync::Arc, time::Duration};
+use std::time::Duration;
 
 /// Reads the log from the stored cursor to its end, and updates the records.
-pub fn catch_up(services: &Services) -> Result {
-    projection::catch_up(&services.node, &PatientRecords(services))
+pub fn catch_up(node: &Node, records: &PatientRecordStore) -> Result {
+    projection::catch_up(node, &PatientRecords(node, records))
 }
 
 /// Runs [`catch_up`] at the start and after new blocks, until the node stops.
-pub async fn run(services: Arc<Services>) {
-    projection::follow(&services.node, &PatientRecords(&services), INTERVAL).await;
+pub async fn run(node: &Node, records: &PatientRecordStore) {
+    projection::follow(node, &PatientRecords(node, records), INTERVAL).await;
 }
 
 /// The projection of dispensings into patients' records. The record store has its own transactions, so all of the work
 /// is in [`Projection::prepare`].
-struct PatientRecords<'a>(&'a Services);
+struct PatientRecords<'a>(&'a Node, &'a PatientRecordStore);
 
 impl Projection for PatientRecords<'_> {
     fn cursor(&self) -> Cursor {
@@ -55,7 +57,7 @@ impl Projection for PatientRecords<'_> {
 
     fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
         // Each link is stored before its event, so the links of all events in `index` are already visible.
-        if self.0.records.has_links()? {
+        if self.1.has_links()? {
             return events_of(index, &KINDS, first, limit);
         }
         let end = index.view().log_size().0;
@@ -63,7 +65,7 @@ impl Projection for PatientRecords<'_> {
     }
 
     fn prepare(&self, positions: &[u64]) -> Result {
-        apply(self.0, &positions.iter().copied().map(LeafIndex).collect::<Vec<_>>())
+        apply(self.0, self.1, &positions.iter().copied().map(LeafIndex).collect::<Vec<_>>())
     }
 
     fn apply(&self, _: &Transaction<'_>, _: &LedgerIndex<'_>, _: u64) -> Result {
@@ -72,8 +74,8 @@ impl Projection for PatientRecords<'_> {
 }
 
 /// Updates the records that these events affect.
-pub(super) fn apply(services: &Services, events: &[LeafIndex]) -> Result {
-    let (view, members) = (services.node.view(), services.node.author().members());
+pub(super) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafIndex]) -> Result {
+    let (view, members) = (node.view(), node.author().members());
     let index = LedgerIndex::new(&view);
     for event in events {
         let Some(event) = index.event(*event)?.filter(|event| members.contains(&event.head().member)) else { continue };
@@ -83,13 +85,13 @@ pub(super) fn apply(services: &Services, events: &[LeafIndex]) -> Result {
         for item in items::affected_by(&body.act) {
             let CanonicalItem::Pack(pack) = item else { continue };
             let key = DispensingKey::new(head.member, &body.idempotency, &index.paths().pack(&pack));
-            if !is_reversal && !services.records.is_linked(&key)? {
+            if !is_reversal && !records.is_linked(&key)? {
                 continue;
             }
             let is_affected =
                 |one: &&DispensingEvent| if is_reversal { one.returned > 0 } else { one.id == body.idempotency };
             for dispensing in reader.read(&pack)?.dispensings.iter().filter(is_affected) {
-                update_record(services, &index, &pack, dispensing)?;
+                update_record(node, records, &index, &pack, dispensing)?;
             }
         }
     }
@@ -99,21 +101,22 @@ pub(super) fn apply(services: &Services, events: &[LeafIndex]) -> Result {
 /// Writes the patient record for a dispensing and its returns. Returns the record's ID, or `None` if the dispensing is
 /// not linked to a patient.
 pub(super) fn update_record(
-    services: &Services,
+    node: &Node,
+    records: &PatientRecordStore,
     index: &LedgerIndex<'_>,
     pack: &PackId,
     dispensing: &DispensingEvent,
 ) -> Result<Option<ResourceId>> {
-    let (records, member, now) = (&services.records, dispensing.head.member, services.node.clock().now());
+    let (records, member, now) = (records, dispensing.head.member, node.clock().now());
     let key = DispensingKey::new(member, &dispensing.id, &index.paths().pack(pack));
     if !records.is_linked(&key)? {
         return Ok(None);
     }
-    let caller = actor_of(services, member, &dispensing.id)?.caller(member);
+    let caller = actor_of(node, member, &dispensing.id)?.caller(member);
     let build = |patient| resource(index, pack, dispensing, patient);
     let record = records.record_dispensing(AccessContext { caller: &caller, now }, &key, build)?;
     if let Some(request) = &dispensing.returned_by {
-        let actor = actor_of(services, member, request)?;
+        let actor = actor_of(node, member, request)?;
         let is_mistake = dispensing.outstanding() == 0 && !actor.is_return;
         let outstanding = Some(dispensing.outstanding()).filter(|_| !is_mistake);
         records.record_return(
@@ -127,9 +130,9 @@ pub(super) fn update_record(
 }
 
 /// Returns the actor who made a request, for the patient's access log.
-pub(super) fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<RequestActor> {
+pub(super) fn actor_of(node: &Node, member: MemberId, request: &Digest) -> Result<RequestActor> {
     let unknown = || RequestActor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
-    Ok(RequestActor::find(&services.node.view(), member, request)?.unwrap_or_else(unknown))
+    Ok(RequestActor::find(&node.view(), member, request)?.unwrap_or_else(unknown))
 }
 
 /// Builds the FHIR `MedicationDispense` or, for a vaccine, `Immunization`. It uses the ledger's product and lot data, so

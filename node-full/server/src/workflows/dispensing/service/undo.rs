@@ -10,12 +10,11 @@ use crate::{
     platform::{
         api::{names::parameter, problem::Problem},
         submit::{
-            actor,
+            Submitter, actor,
             actor::RequestActor,
             call::{MemberRequest, event_with_receipt},
         },
     },
-    services::Services,
     workflows::{
         dispensing::types::{DispensingRecord, UndoDispensingRequest},
         packs::{
@@ -29,9 +28,10 @@ use medproof_core::{event::EventKind, hash::Digest, identity::PackId};
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem, ItemReference},
-    node::SubmitStatus,
+    node::{Node, SubmitStatus},
     pool::EventReceipt,
 };
+use medproof_records::PatientRecordStore;
 use medproof_rules::{
     Rule,
     body::{Act, Capacity, DispenseReturn, EventBody, SiteId, Undo, number},
@@ -51,20 +51,21 @@ struct ReversalRequest {
 
 /// Reverses the dispensing that the request names, and updates its record.
 pub(crate) async fn undo(
-    services: &Services,
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
     call: MemberRequest<'_>,
     site: SiteId,
     request: &UndoDispensingRequest,
 ) -> Result<DispensingRecord, Problem> {
     let dispensing = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
-    if let Some(done) = block_in_place(|| counted::undo(services, call, site, &dispensing, request))? {
+    if let Some(done) = block_in_place(|| counted::undo(submitter.node, records, call, site, &dispensing, request))? {
         return Ok(done);
     }
-    let pack = scanned_pack(&LedgerIndex::new(&services.node.view()), &request.code)?;
+    let pack = scanned_pack(&LedgerIndex::new(&submitter.node.view()), &request.code)?;
     let reversal = ReversalRequest { pack, dispensing, amount: request.amount, site };
-    reversal.send(services, actor::ensure_request_id(call)?).await?;
+    reversal.send(submitter, actor::ensure_request_id(call)?).await?;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
-    let done = block_in_place(|| completed(services, &reversal.pack, &dispensing))?;
+    let done = block_in_place(|| completed(submitter.node, records, &reversal.pack, &dispensing))?;
     Ok(DispensingRecord { record: None, record_type: None, ..done })
 }
 
@@ -72,97 +73,94 @@ pub(crate) async fn undo(
 ///
 /// Returns the event kind that was used (undo or return) and the result.
 pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
-    services: &Services,
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
     action_request: ActionRequest<'_, S>,
     items: Vec<RequestItem>,
 ) -> Result<(EventKind, ActionResult), Problem> {
     let (call, params) = (actor::ensure_request_id(action_request.call)?, action_request.params);
     let single = if let [item] = items.as_slice() { Some(item.clone()) } else { None };
-    let mut done = packs::act(services, ActionRequest { call, ..action_request }, items).await?;
+    let mut done = packs::act(submitter, ActionRequest { call, ..action_request }, items).await?;
     let needs_return = done.left_out.iter().flatten().any(|problem| problem.known() == Some(Code::NodeUndoSingle));
     if let Some(item) = single.filter(|_| needs_return) {
-        let reversal = block_in_place(|| ReversalRequest::by_default(services, &call, &item, params.site()?))?;
-        done = match reversal.send(services, call).await {
+        let reversal = block_in_place(|| ReversalRequest::by_default(submitter.node, &call, &item, params.site()?))?;
+        done = match reversal.send(submitter, call).await {
             Ok(receipt) => ActionResult { acted: Some(SubmitStatus::Accepted(receipt)), left_out: vec![None] },
-            Err(problem) if problem.status().is_client_error() => {
-                ActionResult { acted: None, left_out: vec![Some(problem)] }
-            }
+            Err(problem) if !problem.is_server_error() => ActionResult { acted: None, left_out: vec![Some(problem)] },
             Err(problem) => return Err(problem),
         };
     }
     let Some(SubmitStatus::Accepted(receipt)) = &done.acted else { return Ok((number::UNDO, done)) };
-    if let Err(error) = block_in_place(|| sync::apply(services, &[receipt.index])) {
+    if let Err(error) = block_in_place(|| sync::apply(submitter.node, records, &[receipt.index])) {
         // Updating the records failed, but the undo is already on the ledger. Only log the error, because the
         // background task will retry the update.
         tracing::error!(code = error.code().as_str(), "patients' records were not updated after an undo");
     }
-    Ok((event_with_receipt(services, receipt.index)?.0.head().kind, done))
+    Ok((event_with_receipt(submitter.node, receipt.index)?.0.head().kind, done))
 }
 
 /// Returns true if the caller's member could now reverse one of its dispensings from a pack.
-pub(crate) fn has_reversible(services: &Services, call: &MemberRequest<'_>, pack: &PackId) -> Result<bool, Problem> {
-    if services.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_some() {
+pub(crate) fn has_reversible(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    pack: &PackId,
+) -> Result<bool, Problem> {
+    if submitter.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_some() {
         return Ok(false);
     }
-    let view = services.node.view();
+    let view = submitter.node.view();
     let index = LedgerIndex::new(&view);
-    let (history, site) = (HistoryReader::new(&index).read(pack)?, SiteId(services.node.config().member.site));
+    let (history, site) = (HistoryReader::new(&index).read(pack)?, SiteId(submitter.node.config().member.site));
     let mut own = history.dispensings.iter().filter(|it| it.head.member == call.caller.member && it.site == Some(site));
     // If the newest dispensing cannot be reversed, an older one cannot either.
     let Some(newest) = own.rfind(|dispensing| dispensing.outstanding() > 0) else { return Ok(false) };
     let reversal = ReversalRequest { pack: pack.clone(), dispensing: newest.id, amount: None, site };
-    packs::allowed::is_accepted(reversal.plan(services, call).and_then(|act| call.check(services, act)))
+    packs::allowed::is_accepted(reversal.plan(submitter.node, call).and_then(|act| call.check(submitter.node, act)))
 }
 
 /// Returns the event kind to undo when the request does not specify one. For a single pack, this is the kind of the
 /// dispensing that would be reversed.
-pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[RequestItem]) -> EventKind {
+pub(crate) fn default_kind(node: &Node, caller: &Caller, items: &[RequestItem]) -> EventKind {
     let [item] = items else { return number::DISPENSE };
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     // Ignore errors here, because the undo itself will report them.
     let history = scanned_pack(&index, &item.code).ok().and_then(|pack| HistoryReader::new(&index).read(&pack).ok());
-    let target = history.as_ref().and_then(|history| history.default_target(&services.node.view(), caller).ok()?);
+    let target = history.as_ref().and_then(|history| history.default_target(&node.view(), caller).ok()?);
     target.map_or(number::DISPENSE, |target| target.head.kind)
 }
 
 impl ReversalRequest {
-    fn by_default(
-        services: &Services,
-        call: &MemberRequest<'_>,
-        item: &RequestItem,
-        site: SiteId,
-    ) -> Result<Self, Problem> {
-        let view = services.node.view();
+    fn by_default(node: &Node, call: &MemberRequest<'_>, item: &RequestItem, site: SiteId) -> Result<Self, Problem> {
+        let view = node.view();
         let index = LedgerIndex::new(&view);
         let pack = scanned_pack(&index, &item.code)?;
         let history = HistoryReader::new(&index).read(&pack)?;
-        let target =
-            history.default_target(&services.node.view(), call.caller)?.ok_or(Problem::new(Rule::UndoNothing))?;
+        let target = history.default_target(&node.view(), call.caller)?.ok_or(Problem::new(Rule::UndoNothing))?;
         Ok(Self { pack, dispensing: target.id, amount: item.amount, site })
     }
 
-    async fn send(&self, services: &Services, call: MemberRequest<'_>) -> Result<EventReceipt, Problem> {
-        if let Some((_, receipt)) = call.sent_before(services)? {
+    async fn send(&self, submitter: Submitter<'_>, call: MemberRequest<'_>) -> Result<EventReceipt, Problem> {
+        if let Some((_, receipt)) = call.sent_before(submitter.node)? {
             return Ok(receipt);
         }
-        let _held = services.outbox.hold(&[CanonicalItem::Pack(self.pack.clone())]).await?;
-        let act = match block_in_place(|| self.plan(services, &call)) {
+        let _held = submitter.outbox.hold(&[CanonicalItem::Pack(self.pack.clone())]).await?;
+        let act = match block_in_place(|| self.plan(submitter.node, &call)) {
             Ok(act) => act,
             // This request may also have been sent before a restart. If that earlier attempt reached the ledger after
             // the check above, planning can fail. In that case, return the earlier attempt's receipt instead of the
             // error.
-            Err(problem) => return call.sent_before(services)?.map(|(_, receipt)| receipt).ok_or(problem),
+            Err(problem) => return call.sent_before(submitter.node)?.map(|(_, receipt)| receipt).ok_or(problem),
         };
-        block_in_place(|| RequestActor::save(services.node.db(), &call, self.amount.is_some()))?;
+        block_in_place(|| RequestActor::save(submitter.node.db(), &call, self.amount.is_some()))?;
         let capacity = act.items().map(|items| items.capacity);
-        call.send(services, EventBody::new(call.id, act), capacity).await
+        call.send(submitter, EventBody::new(call.id, act), capacity).await
     }
 
     /// Builds an undo or return event from the pack's history. If the history changes before the event is committed,
     /// the rules refuse the event.
-    fn plan(&self, services: &Services, call: &MemberRequest<'_>) -> Result<Act, Problem> {
-        let (view, ledger) = (services.node.view(), services.node.ledger());
+    fn plan(&self, node: &Node, call: &MemberRequest<'_>) -> Result<Act, Problem> {
+        let (view, ledger) = (node.view(), node.ledger());
         let index = LedgerIndex::new(&view);
         let history = HistoryReader::new(&index).read(&self.pack)?;
         let own = history.find(&self.dispensing).filter(|found| found.head.member == call.caller.member);
@@ -190,7 +188,7 @@ impl ReversalRequest {
             return Err(Problem::new(Rule::UndoPlace));
         }
         let last_day = dispensing.head.day.0.saturating_add(ledger.parameters(&view)?.undo_days.into());
-        if day_of(services.node.clock().now()).0 > last_day {
+        if day_of(node.clock().now()).0 > last_day {
             return Err(Problem::new(Rule::UndoDays));
         }
         Ok(Act::DispenseReturn(DispenseReturn {

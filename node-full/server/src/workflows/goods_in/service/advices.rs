@@ -9,43 +9,38 @@ use crate::{
     },
     platform::{
         api::{names::parameter, problem::Problem},
-        submit::call::MemberRequest,
+        submit::{Submitter, call::MemberRequest},
     },
-    services::Services,
     workflows::goods_in::types::NewDelivery,
 };
 use medproof_core::identity::MemberId;
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use serde_json::json;
 use tokio::task::block_in_place;
 
 /// Records a delivery step for each of the delivery's advices. A repeated call records no step twice.
 pub(super) async fn acknowledge(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: MemberRequest<'_>,
     delivery: &NewDelivery,
 ) -> Result<(), Problem> {
-    for arrival in block_in_place(|| arrivals(services, call.caller.member, delivery))? {
+    for arrival in block_in_place(|| arrivals(submitter.node, call.caller.member, delivery))? {
         let name = json!(["delivery", arrival.follows, arrival.counterparty]).to_string();
-        trade::record_step(services, &step(call, name.as_bytes()), &arrival).await?;
+        trade::record_step(submitter, &step(call, name.as_bytes()), &arrival).await?;
     }
     Ok(())
 }
 
 /// Builds the delivery steps. Fails for an advice under which none of the scanned packs was sent to `member`.
-pub(super) fn arrivals(
-    services: &Services,
-    member: MemberId,
-    delivery: &NewDelivery,
-) -> Result<Vec<NewTradeStep>, Problem> {
+pub(super) fn arrivals(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result<Vec<NewTradeStep>, Problem> {
     if delivery.advices.len() > MAX_ADVICES {
         return Err(parameter("advices"));
     }
     let scans: Vec<_> = delivery.lines.iter().map(|line| &line.code).chain(&delivery.refused).cloned().collect();
-    let (view, mut steps) = (services.node.view(), Vec::new());
+    let (view, mut steps) = (node.view(), Vec::new());
     for advice in &delivery.advices {
         let id = trade::id(advice).ok_or_else(|| parameter("advices"))?;
-        let found = check(services, &LedgerIndex::new(&view), member, id, &scans)?;
+        let found = check(node, &LedgerIndex::new(&view), member, id, &scans)?;
         if found.arrived == 0 {
             return Err(parameter("advices"));
         }

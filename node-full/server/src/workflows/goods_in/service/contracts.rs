@@ -7,12 +7,11 @@ use super::plan::{Plan, PlannedLine};
 use crate::{
     domain::{contract_checks as preview, medicines::service::units_per_pack},
     platform::contract_log::record_refusal,
-    services::Services,
     workflows::goods_in::types::ReceiptAction,
 };
 use medproof_basics::error::Result;
 use medproof_core::{identity::MemberId, leaf::Leaf};
-use medproof_ledger::{contracts::OverrideRequest, index::LedgerIndex};
+use medproof_ledger::{contracts::OverrideRequest, index::LedgerIndex, node::Node};
 use medproof_rules::{
     body::number,
     contract::{ContractLeaves, TriggerLot},
@@ -20,8 +19,8 @@ use medproof_rules::{
 use std::collections::{BTreeMap, btree_map::Entry};
 
 /// Marks the lines that a contract refuses or will quarantine, and collects the overrides for counted goods.
-pub(super) fn check(services: &Services, member: MemberId, plan: &mut Plan) -> Result {
-    let view = services.node.view();
+pub(super) fn check(node: &Node, member: MemberId, plan: &mut Plan) -> Result {
+    let view = node.view();
     let mut index = LedgerIndex::new(&view);
     if index.follows(member)?.is_empty() {
         return Ok(());
@@ -37,16 +36,14 @@ pub(super) fn check(services: &Services, member: MemberId, plan: &mut Plan) -> R
         };
         let objections = match known.entry((kind, line.contents.clone())) {
             Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => {
-                entry.insert(preview::objections(services, index, member, kind, lots(index, line)?)?)
-            }
+            Entry::Vacant(entry) => entry.insert(preview::objections(node, index, member, kind, lots(index, line)?)?),
         };
         for objection in objections.iter() {
             let reason = OverrideRequest::reason_for(objection.contract);
             if objection.quarantine.is_some() && !is_counted {
                 line.quarantine.clone_from(&objection.quarantine);
             } else if reason.is_none() {
-                record_refusal(&services.node, member, &objection.error)?;
+                record_refusal(node, member, &objection.error)?;
                 line.outcome = Err(objection.error.clone().into());
                 break;
             } else if is_counted {

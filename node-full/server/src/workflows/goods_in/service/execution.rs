@@ -24,9 +24,8 @@ use crate::{
         contract_log::record_objection,
         job,
         job::Job,
-        submit::call::MemberRequest,
+        submit::{Submitter, call::MemberRequest},
     },
-    services::Services,
     workflows::{
         goods_in::types::{GoodsReceipt, NewDelivery, ReceiptAction, ReceiptLine},
         packs::{
@@ -59,7 +58,7 @@ use tokio::task::block_in_place;
 
 /// The job.
 pub(crate) struct Receiving<'a> {
-    services: &'a Services,
+    submitter: Submitter<'a>,
     /// The language of the request that waits for the job, if there is one.
     requested_in: Option<Language>,
     /// The reason why the job ended without receiving the delivery.
@@ -113,12 +112,12 @@ pub(super) fn start(
 
 /// Runs the job for a request, and returns the complete receipt.
 pub(super) async fn complete(
-    services: &Services,
+    submitter: Submitter<'_>,
     key: ReceiptKey,
     language: Language,
 ) -> Result<GoodsReceipt, Problem> {
-    let db = services.node.db();
-    let job = Receiving { requested_in: Some(language), ..Receiving::new(services) };
+    let db = submitter.node.db();
+    let job = Receiving { requested_in: Some(language), ..Receiving::new(submitter) };
     job::run(db, &job, &key).await?;
     let stored = RECEIPTS.require(&db.read(), &key)?;
     if !stored.receipt.is_complete {
@@ -144,7 +143,7 @@ impl Job for Receiving<'_> {
     }
 
     async fn advance(&self, key: &ReceiptKey, intent: &Intent) -> Result<Option<Progress>, Problem> {
-        let id = Digest(RECEIPTS.require(&self.services.node.view(), key)?.id);
+        let id = Digest(RECEIPTS.require(&self.submitter.node.view(), key)?.id);
         let caller =
             Caller { subject: intent.subject.clone(), member: key.0, staff: intent.staff.clone(), purpose: None };
         let call = MemberRequest { caller: &caller, role: intent.role.as_deref(), id };
@@ -157,10 +156,10 @@ impl Job for Receiving<'_> {
         )
         .await
         {
-            Err(problem) if problem.status().is_server_error() => return Err(problem),
+            Err(problem) if problem.is_server_error() => return Err(problem),
             plan => plan,
         };
-        let purchase = block_in_place(|| find_purchase(self.services, key.0, &intent.delivery))?;
+        let purchase = block_in_place(|| find_purchase(self.submitter.node, key.0, &intent.delivery))?;
         Ok(Some(Progress { purchase, override_reason: intent.delivery.override_reason.clone(), plan }))
     }
 
@@ -168,7 +167,7 @@ impl Job for Receiving<'_> {
         let stored = RECEIPTS.require(tx, key)?;
         let request = Digest(stored.id);
         match tx.savepoint(|tx| self.book(tx, key, stored, &progress)) {
-            Err(refusal) if !refusal.status().is_server_error() => {
+            Err(refusal) if !refusal.is_server_error() => {
                 tracing::warn!(receipt = key.1, code = refusal.code(), "a goods receipt stays incomplete");
                 self.refusal.get_or_init(|| refusal);
                 progress.purchase.map_or(Ok(()), |purchase| purchase.release(tx, &request))
@@ -179,26 +178,26 @@ impl Job for Receiving<'_> {
 
     fn after_commit(&self, (member, _): &ReceiptKey) {
         for change in [LocalChange::Stock, LocalChange::Orders] {
-            self.services.node.local_changes().note(*member, change);
+            self.submitter.node.local_changes().note(*member, change);
         }
     }
 }
 
 impl<'a> Receiving<'a> {
     /// Creates the job for the background task.
-    pub(crate) const fn new(services: &'a Services) -> Self {
-        Self { services, requested_in: None, refusal: OnceLock::new() }
+    pub(crate) const fn new(submitter: Submitter<'a>) -> Self {
+        Self { submitter, requested_in: None, refusal: OnceLock::new() }
     }
 
     async fn send_events(&self, call: MemberRequest<'_>, delivery: &NewDelivery) -> Result<Plan, Problem> {
-        let services = self.services;
+        let submitter = self.submitter;
         let language = self.requested_in.unwrap_or(Language::English);
-        let mut plan = block_in_place(|| Plan::new(services, call.caller.member, delivery));
-        block_in_place(|| contracts::check(services, call.caller.member, &mut plan))?;
+        let mut plan = block_in_place(|| Plan::new(submitter.node, call.caller.member, delivery));
+        block_in_place(|| contracts::check(submitter.node, call.caller.member, &mut plan))?;
         require_ready(&plan, language)?;
-        confirm_shipments(services, call, delivery, &plan).await?;
-        record_outside_goods(services, call, delivery, language).await?;
-        advices::acknowledge(services, call, delivery).await?;
+        confirm_shipments(submitter, call, delivery, &plan).await?;
+        record_outside_goods(submitter, call, delivery, language).await?;
+        advices::acknowledge(submitter, call, delivery).await?;
         Ok(plan)
     }
 
@@ -213,13 +212,13 @@ impl<'a> Receiving<'a> {
         let plan = progress.plan.as_ref().map_err(Clone::clone)?;
         let (member, _) = *key;
         let request = Digest(stored.id);
-        let now = self.services.node.clock().now();
-        let counted = counted_lines(&stored.receipt, bulk::location(self.services, member, None)?)?;
+        let now = self.submitter.node.clock().now();
+        let counted = counted_lines(&stored.receipt, bulk::location(self.submitter.node, member, None)?)?;
         let GoodsReceipt { supplier, delivery_note, order, staff, .. } = stored.receipt.clone();
         let papers = bulk::Delivery { supplier, delivery_note, order };
         let booking = bulk::Booking { member, staff: &staff, request };
         bulk::append_once(tx, now, booking, EntryKind::Receipt, |journal| {
-            bulk::append_receipt(self.services, journal, &papers, &counted)
+            bulk::append_receipt(self.submitter.node, journal, &papers, &counted)
         })?;
         let goods = ordered_goods(&stored.receipt)?;
         if let Some(purchase) = progress.purchase.as_ref().filter(|_| !goods.is_empty()) {
@@ -227,7 +226,7 @@ impl<'a> Receiving<'a> {
             purchase.link_packs(tx, &step_id(member, &request, b"packs"), std::mem::take(&mut stored.ordered_packs))?;
         }
         for (error, reason) in &plan.overridden {
-            record_objection(tx, &self.services.node, member, error, reason.clone())?;
+            record_objection(tx, self.submitter.node, member, error, reason.clone())?;
         }
         stored.receipt.is_complete = true;
         stored.resumed_ms = self.requested_in.is_none().then_some(now.0);
@@ -253,7 +252,7 @@ fn counted_lines(receipt: &GoodsReceipt, site: SiteId) -> Result<Vec<bulk::Stock
 
 /// Confirms the arrival of the packs and cases that members shipped.
 async fn confirm_shipments(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: MemberRequest<'_>,
 
     delivery: &NewDelivery,
@@ -268,27 +267,27 @@ async fn confirm_shipments(
     // An earlier attempt may have confirmed a part of the goods, so the event's ID depends on those that are left.
     let codes = json!(items.iter().map(|item| &item.code).collect::<Vec<_>>()).to_string();
     let params = ReceiptParams {
-        site: SiteId(services.node.config().member.site),
+        site: SiteId(submitter.node.config().member.site),
         order: delivery.order.as_deref().map(str::trim),
         override_reason: delivery.override_reason.as_deref(),
     };
     let request = ActionRequest { kind: number::RECEIVE, call: step(call, codes.as_bytes()), capacity: None, params };
-    packs::act(services, request, items).await?.left_out.into_iter().flatten().next().map_or(Ok(()), Err)
+    packs::act(submitter, request, items).await?.left_out.into_iter().flatten().next().map_or(Ok(()), Err)
 }
 
 /// Sends the events that record outside goods. It plans again after each stage, because another hospital may record
 /// the same product or batch at the same time.
 async fn record_outside_goods(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: MemberRequest<'_>,
     delivery: &NewDelivery,
     language: Language,
 ) -> Result<(), Problem> {
     for _ in 0..MAX_STAGES {
         let events = block_in_place(|| {
-            let plan = Plan::new(services, call.caller.member, delivery);
+            let plan = Plan::new(submitter.node, call.caller.member, delivery);
             require_ready(&plan, language)?;
-            record::next_events(&LedgerIndex::new(&services.node.view()), &plan)
+            record::next_events(&LedgerIndex::new(&submitter.node.view()), &plan)
         })?;
         if events.is_empty() {
             return Ok(());
@@ -296,7 +295,7 @@ async fn record_outside_goods(
         let send = |act| async move {
             let body = EventBody::new(Digest::ZERO, act);
             let call = step(call, &body.to_bytes());
-            call.send(services, EventBody { idempotency: call.id, ..body }, None).await.err()
+            call.send(submitter, EventBody { idempotency: call.id, ..body }, None).await.err()
         };
         let problems: Vec<_> = stream::iter(events).map(send).buffer_unordered(MAX_IN_FLIGHT).collect().await;
         let is_race = |problem: &Problem| {

@@ -31,9 +31,8 @@ use crate::{
             problem::Problem,
         },
         audit::service::details as audit,
-        submit::{actor::ensure_request_id, call::MemberRequest},
+        submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
     },
-    services::Services,
     workflows::goods_in::types::{
         DeliveryLine, DeliveryPreview, GoodsReceipt, LinePreview, NewDelivery, ReceiptAction, ReceiptLine,
     },
@@ -49,7 +48,7 @@ use medproof_core::{
     header::UnixMillis,
     identity::MemberId,
 };
-use medproof_ledger::proofs::check_scan_count;
+use medproof_ledger::{node::Node, proofs::check_scan_count};
 use plan::{Plan, PlannedLine};
 use receipts::StoredReceipt;
 use serde_json::{Value, json};
@@ -58,49 +57,49 @@ use tokio::task::block_in_place;
 
 /// Checks a delivery, and fills in what the ledger and the catalogue know about each line.
 pub(crate) fn preview(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     delivery: &NewDelivery,
     language: Language,
 ) -> Result<DeliveryPreview, Problem> {
-    let (mut plan, _) = checked_plan(services, member, delivery)?;
-    let view = services.node.view();
+    let (mut plan, _) = checked_plan(node, member, delivery)?;
+    let view = node.view();
     refuse_repeated_counts(&view, member, delivery, &mut plan);
-    let purchase = find_purchase(services, member, delivery)?;
+    let purchase = find_purchase(node, member, delivery)?;
     compare_with_order(&view, purchase.as_ref(), delivery, &Digest::ZERO, &mut plan)?;
-    contracts::check(services, member, &mut plan)?;
+    contracts::check(node, member, &mut plan)?;
     let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(line, language)).collect();
     Ok(DeliveryPreview { is_ready: lines.iter().all(|line| line.problem.is_none()), lines })
 }
 
 /// Receives every line of a delivery.
 pub(crate) async fn receive(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: MemberRequest<'_>,
     delivery: &NewDelivery,
     language: Language,
 ) -> Result<GoodsReceipt, Problem> {
     let call = ensure_request_id(call)?;
-    let begun = begin(services, &call, delivery, language).await;
+    let begun = begin(submitter.node, &call, delivery, language).await;
     let number = begun.map_err(|problem| problem.extra("nothing_received", true))?;
-    execution::complete(services, (call.caller.member, number), language).await
+    execution::complete(submitter, (call.caller.member, number), language).await
 }
 
 /// Checks the delivery, and stores its receipt or finds the one of an earlier attempt. Returns the receipt's number.
 async fn begin(
-    services: &Services,
+    node: &Node,
     call: &MemberRequest<'_>,
     delivery: &NewDelivery,
     language: Language,
 ) -> Result<u64, Problem> {
     let member = call.caller.member;
-    let (plan, papers) = block_in_place(|| inspect(services, call, delivery, language))?;
+    let (plan, papers) = block_in_place(|| inspect(node, call, delivery, language))?;
     let content = content_hash(&papers, &plan, delivery);
     // A shipment from a member may be using up the same order.
-    let _guard = if delivery.order.is_some() { Some(orders::lock(services, member).await?) } else { None };
-    let purchase = block_in_place(|| find_purchase(services, member, delivery))?;
-    let now = services.node.clock().now();
-    services.node.db().write(member, |tx| {
+    let _guard = if delivery.order.is_some() { Some(orders::lock(node, member).await?) } else { None };
+    let purchase = block_in_place(|| find_purchase(node, member, delivery))?;
+    let now = node.clock().now();
+    node.db().write(member, |tx| {
         let stored = match receipts::find(tx, member, &content)?.filter(|earlier| is_same_delivery(earlier, call, now))
         {
             Some(earlier) => StoredReceipt { request: call.id.0, ..earlier },
@@ -116,19 +115,19 @@ async fn begin(
 
 /// Runs the checks that do not depend on other deliveries, and raises the alerts for suspect packs.
 fn inspect(
-    services: &Services,
+    node: &Node,
     call: &MemberRequest<'_>,
     delivery: &NewDelivery,
     language: Language,
 ) -> Result<(Plan, bulk::Delivery), Problem> {
     let member = call.caller.member;
-    let (mut plan, papers) = checked_plan(services, member, delivery)?;
-    raise_alerts(services, call, &plan)?;
-    suspects::service::set_aside_at_goods_in(services, call.caller, &delivery.refused)?;
+    let (mut plan, papers) = checked_plan(node, member, delivery)?;
+    raise_alerts(node, call, &plan)?;
+    suspects::service::set_aside_at_goods_in(node, call.caller, &delivery.refused)?;
     audit::note_set_aside(delivery.refused.len());
-    contracts::check(services, member, &mut plan)?;
+    contracts::check(node, member, &mut plan)?;
     require_ready(&plan, language)?;
-    advices::arrivals(services, member, delivery)?;
+    advices::arrivals(node, member, delivery)?;
     Ok((plan, papers))
 }
 
@@ -169,15 +168,11 @@ fn new_receipt(
     Ok(StoredReceipt { id: call.id.0, request: call.id.0, receipt, ordered_packs, resumed_ms: None })
 }
 
-fn find_purchase(services: &Services, member: MemberId, delivery: &NewDelivery) -> Result<Option<Purchase>, Problem> {
-    delivery.order.as_deref().map(|order| Purchase::find(services, member, order.trim())).transpose()
+fn find_purchase(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result<Option<Purchase>, Problem> {
+    delivery.order.as_deref().map(|order| Purchase::find(node, member, order.trim())).transpose()
 }
 
-fn checked_plan(
-    services: &Services,
-    member: MemberId,
-    delivery: &NewDelivery,
-) -> Result<(Plan, bulk::Delivery), Problem> {
+fn checked_plan(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result<(Plan, bulk::Delivery), Problem> {
     if delivery.lines.is_empty() && delivery.refused.is_empty() {
         return Err(invalid::missing("lines"));
     }
@@ -185,14 +180,14 @@ fn checked_plan(
     let NewDelivery { supplier, delivery_note, order, .. } = delivery;
     let papers =
         bulk::Delivery { supplier: supplier.clone(), delivery_note: delivery_note.clone(), order: order.clone() };
-    Ok((Plan::new(services, member, delivery), papers.checked()?))
+    Ok((Plan::new(node, member, delivery), papers.checked()?))
 }
 
 /// Raises an alert for each refused pack that another member holds or has dispensed, or that its issuer never registered.
-fn raise_alerts(services: &Services, call: &MemberRequest<'_>, plan: &Plan) -> Result<(), Problem> {
+fn raise_alerts(node: &Node, call: &MemberRequest<'_>, plan: &Plan) -> Result<(), Problem> {
     let refused = plan.lines.iter().filter(|line| line.outcome.is_err());
     let packs: Vec<_> = refused.filter_map(|line| line.goods.as_ref()?.pack()).collect();
-    suspects::service::refused_at_goods_in(services, call.caller, &packs)
+    suspects::service::refused_at_goods_in(node, call.caller, &packs)
 }
 
 /// Refuses the delivery with the first line's problem, and lists the outcome of every line.
@@ -200,7 +195,7 @@ fn require_ready(plan: &Plan, language: Language) -> Result<(), Problem> {
     let Some(first) = plan.lines.iter().find_map(|line| line.outcome.as_ref().err()) else { return Ok(()) };
     let item = |line: &PlannedLine| match &line.outcome {
         Ok(_) => json!({ "status": 200 }),
-        Err(problem) => problem.clone().extra("status", problem.status().as_u16()).to_item(language),
+        Err(problem) => problem.clone().with_status().to_item(language),
     };
     Err(first.clone().extra("items", plan.lines.iter().map(item).collect::<Vec<Value>>()))
 }

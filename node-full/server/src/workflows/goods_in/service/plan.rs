@@ -16,7 +16,6 @@ use crate::{
         problem::Problem,
         warning::Warning,
     },
-    services::Services,
     workflows::{
         goods_in::types::{DeliveryLine, MedicineDetails, NewDelivery, ReceiptAction},
         recalls,
@@ -39,6 +38,7 @@ use medproof_ledger::{
         project::{pack_stock_status, unit_stock_status},
     },
     items::ItemReference,
+    node::Node,
 };
 use medproof_rules::{ItemId, RefusedObjectKind, Rule};
 use std::{
@@ -77,12 +77,12 @@ pub(super) struct PlannedLine {
 
 impl Plan {
     /// Plans every line. A line's problem stays with the line.
-    pub(super) fn new(services: &Services, member: MemberId, delivery: &NewDelivery) -> Self {
-        let view = services.node.view();
+    pub(super) fn new(node: &Node, member: MemberId, delivery: &NewDelivery) -> Self {
+        let view = node.view();
         let index = LedgerIndex::new(&view);
         let parsed: Vec<_> = delivery.lines.iter().map(|line| parse_line(&index, line)).collect();
         let (plan, given, spellings) = (Self::default(), Given::default(), LotSpellings::default());
-        let mut planner = Planner { services, index, member, is_confirmed: delivery.confirmed, plan, given, spellings };
+        let mut planner = Planner { node, index, member, is_confirmed: delivery.confirmed, plan, given, spellings };
         for (line, parsed) in delivery.lines.iter().zip(&parsed) {
             if let Ok(ParsedLine::Goods(goods)) = parsed {
                 planner.given.add(goods, line);
@@ -136,7 +136,7 @@ impl Given {
 }
 
 struct Planner<'a> {
-    services: &'a Services,
+    node: &'a Node,
     index: LedgerIndex<'a>,
     member: MemberId,
     is_confirmed: bool,
@@ -201,7 +201,7 @@ impl Planner<'_> {
             });
         };
         self.require_usable(&goods.product, lot)?;
-        if expiry < day_of(self.services.node.clock().now()) {
+        if expiry < day_of(self.node.clock().now()) {
             return Err(Problem::new(Rule::Expired));
         }
         planned.contents = vec![(goods.product.clone(), lot.clone(), line.quantity.map_or(1, |packs| packs.get()))];
@@ -242,7 +242,7 @@ impl Planner<'_> {
         }
         let problem = match similar.first() {
             Some(other) => invalid::value("lot", lot.as_str(), "invalid.similar-lot").with("expected", other.as_str()),
-            None if is_distant(self.services, expiry) => {
+            None if is_distant(self.node, expiry) => {
                 invalid::value("expiry", &format_day(expiry), "invalid.distant-expiry")
             }
             None => return Ok(()),
@@ -371,7 +371,7 @@ impl Planner<'_> {
                 return Err(state_problem(state, level));
             }
         }
-        recalls::service::require_no_notice(self.services, self.member, product, lot)
+        recalls::service::require_no_notice(self.node, self.member, product, lot)
     }
 
     /// Checks that the member can pack outside goods into the case.
@@ -392,7 +392,7 @@ impl Planner<'_> {
         if let Some(planned) = self.plan.new_products.get(product) {
             return Ok(Some(planned.clone()));
         }
-        let listed = catalogue::service::find(self.services, self.member, product)?;
+        let listed = catalogue::service::find(self.node, self.member, product)?;
         let info = self.given.medicines.get(product).cloned().unwrap_or_default().over(listed);
         medicines::service::check_info(&info).map_err(|problem| problem.extra("product", product_text(product)))?;
         Ok(Some(info).filter(|info| !(info.name_zh.is_empty() && info.name_en.is_empty())))

@@ -14,7 +14,6 @@ mod zpl;
 use crate::{
     domain::scanned::subject,
     platform::api::{invalid, names, problem::Problem},
-    services::Services,
     workflows::labels::types::{LabelFormat, LabelRequest},
 };
 use layout::Label;
@@ -24,12 +23,12 @@ use medproof_core::{
     info::ProductInfo,
     leaf::{self, Leaf, State, UnitLocation},
 };
-use medproof_ledger::{index::LedgerIndex, items::ItemReference};
+use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
 use medproof_rules::Rule;
 use std::collections::HashSet;
 
 /// Returns a file with one label for each item. If one item is refused, so is the request.
-pub(crate) fn print(services: &Services, member: MemberId, request: &LabelRequest) -> Result<Vec<u8>, Problem> {
+pub(crate) fn print(node: &Node, member: MemberId, request: &LabelRequest) -> Result<Vec<u8>, Problem> {
     check_count("items", request.serials.len() + request.items.len())?;
     let dots_per_mm = match request.dpi {
         None | Some(203) => 8,
@@ -38,7 +37,7 @@ pub(crate) fn print(services: &Services, member: MemberId, request: &LabelReques
         Some(_) => return Err(invalid::parameter("dpi").because("invalid.choice").with("expected", "203, 300, 600")),
     };
     let product = request.product.as_deref().map(names::product).transpose()?;
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let packs = request.serials.iter().map(|serial| (serial, pack_of(product.as_ref(), serial)));
     let items = packs.chain(request.items.iter().map(|scan| (scan, subject(&index, scan))));

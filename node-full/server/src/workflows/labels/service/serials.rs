@@ -4,9 +4,11 @@ use super::check_count;
 use crate::{
     platform::{
         api::problem::Problem,
-        submit::call::{MemberRequest, event_with_receipt},
+        submit::{
+            Submitter,
+            call::{MemberRequest, event_with_receipt},
+        },
     },
-    services::Services,
     workflows::{
         labels::types::{GenerateSerials, GeneratedSerials},
         packs::{service::goods::register_packs, types::goods::PackRegistration},
@@ -24,16 +26,16 @@ pub fn random(seed: &[u8; 32], count: usize) -> Vec<String> {
 
 /// Generates serials and registers them in one event.
 pub(crate) async fn generate(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: GenerateSerials,
 ) -> Result<GeneratedSerials, Problem> {
     let GenerateSerials { product, lot, count, quantity } = request;
     check_count("count", count)?;
     let serials = random(&keyring::random()?, count);
-    let recorded = register_packs(services, call, PackRegistration { product, lot, quantity, serials }).await?;
+    let recorded = register_packs(submitter, call, PackRegistration { product, lot, quantity, serials }).await?;
     // Read the serials from the event: after a retry it is the first attempt's event, with that attempt's serials.
-    let (event, _) = event_with_receipt(services, LeafIndex(recorded.index))?;
+    let (event, _) = event_with_receipt(submitter.node, LeafIndex(recorded.index))?;
     let Ok(Act::PackRegister(packs)) = EventBody::decode(event.head().kind, event.body()).map(|body| body.act) else {
         return Err(Problem::new(Code::NodeIndex));
     };

@@ -6,7 +6,6 @@
 use super::check_count;
 use crate::{
     platform::api::{invalid, problem::Problem},
-    services::Services,
     workflows::labels::types::{GenerateSsccs, GeneratedSsccs},
 };
 use medproof_basics::{
@@ -14,7 +13,7 @@ use medproof_basics::{
     keyring,
 };
 use medproof_core::identity::{MemberId, Sscc};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use serde::{Deserialize, Serialize};
 
 /// The references that this node has used for one member, extension digit and prefix.
@@ -25,11 +24,7 @@ struct Counter {
 }
 
 /// Returns SSCCs that this node has not returned to `member` before and that are not on the ledger.
-pub(crate) fn generate(
-    services: &Services,
-    member: MemberId,
-    request: &GenerateSsccs,
-) -> Result<GeneratedSsccs, Problem> {
+pub(crate) fn generate(node: &Node, member: MemberId, request: &GenerateSsccs) -> Result<GeneratedSsccs, Problem> {
     let GenerateSsccs { company_prefix, extension, count } = request;
     check_count("count", *count)?;
     if !(4..=12).contains(&company_prefix.len()) || !company_prefix.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -42,7 +37,7 @@ pub(crate) fn generate(
     let digits = 17 - stem.len();
     let capacity = (0..digits).fold(1_u64, |capacity, _| capacity * 10);
     let key = (member, stem.clone());
-    services.node.db().write(COUNTERS.name(), |tx| {
+    node.db().write(COUNTERS.name(), |tx| {
         let mut counter = match COUNTERS.get(tx, &key)? {
             Some(counter) => counter,
             None => {
@@ -51,7 +46,7 @@ pub(crate) fn generate(
                 Counter { start, used: 0 }
             }
         };
-        let view = services.node.view();
+        let view = node.view();
         let index = LedgerIndex::new(&view);
         let mut ssccs = Vec::with_capacity(*count);
         while ssccs.len() < *count {

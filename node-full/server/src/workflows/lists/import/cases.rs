@@ -8,9 +8,9 @@ use super::{
     register::{self, ImportResult},
     step::ImportStep,
 };
-use crate::{
-    platform::{api::problem::Problem, submit::call::MemberRequest},
-    services::Services,
+use crate::platform::{
+    api::problem::Problem,
+    submit::{Submitter, call::MemberRequest},
 };
 use medproof_basics::error::Result;
 use medproof_core::{
@@ -22,6 +22,7 @@ use medproof_epcis::case_number::case_number;
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, ItemReference},
+    node::Node,
 };
 use medproof_lists::{
     Code as ListCode, ListError, ListedCase, MAX_CASE_CONTENTS, printed_code, product_code, product_text,
@@ -108,7 +109,7 @@ impl ImportPlan {
     /// Packs the new cases level by level, and returns their number. Adds those that are refused now to `result`.
     pub(super) async fn pack_cases(
         &self,
-        services: &Services,
+        submitter: Submitter<'_>,
         request: &MemberRequest<'_>,
         result: &mut ImportResult,
     ) -> std::result::Result<usize, Problem> {
@@ -117,8 +118,8 @@ impl ImportPlan {
         let mut packed = 0;
         for level in new.iter().map(|case| case.level).collect::<BTreeSet<_>>() {
             let cases = new.iter().copied().filter(|case| case.level == level);
-            let steps = block_in_place(|| steps(services, cases, &mut result.refused))?;
-            packed += register::send_all(services, request, steps, result).await?;
+            let steps = block_in_place(|| steps(submitter.node, cases, &mut result.refused))?;
+            packed += register::send_all(submitter, request, steps, result).await?;
         }
         Ok(packed)
     }
@@ -135,11 +136,11 @@ struct CaseWork<'a> {
 
 /// Builds the events for cases that do not depend on each other. A case is packed completely or not at all.
 fn steps<'a>(
-    services: &Services,
+    node: &Node,
     cases: impl Iterator<Item = &'a ListedCase>,
     refused: &mut Vec<(u32, Problem)>,
 ) -> Result<Vec<ImportStep>> {
-    let view = services.node.view();
+    let view = node.view();
     let (index, mut steps) = (LedgerIndex::new(&view), Vec::new());
     for case in cases {
         let work = unpacked_contents(&index, case)?.and_then(|work| match work.absent {

@@ -10,12 +10,11 @@ use crate::{
         service::{Booking, Delivery, StockLine, batch::Batch},
     },
     platform::api::{names::product_text, problem::Problem},
-    services::Services,
     workflows::lists::types::import::{ListedStock, ListedStockRow},
 };
 use medproof_basics::caller::Caller;
 use medproof_core::{encoding::WireFormat, hash::Digest, identity::MemberId};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_lists::{Code as ListCode, ListError};
 use sha2::{Digest as _, Sha256};
 use std::collections::HashSet;
@@ -30,13 +29,13 @@ pub(super) struct PlannedQuantity {
 
 impl ImportPlan {
     /// Plans the receipts, and adds the refused ones to the list's errors.
-    pub(super) fn plan_quantities(&mut self, services: &Services, member: MemberId) -> Result<(), Problem> {
-        let (site, mut seen) = (bulk::location(services, member, None)?, HashSet::new());
+    pub(super) fn plan_quantities(&mut self, node: &Node, member: MemberId) -> Result<(), Problem> {
+        let (site, mut seen) = (bulk::location(node, member, None)?, HashSet::new());
         for (place, quantity) in &self.list.quantities {
             let Some((lot, of_lot)) = self.list.lots.get(*place).zip(self.lots.get(*place)) else { continue };
             let Some(product) = self.codes.get(lot.product).cloned() else { continue };
             let line = StockLine { product, lot: lot.lot.clone(), site, quantity: *quantity, expiry: lot.expiry };
-            let checked = if *of_lot == RowOutcome::Known { check(services, member, &line)? } else { Ok(*of_lot) };
+            let checked = if *of_lot == RowOutcome::Known { check(node, member, &line)? } else { Ok(*of_lot) };
             // A list may name one batch by two codes of its product, but an import receives a batch only once.
             let checked = if seen.insert(request_id(&line)) { checked } else { Err(ListCode::QuantityReceived) };
             if let Err(code) = checked {
@@ -73,16 +72,16 @@ impl ImportPlan {
     /// adds the rows that are refused now to `refused`.
     pub(super) fn receive(
         &self,
-        services: &Services,
+        node: &Node,
         caller: &Caller,
         refused: &mut Vec<(u32, Problem)>,
     ) -> Result<u64, Problem> {
         let mut packs = 0;
         for PlannedQuantity { row, line, .. } in self.new_quantities() {
             let booking = Booking { member: caller.member, staff: &caller.subject, request: request_id(line) };
-            match bulk::receive(services, booking, &Delivery::default(), std::slice::from_ref(line)) {
+            match bulk::receive(node, booking, &Delivery::default(), std::slice::from_ref(line)) {
                 Ok(entries) => packs += entries.iter().map(|entry| entry.change.unsigned_abs()).sum::<u64>(),
-                Err(problem) if problem.status().is_server_error() => return Err(problem),
+                Err(problem) if problem.is_server_error() => return Err(problem),
                 Err(problem) => refused.push((*row, problem)),
             }
         }
@@ -95,18 +94,18 @@ impl ImportPlan {
 }
 
 /// Checks the quantity of a batch that is already on the ledger.
-fn check(services: &Services, member: MemberId, line: &StockLine) -> Result<Result<RowOutcome, ListCode>, Problem> {
-    let view = services.node.view();
+fn check(node: &Node, member: MemberId, line: &StockLine) -> Result<Result<RowOutcome, ListCode>, Problem> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let batch = Batch::find(&index, &line.product, &line.lot)?;
-    let imported = bulk::received_under(services, member, &request_id(line))?;
+    let imported = bulk::received_under(node, member, &request_id(line))?;
     Ok(if imported.first().is_some_and(|entry| entry.change.unsigned_abs() == line.quantity) {
         Ok(RowOutcome::Known)
-    } else if batch.was_received(&services.node.view(), member)? {
+    } else if batch.was_received(&node.view(), member)? {
         Err(ListCode::QuantityReceived)
     } else if batch.has_serials(&index)? {
         Err(ListCode::QuantitySerials)
-    } else if batch.require_usable(services, member, line.expiry).is_err() {
+    } else if batch.require_usable(node, member, line.expiry).is_err() {
         Err(ListCode::QuantityUnusable)
     } else {
         Ok(RowOutcome::New)

@@ -3,7 +3,6 @@
 use super::layout;
 use crate::{
     platform::api::{invalid, invalid::to_node_error, problem::Problem},
-    services::Services,
     workflows::lists::types::columns::{ListMapping, SupplierMapping},
 };
 use medproof_basics::{
@@ -11,15 +10,16 @@ use medproof_basics::{
     text,
 };
 use medproof_core::identity::MemberId;
+use medproof_ledger::node::Node;
 use medproof_lists::{Code as ListCode, DateOrder, ListError};
 
 /// Returns a member's mappings, sorted by supplier.
-pub(crate) fn list(services: &Services, member: MemberId) -> Result<Vec<SupplierMapping>, Problem> {
-    Ok(MAPPINGS.under(&services.node.view(), &member).values().collect::<Result<_, _>>()?)
+pub(crate) fn list(node: &Node, member: MemberId) -> Result<Vec<SupplierMapping>, Problem> {
+    Ok(MAPPINGS.under(&node.view(), &member).values().collect::<Result<_, _>>()?)
 }
 
 /// Saves a mapping, and replaces the supplier's earlier one.
-pub(crate) fn save(services: &Services, member: MemberId, new: SupplierMapping) -> Result<SupplierMapping, Problem> {
+pub(crate) fn save(node: &Node, member: MemberId, new: SupplierMapping) -> Result<SupplierMapping, Problem> {
     let new = SupplierMapping { supplier: new.supplier.trim().to_owned(), ..new };
     text::check_name("supplier", &new.supplier)?;
     if !(1..=MAX_NAME_CHARS).contains(&new.supplier.chars().count()) {
@@ -30,7 +30,7 @@ pub(crate) fn save(services: &Services, member: MemberId, new: SupplierMapping) 
         return Err(invalid::value("dates", dates, "invalid.choice").with("expected", "dmy, mdy, ymd"));
     }
     let key = (member, fold(&new.supplier));
-    services.node.db().write(member, |tx| {
+    node.db().write(member, |tx| {
         if !MAPPINGS.contains(tx, &key)? && MAPPINGS.under(tx, &member).total()? >= MAX_SUPPLIERS {
             return Err(invalid::value("supplier", &new.supplier, "invalid.supplier-count").with("most", MAX_SUPPLIERS));
         }
@@ -40,14 +40,14 @@ pub(crate) fn save(services: &Services, member: MemberId, new: SupplierMapping) 
 }
 
 /// Returns the mapping of a supplier.
-pub(crate) fn find(services: &Services, member: MemberId, supplier: &str) -> Result<ListMapping, Problem> {
-    Ok(of_supplier(list(services, member)?, supplier).map_err(|error| to_node_error(&error))?.mapping)
+pub(crate) fn find(node: &Node, member: MemberId, supplier: &str) -> Result<ListMapping, Problem> {
+    Ok(of_supplier(list(node, member)?, supplier).map_err(|error| to_node_error(&error))?.mapping)
 }
 
 /// Removes the mapping of a supplier, and returns it.
-pub(crate) fn remove(services: &Services, member: MemberId, supplier: &str) -> Result<SupplierMapping, Problem> {
-    let saved = of_supplier(list(services, member)?, supplier).map_err(|error| to_node_error(&error))?;
-    services.node.db().write(member, |tx| MAPPINGS.remove(tx, &(member, fold(supplier))))?;
+pub(crate) fn remove(node: &Node, member: MemberId, supplier: &str) -> Result<SupplierMapping, Problem> {
+    let saved = of_supplier(list(node, member)?, supplier).map_err(|error| to_node_error(&error))?;
+    node.db().write(member, |tx| MAPPINGS.remove(tx, &(member, fold(supplier))))?;
     Ok(saved)
 }
 

@@ -8,24 +8,22 @@ use super::{
 use crate::{
     platform::{
         api::{names::product_text, problem::Problem},
-        submit::call::MemberRequest,
+        submit::{Submitter, call::MemberRequest},
     },
-    services::Services,
     workflows::lists::types::import::{
         ListImportResult, ListPreview, ListRow, ListedStock, RegisteredCounts, RowOutcomes, WithStock,
     },
 };
 use medproof_basics::{clock::day_of, messages::Language};
 use medproof_core::identity::MemberId;
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_lists::{Code as ListCode, ParsedList, written_day};
 use tokio::task::block_in_place;
 
 /// Plans the import of a list against the newest state.
-pub(crate) fn prepare(services: &Services, member: MemberId, list: ParsedList) -> Result<ImportPlan, Problem> {
-    let node = &services.node;
+pub(crate) fn prepare(node: &Node, member: MemberId, list: ParsedList) -> Result<ImportPlan, Problem> {
     let mut plan = ImportPlan::of(&LedgerIndex::new(&node.view()), member, day_of(node.clock().now()), list)?;
-    plan.plan_quantities(services, member)?;
+    plan.plan_quantities(node, member)?;
     plan.plan_cases(&LedgerIndex::new(&node.view()))?;
     Ok(plan)
 }
@@ -52,7 +50,7 @@ pub(crate) fn preview(plan: &ImportPlan, language: Language, max_rows: usize) ->
 
 /// Registers the rows of a plan. Rejects a list with invalid rows unless `proceed` is set.
 pub(crate) async fn apply(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     plan: &ImportPlan,
     proceed: bool,
@@ -63,10 +61,10 @@ pub(crate) async fn apply(
         let problem = Problem::new(ListCode::Refused).with("count", plan.list().refused_rows);
         return Err(problem.extra("refused", preview.refused));
     }
-    let mut result = register(services, call, plan).await?;
-    let cases = OutcomeCounts { new: plan.pack_cases(services, call, &mut result).await?, ..plan.case_counts() };
+    let mut result = register(submitter, call, plan).await?;
+    let cases = OutcomeCounts { new: plan.pack_cases(submitter, call, &mut result).await?, ..plan.case_counts() };
     let register::ImportResult { counts: [products, lots, packs], height, mut refused } = result;
-    let packs_received = block_in_place(|| plan.receive(services, call.caller, &mut refused))?;
+    let packs_received = block_in_place(|| plan.receive(submitter.node, call.caller, &mut refused))?;
     let failed = refused.into_iter().map(|(row, problem)| problem.extra("row", row).to_item(language)).collect();
     let list = ListImportResult { preview, done: RegisteredCounts { products, lots, packs }, height: height.0, failed };
     Ok(WithStock { list, stock: ListedStock { packs: packs_received, ..plan.stock(0) }, cases })

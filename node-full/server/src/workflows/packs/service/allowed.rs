@@ -5,9 +5,8 @@ use crate::{
     domain::action::ActionParams,
     platform::{
         api::{names::parameter, problem::Problem},
-        submit::call::MemberRequest,
+        submit::{Submitter, call::MemberRequest},
     },
-    services::Services,
 };
 use medproof_basics::code::Code;
 use medproof_core::{event::EventKind, identity::MemberId};
@@ -34,7 +33,7 @@ struct TrialParams {
 
 /// Returns the name of the first capacity, such as `holder`, in which the caller could take the action on a scanned item.
 pub(crate) fn capacity_for(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: MemberRequest<'_>,
     Trial { kind, undone }: Trial,
     code: &str,
@@ -45,8 +44,8 @@ pub(crate) fn capacity_for(
             continue;
         };
         let params =
-            TrialParams { site: SiteId(services.node.config().member.site), member: call.caller.member, undone };
-        if is_accepted(PackAction { services, kind, call, capacity, params }.dry_run(code))? {
+            TrialParams { site: SiteId(submitter.node.config().member.site), member: call.caller.member, undone };
+        if is_accepted(PackAction { submitter, kind, call, capacity, params }.dry_run(code))? {
             return Ok(Some(name));
         }
     }
@@ -65,7 +64,7 @@ pub(crate) fn is_accepted(outcome: Result<(), Problem>) -> Result<bool, Problem>
 
 impl PackAction<'_, TrialParams> {
     fn dry_run(&self, code: &str) -> Result<(), Problem> {
-        self.call.role(self.services, self.kind, Some(self.capacity))?;
+        self.call.role(self.submitter.node, self.kind, Some(self.capacity))?;
         let amount = (self.kind == number::DISPENSE_PARTLY).then_some(NonZeroU16::MIN);
         let mut entries = self.entries(vec![RequestItem { code: code.to_owned(), amount }]);
         let (_, places) = self.resolve_items(&mut entries)?;

@@ -6,11 +6,11 @@ use crate::{
     platform::{
         api::{names, names::parameter, problem::Problem},
         submit::{
+            Submitter,
             call::{MemberRequest, recorded},
             types::LedgerReceipt,
         },
     },
-    services::Services,
     workflows::packs::types::goods::{NewLot, NewPackAliases, PackRegistration, UnitContents},
 };
 use medproof_basics::code::Code;
@@ -27,15 +27,15 @@ use std::collections::HashSet;
 
 /// Releases a lot.
 pub(crate) async fn release_lot(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: NewLot,
 ) -> Result<LedgerReceipt, Problem> {
     let NewLot { product, lot, expiry } = request;
     let lot = LotRelease { product: names::product(&product)?, lot: names::lot(&lot)?, expiry: names::day(&expiry)? };
-    let product = LedgerIndex::new(&services.node.view()).product(&lot.product)?;
+    let product = LedgerIndex::new(&submitter.node.view()).product(&lot.product)?;
     let is_ownerless = product.is_some_and(|(_, leaf)| leaf.issuer == NO_ISSUER);
-    submit_once(services, call, || Ok(Act::LotRelease(lot))).await.map_err(|problem| match problem.known() {
+    submit_once(submitter, call, || Ok(Act::LotRelease(lot))).await.map_err(|problem| match problem.known() {
         Some(Code::Rule(Rule::IssuerOther | Rule::ProductOwned)) if is_ownerless => {
             problem.because("invalid.recorded-product").advise("advice.recorded-lot")
         }
@@ -45,7 +45,7 @@ pub(crate) async fn release_lot(
 
 /// Registers the serials of a lot.
 pub(crate) async fn register_packs(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: PackRegistration,
 ) -> Result<LedgerReceipt, Problem> {
@@ -58,54 +58,55 @@ pub(crate) async fn register_packs(
     let serials: Result<Vec<_>, _> = serials.iter().map(|serial| Serial::new(serial)).collect();
     let serials = serials.map_err(|_| parameter("serials"))?;
     let product = names::product(&product)?;
-    let quantity = quantity.map_or_else(|| units_of_product(&LedgerIndex::new(&services.node.view()), &product), Ok)?;
+    let quantity =
+        quantity.map_or_else(|| units_of_product(&LedgerIndex::new(&submitter.node.view()), &product), Ok)?;
     let packs = PackRegister { product, lot: names::lot(&lot)?, quantity, serials };
-    submit_once(services, call, || Ok(Act::PackRegister(packs))).await
+    submit_once(submitter, call, || Ok(Act::PackRegister(packs))).await
 }
 
 /// Registers additional codes for packs.
 pub(crate) async fn add_aliases(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: NewPackAliases,
 ) -> Result<LedgerReceipt, Problem> {
     let NewPackAliases { aliases } = request;
     check_scan_count(aliases.len())?;
     let aliases = aliases.iter().map(|new| (&*new.alias, &*new.pack));
-    let act = units::aliases(&services.node, aliases)?;
-    submit_once(services, call, || Ok(act)).await
+    let act = units::aliases(submitter.node, aliases)?;
+    submit_once(submitter, call, || Ok(act)).await
 }
 
 /// Puts packs and units into a unit, which is created if needed.
 pub(crate) async fn pack(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: UnitContents,
 ) -> Result<LedgerReceipt, Problem> {
     let UnitContents { sscc, items } = request;
-    submit_once(services, call, || units::packing(&services.node, &sscc, &items)).await
+    submit_once(submitter, call, || units::packing(submitter.node, &sscc, &items)).await
 }
 
 /// Takes the listed items out of a unit, or all items if none is listed.
 pub(crate) async fn unpack(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: UnitContents,
 ) -> Result<LedgerReceipt, Problem> {
     let UnitContents { sscc, items } = request;
-    submit_once(services, call, || units::unpacking(&services.node, &sscc, &items)).await
+    submit_once(submitter, call, || units::unpacking(submitter.node, &sscc, &items)).await
 }
 
 /// Builds and submits an action, or returns the earlier result if the request is a retry.
 ///
 /// A retry must not call `build`, which could fail because the first attempt has already changed the ledger.
 async fn submit_once(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     build: impl FnOnce() -> Result<Act, Problem>,
 ) -> Result<LedgerReceipt, Problem> {
-    match call.sent_before(services)? {
+    match call.sent_before(submitter.node)? {
         Some((_, receipt)) => Ok(recorded(&receipt)),
-        None => call.submit(services, build()?).await,
+        None => call.submit(submitter, build()?).await,
     }
 }

@@ -40,7 +40,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     ) -> Result<Option<Code>, Problem> {
         let kind = self.kind;
         if (leaves_supply_chain(kind) || uses_outbox(kind) || kind == number::UNDO)
-            && let Some(waiting) = self.services.outbox.waiting(item)?
+            && let Some(waiting) = self.submitter.outbox.waiting(item)?
         {
             return Ok(Some(refusal(waiting).code()));
         }
@@ -58,7 +58,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         let undone = if kind == number::UNDO { Some(self.params.undone()?) } else { None };
         if let Some(undone @ (number::DISPENSE | number::DISPENSE_PARTLY)) = undone {
             let history = histories.read(pack)?;
-            return Ok(history.undo_refusal(&self.services.node.view(), self.call.caller, undone, entry.amount)?);
+            return Ok(history.undo_refusal(&self.submitter.node.view(), self.call.caller, undone, entry.amount)?);
         }
         let Some(amount) = entry.amount.filter(|_| kind != number::DISPENSE_PARTLY) else { return Ok(None) };
         // Skip the amount check if the request dispenses an empty pack. The ledger rules then refuse it as "already

@@ -17,9 +17,8 @@ use crate::{
     domain::{action, action::ActionParams, trade::service::orders::movement::OrderCheck},
     platform::{
         api::{names::parameter, problem::Problem},
-        submit::{actor, actor::RequestActor, call::MemberRequest, outbox::ItemLockGuard},
+        submit::{Submitter, actor, actor::RequestActor, call::MemberRequest, outbox::ItemLockGuard},
     },
-    services::Services,
 };
 use entry::ParsedItem;
 pub(crate) use entry::RequestItem;
@@ -61,7 +60,7 @@ pub(crate) struct ActionResult {
 
 /// An action that is being applied to items.
 struct PackAction<'a, S> {
-    services: &'a Services,
+    submitter: Submitter<'a>,
     kind: EventKind,
     call: MemberRequest<'a>,
     capacity: Capacity,
@@ -70,7 +69,7 @@ struct PackAction<'a, S> {
 
 /// Applies the requested action to every eligible item.
 pub(crate) async fn act<S: ActionParams<Error = Problem>>(
-    services: &Services,
+    submitter: Submitter<'_>,
     request: ActionRequest<'_, S>,
     items: Vec<RequestItem>,
 ) -> Result<ActionResult, Problem> {
@@ -81,9 +80,9 @@ pub(crate) async fn act<S: ActionParams<Error = Problem>>(
     if matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::UNDO) {
         call = actor::ensure_request_id(call)?;
         let is_return = kind == number::UNDO && items.iter().any(|item| item.amount.is_some());
-        RequestActor::save_async(services.node.db(), &call, is_return).await?;
+        RequestActor::save_async(submitter.node.db(), &call, is_return).await?;
     }
-    let action = PackAction { services, kind, call, capacity: capacity(kind, call.caller, named)?, params };
+    let action = PackAction { submitter, kind, call, capacity: capacity(kind, call.caller, named)?, params };
     let mut entries = action.entries(items);
     let acted = action.act(&mut entries).await?;
     Ok(ActionResult { acted, left_out: entries.into_iter().map(ParsedItem::into_problem).collect() })
@@ -91,22 +90,22 @@ pub(crate) async fn act<S: ActionParams<Error = Problem>>(
 
 impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     fn entries(&self, items: Vec<RequestItem>) -> Vec<ParsedItem> {
-        let view = self.services.node.view();
+        let view = self.submitter.node.view();
         let index = LedgerIndex::new(&view);
         items.into_iter().map(|item| ParsedItem::new(&index, item, self.kind)).collect()
     }
 
     async fn act(&self, entries: &mut [ParsedItem]) -> Result<Option<SubmitStatus>, Problem> {
-        let (services, call) = (self.services, &self.call);
-        if let Some((event, receipt)) = call.sent_before(services)? {
+        let (submitter, call) = (self.submitter, &self.call);
+        if let Some((event, receipt)) = call.sent_before(submitter.node)? {
             self.mark_skipped(&event, entries)?;
             return Ok(Some(SubmitStatus::Accepted(receipt)));
         }
-        if let Some(event) = services.outbox.find_by_request(call.caller.member, &call.id)? {
+        if let Some(event) = submitter.outbox.find_by_request(call.caller.member, &call.id)? {
             self.mark_skipped(&event, entries)?;
             return Ok(Some(SubmitStatus::Waiting(event)));
         }
-        if let Some(event) = services.sent.waiting(&services.node, &call.id) {
+        if let Some(event) = submitter.sent.waiting(submitter.node, &call.id) {
             self.mark_skipped(&event, entries)?;
         }
         let problems: Vec<_> = entries.iter().map(|entry| entry.problem.clone()).collect();
@@ -117,7 +116,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         // If sending failed, look for this request on the ledger again. An attempt made before the node restarted may
         // have been committed in the meantime, and may be the reason why this attempt was refused.
         if !matches!(sent, Ok(Some(_)))
-            && let Some((event, receipt)) = call.sent_before(services)?
+            && let Some((event, receipt)) = call.sent_before(submitter.node)?
         {
             entries.iter_mut().zip(problems).for_each(|(entry, problem)| entry.problem = problem);
             self.mark_skipped(&event, entries)?;
@@ -133,7 +132,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// Marks the items that are missing from `event` as skipped.
     fn mark_skipped(&self, event: &Event, entries: &mut [ParsedItem]) -> Result<(), Problem> {
         let body = EventBody::decode(event.head().kind, event.body()).map_err(|_| Problem::new(Code::NodeIndex))?;
-        let (view, named) = (self.services.node.view(), in_body_order(&body));
+        let (view, named) = (self.submitter.node.view(), in_body_order(&body));
         let index = LedgerIndex::new(&view);
         for entry in entries {
             let is_named = match &entry.read {
@@ -178,7 +177,9 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
                 // If so, start over with the new state.
                 Ok(Some(_)) if self.depends_on_quantity(entries) && self.resolve_items(entries)?.0 != items => continue,
                 Ok(Some(held)) if uses_outbox(self.kind) => self.send_or_queue(&held, &body).await,
-                Ok(_held) => self.call.send(self.services, body, Some(self.capacity)).await.map(SubmitStatus::Accepted),
+                Ok(_held) => {
+                    self.call.send(self.submitter, body, Some(self.capacity)).await.map(SubmitStatus::Accepted)
+                }
                 Err(problem) => Err(problem),
             };
             let problem = match sent {
@@ -214,8 +215,8 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             }
             bodies.push(EventBody::new(Digest::ZERO, self.build(single_item, entries, &places)?));
         }
-        let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
-        let checked = self.services.node.check_each(self.call.caller.member, role, &bodies)?;
+        let role = self.call.role(self.submitter.node, self.kind, Some(self.capacity))?;
+        let checked = self.submitter.node.check_each(self.call.caller.member, role, &bodies)?;
         let refused = places.into_iter().zip(checked).filter_map(|((place, _), checked)| Some((place, checked.err()?)));
         Ok(refused.map(|(place, error)| (place, Problem::from(error).of_kind(self.kind))).collect())
     }
@@ -233,7 +234,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         if !uses_outbox(self.kind) && self.kind != number::UNDO {
             return Ok(None);
         }
-        self.services.outbox.hold(items).await.map(Some).map_err(|error| Problem::from(error).of_kind(self.kind))
+        self.submitter.outbox.hold(items).await.map(Some).map_err(|error| Problem::from(error).of_kind(self.kind))
     }
 
     fn depends_on_quantity(&self, entries: &[ParsedItem]) -> bool {
@@ -244,14 +245,14 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// event is queued if the ledger does not accept it quickly.
     async fn send_or_queue(&self, held: &ItemLockGuard<'_>, body: &EventBody) -> Result<SubmitStatus, Problem> {
         let to_problem = |error| Problem::from(error).of_kind(self.kind);
-        let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
-        let acted = self.services.outbox.submit(held, (self.call.caller.member, role), body, COMMIT_TIMEOUT).await;
+        let role = self.call.role(self.submitter.node, self.kind, Some(self.capacity))?;
+        let acted = self.submitter.outbox.submit(held, (self.call.caller.member, role), body, COMMIT_TIMEOUT).await;
         acted.map_err(to_problem)
     }
 
     /// Returns true if the caller's member made the pack's last undoable change.
     fn was_last_changed_by_caller(&self, entry: &ParsedItem) -> Result<bool, Problem> {
-        let view = self.services.node.view();
+        let view = self.submitter.node.view();
         let index = LedgerIndex::new(&view);
         let Ok((ItemReference::Pack(pack), _)) = &entry.read else { return Ok(false) };
         let Some(canonical) = index.canonical_pack(pack)? else { return Ok(false) };
@@ -261,7 +262,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
 
     /// Resolves the items that have not been rejected, and returns them with their indexes.
     fn resolve_items(&self, entries: &mut [ParsedItem]) -> Result<(EventItems, Vec<(usize, CanonicalItem)>), Problem> {
-        let view = self.services.node.view();
+        let view = self.submitter.node.view();
         let index = LedgerIndex::new(&view);
         let open: Vec<(usize, ItemReference)> =
             entries.iter().enumerate().filter_map(|(place, entry)| entry.pending_subject(place)).collect();

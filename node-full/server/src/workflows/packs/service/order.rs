@@ -20,7 +20,8 @@ impl<'a, S: ActionParams<Error = Problem>> PackAction<'a, S> {
         if !movement::is_compared(self.kind) {
             return Ok(None);
         }
-        let check = block_in_place(|| OrderCheck::new(self.services, self.call.caller.member, self.kind, &self.params));
+        let check =
+            block_in_place(|| OrderCheck::new(self.submitter.node, self.call.caller.member, self.kind, &self.params));
         let Some(mut check) = check? else { return Ok(None) };
         check.lock().await?;
         block_in_place(|| self.skip_differences(&mut check, entries))?;

@@ -43,13 +43,14 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             // Locking fails if another request has just queued an event for one of the items. The next attempt skips it.
             let Ok(held) = self.lock_items(&all).await else { continue };
             let packed: Vec<_> = self.packed(&places)?.into_iter().map(|(_, item)| item).collect();
-            let sender = (self.call.caller.member, self.call.role(self.services, self.kind, Some(self.capacity))?);
-            let timeout = if uses_outbox(self.kind) { COMMIT_TIMEOUT } else { commit_timeout(self.services) };
-            match (self.services.outbox.unpack(sender, &packed, timeout).await, &held) {
+            let sender =
+                (self.call.caller.member, self.call.role(self.submitter.node, self.kind, Some(self.capacity))?);
+            let timeout = if uses_outbox(self.kind) { COMMIT_TIMEOUT } else { commit_timeout(self.submitter.node) };
+            match (self.submitter.outbox.unpack(sender, &packed, timeout).await, &held) {
                 (Ok(()), _) => return Ok(None),
                 (Err(error), Some(held)) if unpacking::is_delay(&error) => {
                     let body = EventBody::new(self.call.id, self.build(items, entries, &places)?);
-                    let queued = block_in_place(|| self.services.outbox.defer(held, sender, &body))?;
+                    let queued = block_in_place(|| self.submitter.outbox.defer(held, sender, &body))?;
                     return Ok(Some(SubmitStatus::Waiting(queued)));
                 }
                 (Err(error), _) if unpacking::is_delay(&error) => {
@@ -65,7 +66,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
 
     /// Returns true if any item may be inside a unit. This is much cheaper than resolving the items.
     fn has_packed_item(&self, entries: &[ParsedItem]) -> Result<bool, Problem> {
-        let view = self.services.node.view();
+        let view = self.submitter.node.view();
         let index = LedgerIndex::new(&view);
         for (subject, _) in entries.iter().filter_map(|entry| entry.read.as_ref().ok()) {
             let item = match subject {
@@ -94,7 +95,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         let mut is_needed = false;
         for placed in &places {
             let (one, is_packed) = (std::slice::from_ref(placed), packed_places.contains(&placed.0));
-            let outcome = match self.services.outbox.waiting(&placed.1)? {
+            let outcome = match self.submitter.outbox.waiting(&placed.1)? {
                 // A hold that is queued for the case would not reach a pack that left it.
                 Some(kind) if is_packed => Err(refusal(kind).into()),
                 _ if is_accepted => Ok(()),
@@ -118,17 +119,17 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         places: &[PlacedItem],
         packed: &[PlacedItem],
     ) -> Result<(), Problem> {
-        let sender = (self.call.caller.member, self.call.role(self.services, self.kind, Some(self.capacity))?);
+        let sender = (self.call.caller.member, self.call.role(self.submitter.node, self.kind, Some(self.capacity))?);
         let packed: Vec<_> = packed.iter().map(|(_, item)| item.clone()).collect();
         let subjects: Vec<_> = places.iter().map(|(_, item)| ItemReference::from(item.clone())).collect();
-        unpacking::rehearse(&self.services.node, sender, &packed, |index| {
+        unpacking::rehearse(self.submitter.node, sender, &packed, |index| {
             self.build(items::resolve(index, self.capacity, &subjects)?.items, entries, places)
         })
     }
 
     /// Returns the items that are inside a unit. An item whose unit is in the same request stays inside it.
     pub(super) fn packed(&self, places: &[PlacedItem]) -> Result<Vec<PlacedItem>, Problem> {
-        let view = self.services.node.view();
+        let view = self.submitter.node.view();
         let index = LedgerIndex::new(&view);
         let units = places.iter().filter(|(_, item)| matches!(item, CanonicalItem::Unit(_)));
         let requested: HashSet<_> = units.map(|(_, unit)| unit.path(&index.paths())).collect();

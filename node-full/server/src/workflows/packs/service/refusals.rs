@@ -43,7 +43,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         let Some((product, lot)) = problem.value("product").zip(problem.value("lot")).filter(|_| is_of_contract) else {
             return Ok(Vec::new());
         };
-        let view = self.services.node.view();
+        let view = self.submitter.node.view();
         let (index, mut refused) = (LedgerIndex::new(&view), Vec::new());
         for (place, item) in places {
             let lots = match item {
@@ -63,7 +63,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// Returns true if the pack went back to an outside supplier. The ledger shows it as exported, but unlike a real
     /// export it has no prior state.
     fn is_returned_outside(&self, entry: &ParsedItem) -> Result<bool> {
-        let view = self.services.node.view();
+        let view = self.submitter.node.view();
         let index = LedgerIndex::new(&view);
         let Ok((ItemReference::Pack(pack), _)) = &entry.read else { return Ok(false) };
         let Some(pack) = index.canonical_pack(pack)? else { return Ok(false) };
@@ -74,13 +74,13 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// Raises an alert for each suspect pack, and for each other refusal that would raise one in the European system
     /// (EMVS).
     pub(super) fn raise_alerts(&self, entries: &[ParsedItem]) -> Result {
-        let view = self.services.node.view();
-        let inspector = suspects::inspector(self.services, LedgerIndex::new(&view), self.call.caller);
+        let view = self.submitter.node.view();
+        let inspector = suspects::inspector(self.submitter.node, LedgerIndex::new(&view), self.call.caller);
         let mut incidents = Vec::new();
         for entry in entries {
             incidents.extend(self.incident(&inspector, entry)?);
         }
-        suspects::raise(self.services.node.db(), inspector.member, inspector.now, incidents).map(drop)
+        suspects::raise(self.submitter.node.db(), inspector.member, inspector.now, incidents).map(drop)
     }
 
     fn incident(&self, inspector: &Inspector<'_>, entry: &ParsedItem) -> Result<Option<Incident>> {

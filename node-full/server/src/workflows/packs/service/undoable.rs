@@ -1,6 +1,6 @@
 //! Checks whether a pack's last event can be undone, using a dry run of the rules.
 
-use crate::{platform::submit::call::MemberRequest, services::Services};
+use crate::platform::submit::call::MemberRequest;
 use medproof_basics::error::Result;
 use medproof_core::{
     event::EventKind,
@@ -11,22 +11,23 @@ use medproof_core::{
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, ItemReference},
+    node::Node,
 };
 use medproof_rules::body::{Act, Capacity, EventBody, SiteId, Undo, number};
 
 /// Checks whether the caller may now undo the event that took all or part of a pack out of stock. If so, returns that
 /// event's kind.
-pub(crate) fn undoable(services: &Services, call: &MemberRequest<'_>, pack: &PackId) -> Result<Option<EventKind>> {
-    let view = services.node.view();
+pub(crate) fn undoable(node: &Node, call: &MemberRequest<'_>, pack: &PackId) -> Result<Option<EventKind>> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { return Ok(None) };
     let Some(undone) = undoable_kind(leaf.state) else { return Ok(None) };
     // If the caller lacks the role, report nothing to undo. An actual undo request would return the error.
-    let Ok(role) = call.role(services, number::UNDO, Some(Capacity::Shipper)) else { return Ok(None) };
+    let Ok(role) = call.role(node, number::UNDO, Some(Capacity::Shipper)) else { return Ok(None) };
     let named = items::resolve(&index, Capacity::Shipper, &[ItemReference::Pack(pack.clone())])?;
-    let site = SiteId(services.node.config().member.site);
+    let site = SiteId(node.config().member.site);
     let body = EventBody::new(Digest::ZERO, Act::Undo(Undo { undone, site, items: named.items }));
-    let checked = services.node.check_each(call.caller.member, role, &[body])?;
+    let checked = node.check_each(call.caller.member, role, &[body])?;
     Ok(checked.first().is_some_and(std::result::Result::is_ok).then_some(undone))
 }
 

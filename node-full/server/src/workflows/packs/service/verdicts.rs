@@ -4,8 +4,10 @@
 use super::undoable::undoable;
 use crate::{
     domain::{restrictions::notices, scanned, suspects::service as suspects},
-    platform::{api::problem::Problem, submit::call::MemberRequest},
-    services::Services,
+    platform::{
+        api::problem::Problem,
+        submit::{Submitter, call::MemberRequest},
+    },
     workflows::packs::types::{NodeVerdict, VerdictList},
 };
 use medproof_basics::{code::Code, identifiers::parse_product};
@@ -24,6 +26,7 @@ use medproof_ledger::{
     chain::tip,
     index::LedgerIndex,
     items::{CanonicalItem, ItemReference},
+    node::Node,
     proofs,
 };
 use medproof_store::StoreView;
@@ -34,22 +37,22 @@ use std::collections::BTreeSet;
 ///
 /// A check before dispensing raises an alert for each suspect pack, unless `is_lookup` is set.
 pub(crate) fn verdicts(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     scans: &[String],
     (purpose, is_lookup): (&str, bool),
     now: UnixMillis,
 ) -> Result<VerdictList, Problem> {
     proofs::check_scan_count(scans.len())?;
-    let (view, anchor) = (services.node.view(), services.node.anchors().in_use());
+    let (view, anchor) = (submitter.node.view(), submitter.node.anchors().in_use());
     let index = LedgerIndex::new(&view);
     let scans = &scans.iter().map(|scan| code_to_prove(&index, scan, now)).collect::<Result<Vec<_>, _>>()?;
     let many = VerdictContext { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
     if purpose == "dispenser" && !is_lookup {
-        raise_alerts(services, call, scans, &many);
+        raise_alerts(submitter.node, call, scans, &many);
     }
     let responses =
-        many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(services, call, settled, scan));
+        many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(submitter, call, settled, scan));
     let verdicts = responses.collect::<Result<_, _>>()?;
     Ok(VerdictList { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
 }
@@ -63,14 +66,14 @@ fn code_to_prove(index: &LedgerIndex<'_>, scan: &str, now: UnixMillis) -> Result
 }
 
 /// Raises alerts for the suspect packs. A failure is only logged, because staff need the verdicts in any case.
-fn raise_alerts(services: &Services, call: &MemberRequest<'_>, scans: &[String], many: &ManySettled) {
+fn raise_alerts(node: &Node, call: &MemberRequest<'_>, scans: &[String], many: &ManySettled) {
     let is_sound = |settled: &Settled| {
         let has = |code: &'static str| settled.verdict.reasons.contains(&code);
         has(codes::ACTIVE) && ![codes::LOT_MISMATCH, codes::EXPIRY_MISMATCH, codes::CODES_DIFFER].into_iter().any(has)
     };
     let doubtful = scans.iter().zip(&many.settled).filter(|(_, settled)| !is_sound(settled));
     let doubtful: Vec<_> = doubtful.map(|(scan, _)| scan.as_str()).collect();
-    if let Err(error) = suspects::checked_for_dispensing(services, call.caller, &doubtful) {
+    if let Err(error) = suspects::checked_for_dispensing(node, call.caller, &doubtful) {
         tracing::error!(code = error.code().as_str(), "an alert about a suspect pack was not stored");
     }
 }
@@ -147,23 +150,23 @@ fn verify_as_client(
 }
 
 fn verdict_response(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     settled: &Settled,
     scan: &str,
 ) -> Result<NodeVerdict, Problem> {
     let mut verdict = if let Value::Object(members) = json!(settled.verdict) { members } else { Map::new() };
     // The ledger cannot show a notice for a lot code, for an unrecorded serial or before the quarantine is recorded.
-    if let Some(notice) = recall_notice(services, call, settled)? {
+    if let Some(notice) = recall_notice(submitter.node, call, settled)? {
         let reasons = settled.verdict.reasons.iter().copied().filter(|reason| *reason != codes::ACTIVE);
         let reasons: Vec<_> = [Code::NodeNoticeRecalled.as_str()].into_iter().chain(reasons).collect();
         let fields = [("overall", json!("do-not-use")), ("reasons", json!(reasons)), ("recall_notice", json!(notice))];
         verdict.extend(fields.map(|(name, value)| (name.to_owned(), value)));
     }
-    let item = canonical(services, scan)?;
-    let waiting = item.as_ref().map(|item| services.outbox.waiting(item)).transpose()?.flatten();
+    let item = canonical(submitter.node, scan)?;
+    let waiting = item.as_ref().map(|item| submitter.outbox.waiting(item)).transpose()?.flatten();
     let undoable = match &item {
-        Some(CanonicalItem::Pack(pack)) => undoable(services, call, pack)?,
+        Some(CanonicalItem::Pack(pack)) => undoable(submitter.node, call, pack)?,
         _ => None,
     };
     let [waiting, undoable] = [waiting, undoable].map(|kind| kind.map(|kind| kind.0));
@@ -171,14 +174,14 @@ fn verdict_response(
 }
 
 /// Returns the ID of the member's recall notice that covers a scan.
-fn recall_notice(services: &Services, call: &MemberRequest<'_>, settled: &Settled) -> Result<Option<String>, Problem> {
-    let (rows, member) = (&services.node.view(), call.caller.member);
+fn recall_notice(node: &Node, call: &MemberRequest<'_>, settled: &Settled) -> Result<Option<String>, Problem> {
+    let (rows, member) = (&node.view(), call.caller.member);
     let Some(reading) = &settled.reading else { return Ok(None) };
     if !notices::has_any(rows, member)? {
         return Ok(None);
     }
     let lot = settled.verdict.axes.lot_ledger.as_ref().or(reading.lot.as_ref()).and_then(|lot| Lot::new(lot).ok());
-    let view = services.node.view();
+    let view = node.view();
     for product in reading.products.iter().filter_map(|product| parse_product(product)) {
         if let Some(id) = notices::covering(&LedgerIndex::new(&view), member, (&product, lot.as_ref()))? {
             return Ok(Some(id));
@@ -188,8 +191,8 @@ fn recall_notice(services: &Services, call: &MemberRequest<'_>, settled: &Settle
 }
 
 /// Returns the registered pack or unit for a scan.
-fn canonical(services: &Services, scan: &str) -> Result<Option<CanonicalItem>, Problem> {
-    let view = services.node.view();
+fn canonical(node: &Node, scan: &str) -> Result<Option<CanonicalItem>, Problem> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     Ok(match scanned::subject(&index, scan) {
         Ok(ItemReference::Pack(pack)) => index.canonical_pack(&pack)?.map(CanonicalItem::Pack),

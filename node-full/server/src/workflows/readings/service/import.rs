@@ -9,11 +9,11 @@ use crate::{
     platform::{
         api::problem::Problem,
         submit::{
+            Submitter,
             call::{MemberRequest, commit_timeout},
             unpacking,
         },
     },
-    services::Services,
     workflows::readings::types::{ReadingsImport, ReadingsImportResult, TemperaturePeriod},
 };
 use medproof_basics::{clock::format_time, code::Code};
@@ -21,6 +21,7 @@ use medproof_core::hash::{Digest, sha256};
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem, ItemReference},
+    node::Node,
 };
 use medproof_lists::Code as ListCode;
 use medproof_rules::{
@@ -32,7 +33,7 @@ use tokio::task::block_in_place;
 
 /// Records the file for all items. If the rules would refuse any item, records nothing.
 pub(crate) async fn import(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: MemberRequest<'_>,
     request: &ReadingsImport,
 ) -> Result<ReadingsImportResult, Problem> {
@@ -42,27 +43,27 @@ pub(crate) async fn import(
     let file = block_in_place(|| LoggerFile::read(request))?;
     let range = file.readings.iter().map(TemperaturePeriod::of).reduce(TemperaturePeriod::union);
     let range = range.ok_or_else(|| Problem::new(ListCode::LoggerEmpty))?;
-    if let Some(last) = file.readings.last().filter(|last| last.end > services.node.clock().now()) {
+    if let Some(last) = file.readings.last().filter(|last| last.end > submitter.node.clock().now()) {
         return Err(Problem::new(Rule::ReadingFuture)
             .because("invalid.future-reading")
             .with("value", format_time(last.end)));
     }
-    let items = block_in_place(|| resolve(services, &request.items))?;
-    let groups = block_in_place(|| incomplete_groups(services, &items, &file.readings))?;
+    let items = block_in_place(|| resolve(submitter.node, &request.items))?;
+    let groups = block_in_place(|| incomplete_groups(submitter.node, &items, &file.readings))?;
     let incomplete: Vec<_> = groups.iter().flat_map(|(_, items)| items.iter().cloned()).collect();
-    unpack(services, &call, &request.items, &incomplete, &file.readings).await?;
+    unpack(submitter, &call, &request.items, &incomplete, &file.readings).await?;
     let mut recorded = BTreeSet::new();
     for (events, group) in &groups {
         let missing = block_in_place(|| {
-            let view = services.node.view();
-            missing(&ReadingLookup::open(&services.node, LedgerIndex::new(&view))?, events, &file.readings)
+            let view = submitter.node.view();
+            missing(&ReadingLookup::open(submitter.node, LedgerIndex::new(&view))?, events, &file.readings)
         })?;
         for readings in missing.chunks(MAX_READINGS_PER_EVENT) {
-            send(services, call, group, readings).await?;
+            send(submitter, call, group, readings).await?;
         }
         recorded.extend(missing);
     }
-    let (view, mut quarantined) = (services.node.view(), Vec::new());
+    let (view, mut quarantined) = (submitter.node.view(), Vec::new());
     for item in items {
         if is_quarantined(&LedgerIndex::new(&view), &item)? {
             quarantined.push(item_name(&item.into()));
@@ -81,8 +82,8 @@ pub(crate) async fn import(
 }
 
 /// Looks up the scanned items. Drops an item whose case or pallet is scanned too, because that unit's readings cover it.
-fn resolve(services: &Services, scans: &[String]) -> Result<Vec<CanonicalItem>, Problem> {
-    let view = services.node.view();
+fn resolve(node: &Node, scans: &[String]) -> Result<Vec<CanonicalItem>, Problem> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let mut found = BTreeMap::new();
     for (position, scan) in scans.iter().enumerate() {
@@ -103,13 +104,13 @@ type ItemGroup = (Vec<u64>, Vec<CanonicalItem>);
 
 /// Groups the items that lack any of `readings`.
 fn incomplete_groups(
-    services: &Services,
+    node: &Node,
     items: &[CanonicalItem],
     readings: &[TemperatureRangeOverTime],
 ) -> Result<Vec<ItemGroup>, Problem> {
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
-    let lookup = ReadingLookup::open(&services.node, index)?;
+    let lookup = ReadingLookup::open(node, index)?;
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     for item in items {
         groups.entry(lookup.events(&item.path(&index.paths()))?).or_default().push(item.clone());
@@ -140,37 +141,37 @@ fn missing(
 
 /// Checks that the rules accept readings for each item, and then takes the items out of their units.
 async fn unpack(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     scans: &[String],
     items: &[CanonicalItem],
     readings: &[TemperatureRangeOverTime],
 ) -> Result<(), Problem> {
-    let sender = (call.caller.member, call.role(services, number::READING, Some(Capacity::Holder))?);
+    let sender = (call.caller.member, call.role(submitter.node, number::READING, Some(Capacity::Holder))?);
     let first = readings.get(..1).unwrap_or_default();
     for item in items {
         let one = std::slice::from_ref(item);
         let outcome =
-            block_in_place(|| unpacking::rehearse(&services.node, sender, one, |index| action(index, one, first)));
+            block_in_place(|| unpacking::rehearse(submitter.node, sender, one, |index| action(index, one, first)));
         if let Err(problem) = outcome {
-            let view = services.node.view();
+            let view = submitter.node.view();
             let is_item = |scan: &String| find_item(&LedgerIndex::new(&view), scan).is_ok_and(|found| found == *item);
             return Err(problem.extra("item", scans.iter().position(is_item)));
         }
     }
-    Ok(services.outbox.unpack(sender, items, commit_timeout(services)).await?)
+    Ok(submitter.outbox.unpack(sender, items, commit_timeout(submitter.node)).await?)
 }
 
 async fn send(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: MemberRequest<'_>,
     items: &[CanonicalItem],
     readings: &[TemperatureRangeOverTime],
 ) -> Result<(), Problem> {
-    let body = EventBody::new(Digest::ZERO, action(&LedgerIndex::new(&services.node.view()), items, readings)?);
+    let body = EventBody::new(Digest::ZERO, action(&LedgerIndex::new(&submitter.node.view()), items, readings)?);
     // Derive the request ID from the content, so that concurrent imports of one file record it once.
     let id = body::idempotency(call.caller.member, &sha256(&body.to_bytes()).0, b"readings");
-    MemberRequest { id, ..call }.send(services, EventBody::new(id, body.act), Some(Capacity::Holder)).await.map(drop)
+    MemberRequest { id, ..call }.send(submitter, EventBody::new(id, body.act), Some(Capacity::Holder)).await.map(drop)
 }
 
 fn action(

@@ -10,7 +10,6 @@ use super::{
 use crate::{
     domain::scanned::item_name,
     platform::api::problem::Problem,
-    services::Services,
     workflows::readings::types::{ReadingSeries, SeriesReading, TemperaturePeriod},
 };
 use medproof_basics::error::Result;
@@ -20,7 +19,7 @@ use medproof_core::{
     log::LeafIndex,
     state::Path,
 };
-use medproof_ledger::{index::LedgerIndex, items::CanonicalItem};
+use medproof_ledger::{index::LedgerIndex, items::CanonicalItem, node::Node};
 use medproof_rules::{ItemId, body::TemperatureRangeOverTime};
 use std::{collections::BTreeMap, ops::Range};
 
@@ -33,16 +32,16 @@ struct Stay {
 
 /// Returns one page of the scanned item's readings.
 pub(crate) fn series(
-    services: &Services,
+    node: &Node,
     scan: &str,
     offset: usize,
     limit: Option<usize>,
 ) -> std::result::Result<ReadingSeries, Problem> {
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let item = find_item(&index, scan)?;
     let limits = limits(&index, &item)?;
-    let all = collect(&index, &ReadingLookup::open(&services.node, index)?, item.path(&index.paths()))?;
+    let all = collect(&index, &ReadingLookup::open(node, index)?, item.path(&index.paths()))?;
     let is_excursion = |reading: &TemperatureRangeOverTime| {
         limits.is_some_and(|limits| {
             reading.lowest_decicelsius < limits.min_decicelsius || reading.highest_decicelsius > limits.max_decicelsius

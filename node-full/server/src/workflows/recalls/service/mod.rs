@@ -3,7 +3,6 @@
 pub(crate) mod journeys;
 pub(crate) mod progress;
 
-pub use crate::domain::restrictions::blocking::require_no_notice;
 use crate::{
     domain::{medicines::types::BilingualNames, restrictions::notices, stock::inventory::service::stock},
     platform::{
@@ -13,9 +12,8 @@ use crate::{
             problem::Problem,
         },
         permission::CARE_PROVIDERS,
-        submit::{call::MemberRequest, role},
+        submit::{Submitter, call::MemberRequest, role},
     },
-    services::Services,
     workflows::recalls::types::{
         NewRestriction, RecallImpact, RecordedRestriction, RestrictedLot, RestrictedProduct, RestrictionAction,
         RestrictionList,
@@ -38,14 +36,14 @@ use std::collections::HashSet;
 
 /// Imposes or lifts a recall or another restriction by recording it on the ledger.
 pub(crate) async fn apply(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: &NewRestriction,
 ) -> Result<RecordedRestriction, Problem> {
-    let (act, cause_recorded) = act(&services.node, request)?;
-    match call.submit(services, act).await {
+    let (act, cause_recorded) = act(submitter.node, request)?;
+    match call.submit(submitter, act).await {
         Ok(recorded) => Ok(RecordedRestriction { recorded, cause_recorded }),
-        Err(problem) if needs_notice(services, call.caller, request, &problem)? => {
+        Err(problem) if needs_notice(submitter.node, call.caller, request, &problem)? => {
             Err(problem.because("invalid.recall-use-notice"))
         }
         Err(problem) => Err(match problem.known() {
@@ -58,26 +56,21 @@ pub(crate) async fn apply(
 }
 
 /// Returns true if a hospital or pharmacy tried to recall goods that it did not issue.
-fn needs_notice(
-    services: &Services,
-    caller: &Caller,
-    request: &NewRestriction,
-    problem: &Problem,
-) -> error::Result<bool> {
+fn needs_notice(node: &Node, caller: &Caller, request: &NewRestriction, problem: &Problem) -> error::Result<bool> {
     let is_recall = matches!(request.measure, RestrictionAction::Recall | RestrictionAction::Withdraw);
     let is_foreign = matches!(
         problem.known(),
         Some(Code::Rule(Rule::IssuerOther | Rule::EventSender | Rule::ProductAbsent | Rule::LotAbsent))
     );
-    Ok(is_recall && is_foreign && services.node.roles(caller.member)?.iter().any(|role| CARE_PROVIDERS.contains(role)))
+    Ok(is_recall && is_foreign && node.roles(caller.member)?.iter().any(|role| CARE_PROVIDERS.contains(role)))
 }
 
 /// Lists the products and lots that are recalled, withdrawn, quarantined or locked. Those that are on the ledger
 /// and under a recall notice of `member` count as recalled.
-pub(crate) fn in_force(services: &Services, member: MemberId) -> Result<RestrictionList, Problem> {
-    let view = services.node.view();
+pub(crate) fn in_force(node: &Node, member: MemberId) -> Result<RestrictionList, Problem> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
-    let noticed = noticed(services, &index, member)?;
+    let noticed = noticed(node, &index, member)?;
     let state_of = |product: &ProductCode, lot: Option<&Lot>, state: StateCode| {
         if noticed.contains(&(product.clone(), lot.cloned())) { State::Recalled.into() } else { state }
     };
@@ -130,12 +123,12 @@ pub(crate) fn impact(
 
 /// Returns the lots under the member's notices. A notice for a whole product has no lot.
 fn noticed(
-    services: &Services,
+    node: &Node,
     index: &LedgerIndex<'_>,
     member: MemberId,
 ) -> error::Result<HashSet<(ProductCode, Option<Lot>)>> {
     let mut noticed = HashSet::new();
-    for notice in notices::in_force(&services.node.view(), member)? {
+    for notice in notices::in_force(&node.view(), member)? {
         let Some((product, lots)) = notices::scope(index, &notice)? else { continue };
         let lots = if notice.lot.is_some() { lots.into_iter().map(Some).collect() } else { vec![None] };
         noticed.extend(lots.into_iter().map(|lot| (product.clone(), lot)));

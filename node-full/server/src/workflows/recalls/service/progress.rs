@@ -14,7 +14,6 @@ use crate::{
         permission::CARE_PROVIDERS,
         submit::role,
     },
-    services::Services,
     workflows::recalls::types::progress::{HolderProgress, PatientProgress, RecallCounts, RecallProgress},
 };
 use medproof_basics::{caller::Caller, error::Result};
@@ -22,8 +21,11 @@ use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     leaf::{Leaf, State},
 };
-use medproof_ledger::index::{LedgerIndex, PackStanding, StockStatus};
-use medproof_records::codes;
+use medproof_ledger::{
+    index::{LedgerIndex, PackStanding, StockStatus},
+    node::Node,
+};
+use medproof_records::{PatientRecordStore, codes};
 use medproof_rules::Rule;
 use std::collections::BTreeMap;
 
@@ -36,18 +38,19 @@ struct Scope {
 
 /// Returns the progress for a lot or product. A regulator and the issuer see all holders, others only themselves.
 pub(crate) fn progress(
-    services: &Services,
+    node: &Node,
+    records: &PatientRecordStore,
     caller: &Caller,
     product: &ProductCode,
     lot: Option<&Lot>,
 ) -> std::result::Result<RecallProgress, Problem> {
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let scope = Scope::find(&index, caller.member, (product, lot))?;
-    let sees_all = role::is_regulator(&services.node, caller)? || scope.issuers.contains(&caller.member);
+    let sees_all = role::is_regulator(node, caller)? || scope.issuers.contains(&caller.member);
     let mut packs = count_packs(&index, &scope)?;
-    let mut patients = count_patients(services, &index, &scope, |member| sees_all || member == caller.member)?;
-    let without_serials = count_without_serials(services, caller.member, &scope)?;
+    let mut patients = count_patients(node, records, &index, &scope, |member| sees_all || member == caller.member)?;
+    let without_serials = count_without_serials(node, caller.member, &scope)?;
     for (member, _) in patients.iter().filter(|(_, patients)| patients.affected > 0) {
         packs.entry(*member).or_default();
     }
@@ -132,21 +135,22 @@ impl RecallCounts {
 
 /// Counts the patients of the hospitals and pharmacies whose records this node keeps.
 fn count_patients(
-    services: &Services,
+    node: &Node,
+    records: &PatientRecordStore,
     index: &LedgerIndex<'_>,
     scope: &Scope,
     is_visible: impl Fn(MemberId) -> bool,
 ) -> Result<BTreeMap<MemberId, PatientProgress>> {
-    let mut members = services.node.author().members();
+    let mut members = node.author().members();
     members.retain(|member| {
-        let roles = services.node.roles(*member).unwrap_or_default();
+        let roles = node.roles(*member).unwrap_or_default();
         is_visible(*member) && roles.iter().any(|role| CARE_PROVIDERS.contains(role))
     });
     if members.is_empty() {
         return Ok(BTreeMap::new());
     }
     let lots: Vec<_> = scope.lots.iter().map(Lot::as_str).collect();
-    let counts = services.records.count_contacts(&members, &codes(index, &product_text(&scope.product))?, &lots)?;
+    let counts = records.count_contacts(&members, &codes(index, &product_text(&scope.product))?, &lots)?;
     let progress = |member| {
         let found = counts.get(&member).copied().unwrap_or_default();
         (member, PatientProgress { affected: found.affected, reached: found.reached })
@@ -154,8 +158,8 @@ fn count_patients(
     Ok(members.into_iter().map(progress).collect())
 }
 
-fn count_without_serials(services: &Services, member: MemberId, scope: &Scope) -> Result<RecallCounts> {
-    let sums = totals(&services.node.view(), member, &scope.product, &scope.lots)?;
+fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> Result<RecallCounts> {
+    let sums = totals(&node.view(), member, &scope.product, &scope.lots)?;
     let removed = |kinds: &[EntryKind]| u64::try_from(-kinds.iter().filter_map(|kind| sums.get(kind)).sum::<i64>());
     Ok(RecallCounts {
         on_hand: u64::try_from(sums.values().sum::<i64>()).unwrap_or(0),

@@ -22,9 +22,11 @@ use crate::{
         api::{names, problem::Problem},
         job,
         job::Job,
-        submit::call::{MemberRequest, commit_timeout},
+        submit::{
+            Submitter,
+            call::{MemberRequest, commit_timeout},
+        },
     },
-    services::Services,
     workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, SignOff, StocktakeStatus},
 };
 use medproof_basics::{
@@ -48,7 +50,7 @@ use tokio::{task::block_in_place, time::timeout};
 
 /// One run over the pending differences of a stocktake.
 struct BookingRun<'a> {
-    services: &'a Services,
+    submitter: Submitter<'a>,
     id: StocktakeId,
     record: Record,
     /// The approver, in whose name the events are sent.
@@ -67,8 +69,10 @@ enum Step {
 }
 
 /// Books as much as a request may wait for. The node's maintenance task books the rest.
-pub(crate) async fn run_within_timeout(services: &Services, id: StocktakeId) {
-    match timeout(commit_timeout(services), job::run(services.node.db(), &StocktakeBooking(services), &id)).await {
+pub(crate) async fn run_within_timeout(submitter: Submitter<'_>, id: StocktakeId) {
+    match timeout(commit_timeout(submitter.node), job::run(submitter.node.db(), &StocktakeBooking(submitter), &id))
+        .await
+    {
         Ok(Ok(_)) => {}
         Ok(Err(problem)) => tracing::warn!(
             stocktake = id.number,
@@ -80,7 +84,7 @@ pub(crate) async fn run_within_timeout(services: &Services, id: StocktakeId) {
 }
 
 /// The job that books a stocktake.
-pub(crate) struct StocktakeBooking<'a>(pub(crate) &'a Services);
+pub(crate) struct StocktakeBooking<'a>(pub(crate) Submitter<'a>);
 
 impl Job for StocktakeBooking<'_> {
     type Key = StocktakeId;
@@ -104,14 +108,15 @@ impl Job for StocktakeBooking<'_> {
     }
 }
 
-async fn book_pending(services: &Services, id: StocktakeId) -> Result<(), Problem> {
-    let record = id.load(&services.node.view())?;
+async fn book_pending(submitter: Submitter<'_>, id: StocktakeId) -> Result<(), Problem> {
+    let record = id.load(&submitter.node.view())?;
     let decision = record.stocktake.written_off.as_ref().or(record.stocktake.approved.as_ref());
     let SignOff { by, reason, .. } = decision.cloned().ok_or_else(|| LINES.damaged())?;
     let caller = Caller { subject: by, member: id.member, staff: vec![StaffRole::Pharmacist], purpose: None };
-    let run = BookingRun { services, id, record, caller, reason: reason.unwrap_or_default() };
+    let run = BookingRun { submitter, id, record, caller, reason: reason.unwrap_or_default() };
     let mut pending = BTreeMap::<DifferenceKind, Vec<KeyedLine>>::new();
-    for ((_, key), line) in block_in_place(|| LINES.under(&services.node.view(), &id).collect::<Result<Vec<_>, _>>())? {
+    for ((_, key), line) in block_in_place(|| LINES.under(&submitter.node.view(), &id).collect::<Result<Vec<_>, _>>())?
+    {
         if line.difference.outcome == Some(Outcome::Pending) {
             pending.entry(line.difference.kind).or_default().push((key, line));
         }
@@ -130,7 +135,7 @@ async fn book_pending(services: &Services, id: StocktakeId) -> Result<(), Proble
 
 impl BookingRun<'_> {
     fn adjust(&self, lines: Vec<KeyedLine>) -> Result<(), Problem> {
-        let site = journal_site(self.services, self.record.stocktake.ward).ok_or_else(|| LINES.damaged())?;
+        let site = journal_site(self.submitter.node, self.record.stocktake.ward).ok_or_else(|| LINES.damaged())?;
         let reason = format!("#{} {}", self.id.number, self.reason);
         let mut finished = Vec::new();
         for (key, line) in lines {
@@ -143,8 +148,8 @@ impl BookingRun<'_> {
                 request: self.request(&key.to_be_bytes()),
             };
             let adjustment = Adjustment { product, lot, site, change };
-            let result = match bulk::service::adjust(self.services, booking, &reason, &[adjustment]) {
-                Err(problem) if problem.status().is_server_error() => return Err(problem),
+            let result = match bulk::service::adjust(self.submitter.node, booking, &reason, &[adjustment]) {
+                Err(problem) if problem.is_server_error() => return Err(problem),
                 result => result.map(|_| Outcome::Adjusted),
             };
             finished.push(((key, line), result));
@@ -156,7 +161,7 @@ impl BookingRun<'_> {
     async fn book_packs(&self, kind: DifferenceKind, mut lines: Vec<KeyedLine>) -> Result<(), Problem> {
         loop {
             let items;
-            let book = block_in_place(|| StockBook::open(&self.services.node, self.id.member))?;
+            let book = block_in_place(|| StockBook::open(self.submitter.node, self.id.member))?;
             (lines, items) = block_in_place(|| self.settle(&book, kind, lines))?;
             if lines.is_empty() {
                 return Ok(());
@@ -166,8 +171,8 @@ impl BookingRun<'_> {
             // The same lines get the same ID, so that an event that is still on its way is not sent again.
             let id = self.request(&[&act.kind().0.to_be_bytes()[..], &keys].concat());
             let call = MemberRequest { caller: &self.caller, role: None, id };
-            match call.sent_before(self.services)? {
-                None => drop(call.send(self.services, EventBody::new(id, act), Some(Capacity::Holder)).await?),
+            match call.sent_before(self.submitter.node)? {
+                None => drop(call.send(self.submitter, EventBody::new(id, act), Some(Capacity::Holder)).await?),
                 // An attempt from before a restart arrived after the book was read.
                 Some((_, receipt)) if receipt.index.0 >= book.position() => {}
                 // The event took effect, and somebody has reversed it since.
@@ -215,7 +220,7 @@ impl BookingRun<'_> {
                     items.packs.extend(item.packs);
                     lines.extend(of_item);
                 }
-                Err(problem) if problem.status().is_server_error() => return Err(problem),
+                Err(problem) if problem.is_server_error() => return Err(problem),
                 Err(problem) => finished.extend(of_item.into_iter().map(|line| (line, Err(problem.clone())))),
             }
         }
@@ -271,9 +276,9 @@ impl BookingRun<'_> {
         }
         let Some(first) = bodies.first() else { return Ok(Vec::new()) };
         let call = MemberRequest { caller: &self.caller, role: None, id: Digest::ZERO };
-        let role = call.role(self.services, first.kind(), Some(Capacity::Holder))?;
-        let checked = self.services.node.check_each(self.id.member, role, &bodies)?.into_iter().zip(items);
-        let (view, mut results) = (self.services.node.view(), Vec::new());
+        let role = call.role(self.submitter.node, first.kind(), Some(Capacity::Holder))?;
+        let checked = self.submitter.node.check_each(self.id.member, role, &bodies)?.into_iter().zip(items);
+        let (view, mut results) = (self.submitter.node.view(), Vec::new());
         for ((checked, item), body) in checked.zip(&bodies) {
             // The rules saw a newer state. An earlier attempt that arrived just now may be the cause of a refusal.
             for path in items::affected_by(&body.act).iter().map(|item| item.path(&book.index().paths())) {
@@ -288,7 +293,7 @@ impl BookingRun<'_> {
 
     fn act(&self, kind: DifferenceKind, items: EventItems) -> Act {
         let ward = self.location().ward();
-        let site = SiteId(ward.unwrap_or(self.services.node.config().member.site));
+        let site = SiteId(ward.unwrap_or(self.submitter.node.config().member.site));
         match kind {
             DifferenceKind::Misplaced if ward.is_some() => Act::WardIssue(ItemsAtSite { site, items }),
             DifferenceKind::Misplaced => Act::PutAway(ItemsAtSite { site, items }),
@@ -304,7 +309,7 @@ impl BookingRun<'_> {
         finished: Vec<(KeyedLine, Result<Outcome, Problem>)>,
         missing: &[(PackId, MissingMark)],
     ) -> Result<(), Problem> {
-        self.services.node.db().write(self.id.member, |tx| {
+        self.submitter.node.db().write(self.id.member, |tx| {
             for ((number, mut line), result) in finished {
                 line.difference.outcome = Some(*result.as_ref().unwrap_or(&Outcome::Refused));
                 line.problem = result.err();

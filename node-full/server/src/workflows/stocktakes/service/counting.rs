@@ -17,7 +17,6 @@ use crate::{
         },
     },
     platform::api::{invalid, names, problem::Problem},
-    services::Services,
     workflows::stocktakes::types::{BatchCount, CountRequest, CountResult, RejectedScan, Stocktake},
 };
 use medproof_basics::{caller::Caller, code::Code, db::Transaction, messages::Language};
@@ -28,6 +27,7 @@ use medproof_core::{
 use medproof_ledger::{
     index::{LedgerIndex, StockStatus, project::unit_stock_status},
     items::ItemReference,
+    node::Node,
 };
 use medproof_rules::Rule;
 use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
@@ -35,7 +35,7 @@ use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 /// Stores the request's scans and counts. An unusable scan is reported and skipped; an unusable count refuses the
 /// whole request.
 pub(crate) fn add(
-    services: &Services,
+    node: &Node,
     id: StocktakeId,
     caller: &Caller,
     request: &CountRequest,
@@ -44,20 +44,20 @@ pub(crate) fn add(
     if !(1..=MAX_ITEMS).contains(&(request.scans.len() + request.batches.len())) {
         return Err(Problem::new(Code::ProofKeys).with("most", MAX_ITEMS));
     }
-    let book = StockBook::open(&services.node, id.member)?;
+    let book = StockBook::open(node, id.member)?;
     let mut scans = ScannedPacks::default();
     let mut rejected = Vec::new();
     for (item, scan) in request.scans.iter().enumerate() {
         match scans.add(&book.index(), scan) {
-            Err(problem) if problem.status().is_server_error() => return Err(problem),
+            Err(problem) if problem.is_server_error() => return Err(problem),
             Err(problem) => rejected.push(RejectedScan { item, problem: problem.to_item(language) }),
             Ok(()) => {}
         }
     }
-    services.node.db().write(id.member, |tx| {
+    node.db().write(id.member, |tx| {
         let mut record = id.load(tx)?;
         require_open(&record)?;
-        count_batches(services, tx, &book, id, &mut record.stocktake, &request.batches)?;
+        count_batches(node, tx, &book, id, &mut record.stocktake, &request.batches)?;
         let mut new = 0;
         for (pack, sscc) in &scans.packs {
             let key = (id, pack.clone());
@@ -129,7 +129,7 @@ fn contents(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<Vec<PackId>, Problem>
 }
 
 fn count_batches(
-    services: &Services,
+    node: &Node,
     tx: &Transaction<'_>,
     book: &StockBook,
     id: StocktakeId,
@@ -139,7 +139,7 @@ fn count_batches(
     let index = book.index();
     let mut seen = BTreeSet::new();
     let mut count = |batch: &BatchCount| -> Result<(), Problem> {
-        journal_site(services, stocktake.ward).ok_or_else(|| invalid::parameter("batches"))?;
+        journal_site(node, stocktake.ward).ok_or_else(|| invalid::parameter("batches"))?;
         let (product, lot) = (names::product(&batch.product)?, names::lot(&batch.lot)?);
         let (product, _) = index.product(&product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
         index.leaf(&index.paths().lot(&product, &lot))?.ok_or_else(|| Problem::new(Rule::LotAbsent))?;
@@ -150,7 +150,7 @@ fn count_batches(
         // Counting packs with serials would book them a second time, as a surplus without serials.
         let has_serials = index.stock(Some(&product), Some(&lot))?.iter().any(|row| row.member == id.member);
         let earlier = BATCHES.get(tx, &key)?;
-        let is_counted = !bulk::service::balances(services, id.member, Some(&product), Some(&lot))?.is_empty();
+        let is_counted = !bulk::service::balances(node, id.member, Some(&product), Some(&lot))?.is_empty();
         if has_serials && !is_counted && earlier.is_none() {
             return Err(invalid::value("lot", &batch.lot, "invalid.count-serials"));
         }

@@ -14,8 +14,10 @@ use crate::{
             holds::EffectiveState,
         },
     },
-    platform::api::{names, names::product_text, page::Page, problem::Problem},
-    services::Services,
+    platform::{
+        api::{names, names::product_text, page::Page, problem::Problem},
+        submit::Submitter,
+    },
     workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, StocktakeReport, StocktakeStatus},
 };
 use medproof_basics::{db::Readable, messages::Language};
@@ -23,20 +25,21 @@ use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::{
     index::{LedgerIndex, StockStatus},
     items::CanonicalItem,
+    node::Node,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns a stocktake with one page of its differences.
 pub(crate) fn report(
-    services: &Services,
+    submitter: Submitter<'_>,
     id: StocktakeId,
     page: Page,
     language: Language,
 ) -> Result<StocktakeReport, Problem> {
-    let book = StockBook::open(&services.node, id.member)?;
+    let book = StockBook::open(submitter.node, id.member)?;
     let record = id.load(book.rows())?;
     let lines: Vec<Line> = if record.stocktake.status == StocktakeStatus::Open {
-        find(services, book.rows(), &book, id, &record)?
+        find(submitter, book.rows(), &book, id, &record)?
             .into_iter()
             .map(|difference| Line { difference, problem: None })
             .collect()
@@ -55,21 +58,21 @@ pub(crate) fn report(
 
 /// Returns the present differences of an open stocktake, sorted by kind.
 pub(super) fn find(
-    services: &Services,
+    submitter: Submitter<'_>,
     rows: &impl Readable,
     book: &StockBook,
     id: StocktakeId,
     record: &Record,
 ) -> Result<Vec<Difference>, Problem> {
     let location = Location::of(record.stocktake.ward);
-    let mut differences = of_batches(services, rows, id, record.stocktake.ward)?;
+    let mut differences = of_batches(submitter.node, rows, id, record.stocktake.ward)?;
     let scans = SCANS.under(rows, &id).map(|row| row.map(|((_, pack), scan)| (pack, scan)));
     let scans = scans.collect::<Result<BTreeMap<_, _>, _>>()?;
     for pack in book.packs_at(location)?.into_iter().filter(|pack| !scans.contains_key(pack)) {
         // A pack that arrived or was handled during the count may have reached a shelf that was already counted.
         let Some(booked) = book.pack(&pack)?.filter(|booked| booked.changed < record.started_at) else { continue };
         // A queued event, such as a dispensing, is not in the book yet.
-        if services.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_none() {
+        if submitter.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_none() {
             let missing = of_pack(DifferenceKind::Missing, &pack, Some(&booked.lot));
             differences.push(Difference { booked: 1, found: 0, ..missing });
         }
@@ -90,20 +93,20 @@ pub(super) fn find(
 }
 
 fn of_batches(
-    services: &Services,
+    node: &Node,
     rows: &impl Readable,
     id: StocktakeId,
     ward: Option<u64>,
 ) -> Result<Vec<Difference>, Problem> {
-    let stock = counted_stock(services, id.member, ward)?;
+    let stock = counted_stock(node, id.member, ward)?;
     let in_stock: BTreeSet<_> = stock.iter().map(|balance| (&balance.product, &balance.lot)).collect();
     let mut differences = Vec::new();
     let counts = BATCHES.under(rows, &id).map(|row| row.map(|((_, product, lot), count)| ((product, lot), count)));
     let mut counts = counts.collect::<Result<BTreeMap<_, _>, _>>()?;
     // An adjustment after the count has corrected the books already, such as one for dispensing more than they had.
     let first = counts.values().filter(|count| count.found.is_some()).map(|count| count.journal_position).min();
-    let site = journal_site(services, ward).map(|site| site.0);
-    for entry in first.into_iter().flat_map(|after| bulk::service::entries(services, id.member, after)) {
+    let site = journal_site(node, ward).map(|site| site.0);
+    for entry in first.into_iter().flat_map(|after| bulk::service::entries(node, id.member, after)) {
         let entry = entry?;
         if entry.kind == EntryKind::Adjustment
             && Some(entry.site) == site

@@ -24,29 +24,29 @@ use crate::{
     },
     platform::{
         api::{invalid, page::Page, problem::Problem},
-        submit::{actor::ensure_request_id, call::MemberRequest},
+        submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
     },
-    services::Services,
     workflows::stocktakes::types::{
         ApprovalRequest, DifferenceKind, Outcome, SignOff, Stocktake, StocktakeList, StocktakeStatus,
     },
 };
 use medproof_basics::{caller::Caller, code::Code, db::Transaction, text::check_name};
 use medproof_core::identity::MemberId;
+use medproof_ledger::node::Node;
 use medproof_rules::body::SiteId;
 pub(crate) use storage::StocktakeId;
 use storage::{BATCHES, Count, LINES, Line, Record};
 
 /// Starts a stocktake of a ward, or of the store if `ward` is `None`.
-pub(crate) fn start(services: &Services, call: &MemberRequest<'_>, ward: Option<&str>) -> Result<Stocktake, Problem> {
+pub(crate) fn start(node: &Node, call: &MemberRequest<'_>, ward: Option<&str>) -> Result<Stocktake, Problem> {
     let member = call.caller.member;
-    let book = StockBook::open(&services.node, member)?;
-    let place = find_location(services, &book, member, ward)?;
-    services.node.db().write(member, |tx| create(services, tx, call, place, book.position()))
+    let book = StockBook::open(node, member)?;
+    let place = find_location(node, &book, member, ward)?;
+    node.db().write(member, |tx| create(node, tx, call, place, book.position()))
 }
 
 fn create(
-    services: &Services,
+    node: &Node,
     tx: &Transaction<'_>,
     call: &MemberRequest<'_>,
     (location, ward_name): (Location, Option<String>),
@@ -65,7 +65,7 @@ fn create(
         ward: location.ward(),
         ward_name,
         status: StocktakeStatus::Open,
-        started: sign_off(services, call.caller, None)?,
+        started: sign_off(node, call.caller, None)?,
         counted_by: Vec::new(),
         packs_scanned: 0,
         batches_counted: 0,
@@ -75,28 +75,23 @@ fn create(
     };
     let record = Record { stocktake, request: ensure_request_id(*call)?.id.0, started_at, approved_at: 0 };
     id.save(tx, &record)?;
-    for Balance { product, lot, quantity, .. } in counted_stock(services, member, location.ward())? {
+    for Balance { product, lot, quantity, .. } in counted_stock(node, member, location.ward())? {
         BATCHES.insert(tx, &(id, product, lot), &Count { booked: quantity, journal_position: 0, found: None })?;
     }
     Ok(record.stocktake)
 }
 
 /// Lists a member's stocktakes, newest first.
-pub(crate) fn list(services: &Services, member: MemberId, page: Page) -> Result<StocktakeList, Problem> {
-    let total = storage::newest(&services.node.view(), member)?;
-    let load = |number| StocktakeId { member, number }.load(&services.node.view()).map(|record| record.stocktake);
+pub(crate) fn list(node: &Node, member: MemberId, page: Page) -> Result<StocktakeList, Problem> {
+    let total = storage::newest(&node.view(), member)?;
+    let load = |number| StocktakeId { member, number }.load(&node.view()).map(|record| record.stocktake);
     Ok(StocktakeList { total, stocktakes: page.of((1..=total).rev()).map(load).collect::<Result<_, _>>()? })
 }
 
 /// Cancels an open stocktake.
-pub(crate) fn cancel(
-    services: &Services,
-    id: StocktakeId,
-    caller: &Caller,
-    reason: &str,
-) -> Result<Stocktake, Problem> {
-    let cancelled = sign_off(services, caller, Some(reason))?;
-    services.node.db().write(id.member, |tx| {
+pub(crate) fn cancel(node: &Node, id: StocktakeId, caller: &Caller, reason: &str) -> Result<Stocktake, Problem> {
+    let cancelled = sign_off(node, caller, Some(reason))?;
+    node.db().write(id.member, |tx| {
         let mut record = id.load(tx)?;
         if !is_repeat(record.stocktake.cancelled.as_ref(), &cancelled) {
             require_open(&record)?;
@@ -109,20 +104,20 @@ pub(crate) fn cancel(
 
 /// Stores the approval together with the differences that it covers. [`booking`] then books them.
 pub(crate) fn approve(
-    services: &Services,
+    submitter: Submitter<'_>,
     id: StocktakeId,
     caller: &Caller,
     request: &ApprovalRequest,
 ) -> Result<(), Problem> {
-    let approved = sign_off(services, caller, Some(&request.reason))?;
-    let book = StockBook::open(&services.node, id.member)?;
-    services.node.db().write(id.member, |tx| {
+    let approved = sign_off(submitter.node, caller, Some(&request.reason))?;
+    let book = StockBook::open(submitter.node, id.member)?;
+    submitter.node.db().write(id.member, |tx| {
         let mut record = id.load(tx)?;
         if is_repeat(record.stocktake.approved.as_ref(), &approved) {
             return Ok(());
         }
         require_open(&record)?;
-        let found = differences::find(services, tx, &book, id, &record)?;
+        let found = differences::find(submitter, tx, &book, id, &record)?;
         let uncounted = found.iter().filter(|difference| difference.kind == DifferenceKind::NotCounted).count();
         if uncounted > 0 {
             return Err(Problem::new(Code::RequestStocktakeUncounted).with("count", uncounted));
@@ -147,9 +142,9 @@ pub(crate) fn approve(
 
 /// Stores the decision to write off the packs that the stocktake quarantined as missing. [`booking`] then writes off
 /// those that have not turned up.
-pub(crate) fn write_off(services: &Services, id: StocktakeId, caller: &Caller, reason: &str) -> Result<(), Problem> {
-    let written_off = sign_off(services, caller, Some(reason))?;
-    services.node.db().write(id.member, |tx| {
+pub(crate) fn write_off(node: &Node, id: StocktakeId, caller: &Caller, reason: &str) -> Result<(), Problem> {
+    let written_off = sign_off(node, caller, Some(reason))?;
+    node.db().write(id.member, |tx| {
         let mut record = id.load(tx)?;
         if is_repeat(record.stocktake.written_off.as_ref(), &written_off) {
             return Ok(());
@@ -170,14 +165,14 @@ pub(crate) fn write_off(services: &Services, id: StocktakeId, caller: &Caller, r
 
 /// Resolves a ward's name or number. A number without a name is accepted only if stock is booked there.
 fn find_location(
-    services: &Services,
+    node: &Node,
     book: &StockBook,
     member: MemberId,
     ward: Option<&str>,
 ) -> Result<(Location, Option<String>), Problem> {
     let Some(text) = ward else { return Ok((Location::STORE, None)) };
-    let SiteId(site) = bulk::service::location(services, member, ward)?;
-    let named = wards::list(&services.node.view(), member)?.into_iter().find(|ward| ward.site == site);
+    let SiteId(site) = bulk::service::location(node, member, ward)?;
+    let named = wards::list(&node.view(), member)?.into_iter().find(|ward| ward.site == site);
     let location = Location::of(Some(site));
     if named.is_none() && !book.totals()?.iter().any(|(key, _)| key.location == location) {
         return Err(invalid::value("location", text, "invalid.location"));
@@ -187,15 +182,15 @@ fn find_location(
 
 /// Returns the site under which the journal has the counted stock of a location. Packs that were issued without naming
 /// a ward form a location with the store's number, which has no counted stock.
-fn journal_site(services: &Services, ward: Option<u64>) -> Option<SiteId> {
-    let store = services.node.config().member.site;
+fn journal_site(node: &Node, ward: Option<u64>) -> Option<SiteId> {
+    let store = node.config().member.site;
     (ward != Some(store)).then(|| SiteId(ward.unwrap_or(store)))
 }
 
 /// Lists the stock without serials at a location.
-fn counted_stock(services: &Services, member: MemberId, ward: Option<u64>) -> Result<Vec<Balance>, Problem> {
-    let site = journal_site(services, ward);
-    let mut balances = bulk::service::balances(services, member, None, None)?;
+fn counted_stock(node: &Node, member: MemberId, ward: Option<u64>) -> Result<Vec<Balance>, Problem> {
+    let site = journal_site(node, ward);
+    let mut balances = bulk::service::balances(node, member, None, None)?;
     balances.retain(|balance| Some(balance.site) == site);
     Ok(balances)
 }
@@ -207,7 +202,7 @@ fn require_open(record: &Record) -> Result<(), Problem> {
     Err(Problem::new(Code::RequestStocktakeClosed).with("number", record.stocktake.number))
 }
 
-fn sign_off(services: &Services, caller: &Caller, reason: Option<&str>) -> Result<SignOff, Problem> {
+fn sign_off(node: &Node, caller: &Caller, reason: Option<&str>) -> Result<SignOff, Problem> {
     let reason = reason.map(str::trim);
     if let Some(reason) = reason {
         check_name("reason", reason)?;
@@ -218,11 +213,7 @@ fn sign_off(services: &Services, caller: &Caller, reason: Option<&str>) -> Resul
             return Err(invalid::parameter("reason").because("invalid.stock-text").with("max", MAX_REASON_CHARS));
         }
     }
-    Ok(SignOff {
-        by: caller.subject.clone(),
-        time_ms: services.node.clock().now().0,
-        reason: reason.map(str::to_owned),
-    })
+    Ok(SignOff { by: caller.subject.clone(), time_ms: node.clock().now().0, reason: reason.map(str::to_owned) })
 }
 
 /// Returns true if the same person has already taken this step for the same reason.

@@ -14,9 +14,11 @@ use crate::{
         api::{invalid, names, problem::Problem},
         permission,
         permission::CALL_CONTRACT,
-        submit::call::{MemberRequest, RETRY_S},
+        submit::{
+            Submitter,
+            call::{MemberRequest, RETRY_S},
+        },
     },
-    services::Services,
 };
 use medproof_basics::{caller::Caller, code::Code};
 use medproof_contracts::{
@@ -27,7 +29,10 @@ use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     leaf::ContractId,
 };
-use medproof_ledger::index::{LedgerIndex, StockEntry, StockStatus};
+use medproof_ledger::{
+    index::{LedgerIndex, StockEntry, StockStatus},
+    node::Node,
+};
 use medproof_rules::{Rule, body::number};
 use serde::{Deserialize, Serialize};
 use std::num::NonZeroU32;
@@ -53,15 +58,15 @@ pub(super) struct SentAction {
 impl PreparedAction {
     /// Validates a contract's action, and adds the prices to an order.
     pub(super) fn new(
-        services: &Services,
+        node: &Node,
         contract: &NodeContract,
         data: &MemberData,
         kind: &ActionKind,
     ) -> Result<Self, Problem> {
         Ok(match kind {
             ActionKind::Order(order) => {
-                let order = priced(services, data, order)?;
-                orders::check(services, contract.member(), &order)?;
+                let order = priced(node, data, order)?;
+                orders::check(node, contract.member(), &order)?;
                 Self::Order(order)
             }
             ActionKind::Call(argument) => {
@@ -69,7 +74,7 @@ impl PreparedAction {
                 Self::Call { part: contract.ledger_part.ok_or_else(no_part)?, argument: argument.to_bytes() }
             }
             ActionKind::Quarantine { product, lot } => {
-                batch_in_stock(&LedgerIndex::new(&services.node.view()), contract.member(), product, lot)?;
+                batch_in_stock(&LedgerIndex::new(&node.view()), contract.member(), product, lot)?;
                 Self::Quarantine { product: product.clone(), lot: lot.clone() }
             }
         })
@@ -115,37 +120,37 @@ impl PreparedAction {
     }
 
     /// Fails unless `caller` could take this action by hand.
-    pub(super) fn require_permission(&self, services: &Services, caller: &Caller) -> Result<(), Problem> {
+    pub(super) fn require_permission(&self, node: &Node, caller: &Caller) -> Result<(), Problem> {
         let needed = match self {
             Self::Order(_) => permission::for_event(number::ORDER),
             Self::Call { .. } => Some(CALL_CONTRACT),
             Self::Quarantine { .. } => permission::for_event(number::QUARANTINE),
         };
         let needed = needed.ok_or_else(|| Problem::new(Code::AccessStaffRole))?;
-        needed.check(caller, &services.node.roles(caller.member)?).map_err(Problem::new)
+        needed.check(caller, &node.roles(caller.member)?).map_err(Problem::new)
     }
 
     /// Sends the action. Sending it again with the same request ID has no further effect.
-    pub(super) async fn send(&self, services: &Services, call: &MemberRequest<'_>) -> Result<SentAction, Problem> {
-        self.require_permission(services, call.caller)?;
+    pub(super) async fn send(&self, submitter: Submitter<'_>, call: &MemberRequest<'_>) -> Result<SentAction, Problem> {
+        self.require_permission(submitter.node, call.caller)?;
         let mut sent = SentAction::default();
         match self {
-            Self::Order(order) => sent.order = orders::place(services, call, order).await?.number,
+            Self::Order(order) => sent.order = orders::place(submitter, call, order).await?.number,
             Self::Call { part, argument } => {
                 let argument = Value::from_bytes(argument).unwrap_or_default();
-                ledger::call(services, call, ContractId(*part), &argument).await?;
+                ledger::call(submitter, call, ContractId(*part), &argument).await?;
             }
-            Self::Quarantine { product, lot } => quarantine(services, call.caller.member, product, lot).await?,
+            Self::Quarantine { product, lot } => quarantine(submitter, call.caller.member, product, lot).await?,
         }
-        sent.event_index = call.sent_before(services)?.map(|(_, receipt)| receipt.index.0);
+        sent.event_index = call.sent_before(submitter.node)?.map(|(_, receipt)| receipt.index.0);
         Ok(sent)
     }
 }
 
 /// Converts an order, and takes each line's price from the last order of its product to the same supplier.
-fn priced(services: &Services, data: &MemberData, order: &sdk::NewOrder) -> Result<NewOrder, Problem> {
+fn priced(node: &Node, data: &MemberData, order: &sdk::NewOrder) -> Result<NewOrder, Problem> {
     let mut new = NewOrder { number: None, supplier: supplier(&order.supplier), currency: None, lines: Vec::new() };
-    let view = services.node.view();
+    let view = node.view();
     for line in &order.lines {
         let quantity = u32::try_from(line.packs).ok().and_then(NonZeroU32::new);
         let quantity = quantity.ok_or_else(|| invalid::value("packs", &line.packs.to_string(), "invalid.value"))?;
@@ -167,15 +172,15 @@ fn supplier(supplier: &sdk::Supplier) -> Supplier {
     Supplier { member: supplier.member, name: supplier.name.clone() }
 }
 
-async fn quarantine(services: &Services, member: MemberId, product: &str, lot: &str) -> Result<(), Problem> {
+async fn quarantine(submitter: Submitter<'_>, member: MemberId, product: &str, lot: &str) -> Result<(), Problem> {
     let packs = block_in_place(|| {
-        let view = services.node.view();
+        let view = submitter.node.view();
         let index = LedgerIndex::new(&view);
         let (product, lot) = batch_in_stock(&index, member, product, lot)?;
         Ok::<_, Problem>(holds::unquarantined(&index, member, &product, &[lot])?)
     })?;
     for batch in packs.chunks(holds::BATCH_SIZE) {
-        if !holds::quarantine(services, member, batch, Hold::Contract).await? {
+        if !holds::quarantine(submitter, member, batch, Hold::Contract).await? {
             return Err(Problem::new(Code::NodeQuorum).retry_after_s(RETRY_S));
         }
     }

@@ -3,13 +3,15 @@
 use super::store::NodeContract;
 use crate::{
     automation::contracts::service::{code, ledger},
-    platform::{api::problem::Problem, submit::call::MemberRequest},
-    services::Services,
+    platform::{
+        api::problem::Problem,
+        submit::{Submitter, call::MemberRequest},
+    },
 };
 use medproof_basics::code::Code;
 use medproof_contracts::{Program, sdk::Value};
 use medproof_core::{hash::Digest, leaf::ContractId};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::{
     Rule,
     body::{Act, Blob, ContractCreate},
@@ -18,7 +20,7 @@ use medproof_rules::{
 
 /// Follows the program's ledger part, and creates it if necessary. Returns its number, unless the program has none.
 pub(super) async fn join(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     program: &Program,
 ) -> Result<Option<u32>, Problem> {
@@ -27,17 +29,17 @@ pub(super) async fn join(
     }
     // Each step depends only on the ledger's state, so a retry needs no request ID.
     let (call, code) = (&MemberRequest { id: Digest::ZERO, ..*call }, program.hash());
-    ledger::require_rules(services)?;
-    code::ensure_published(services, call, &code).await?;
+    ledger::require_rules(submitter.node)?;
+    code::ensure_published(submitter, call, &code).await?;
     for _ in 0..MAX_ATTEMPTS {
-        let (contract, exists) = find(services, &code)?;
+        let (contract, exists) = find(submitter.node, &code)?;
         if exists {
-            ledger::follow(services, call, contract).await?;
+            ledger::follow(submitter, call, contract).await?;
             return Ok(Some(contract.0));
         }
         let (triggers, parameters) = (TriggerSet::default(), Blob(Value::Null.to_bytes()));
         let fields = ContractCreate { contract, code, is_shared: true, predecessor: None, triggers, parameters };
-        match call.submit(services, Act::ContractCreate(fields)).await {
+        match call.submit(submitter, Act::ContractCreate(fields)).await {
             // Members that create the part at once choose the same number. All but one lose, and find it next time.
             Err(problem) if problem.known() == Some(Code::Rule(Rule::ContractPresent)) => {}
             sent => return sent.map(|_| Some(contract.0)),
@@ -47,11 +49,15 @@ pub(super) async fn join(
 }
 
 /// Leaves the ledger part of a contract that is off, unless another contract of the member uses it.
-pub(super) async fn leave(services: &Services, call: &MemberRequest<'_>, old: &NodeContract) -> Result<(), Problem> {
-    let all = NodeContract::all(&services.node.view(), Some(old.member()))?;
+pub(super) async fn leave(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    old: &NodeContract,
+) -> Result<(), Problem> {
+    let all = NodeContract::all(&submitter.node.view(), Some(old.member()))?;
     match old.ledger_part {
         Some(part) if !all.iter().any(|other| other.is_on && other.ledger_part == Some(part)) => {
-            ledger::leave(services, &MemberRequest { id: Digest::ZERO, ..*call }, ContractId(part)).await
+            ledger::leave(submitter, &MemberRequest { id: Digest::ZERO, ..*call }, ContractId(part)).await
         }
         _ => Ok(()),
     }
@@ -59,8 +65,8 @@ pub(super) async fn leave(services: &Services, call: &MemberRequest<'_>, old: &N
 
 /// Returns the lowest number that is either the part of `code` (true) or unused (false). A part beyond an unused
 /// number does not count, because somebody could later create one below it.
-fn find(services: &Services, code: &Digest) -> Result<(ContractId, bool), Problem> {
-    let view = services.node.view();
+fn find(node: &Node, code: &Digest) -> Result<(ContractId, bool), Problem> {
+    let view = node.view();
     let mut index = LedgerIndex::new(&view);
     for contract in (1..=u32::MAX).map(ContractId) {
         let Some(leaf) = index.contract(contract)? else { return Ok((contract, false)) };

@@ -22,9 +22,11 @@ use crate::{
     },
     platform::{
         api::{invalid, page::Page, problem::Problem},
-        submit::call::{MemberRequest, RETRY_S, commit_timeout},
+        submit::{
+            Submitter,
+            call::{MemberRequest, RETRY_S, commit_timeout},
+        },
     },
-    services::Services,
 };
 use medproof_basics::{clock::day_of, code::Code, db::Transaction, error::NodeError, keyring};
 use medproof_contracts::{Program, json, parameters, sdk::Value};
@@ -32,20 +34,20 @@ use medproof_core::{
     hash::Digest,
     identity::{Day, MemberId},
 };
-use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange};
+use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_rules::{Rule, contract::ContractLeaves};
 use store::{NodeContract, Proposal, Stage, ValueOverlay};
 use tokio::{sync::OwnedMutexGuard, time::timeout};
 
 /// Lists the node contracts that `member` has switched on.
-pub(super) fn list(services: &Services, member: MemberId) -> Result<Vec<Contract>, Problem> {
-    let all = NodeContract::all(&services.node.view(), Some(member))?;
-    all.iter().filter(|contract| contract.is_on).map(|contract| describe(services, member, contract.number)).collect()
+pub(super) fn list(node: &Node, member: MemberId) -> Result<Vec<Contract>, Problem> {
+    let all = NodeContract::all(&node.view(), Some(member))?;
+    all.iter().filter(|contract| contract.is_on).map(|contract| describe(node, member, contract.number)).collect()
 }
 
-pub(super) fn describe(services: &Services, member: MemberId, number: u32) -> Result<Contract, Problem> {
-    let contract = NodeContract::load(&services.node.view(), member, number)?;
-    let code = code::describe(services, member, &Digest(contract.code))?;
+pub(super) fn describe(node: &Node, member: MemberId, number: u32) -> Result<Contract, Problem> {
+    let contract = NodeContract::load(&node.view(), member, number)?;
+    let code = code::describe(node, member, &Digest(contract.code))?;
     let status = match (contract.is_on, code.is_frozen) {
         (false, _) => ContractStatus::Off,
         (true, false) => ContractStatus::InForce,
@@ -64,20 +66,20 @@ pub(super) fn describe(services: &Services, member: MemberId, number: u32) -> Re
         node: Some(NodeContractSettings {
             is_automatic: contract.is_automatic,
             daily_limit: contract.daily_limit,
-            sent_today: contract.sent_on(today(services)),
+            sent_today: contract.sent_on(today(node)),
             ledger_part: contract.ledger_part.map(|part| part.to_string()),
         }),
     })
 }
 
 /// Returns the key under which a contract's activity is stored. A contract continues its predecessor's activity.
-pub(super) fn activity_key(services: &Services, member: MemberId, number: u32) -> Result<ContractKey, Problem> {
-    Ok(ContractKey::Node(NodeContract::load(&services.node.view(), member, number)?.series))
+pub(super) fn activity_key(node: &Node, member: MemberId, number: u32) -> Result<ContractKey, Problem> {
+    Ok(ContractKey::Node(NodeContract::load(&node.view(), member, number)?.series))
 }
 
 /// Switches a new contract on, and returns its number.
 pub(super) async fn enable(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     program: &Program,
     parameters: &Value,
@@ -87,8 +89,8 @@ pub(super) async fn enable(
     if daily_limit > MAX_DAILY_LIMIT {
         return Err(parameters::error("daily_limit", "invalid.contract-max").with("expected", MAX_DAILY_LIMIT).into());
     }
-    let _guard = lock(services, member).await?;
-    let all = NodeContract::all(&services.node.view(), Some(member))?;
+    let _guard = lock(submitter.node, member).await?;
+    let all = NodeContract::all(&submitter.node.view(), Some(member))?;
     if let Some(created) = all.iter().find(|known| call.id != Digest::ZERO && known.request == call.id.0) {
         return Ok(created.number);
     }
@@ -110,60 +112,64 @@ pub(super) async fn enable(
         runs: 0,
         sent: old.map_or((0, 0), |old| old.sent),
     };
-    require_startable(services, &contract, all.iter().filter(|known| Some(known.number) != contract.predecessor))?;
-    contract.ledger_part = ledger_part::join(services, call, program).await?;
-    save(services, member, |tx| {
-        old.map_or(Ok(()), |old| retire(services, tx, old, Some(&contract)))?;
+    require_startable(
+        submitter.node,
+        &contract,
+        all.iter().filter(|known| Some(known.number) != contract.predecessor),
+    )?;
+    contract.ledger_part = ledger_part::join(submitter, call, program).await?;
+    save(submitter.node, member, |tx| {
+        old.map_or(Ok(()), |old| retire(submitter.node, tx, old, Some(&contract)))?;
         contract.save(tx)
     })?;
     if let Some(old) = old {
-        ledger_part::leave(services, call, old).await?;
+        ledger_part::leave(submitter, call, old).await?;
     }
     Ok(number)
 }
 
 /// Switches a contract on again, with the state that it had.
-pub(super) async fn resume(services: &Services, call: &MemberRequest<'_>, number: u32) -> Result<(), Problem> {
+pub(super) async fn resume(submitter: Submitter<'_>, call: &MemberRequest<'_>, number: u32) -> Result<(), Problem> {
     let member = call.caller.member;
-    let _guard = lock(services, member).await?;
-    let contract = NodeContract::load(&services.node.view(), member, number)?;
-    let all = NodeContract::all(&services.node.view(), Some(member))?;
-    require_startable(services, &contract, all.iter().filter(|known| known.number != number))?;
-    let program = code::program(services, member, &Digest(contract.code))?;
-    let ledger_part = ledger_part::join(services, call, &program).await?;
+    let _guard = lock(submitter.node, member).await?;
+    let contract = NodeContract::load(&submitter.node.view(), member, number)?;
+    let all = NodeContract::all(&submitter.node.view(), Some(member))?;
+    require_startable(submitter.node, &contract, all.iter().filter(|known| known.number != number))?;
+    let program = code::program(submitter.node, member, &Digest(contract.code))?;
+    let ledger_part = ledger_part::join(submitter, call, &program).await?;
     let sent = all.iter().filter(|known| known.series == contract.series).map(|known| known.sent).max();
     let sent = sent.unwrap_or_default();
-    save(services, member, |tx| NodeContract { is_on: true, ledger_part, sent, ..contract }.save(tx))
+    save(submitter.node, member, |tx| NodeContract { is_on: true, ledger_part, sent, ..contract }.save(tx))
 }
 
 /// Switches a contract off, and withdraws its proposals.
-pub(super) async fn disable(services: &Services, call: &MemberRequest<'_>, number: u32) -> Result<(), Problem> {
+pub(super) async fn disable(submitter: Submitter<'_>, call: &MemberRequest<'_>, number: u32) -> Result<(), Problem> {
     let member = call.caller.member;
-    let _guard = lock(services, member).await?;
-    let contract = NodeContract::load(&services.node.view(), member, number)?;
+    let _guard = lock(submitter.node, member).await?;
+    let contract = NodeContract::load(&submitter.node.view(), member, number)?;
     // Store this first, so that the contract stops even if the validators do not answer.
-    save(services, member, |tx| retire(services, tx, &contract, None))?;
-    ledger_part::leave(services, call, &contract).await
+    save(submitter.node, member, |tx| retire(submitter.node, tx, &contract, None))?;
+    ledger_part::leave(submitter, call, &contract).await
 }
 
 /// Answers a query from the contract's state.
 pub(super) fn query(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     number: u32,
     query: &ContractQueryRequest,
 ) -> Result<ContractAnswer, Problem> {
-    let contract = NodeContract::load(&services.node.view(), member, number)?;
-    require_not_frozen(services, &contract)?;
-    let (program, view) = (code::program(services, member, &Digest(contract.code))?, services.node.view());
+    let contract = NodeContract::load(&node.view(), member, number)?;
+    require_not_frozen(node, &contract)?;
+    let (program, view) = (code::program(node, member, &Digest(contract.code))?, node.view());
     let overlay = ValueOverlay::new();
     let mut state = runner::state_reader(LedgerIndex::new(&view), &contract, &overlay);
-    form::answer(services, (member, &program, contract.parameters()), query, &mut state)
+    form::answer(node, (member, &program, contract.parameters()), query, &mut state)
 }
 
 /// Lists a contract's values.
-pub(super) fn state(services: &Services, member: MemberId, number: u32, page: Page) -> Result<ContractState, Problem> {
-    let rows = &services.node.view();
+pub(super) fn state(node: &Node, member: MemberId, number: u32, page: Page) -> Result<ContractState, Problem> {
+    let rows = &node.view();
     let values = NodeContract::load(rows, member, number)?.values(rows, page.end().saturating_add(1))?;
     let describe =
         |(key, value): (String, Vec<u8>)| ContractValue { key, value: json::from_bytes(&value), is_public: false };
@@ -178,20 +184,20 @@ fn replaced(all: &[NodeContract], key: ContractKey) -> Result<&NodeContract, Pro
 
 /// Fails if the code is frozen, or if one of `others` is on and has the same code or state.
 fn require_startable<'a>(
-    services: &Services,
+    node: &Node,
     contract: &NodeContract,
     mut others: impl Iterator<Item = &'a NodeContract>,
 ) -> Result<(), Problem> {
     match others.find(|other| other.is_on && (other.code == contract.code || other.series == contract.series)) {
         Some(other) => Err(Problem::new(Code::NodeContractInForce).with("contract", other.key())),
-        None => require_not_frozen(services, contract),
+        None => require_not_frozen(node, contract),
     }
 }
 
 /// Switches a contract off. A successor with the same code and parameters takes over its
 /// proposals; otherwise they are withdrawn.
 fn retire(
-    services: &Services,
+    node: &Node,
     tx: &Transaction<'_>,
     old: &NodeContract,
     successor: Option<&NodeContract>,
@@ -203,7 +209,7 @@ fn retire(
             let stage = if heir.is_automatic { Stage::Queued } else { Stage::Waiting };
             Proposal { contract: heir.number, stage, ..proposal }.save(tx, old.member())?;
         } else {
-            report::withdraw(services, tx, old, &proposal, "contract.withdrawn-off")?;
+            report::withdraw(node, tx, old, &proposal, "contract.withdrawn-off")?;
         }
     }
     Ok(())
@@ -211,33 +217,33 @@ fn retire(
 
 /// Stores a person's change, and lets the member's contracts run again.
 fn save(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     change: impl FnOnce(&Transaction<'_>) -> Result<(), NodeError>,
 ) -> Result<(), Problem> {
-    services.node.db().write(member, change)?;
-    services.node.local_changes().note(member, LocalChange::Contracts);
+    node.db().write(member, change)?;
+    node.local_changes().note(member, LocalChange::Contracts);
     Ok(())
 }
 
-fn is_frozen(services: &Services, contract: &NodeContract) -> Result<bool, Problem> {
-    Ok(LedgerIndex::new(&services.node.view()).is_frozen(&Digest(contract.code))? == Some(true))
+fn is_frozen(node: &Node, contract: &NodeContract) -> Result<bool, Problem> {
+    Ok(LedgerIndex::new(&node.view()).is_frozen(&Digest(contract.code))? == Some(true))
 }
 
-fn require_not_frozen(services: &Services, contract: &NodeContract) -> Result<(), Problem> {
-    if is_frozen(services, contract)? { Err(Problem::new(Rule::ContractFrozen)) } else { Ok(()) }
+fn require_not_frozen(node: &Node, contract: &NodeContract) -> Result<(), Problem> {
+    if is_frozen(node, contract)? { Err(Problem::new(Rule::ContractFrozen)) } else { Ok(()) }
 }
 
 /// Waits until nothing else runs or changes the member's node contracts.
-async fn lock(services: &Services, member: MemberId) -> Result<OwnedMutexGuard<()>, Problem> {
-    let lock = services.node.db().mutex("node-contracts", &member);
+async fn lock(node: &Node, member: MemberId) -> Result<OwnedMutexGuard<()>, Problem> {
+    let lock = node.db().mutex("node-contracts", &member);
     // The holder may itself wait for the validators for one timeout.
-    let locked = timeout(2 * commit_timeout(services), lock.lock_owned()).await;
+    let locked = timeout(2 * commit_timeout(node), lock.lock_owned()).await;
     locked.map_err(|_| Problem::new(Code::NodeBusy).retry_after_s(RETRY_S))
 }
 
-fn today(services: &Services) -> Day {
-    day_of(services.node.clock().now())
+fn today(node: &Node) -> Day {
+    day_of(node.clock().now())
 }
 
 const DEFAULT_DAILY_LIMIT: u32 = 20;

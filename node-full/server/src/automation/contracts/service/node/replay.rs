@@ -4,10 +4,11 @@
 //! as on order until the member really ordered or received the product.
 
 use super::snapshot::MemberData;
-use crate::{automation::contracts::service::trial::Trial, platform::api::problem::Problem, services::Services};
+use crate::{automation::contracts::service::trial::Trial, platform::api::problem::Problem};
 use medproof_basics::clock::day_of;
 use medproof_contracts::{ActionKind, EntryPoint, RunOutput, Simulator};
 use medproof_core::{header::UnixMillis, identity::Day};
+use medproof_ledger::node::Node;
 use std::collections::{HashMap, HashSet};
 
 /// The memory that the node would have had.
@@ -23,14 +24,11 @@ struct Replay {
 }
 
 /// Adds the runs to `trial`.
-pub(in crate::automation::contracts::service) fn run(
-    services: &Services,
-    trial: &mut Trial<'_>,
-) -> Result<(), Problem> {
-    let (now, program) = (services.node.clock().now(), trial.program);
+pub(in crate::automation::contracts::service) fn run(node: &Node, trial: &mut Trial<'_>) -> Result<(), Problem> {
+    let (now, program) = (node.clock().now(), trial.program);
     let (mut simulator, mut replay) = (Simulator::new(program), Replay::default());
     for day in (day_of(trial.since).0 + 1..=day_of(now).0).map(Day) {
-        let data = MemberData::read(services, trial.member, program.manifest()?, Some(day))?;
+        let data = MemberData::read(node, trial.member, program.manifest()?, Some(day))?;
         for stock in &data.snapshot.stock {
             let supply = stock.packs + stock.on_order;
             if replay.supply.insert(stock.product.clone(), supply).is_some_and(|before| supply > before) {

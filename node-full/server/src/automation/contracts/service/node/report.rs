@@ -7,48 +7,38 @@ use crate::{
         types::{ActivityEntry, ActivityKind, BilingualText},
     },
     platform::{api::problem::Problem, contract_log},
-    services::Services,
 };
 use medproof_basics::{db::Transaction, error::Result, phrases::phrase};
 use medproof_core::hash::Digest;
+use medproof_ledger::node::Node;
 use serde_json::Value;
 
 /// Creates an entry with the current time.
-pub(super) fn entry(
-    services: &Services,
-    contract: &NodeContract,
-    kind: ActivityKind,
-    text: BilingualText,
-) -> ActivityEntry {
-    ActivityEntry::new(services.node.clock().now().0, kind, contract.member, text)
+pub(super) fn entry(node: &Node, contract: &NodeContract, kind: ActivityKind, text: BilingualText) -> ActivityEntry {
+    ActivityEntry::new(node.clock().now().0, kind, contract.member, text)
 }
 
 /// Stores an entry, with an alert if staff must act. A note, alert or failure that comes back within a day is not stored
 /// again.
-pub(super) fn record(
-    services: &Services,
-    tx: &Transaction<'_>,
-    contract: &NodeContract,
-    entry: &ActivityEntry,
-) -> Result {
+pub(super) fn record(node: &Node, tx: &Transaction<'_>, contract: &NodeContract, entry: &ActivityEntry) -> Result {
     let is_alert = matches!(entry.kind, ActivityKind::Alert | ActivityKind::Failed);
     let quiet_ms = if is_alert || entry.kind == ActivityKind::Note { DAY_MS } else { 0 };
     if contract_log::record(tx, ContractKey::Node(contract.series), entry, quiet_ms)? && is_alert {
-        contract_log::raise_alert(tx, contract.member(), contract.key(), &title(services, contract), entry)?;
+        contract_log::raise_alert(tx, contract.member(), contract.key(), &title(node, contract), entry)?;
     }
     Ok(())
 }
 
 /// Withdraws a proposal and frees its key. `cause` is the key of the phrase that says why.
 pub(super) fn withdraw(
-    services: &Services,
+    node: &Node,
     tx: &Transaction<'_>,
     contract: &NodeContract,
     proposal: &Proposal,
     cause: &str,
 ) -> Result {
     let text = BilingualText::new(|language| phrase(cause, &[("action", &proposal.text.get(language))], language));
-    let entry = entry(services, contract, ActivityKind::Note, text);
+    let entry = entry(node, contract, ActivityKind::Note, text);
     contract_log::record(tx, ContractKey::Node(contract.series), &entry, 0)?;
     proposal.remove(tx, contract.member())?;
     proposal.set_key_used(tx, contract.member(), false)
@@ -64,8 +54,8 @@ pub(super) fn rejection(action: &BilingualText, problem: &Problem) -> BilingualT
     })
 }
 
-pub(super) fn title(services: &Services, contract: &NodeContract) -> BilingualText {
-    let program = code::program(services, contract.member(), &Digest(contract.code)).ok();
+pub(super) fn title(node: &Node, contract: &NodeContract) -> BilingualText {
+    let program = code::program(node, contract.member(), &Digest(contract.code)).ok();
     program.and_then(|program| Some(program.manifest().ok()?.title.clone())).unwrap_or_default()
 }
 

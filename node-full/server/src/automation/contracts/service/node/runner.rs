@@ -15,7 +15,6 @@ use crate::{
         types::{ActivityKind, BilingualText},
     },
     platform::{api::problem::Problem, contract_log, contract_log::types::ActivityEntry},
-    services::Services,
 };
 use medproof_basics::{clock::day_of, db::Transaction, error::NodeError, phrases::phrase};
 use medproof_contracts::{EntryPoint, Limits, Program, RunOutput, Scope};
@@ -25,7 +24,7 @@ use medproof_core::{
     identity::Day,
     leaf::ContractId,
 };
-use medproof_ledger::{contracts, index::LedgerIndex};
+use medproof_ledger::{contracts, index::LedgerIndex, node::Node};
 use medproof_rules::{
     ReadError,
     contract::{ContractLeaves, ContractMessage, RunError},
@@ -37,7 +36,7 @@ use std::{
 
 /// A contract with the data of one run. The caller holds the member's lock.
 pub(super) struct Runner<'a> {
-    services: &'a Services,
+    node: &'a Node,
     contract: &'a NodeContract,
     program: Arc<Program>,
     data: MemberData,
@@ -52,23 +51,23 @@ type Notice = (ActivityKind, BilingualText);
 type Outcome = Result<RunOutput, String>;
 
 impl<'a> Runner<'a> {
-    pub(super) fn new(services: &'a Services, contract: &'a NodeContract) -> Result<Self, Problem> {
-        let program = code::program(services, contract.member(), &Digest(contract.code))?;
-        let data = MemberData::read(services, contract.member(), program.manifest()?, None)?;
-        Ok(Self { services, contract, program, data, open: Proposal::all(&services.node.view(), contract.member())? })
+    pub(super) fn new(node: &'a Node, contract: &'a NodeContract) -> Result<Self, Problem> {
+        let program = code::program(node, contract.member(), &Digest(contract.code))?;
+        let data = MemberData::read(node, contract.member(), program.manifest()?, None)?;
+        Ok(Self { node, contract, program, data, open: Proposal::all(&node.view(), contract.member())? })
     }
 
     /// Runs the contract. Its new actions become proposals, which are queued if it is automatic.
     pub(super) fn run(mut self) -> Result<(), Problem> {
         let outdated = self.take_outdated()?;
-        let outcome = self.execute(super::today(self.services), &ValueOverlay::new(), &HashSet::new())?;
+        let outcome = self.execute(super::today(self.node), &ValueOverlay::new(), &HashSet::new())?;
         let mut notices = self.notices(&outcome);
-        let db = self.services.node.db();
+        let db = self.node.db();
         // Store the withdrawals first, because they free keys that the run may use again.
         db.write(self.contract.member(), |tx| {
-            outdated.iter().try_for_each(|proposal| {
-                report::withdraw(self.services, tx, self.contract, proposal, "contract.withdrawn")
-            })
+            outdated
+                .iter()
+                .try_for_each(|proposal| report::withdraw(self.node, tx, self.contract, proposal, "contract.withdrawn"))
         })?;
         let proposals = outcome.as_ref().map_or(Ok(Vec::new()), |output| self.propose(output, &mut notices))?;
         db.write(self.contract.member(), |tx| {
@@ -84,8 +83,8 @@ impl<'a> Runner<'a> {
     /// Runs the contract after its own actions, and stores only its notes and alerts. So it can report the result of an
     /// action, but cannot trigger itself.
     pub(super) fn follow_up(self) -> Result<(), Problem> {
-        let outcome = self.execute(super::today(self.services), &ValueOverlay::new(), &HashSet::new())?;
-        self.services.node.db().write(self.contract.member(), |tx| self.save_notices(tx, self.notices(&outcome), false))
+        let outcome = self.execute(super::today(self.node), &ValueOverlay::new(), &HashSet::new())?;
+        self.node.db().write(self.contract.member(), |tx| self.save_notices(tx, self.notices(&outcome), false))
     }
 
     /// Returns true if the contract still asks for a proposal's action.
@@ -144,7 +143,7 @@ impl<'a> Runner<'a> {
         for line in counted.filter_map(|proposal| proposal.action.order()).flat_map(|order| &order.lines) {
             *proposed.entry(line.product.clone()).or_default() += i64::from(line.quantity.get());
         }
-        let (input, view) = (self.data.input(today, self.contract.parameters(), &proposed), self.services.node.view());
+        let (input, view) = (self.data.input(today, self.contract.parameters(), &proposed), self.node.view());
         let mut state = state_reader(LedgerIndex::new(&view), self.contract, overlay);
         match self.program.run(EntryPoint::Node, input, &mut state, Limits::NODE).0 {
             Ok(output) => Ok(Ok(output)),
@@ -155,7 +154,7 @@ impl<'a> Runner<'a> {
 
     /// Returns the proposals for actions with unused keys. Adds a notice for each invalid action.
     fn propose(&self, output: &RunOutput, notices: &mut Vec<Notice>) -> Result<Vec<Proposal>, Problem> {
-        let (services, contract, rows) = (self.services, self.contract, &self.services.node.view());
+        let (node, contract, rows) = (self.node, self.contract, &self.node.view());
         let (member, mut proposals, mut seen) = (contract.member(), Vec::new(), HashSet::new());
         let before = output.writes.keys().map(|(_, key)| Ok((key.clone(), contract.value(rows, key)?)));
         let values_before = before.collect::<Result<ValueOverlay, NodeError>>()?;
@@ -172,9 +171,9 @@ impl<'a> Runner<'a> {
                 break;
             }
             let text = self.sentence(&wanted.reason);
-            let action = match PreparedAction::new(services, contract, &self.data, &wanted.kind) {
+            let action = match PreparedAction::new(node, contract, &self.data, &wanted.kind) {
                 Ok(action) => action,
-                Err(problem) if problem.status().is_server_error() => return Err(problem),
+                Err(problem) if problem.is_server_error() => return Err(problem),
                 Err(problem) => {
                     notices.push((ActivityKind::Failed, report::rejection(&text, &problem)));
                     continue;
@@ -185,7 +184,7 @@ impl<'a> Runner<'a> {
                 number,
                 contract: contract.number,
                 request: request.0,
-                time_ms: services.node.clock().now().0,
+                time_ms: node.clock().now().0,
                 text,
                 action,
                 stage: if contract.is_automatic { Stage::Queued } else { Stage::Waiting },
@@ -202,7 +201,7 @@ impl<'a> Runner<'a> {
         proposal.set_key_used(tx, member, true)?;
         if proposal.stage == Stage::Waiting {
             let entry = ActivityEntry::new(proposal.time_ms, ActivityKind::Proposed, member.0, proposal.text.clone());
-            report::record(self.services, tx, self.contract, &entry)?;
+            report::record(self.node, tx, self.contract, &entry)?;
         }
         store::save_last_proposal(tx, member, proposal.number)
     }
@@ -225,8 +224,8 @@ impl<'a> Runner<'a> {
             let hash = sha256(serde_json::json!([kind, text]).to_string().as_bytes());
             let digest = u64::from_be_bytes(hash.0.first_chunk().copied().unwrap_or_default());
             if current.insert(digest) && !known.contains(&digest) {
-                let entry = report::entry(self.services, self.contract, kind, text);
-                report::record(self.services, tx, self.contract, &entry)?;
+                let entry = report::entry(self.node, self.contract, kind, text);
+                report::record(self.node, tx, self.contract, &entry)?;
             }
         }
         if current != known {
@@ -236,7 +235,7 @@ impl<'a> Runner<'a> {
     }
 
     fn sentence(&self, message: &ContractMessage) -> BilingualText {
-        contracts::sentence(LedgerIndex::new(&self.services.node.view()), self.program.manifest().ok(), message)
+        contracts::sentence(LedgerIndex::new(&self.node.view()), self.program.manifest().ok(), message)
     }
 }
 

@@ -14,7 +14,6 @@ use crate::{
         },
     },
     platform::api::problem::Problem,
-    services::Services,
 };
 use medproof_basics::keyring::to_hex;
 use medproof_contracts::{
@@ -23,6 +22,7 @@ use medproof_contracts::{
     sdk::{self, Snapshot, Stock, Value, abi::Input},
 };
 use medproof_core::identity::{Day, MemberId};
+use medproof_ledger::node::Node;
 use std::collections::{BTreeMap, HashMap};
 
 /// The member's data that one contract may see, without its proposals.
@@ -36,13 +36,13 @@ pub(super) struct MemberData {
 impl MemberData {
     /// Reads the data that `manifest` asks for: as it is now, or as it was at the end of `past_day`.
     pub(super) fn read(
-        services: &Services,
+        node: &Node,
         member: MemberId,
         manifest: &Manifest,
         past_day: Option<Day>,
     ) -> Result<Self, Problem> {
-        let day = past_day.unwrap_or_else(|| super::today(services));
-        let purchases = summary::last_purchases(services, member, past_day)?;
+        let day = past_day.unwrap_or_else(|| super::today(node));
+        let purchases = summary::last_purchases(node, member, past_day)?;
         let mut data = Self { member, snapshot: Snapshot::default(), purchases };
         let (reads_stock, reads_orders) = (reads(manifest, NodeData::Stock), reads(manifest, NodeData::Orders));
         if !reads_stock && !reads_orders {
@@ -51,13 +51,13 @@ impl MemberData {
         // Read the orders before the stock. A delivery in between then counts twice, which orders nothing.
         let first_day = Day(day.0.saturating_sub(ORDER_DAYS));
         let query = SummaryQuery { member, first_day, last_day: past_day, has_sales: reads_orders };
-        let orders = summary::list(services, query)?;
+        let orders = summary::list(node, query)?;
         if reads_stock {
             let packs = match past_day {
-                Some(day) => levels::dispensable_packs_on(&services.node, member, day)?,
-                None => dispensable_packs(&overview::own_stock(services, member, None, false)?.stock, day),
+                Some(day) => levels::dispensable_packs_on(node, member, day)?,
+                None => dispensable_packs(&overview::own_stock(node, member, None, false)?.stock, day),
             };
-            let levels = levels::list(&services.node, member, day, &[])?;
+            let levels = levels::list(node, member, day, &[])?;
             let levels = levels.into_iter().map(|level| (level.product, level.level)).collect();
             data.snapshot.stock = data.stock(packs, &levels, &orders);
         }

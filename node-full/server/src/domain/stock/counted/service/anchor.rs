@@ -9,7 +9,7 @@
 //! ledger alone, so removing an anchor's row together with the entries that it covers is detected.
 
 use super::{journal, journal::Head};
-use crate::{platform::submit::call::commit_timeout, services::Services};
+use crate::platform::submit::{Submitter, call::commit_timeout};
 use medproof_basics::{
     db::{Codec, Readable, Table},
     error::{NodeError, Result},
@@ -17,7 +17,7 @@ use medproof_basics::{
     struct_codec,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId, log::LeafIndex};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::{
     Rule,
     body::{Act, DocumentStore, EventBody},
@@ -34,54 +34,54 @@ pub(super) struct Opening {
 }
 
 /// Anchors the journal of `member` unless its newest entry is anchored. Returns the number of anchored entries.
-pub async fn anchor(services: &Services, member: MemberId) -> Result<u64> {
-    let wanted = Head::read(&services.node.view(), member)?.count;
+pub(crate) async fn anchor(submitter: Submitter<'_>, member: MemberId) -> Result<u64> {
+    let wanted = Head::read(&submitter.node.view(), member)?.count;
     // An earlier attempt may have left an older anchor unsent, so this can take two rounds.
     loop {
-        let (sequence, newest) = block_in_place(|| progress(services, member))?;
+        let (sequence, newest) = block_in_place(|| progress(submitter.node, member))?;
         let anchored = newest.map_or(0, |opening| opening.head.count);
         if anchored >= wanted {
             return Ok(anchored);
         }
-        let opening = block_in_place(|| prepare(services, member, sequence))?;
-        let body = EventBody::new(request_id(services, member, sequence), opening.act(member));
-        let role = services.node.roles(member)?.pop().ok_or_else(|| NodeError::new(Rule::EventMember))?;
-        services.sent.send(&services.node, (member, role), &body, commit_timeout(services)).await?;
+        let opening = block_in_place(|| prepare(submitter.node, member, sequence))?;
+        let body = EventBody::new(request_id(submitter.node, member, sequence), opening.act(member));
+        let role = submitter.node.roles(member)?.pop().ok_or_else(|| NodeError::new(Rule::EventMember))?;
+        submitter.sent.send(submitter.node, (member, role), &body, commit_timeout(submitter.node)).await?;
     }
 }
 
 /// Anchors each journal that has new entries and was last anchored at least a day ago.
-pub(crate) async fn anchor_due(services: &Services, now: UnixMillis) -> Result {
+pub(crate) async fn anchor_due(submitter: Submitter<'_>, now: UnixMillis) -> Result {
     let mut done = Ok(());
-    for member in journal::members(&services.node.view())? {
-        let (_, newest) = block_in_place(|| progress(services, member))?;
+    for member in journal::members(&submitter.node.view())? {
+        let (_, newest) = block_in_place(|| progress(submitter.node, member))?;
         if newest.is_none_or(|opening| opening.time.0 + DAY_MS <= now.0) {
-            done = done.and(anchor(services, member).await.map(drop));
+            done = done.and(anchor(submitter, member).await.map(drop));
         }
     }
     done
 }
 
 /// Returns the log indexes of the journal's anchors, in the order of their sequence numbers.
-pub(super) fn on_ledger(services: &Services, index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<LeafIndex>> {
-    let find = |sequence| index.find_by_request(member, &request_id(services, member, sequence)).transpose();
+pub(super) fn on_ledger(node: &Node, index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<LeafIndex>> {
+    let find = |sequence| index.find_by_request(member, &request_id(node, member, sequence)).transpose();
     (0..).map_while(find).collect()
 }
 
 /// Returns the next free sequence number, and the opening of the newest anchor on the ledger.
-fn progress(services: &Services, member: MemberId) -> Result<(u64, Option<Opening>)> {
-    let count = on_ledger(services, &LedgerIndex::new(&services.node.view()), member)?.len() as u64;
-    let newest = count.checked_sub(1).map(|last| Opening::read(&services.node.view(), member, last)).transpose()?;
+fn progress(node: &Node, member: MemberId) -> Result<(u64, Option<Opening>)> {
+    let count = on_ledger(node, &LedgerIndex::new(&node.view()), member)?.len() as u64;
+    let newest = count.checked_sub(1).map(|last| Opening::read(&node.view(), member, last)).transpose()?;
     Ok((count, newest.flatten()))
 }
 
 /// Stores an opening for the journal's head. Keeps an existing one, because its event may still reach the ledger.
-fn prepare(services: &Services, member: MemberId, sequence: u64) -> Result<Opening> {
-    services.node.db().write(member, |tx| {
+fn prepare(node: &Node, member: MemberId, sequence: u64) -> Result<Opening> {
+    node.db().write(member, |tx| {
         if let Some(opening) = Opening::read(tx, member, sequence)? {
             return Ok(opening);
         }
-        let opening = Opening { salt: random()?, time: services.node.clock().now(), head: Head::read(tx, member)? };
+        let opening = Opening { salt: random()?, time: node.clock().now(), head: Head::read(tx, member)? };
         OPENINGS.insert(tx, &(member, sequence), &opening)?;
         Ok(opening)
     })
@@ -100,8 +100,8 @@ impl Opening {
 }
 
 /// Derives an anchor's request ID. It includes the lane, because each of a member's nodes has its own journal.
-fn request_id(services: &Services, member: MemberId, sequence: u64) -> Digest {
-    let lane = u64::from(services.node.config().member.lane);
+fn request_id(node: &Node, member: MemberId, sequence: u64) -> Digest {
+    let lane = u64::from(node.config().member.lane);
     let parts = [ID_DOMAIN, &member.0.to_be_bytes(), &lane.to_be_bytes(), &sequence.to_be_bytes()].concat();
     Digest(Sha256::digest(parts).into())
 }

@@ -1,13 +1,13 @@
 //! Looks up a batch on the ledger and decides whether it may be used.
 
 use super::journal::{BALANCES, RECEIVED};
-use crate::{domain::restrictions::blocking::require_no_notice, platform::api::problem::Problem, services::Services};
+use crate::{domain::restrictions::blocking::require_no_notice, platform::api::problem::Problem};
 use medproof_basics::{clock::format_day, code::Code, db::Readable, error::NodeError};
 use medproof_core::{
     identity::{Day, Lot, MemberId, ProductCode},
     leaf::{Leaf, State, StateCode},
 };
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::{RefusedObjectKind, Rule, body::SiteId};
 
 /// A batch that is on the ledger.
@@ -35,18 +35,18 @@ impl Batch {
     /// the pack, if known.
     pub(crate) fn require_usable(
         &self,
-        services: &Services,
+        node: &Node,
         member: MemberId,
         printed_expiry: Option<Day>,
     ) -> Result<(), Problem> {
         require_active(self.lot_state, RefusedObjectKind::Lot)?;
         require_active(self.product_state, RefusedObjectKind::Product)?;
-        require_no_notice(services, member, &self.product, &self.lot)?;
+        require_no_notice(node, member, &self.product, &self.lot)?;
         if let Some(printed) = printed_expiry.filter(|printed| *printed != self.expiry) {
             let problem = Problem::new(Rule::ExpiryMismatch).with("expiry_pack", format_day(printed));
             return Err(problem.with("expiry_ledger", format_day(self.expiry)));
         }
-        if services.node.clock().now().0 < self.expiry.end_ms() { Ok(()) } else { Err(Problem::new(Rule::Expired)) }
+        if node.clock().now().0 < self.expiry.end_ms() { Ok(()) } else { Err(Problem::new(Rule::Expired)) }
     }
 
     /// Returns the batch's state, or the product's state if that is not active.

@@ -10,11 +10,10 @@ use super::{
 use crate::{
     domain::stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
     platform::api::{invalid, problem::Problem},
-    services::Services,
 };
 use medproof_basics::text::check_name;
 use medproof_core::identity::{Day, Lot, MemberId, ProductCode};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::SiteId;
 
 /// A number of packs of one batch at one location.
@@ -58,22 +57,22 @@ pub struct Delivery {
 
 /// Books a receipt for each line. Refuses a batch that is not on the ledger, must not be used, or has already been
 /// received under the delivery note.
-pub fn receive(services: &Services, booking: Booking<'_>, delivery: &Delivery, lines: &[StockLine]) -> Booked {
+pub fn receive(node: &Node, booking: Booking<'_>, delivery: &Delivery, lines: &[StockLine]) -> Booked {
     delivery.checked()?;
-    writer::commit(services, booking, EntryKind::Receipt, |journal| append_receipt(services, journal, delivery, lines))
+    writer::commit(node, booking, EntryKind::Receipt, |journal| append_receipt(node, journal, delivery, lines))
 }
 
 /// Like [`receive`], as a part of a larger transaction.
 pub(crate) fn append_receipt(
-    services: &Services,
+    node: &Node,
     journal: &mut JournalWriter<'_>,
     delivery: &Delivery,
     lines: &[StockLine],
 ) -> Result<(), Problem> {
     let details = delivery.details()?;
     let member = journal.booking.member;
-    append_lines(services, journal, lines, |journal, index, line| {
-        let (batch, packs) = receivable(services, index, member, line)?;
+    append_lines(node, journal, lines, |journal, index, line| {
+        let (batch, packs) = receivable(node, index, member, line)?;
         if let Some(note) = &details.delivery_note {
             delivery_note::require_unused_note(journal.tx, member, note, &batch.product, &batch.lot)?;
             delivery_note::mark_used(journal.tx, member, note, &batch)?;
@@ -83,20 +82,20 @@ pub(crate) fn append_receipt(
 }
 
 /// Checks whether [`receive`] would accept a line, and books nothing.
-pub fn check_receipt(services: &Services, member: MemberId, line: &StockLine) -> Result<(), Problem> {
-    receivable(services, &LedgerIndex::new(&services.node.view()), member, line).map(drop)
+pub fn check_receipt(node: &Node, member: MemberId, line: &StockLine) -> Result<(), Problem> {
+    receivable(node, &LedgerIndex::new(&node.view()), member, line).map(drop)
 }
 
 /// Moves each line from its location to `to`. A batch that must not be used can move only to the store.
-pub fn transfer(services: &Services, booking: Booking<'_>, to: SiteId, lines: &[StockLine]) -> Booked {
-    book_lines(services, booking, EntryKind::Move, lines, |journal, index, line| {
+pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[StockLine]) -> Booked {
+    book_lines(node, booking, EntryKind::Move, lines, |journal, index, line| {
         let (batch, packs) = line.resolve(index)?;
         if line.site == to {
             return Err(invalid::parameter("to").because("invalid.same-location"));
         }
-        if to != location::store(services) {
-            location::require_known(services, booking.member, to)?;
-            batch.require_usable(services, booking.member, line.expiry)?;
+        if to != location::store(node) {
+            location::require_known(node, booking.member, to)?;
+            batch.require_usable(node, booking.member, line.expiry)?;
         }
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
         journal.append(EntryKind::Move, &batch, line.site, -packs, other(to))?;
@@ -105,49 +104,49 @@ pub fn transfer(services: &Services, booking: Booking<'_>, to: SiteId, lines: &[
 }
 
 /// Writes off each line, whatever the state of its batch.
-pub fn write_off(services: &Services, booking: Booking<'_>, reason: &str, lines: &[StockLine]) -> Booked {
+pub fn write_off(node: &Node, booking: Booking<'_>, reason: &str, lines: &[StockLine]) -> Booked {
     let details = with_reason(reason)?;
-    writer::commit(services, booking, EntryKind::WriteOff, |journal| {
-        remove(services, journal, EntryKind::WriteOff, &details, lines)
+    writer::commit(node, booking, EntryKind::WriteOff, |journal| {
+        remove(node, journal, EntryKind::WriteOff, &details, lines)
     })
 }
 
 /// Returns each line to the supplier, whatever the state of its batch.
 pub fn return_to_supplier(
-    services: &Services,
+    node: &Node,
     booking: Booking<'_>,
     delivery: &Delivery,
     reason: Option<&str>,
     lines: &[StockLine],
 ) -> Booked {
-    writer::commit(services, booking, EntryKind::SupplierReturn, |journal| {
-        append_return(services, journal, delivery, reason, lines)
+    writer::commit(node, booking, EntryKind::SupplierReturn, |journal| {
+        append_return(node, journal, delivery, reason, lines)
     })
 }
 
 /// Like [`return_to_supplier`], as a part of a larger transaction.
 pub(super) fn append_return(
-    services: &Services,
+    node: &Node,
     journal: &mut JournalWriter<'_>,
     delivery: &Delivery,
     reason: Option<&str>,
     lines: &[StockLine],
 ) -> Result<(), Problem> {
     let details = EntryDetails { reason: text("reason", reason)?, ..delivery.details()? };
-    remove(services, journal, EntryKind::SupplierReturn, &details, lines)
+    remove(node, journal, EntryKind::SupplierReturn, &details, lines)
 }
 
 /// Corrects balances, whatever the state of their batches.
-pub fn adjust(services: &Services, booking: Booking<'_>, reason: &str, adjustments: &[Adjustment]) -> Booked {
+pub fn adjust(node: &Node, booking: Booking<'_>, reason: &str, adjustments: &[Adjustment]) -> Booked {
     let details = with_reason(reason)?;
-    book_lines(services, booking, EntryKind::Adjustment, adjustments, |journal, index, line| {
+    book_lines(node, booking, EntryKind::Adjustment, adjustments, |journal, index, line| {
         if line.change == 0 {
             return Ok(());
         }
         let batch = Batch::find(index, &line.product, &line.lot)?;
         checked_quantity(line.change.unsigned_abs())?;
         if journal.balance(&batch, line.site)? == 0 {
-            location::require_known(services, booking.member, line.site)?;
+            location::require_known(node, booking.member, line.site)?;
         }
         journal.append(EntryKind::Adjustment, &batch, line.site, line.change, details.clone()).map(drop)
     })
@@ -179,47 +178,47 @@ impl Delivery {
 }
 
 fn receivable(
-    services: &Services,
+    node: &Node,
     index: &LedgerIndex<'_>,
     member: MemberId,
     line: &StockLine,
 ) -> Result<(Batch, i64), Problem> {
     let (batch, packs) = line.resolve(index)?;
-    batch.require_usable(services, member, line.expiry)?;
-    location::require_known(services, member, line.site)?;
+    batch.require_usable(node, member, line.expiry)?;
+    location::require_known(node, member, line.site)?;
     Ok((batch, packs))
 }
 
 fn remove(
-    services: &Services,
+    node: &Node,
     journal: &mut JournalWriter<'_>,
     kind: EntryKind,
     details: &EntryDetails,
     lines: &[StockLine],
 ) -> Result<(), Problem> {
-    append_lines(services, journal, lines, |journal, index, line| {
+    append_lines(node, journal, lines, |journal, index, line| {
         let (batch, packs) = line.resolve(index)?;
         journal.append(kind, &batch, line.site, -packs, details.clone()).map(drop)
     })
 }
 
 fn book_lines<L>(
-    services: &Services,
+    node: &Node,
     booking: Booking<'_>,
     operation: EntryKind,
     lines: &[L],
     book: impl Fn(&mut JournalWriter<'_>, &LedgerIndex<'_>, &L) -> Result<(), Problem>,
 ) -> Booked {
-    writer::commit(services, booking, operation, |journal| append_lines(services, journal, lines, book))
+    writer::commit(node, booking, operation, |journal| append_lines(node, journal, lines, book))
 }
 
 fn append_lines<L>(
-    services: &Services,
+    node: &Node,
     journal: &mut JournalWriter<'_>,
     lines: &[L],
     book: impl Fn(&mut JournalWriter<'_>, &LedgerIndex<'_>, &L) -> Result<(), Problem>,
 ) -> Result<(), Problem> {
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     for (item, line) in lines.iter().enumerate() {
         book(journal, &index, line).map_err(|problem| problem.extra("item", item))?;

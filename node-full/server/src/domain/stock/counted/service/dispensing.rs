@@ -4,7 +4,6 @@ use super::{batch::Batch, journal, location, overview, scan::NamedBatch, writer,
 use crate::{
     domain::stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
     platform::api::{names, names::product_text, problem::Problem},
-    services::Services,
 };
 use medproof_basics::{
     alert::Alert,
@@ -14,7 +13,7 @@ use medproof_basics::{
     keyring::{from_hex, to_hex},
 };
 use medproof_core::{hash::Digest, identity::MemberId};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::{Rule, body::SiteId};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -40,7 +39,7 @@ pub(crate) struct Dispensing {
 /// Books a dispensing. If the books have too little, first books the difference as an adjustment and raises an alert.
 /// `link` runs after all checks and before anything is booked.
 pub(crate) fn dispense(
-    services: &Services,
+    node: &Node,
     booking: Booking<'_>,
     named: &NamedBatch,
     site: SiteId,
@@ -48,20 +47,20 @@ pub(crate) fn dispense(
     link: impl FnOnce() -> Result<(), Problem>,
 ) -> Result<Dispensing, Problem> {
     let (member, batch, amount) = (booking.member, &named.batch, amount.get());
-    let view = services.node.view();
+    let view = node.view();
     if writer::booked_under(&view, member, &booking.request, EntryKind::Dispense)?.is_empty() {
-        check_dispensable(services, &view, member, named, site)?;
+        check_dispensable(node, &view, member, named, site)?;
         link()?;
     }
-    writer::commit(services, booking, EntryKind::Dispense, |writer| {
-        let on_hand = check_dispensable(services, writer.tx, member, named, site)?;
+    writer::commit(node, booking, EntryKind::Dispense, |writer| {
+        let on_hand = check_dispensable(node, writer.tx, member, named, site)?;
         let shortfall = amount.saturating_sub(u16::try_from(on_hand).unwrap_or(u16::MAX));
         if shortfall > 0 {
             let details = shortfall_details(&booking.request);
             let entry = writer.append(EntryKind::Adjustment, batch, site, shortfall.into(), details)?;
             let item = json!({ "product": product_text(&batch.product), "lot": batch.lot.as_str() });
             let details = json!({ "item": item, "site": site.0, "shortfall": shortfall, "entry": entry, "subject": booking.staff });
-            let alert = Alert::new("stock", Code::NodeStockShortfall.as_str(), services.node.clock().now(), details)?;
+            let alert = Alert::new("stock", Code::NodeStockShortfall.as_str(), node.clock().now(), details)?;
             alert.for_member(member).save(writer.tx)?;
         }
         let (id, change) = (booking.request.0, -i64::from(amount));
@@ -69,25 +68,25 @@ pub(crate) fn dispense(
         Dispensing { member: member.0, id, entry, amount, shortfall, returned: 0, returned_by: None, is_mistake: false }
             .save(writer.tx)
     })?;
-    Dispensing::read(&services.node.view(), member, &booking.request)
+    Dispensing::read(&node.view(), member, &booking.request)
 }
 
 /// Checks that the batch may be dispensed from `site`, and returns the number of packs there.
 fn check_dispensable(
-    services: &Services,
+    node: &Node,
     rows: &impl Readable,
     member: MemberId,
     named: &NamedBatch,
     site: SiteId,
 ) -> Result<u64, Problem> {
     let batch = &named.batch;
-    batch.require_usable(services, member, named.printed_expiry)?;
-    if !batch.was_received(rows, member)? && batch.has_serials(&LedgerIndex::new(&services.node.view()))? {
+    batch.require_usable(node, member, named.printed_expiry)?;
+    if !batch.was_received(rows, member)? && batch.has_serials(&LedgerIndex::new(&node.view()))? {
         return Err(Problem::new(Code::RequestSerialNeeded));
     }
     let on_hand = batch.balance(rows, member, site)?;
     if on_hand == 0 {
-        location::require_known(services, member, site)?;
+        location::require_known(node, member, site)?;
     }
     Ok(on_hand)
 }
@@ -95,22 +94,22 @@ fn check_dispensable(
 /// Books the return of `amount` packs, or undoes the rest of a dispensing as a mistake. The packs go to `site`, or else
 /// back to where they came from.
 pub(crate) fn reverse(
-    services: &Services,
+    node: &Node,
     booking: Booking<'_>,
     id: &Digest,
     site: Option<SiteId>,
     amount: Option<NonZeroU16>,
 ) -> Result<Dispensing, Problem> {
     let kind = if amount.is_some() { EntryKind::PatientReturn } else { EntryKind::Undo };
-    writer::commit(services, booking, kind, |writer| {
+    writer::commit(node, booking, kind, |writer| {
         let dispensing = Dispensing::read(writer.tx, booking.member, id)?;
-        let (entry, batch) = dispensing.entry_and_batch(services)?;
+        let (entry, batch) = dispensing.entry_and_batch(node)?;
         let outstanding = dispensing.amount - dispensing.returned;
         let packs = amount.map_or(outstanding, NonZeroU16::get);
         if outstanding == 0 || packs > outstanding {
             return Err(Problem::new(if outstanding == 0 { Rule::UndoNothing } else { Rule::QuantityOver }));
         }
-        site.map(|site| location::require_known(services, booking.member, site)).transpose()?;
+        site.map(|site| location::require_known(node, booking.member, site)).transpose()?;
         let site = site.unwrap_or(SiteId(entry.site));
         writer.append(kind, &batch, site, packs.into(), details(id))?;
         // A mistaken dispensing is no evidence that the missing packs existed, so its adjustment goes too.
@@ -121,7 +120,7 @@ pub(crate) fn reverse(
         let (returned, returned_by) = (dispensing.returned + packs, Some(booking.request.0));
         Dispensing { returned, returned_by, is_mistake: amount.is_none(), ..dispensing }.save(writer.tx)
     })?;
-    Dispensing::read(&services.node.view(), booking.member, id)
+    Dispensing::read(&node.view(), booking.member, id)
 }
 
 /// Returns a page of the dispensings from a batch, newest first, and the `before` value for the next page.
@@ -156,10 +155,10 @@ impl Dispensing {
     }
 
     /// Reads the dispensing's journal entry, and its batch from the ledger.
-    pub(crate) fn entry_and_batch(&self, services: &Services) -> Result<(JournalEntry, Batch), Problem> {
-        let entry = journal::entry(&services.node.view(), MemberId(self.member), self.entry)?;
+    pub(crate) fn entry_and_batch(&self, node: &Node) -> Result<(JournalEntry, Batch), Problem> {
+        let entry = journal::entry(&node.view(), MemberId(self.member), self.entry)?;
         let (product, lot) = (names::product(&entry.product)?, names::lot(&entry.lot)?);
-        Ok((entry, Batch::find(&LedgerIndex::new(&services.node.view()), &product, &lot)?))
+        Ok((entry, Batch::find(&LedgerIndex::new(&node.view()), &product, &lot)?))
     }
 
     /// Notes that the patient's record shows this state. A later reversal stays due.

@@ -5,7 +5,7 @@
 //! hash(n) = SHA-256("medproof stock journal 1" ‖ member u32 ‖ hash(n − 1) ‖ JSON of entry n)
 //! ```
 
-use crate::{domain::stock::counted::types::JournalEntry, services::Services};
+use crate::domain::stock::counted::types::JournalEntry;
 use medproof_basics::{
     db::{Readable, Table},
     error::Result,
@@ -16,7 +16,7 @@ use medproof_core::{
     hash::Digest,
     identity::{Lot, MemberId, ProductCode},
 };
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::SiteId;
 use medproof_store::StoreView;
 use sha2::{Digest as _, Sha256};
@@ -43,12 +43,12 @@ pub(crate) struct Head {
 
 /// Lists the balances of `member` that are not zero, grouped by product and batch. `product` may be an alias.
 pub fn balances(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     product: Option<&ProductCode>,
     lot: Option<&Lot>,
 ) -> Result<Vec<Balance>> {
-    balances_in(&services.node.view(), member, product, lot)
+    balances_in(&node.view(), member, product, lot)
 }
 
 /// Like [`balances`], at one view.
@@ -72,8 +72,8 @@ pub(crate) fn balances_in(
 }
 
 /// Iterates over the journal of `member`, oldest first, starting after the entry `after`. Pass 0 for all entries.
-pub fn entries(services: &Services, member: MemberId, after: u64) -> impl Iterator<Item = Result<JournalEntry>> {
-    stored_entries(&**services.node.ledger(), member, after).map(|value| decode_entry(&value?))
+pub fn entries(node: &Node, member: MemberId, after: u64) -> impl Iterator<Item = Result<JournalEntry>> {
+    stored_entries(&**node.ledger(), member, after).map(|value| decode_entry(&value?))
 }
 
 /// Iterates over the stored values of the entries after `after`.

@@ -19,8 +19,7 @@ pub(crate) mod totals;
 mod verify;
 mod writer;
 
-pub use anchor::anchor;
-pub(crate) use anchor::anchor_due;
+pub(crate) use anchor::{anchor, anchor_due};
 pub use booking::{
     Adjustment, Delivery, StockLine, adjust, check_receipt, receive, return_to_supplier, transfer, write_off,
 };

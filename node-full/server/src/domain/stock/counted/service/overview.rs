@@ -15,11 +15,13 @@ use crate::{
         names::{product_text, state_name},
         problem::Problem,
     },
-    services::Services,
 };
 use medproof_basics::{clock::format_day, db::Readable, error};
 use medproof_core::identity::{Lot, MemberId, ProductCode};
-use medproof_ledger::index::{LedgerIndex, StockStatus};
+use medproof_ledger::{
+    index::{LedgerIndex, StockStatus},
+    node::Node,
+};
 use medproof_rules::Rule;
 use std::collections::HashMap;
 
@@ -31,16 +33,16 @@ pub(crate) struct Filter {
 
 /// Lists the balances of `member`, at all locations or only at `place`.
 pub(crate) fn list(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     filter: &Filter,
     place: Option<&str>,
 ) -> Result<CountedBalances, Problem> {
-    let site = place.map(|place| location(services, member, Some(place))).transpose()?;
-    let view = services.node.view();
+    let site = place.map(|place| location(node, member, Some(place))).transpose()?;
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let mut balances = Vec::new();
-    for balance in journal::balances(services, member, filter.product.as_ref(), filter.lot.as_ref())? {
+    for balance in journal::balances(node, member, filter.product.as_ref(), filter.lot.as_ref())? {
         if site.is_some_and(|site| site != balance.site) {
             continue;
         }
@@ -54,28 +56,28 @@ pub(crate) fn list(
             lot: batch.lot.as_str().to_owned(),
             expiry: format_day(batch.expiry),
             state: state_name(batch.state()).to_owned(),
-            is_usable: batch.require_usable(services, member, None).is_ok(),
+            is_usable: batch.require_usable(node, member, None).is_ok(),
             site: balance.site.0,
             quantity: balance.quantity,
         });
     }
-    Ok(CountedBalances { store: location::store(services).0, balances })
+    Ok(CountedBalances { store: location::store(node).0, balances })
 }
 
 /// Adds the balances of `member` to the rows of its packs on hand. A batch keeps one such row for each location, so
 /// clients that know only packs with serials get the right totals.
 pub(crate) fn add_to_stock(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     product: Option<&ProductCode>,
     is_by_ward: bool,
     stock: &mut Vec<StockRow>,
 ) -> Result<(), Problem> {
-    let (held, view) = (StockStatus::Held.name(), services.node.view());
+    let (held, view) = (StockStatus::Held.name(), node.view());
     let key = |row: &StockRow| (row.product.clone(), row.lot.clone(), row.ward);
     let on_hand = stock.iter().enumerate().filter(|(_, row)| row.standing == held);
     let mut positions: HashMap<_, _> = on_hand.map(|(position, row)| (key(row), position)).collect();
-    for balance in journal::balances(services, member, product, None)? {
+    for balance in journal::balances(node, member, product, None)? {
         let batch = Batch::find(&LedgerIndex::new(&view), &balance.product, &balance.lot)?;
         let empty = StockRow {
             product: product_text(&batch.product),
@@ -85,7 +87,7 @@ pub(crate) fn add_to_stock(
             packs: 0,
             expiry: Some(format_day(batch.expiry)),
             state: Some(state_name(batch.state()).to_owned()),
-            ward: (is_by_ward && balance.site != location::store(services)).then_some(balance.site.0),
+            ward: (is_by_ward && balance.site != location::store(node)).then_some(balance.site.0),
         };
         let position = *positions.entry(key(&empty)).or_insert_with(|| {
             stock.push(empty);
@@ -100,13 +102,13 @@ pub(crate) fn add_to_stock(
 
 /// Returns a page of the journal of `member`, newest first.
 pub(crate) fn journal_page(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     filter: &Filter,
     before: Option<u64>,
     limit: Option<usize>,
 ) -> Result<JournalPage, Problem> {
-    let view = services.node.view();
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let canonical = |product: &ProductCode| -> Result<String, Problem> {
         Ok(product_text(&index.product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?.0))
@@ -115,7 +117,7 @@ pub(crate) fn journal_page(
     let both = filter.product.as_ref().zip(filter.lot.as_ref());
     let batch = both.map(|(product, lot)| Batch::find(&index, product, lot)).transpose()?;
     let limit = limit.unwrap_or(DEFAULT_LIMIT).clamp(1, PAGE_SIZE);
-    page(&services.node.view(), member, batch.as_ref(), before, limit, |entry| {
+    page(&node.view(), member, batch.as_ref(), before, limit, |entry| {
         product.as_ref().is_none_or(|product| *product == entry.product)
             && filter.lot.as_ref().is_none_or(|lot| lot.as_str() == entry.lot)
     })

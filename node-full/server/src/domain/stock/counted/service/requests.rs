@@ -9,25 +9,24 @@ use crate::{
         trade::service::{orders, orders::receipts::Purchase},
     },
     platform::api::{invalid, problem::Problem},
-    services::Services,
 };
 use medproof_core::identity::ProductCode;
-use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange};
+use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
 use tokio::task::block_in_place;
 
 /// Books a receipt, also on its order. Refuses goods that differ from the order; goods-in can accept those.
-pub(crate) async fn receive(services: &Services, origin: Booking<'_>, request: &StockDeliveryRequest) -> Booked {
+pub(crate) async fn receive(node: &Node, origin: Booking<'_>, request: &StockDeliveryRequest) -> Booked {
     if request.reason.is_some() {
         return Err(invalid::parameter("reason"));
     }
-    let lines = block_in_place(|| resolve(services, origin, request.location.as_deref(), &request.lines))?;
+    let lines = block_in_place(|| resolve(node, origin, request.location.as_deref(), &request.lines))?;
     let delivery = delivery(request).checked()?;
-    let Some(order) = &delivery.order else { return booking::receive(services, origin, &delivery, &lines) };
+    let Some(order) = &delivery.order else { return booking::receive(node, origin, &delivery, &lines) };
     let goods = ordered_goods(&lines)?;
     // A shipment from a member may be using up the same order.
-    let _guard = orders::lock(services, origin.member).await?;
-    let purchase = block_in_place(|| Purchase::find(services, origin.member, order))?;
-    let entries = writer::commit(services, origin, EntryKind::Receipt, |journal| {
+    let _guard = orders::lock(node, origin.member).await?;
+    let purchase = block_in_place(|| Purchase::find(node, origin.member, order))?;
+    let entries = writer::commit(node, origin, EntryKind::Receipt, |journal| {
         let check = purchase.check(journal.tx, &origin.request, &goods)?;
         if !check.is_compared {
             return Err(invalid::parameter("order").because("invalid.order-unread"));
@@ -36,36 +35,36 @@ pub(crate) async fn receive(services: &Services, origin: Booking<'_>, request: &
         {
             return Err(problem.extra("item", item));
         }
-        booking::append_receipt(services, journal, &delivery, &lines)?;
+        booking::append_receipt(node, journal, &delivery, &lines)?;
         purchase.book_receipt(journal.tx, &origin.request, &goods, None)
     })?;
-    services.node.local_changes().note(origin.member, LocalChange::Orders);
+    node.local_changes().note(origin.member, LocalChange::Orders);
     Ok(entries)
 }
 
 /// Books a move.
-pub(crate) fn transfer(services: &Services, origin: Booking<'_>, request: &StockMoveRequest) -> Booked {
-    let lines = resolve(services, origin, request.from.as_deref(), &request.lines)?;
-    booking::transfer(services, origin, location(services, origin.member, request.to.as_deref())?, &lines)
+pub(crate) fn transfer(node: &Node, origin: Booking<'_>, request: &StockMoveRequest) -> Booked {
+    let lines = resolve(node, origin, request.from.as_deref(), &request.lines)?;
+    booking::transfer(node, origin, location(node, origin.member, request.to.as_deref())?, &lines)
 }
 
 /// Books a write-off.
-pub(crate) fn write_off(services: &Services, origin: Booking<'_>, request: &StockWriteOffRequest) -> Booked {
-    let lines = resolve(services, origin, request.location.as_deref(), &request.lines)?;
-    booking::write_off(services, origin, &request.reason, &lines)
+pub(crate) fn write_off(node: &Node, origin: Booking<'_>, request: &StockWriteOffRequest) -> Booked {
+    let lines = resolve(node, origin, request.location.as_deref(), &request.lines)?;
+    booking::write_off(node, origin, &request.reason, &lines)
 }
 
 /// Books a return to the supplier. The goods are outstanding on their order again.
-pub(crate) fn return_to_supplier(services: &Services, origin: Booking<'_>, request: &StockDeliveryRequest) -> Booked {
-    let lines = resolve(services, origin, request.location.as_deref(), &request.lines)?;
+pub(crate) fn return_to_supplier(node: &Node, origin: Booking<'_>, request: &StockDeliveryRequest) -> Booked {
+    let lines = resolve(node, origin, request.location.as_deref(), &request.lines)?;
     let (delivery, goods) = (delivery(request).checked()?, ordered_goods(&lines)?);
-    let purchase = delivery.order.as_ref().map(|order| Purchase::find(services, origin.member, order)).transpose()?;
-    let entries = writer::commit(services, origin, EntryKind::SupplierReturn, |journal| {
-        booking::append_return(services, journal, &delivery, request.reason.as_deref(), &lines)?;
+    let purchase = delivery.order.as_ref().map(|order| Purchase::find(node, origin.member, order)).transpose()?;
+    let entries = writer::commit(node, origin, EntryKind::SupplierReturn, |journal| {
+        booking::append_return(node, journal, &delivery, request.reason.as_deref(), &lines)?;
         purchase.as_ref().map_or(Ok(()), |purchase| purchase.book_return(journal.tx, &origin.request, &goods))
     })?;
     if purchase.is_some() {
-        services.node.local_changes().note(origin.member, LocalChange::Orders);
+        node.local_changes().note(origin.member, LocalChange::Orders);
     }
     Ok(entries)
 }
@@ -81,7 +80,7 @@ fn delivery(request: &StockDeliveryRequest) -> Delivery {
 }
 
 fn resolve(
-    services: &Services,
+    node: &Node,
     origin: Booking<'_>,
     place: Option<&str>,
     lines: &[CountedLine],
@@ -89,7 +88,7 @@ fn resolve(
     if !(1..=MAX_LINES).contains(&lines.len()) {
         return Err(invalid::parameter("lines").because("invalid.stock-lines").with("max", MAX_LINES));
     }
-    let (site, view) = (location(services, origin.member, place)?, services.node.view());
+    let (site, view) = (location(node, origin.member, place)?, node.view());
     let index = LedgerIndex::new(&view);
     let stock_line = |line: &CountedLine| -> Result<StockLine, Problem> {
         let name = BatchName { code: line.code.as_deref(), product: line.product.as_deref(), lot: line.lot.as_deref() };

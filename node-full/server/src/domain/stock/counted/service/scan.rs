@@ -58,7 +58,7 @@ fn scanned(index: &LedgerIndex<'_>, code: &str, typed_lot: Option<&Lot>) -> Resu
         };
         match batch_of(index, &reading, products, typed_lot) {
             Ok(batch) => found.push(NamedBatch { batch, printed_expiry: reading.expiry }),
-            Err(problem) if problem.status().is_server_error() => return Err(problem),
+            Err(problem) if problem.is_server_error() => return Err(problem),
             Err(problem) => refusal = refusal.or(Some(problem)),
         }
     }

@@ -7,11 +7,10 @@ use super::{
 use crate::{
     domain::stock::counted::types::{JournalCheck, JournalFault},
     platform::api::names::product_text,
-    services::Services,
 };
 use medproof_basics::{db::Readable, error::Result};
 use medproof_core::{identity::MemberId, log::LeafIndex};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::EventBody;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,10 +28,10 @@ struct Replay {
 }
 
 /// Checks the journal of `member`. Bookings can go on meanwhile.
-pub fn verify(services: &Services, member: MemberId) -> Result<JournalCheck> {
+pub fn verify(node: &Node, member: MemberId) -> Result<JournalCheck> {
     // Read the anchors first, so that none is newer than the head.
-    let anchors = anchors(services, member)?;
-    let rows = &services.node.view();
+    let anchors = anchors(node, member)?;
+    let rows = &node.view();
     let head = Head::read(rows, member)?;
     let has_surplus = journal::stored_entries(rows, member, head.count).next().transpose()?.is_some();
     let balances = journal::balances_in(rows, member, None, None)?;
@@ -62,14 +61,14 @@ pub fn verify(services: &Services, member: MemberId) -> Result<JournalCheck> {
     })
 }
 
-fn anchors(services: &Services, member: MemberId) -> Result<Vec<Anchor>> {
-    let view = services.node.view();
+fn anchors(node: &Node, member: MemberId) -> Result<Vec<Anchor>> {
+    let view = node.view();
     let index = LedgerIndex::new(&view);
     let mut anchors = Vec::new();
-    for (position, sequence) in anchor::on_ledger(services, &index, member)?.into_iter().zip(0..) {
+    for (position, sequence) in anchor::on_ledger(node, &index, member)?.into_iter().zip(0..) {
         let body = index.event(position)?.and_then(|event| EventBody::decode(event.head().kind, event.body()).ok());
         let opens = |opening: &Opening| body.as_ref().is_some_and(|body| body.act == opening.act(member));
-        let opening = Opening::read(&services.node.view(), member, sequence)?.filter(opens);
+        let opening = Opening::read(&node.view(), member, sequence)?.filter(opens);
         anchors.push((position, opening.map(|opening| opening.head)));
     }
     Ok(anchors)

@@ -14,7 +14,6 @@ use crate::{
             summary::{ChangeSummary, ChangedMedicine},
         },
     },
-    services::Services,
 };
 use medproof_basics::{
     code::Code,
@@ -22,7 +21,7 @@ use medproof_basics::{
     keyring::to_hex,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
-use medproof_ledger::local_changes::LocalChange;
+use medproof_ledger::{local_changes::LocalChange, node::Node};
 use medproof_rules::body::SiteId;
 
 /// The origin of a booking.
@@ -48,14 +47,14 @@ pub(crate) struct JournalWriter<'a> {
 
 /// Runs [`append_once`] in a transaction of its own.
 pub(super) fn commit(
-    services: &Services,
+    node: &Node,
     booking: Booking<'_>,
     operation: EntryKind,
     build: impl FnOnce(&mut JournalWriter<'_>) -> Result<(), Problem>,
 ) -> Result<Vec<JournalEntry>, Problem> {
-    let now = services.node.clock().now();
-    let entries = services.node.db().write(booking.member, |tx| append_once(tx, now, booking, operation, build))?;
-    services.node.local_changes().note(booking.member, LocalChange::Stock);
+    let now = node.clock().now();
+    let entries = node.db().write(booking.member, |tx| append_once(tx, now, booking, operation, build))?;
+    node.local_changes().note(booking.member, LocalChange::Stock);
     Ok(entries)
 }
 
@@ -87,12 +86,8 @@ pub(crate) fn append_once(
 }
 
 /// Returns the receipts that a request has booked.
-pub(crate) fn received_under(
-    services: &Services,
-    member: MemberId,
-    request: &Digest,
-) -> Result<Vec<JournalEntry>, Problem> {
-    booked_under(&services.node.view(), member, request, EntryKind::Receipt)
+pub(crate) fn received_under(node: &Node, member: MemberId, request: &Digest) -> Result<Vec<JournalEntry>, Problem> {
+    booked_under(&node.view(), member, request, EntryKind::Receipt)
 }
 
 /// Returns the entries that a request has booked as `operation`.

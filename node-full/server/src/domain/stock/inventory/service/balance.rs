@@ -7,7 +7,6 @@ use crate::{
         balance::{BalanceFigures, BalanceRow, StockBalance, StockFlows},
     },
     platform::api::{invalid, names::product_text, page::Page, problem::Problem},
-    services::Services,
 };
 use medproof_basics::{
     clock::{day_of, format_day},
@@ -15,7 +14,7 @@ use medproof_basics::{
     messages::Language,
 };
 use medproof_core::identity::{Day, MemberId, ProductCode};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::Rule;
 use std::collections::BTreeMap;
 
@@ -30,16 +29,16 @@ pub(crate) struct BalanceQuery {
 
 /// Builds the stock balance of `member`.
 pub(crate) fn report(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     query: &BalanceQuery,
 ) -> std::result::Result<StockBalance, Problem> {
-    let to = query.to.unwrap_or_else(|| day_of(services.node.clock().now()));
+    let to = query.to.unwrap_or_else(|| day_of(node.clock().now()));
     let from = query.from.unwrap_or_else(|| first_of_month(to));
     if from > to {
         return Err(invalid::value("from", &format_day(from), "invalid.period").with("expected", format_day(to)));
     }
-    let book = StockBook::open(&services.node, member)?;
+    let book = StockBook::open(node, member)?;
     let index = book.index();
     let mut figures = figures(&book, from, to)?;
     if let Some(code) = &query.product {
@@ -66,8 +65,8 @@ pub(crate) fn report(
 }
 
 /// Returns the packs that a member received and dispensed in each month.
-pub(crate) fn monthly_totals(services: &Services, member: MemberId) -> Result<MonthlyReport> {
-    let months = StockBook::open(&services.node, member)?.months()?.into_iter();
+pub(crate) fn monthly_totals(node: &Node, member: MemberId) -> Result<MonthlyReport> {
+    let months = StockBook::open(node, member)?.months()?.into_iter();
     let totals = |(month, flows): (String, StockFlows)| MonthTotals {
         month,
         packs: flows.dispensed.try_into().unwrap_or(0),

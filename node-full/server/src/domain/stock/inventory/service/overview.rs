@@ -13,7 +13,6 @@ use crate::{
         api::{names, names::parameter, problem::Problem},
         projection::Projected,
     },
-    services::Services,
 };
 use medproof_basics::clock::day_of;
 use medproof_core::identity::{MemberId, ProductCode};
@@ -22,22 +21,22 @@ use std::collections::BTreeMap;
 
 /// Lists a member's packs by product and lot, and optionally by ward.
 pub(crate) fn own_stock(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     product: Option<&ProductCode>,
     is_by_ward: bool,
 ) -> Result<OwnStock, Problem> {
-    let book = is_by_ward.then(|| StockBook::open(&services.node, member)).transpose()?;
+    let book = is_by_ward.then(|| StockBook::open(node, member)).transpose()?;
     let projected = match &book {
         Some(book) => book.rows(),
-        None => &Projected::read(&services.node, &[&HoldNotes])?,
+        None => &Projected::read(node, &[&HoldNotes])?,
     };
-    let on_hold = holds::packs_on_hold(&services.node, projected, member)?;
+    let on_hold = holds::packs_on_hold(node, projected, member)?;
     let mut rows = stock::of_member(&projected.index(), member, product)?;
     if let Some(book) = &book {
         rows = stock::split_by_ward(rows, book)?;
     }
-    add_to_stock(services, member, product, is_by_ward, &mut rows)?;
+    add_to_stock(node, member, product, is_by_ward, &mut rows)?;
     Ok(OwnStock { stock: stock::with_quarantined(rows, &on_hold, book.as_ref())? })
 }
 
@@ -71,20 +70,20 @@ pub(crate) fn statistics(node: &Node, member: MemberId) -> Result<Statistics, Pr
 }
 
 /// Lists a member's reorder levels with the current stock.
-pub(crate) fn reorder_levels(services: &Services, member: MemberId) -> Result<ReorderLevels, Problem> {
-    let stock = own_stock(services, member, None, false)?.stock;
-    let levels = levels::list(&services.node, member, day_of(services.node.clock().now()), &stock)?;
+pub(crate) fn reorder_levels(node: &Node, member: MemberId) -> Result<ReorderLevels, Problem> {
+    let stock = own_stock(node, member, None, false)?.stock;
+    let levels = levels::list(node, member, day_of(node.clock().now()), &stock)?;
     Ok(ReorderLevels { levels })
 }
 
 /// Sets or removes a product's reorder level, and returns all levels.
 pub(crate) fn set_reorder_level(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     request: &NewReorderLevel,
 ) -> Result<ReorderLevels, Problem> {
-    let found = LedgerIndex::new(&services.node.view()).product(&names::product(&request.product)?)?;
+    let found = LedgerIndex::new(&node.view()).product(&names::product(&request.product)?)?;
     let (product, _) = found.ok_or_else(|| parameter("product"))?;
-    levels::set(&services.node, member, product, request.level)?;
-    reorder_levels(services, member)
+    levels::set(node, member, product, request.level)?;
+    reorder_levels(node, member)
 }

@@ -10,20 +10,19 @@ use crate::{
         HeldPack, Hold, HoldKind, HoldReason, NextStep, QuarantineList, ReleasedBy,
     },
     platform::api::{names::product_text, page::Page, problem::Problem},
-    services::Services,
 };
 use medproof_basics::clock::format_day;
 use medproof_core::{
     identity::{Day, MemberId},
     leaf::HoldFlags,
 };
-use medproof_ledger::index::StockStatus;
+use medproof_ledger::{index::StockStatus, node::Node};
 use medproof_rules::body::PackHoldReason;
 
 /// Lists a member's packs on hold, those that have waited longest first.
-pub(crate) fn list(services: &Services, member: MemberId, page: Page) -> Result<QuarantineList, Problem> {
-    let book = StockBook::open(&services.node, member)?;
-    let on_hold = holds::packs_on_hold(&services.node, book.rows(), member)?;
+pub(crate) fn list(node: &Node, member: MemberId, page: Page) -> Result<QuarantineList, Problem> {
+    let book = StockBook::open(node, member)?;
+    let on_hold = holds::packs_on_hold(node, book.rows(), member)?;
     let mut held: Vec<_> = on_hold.iter().collect();
     held.sort_by_cached_key(|held| held.notes.iter().map(|note| since(held, note)).min());
     let (total, mut packs) = (held.len(), Vec::new());

@@ -11,7 +11,7 @@
 //! receiver stores a document only if it matches the ledger's commitment.
 
 use super::{index, index::Orders};
-use crate::{domain::trade::service::parties, services::Services};
+use crate::domain::trade::service::parties;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
     code::Code,
@@ -34,7 +34,6 @@ use ring::{
 use serde::{Deserialize, Serialize};
 use std::{
     collections::HashMap,
-    sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::{task::block_in_place, time::MissedTickBehavior};
@@ -67,17 +66,17 @@ struct PendingRequest {
     retry_delay: Duration,
 }
 
-struct DocumentExchange {
-    services: Arc<Services>,
+struct DocumentExchange<'a> {
+    node: &'a Node,
     pending: HashMap<LeafIndex, PendingRequest>,
     /// The keys and times of recently answered requests, so that a replayed request is not answered again.
     answered: HashMap<[u8; 32], u64>,
 }
 
 /// Requests missing documents and answers other nodes' requests, until the node stops.
-pub async fn run(services: Arc<Services>) {
-    let mut inbox = services.node.ledger().document_messages();
-    let mut exchange = DocumentExchange { services, pending: HashMap::new(), answered: HashMap::new() };
+pub async fn run(node: &Node) {
+    let mut inbox = node.ledger().document_messages();
+    let mut exchange = DocumentExchange { node, pending: HashMap::new(), answered: HashMap::new() };
     let mut tick = tokio::time::interval(TICK);
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
@@ -85,7 +84,7 @@ pub async fn run(services: Arc<Services>) {
             _ = tick.tick() => None,
             Ok(message) = inbox.recv() => Some(message),
         };
-        let Some(link) = exchange.services.node.link().filter(|_| !exchange.services.node.is_alone()) else { continue };
+        let Some(link) = node.link().filter(|_| !node.is_alone()) else { continue };
         let outgoing = block_in_place(|| match received {
             Some(bytes) => exchange.receive(&bytes).map(Vec::from_iter),
             None => exchange.requests(),
@@ -101,10 +100,10 @@ pub async fn run(services: Arc<Services>) {
     }
 }
 
-impl DocumentExchange {
+impl DocumentExchange<'_> {
     /// Builds requests for the missing documents that are due. The delay between requests for one document doubles.
     fn requests(&mut self) -> Result<Vec<Vec<u8>>> {
-        let (node, mut messages) = (&self.services.node, Vec::new());
+        let (node, mut messages) = (self.node, Vec::new());
         let now_ms = node.clock().now().0;
         self.answered.retain(|_, time_ms| now_ms.abs_diff(*time_ms) <= MAX_AGE_MS);
         let orders = Orders::read(node)?;
@@ -127,10 +126,10 @@ impl DocumentExchange {
 
     /// Handles another node's message, and returns the reply to a valid request. Ignores invalid messages.
     fn receive(&mut self, bytes: &[u8]) -> Result<Option<Vec<u8>>> {
-        let services = Arc::clone(&self.services);
-        let view = services.node.view();
+        let node = self.node;
+        let view = node.view();
         let index = LedgerIndex::new(&view);
-        let Some(message) = verify(&services.node, &index, bytes) else { return Ok(None) };
+        let Some(message) = verify(node, &index, bytes) else { return Ok(None) };
         let position = LeafIndex(message.position);
         let Some((parties, commitment)) = step_at(&index, position)? else { return Ok(None) };
         if !parties.contains(&MemberId(message.member)) {
@@ -140,7 +139,7 @@ impl DocumentExchange {
         let key = self.pending.get_mut(&position).and_then(|it| it.key.take_if(|(_, public)| *public == reply.to));
         let opened = key.and_then(|(private, _)| open(private, &message.public, reply, &commitment));
         let Some(opened) = opened else { return Ok(None) };
-        let is_stored = services.node.db().write(index::SCOPE, |tx| {
+        let is_stored = node.db().write(index::SCOPE, |tx| {
             let is_stored = documents::insert_exported(tx, &commitment, &opened)?;
             if is_stored {
                 index::document_arrived(tx, parties, position)?;
@@ -149,13 +148,13 @@ impl DocumentExchange {
         })?;
         if is_stored {
             self.pending.remove(&position);
-            parties.into_iter().for_each(|party| services.node.local_changes().note(party, LocalChange::Orders));
+            parties.into_iter().for_each(|party| node.local_changes().note(party, LocalChange::Orders));
         }
         Ok(None)
     }
 
     fn answer(&mut self, request: &Message, parties: [MemberId; 2], commitment: &Digest) -> Result<Option<Vec<u8>>> {
-        let Some(mut document) = documents::export(&**self.services.node.ledger(), commitment)? else {
+        let Some(mut document) = documents::export(&**self.node.ledger(), commitment)? else {
             return Ok(None);
         };
         if self.answered.insert(request.public, request.time_ms).is_some() {
@@ -168,7 +167,7 @@ impl DocumentExchange {
         }
         let signed = |member: MemberId| {
             let reply = Reply { to: request.public, sealed: STANDARD.encode(&document) };
-            sign(&self.services.node, member, LeafIndex(request.position), public, Some(reply))
+            sign(self.node, member, LeafIndex(request.position), public, Some(reply))
         };
         Ok(parties.into_iter().find_map(signed))
     }

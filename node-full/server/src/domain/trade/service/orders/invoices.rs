@@ -16,13 +16,12 @@ use crate::{
     },
     platform::{
         api::{invalid, names, problem::Problem},
-        submit::call::MemberRequest,
+        submit::{Submitter, call::MemberRequest},
     },
-    services::Services,
 };
 use medproof_basics::{clock::format_day, code::Code, keyring::to_hex};
 use medproof_core::identity::{Day, MemberId};
-use medproof_ledger::{documents, index::LedgerIndex};
+use medproof_ledger::{documents, index::LedgerIndex, node::Node};
 use medproof_rules::body::{Act, TradeId, TradeStep};
 use serde_json::json;
 use std::{collections::HashMap, num::NonZeroU32};
@@ -41,14 +40,14 @@ pub(crate) struct Invoice {
 
 /// Issues an invoice as the seller of the order with this number or ID.
 pub(crate) async fn create(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     name: &str,
     new: &NewInvoice,
 ) -> Result<OrderInvoice, Problem> {
     let (seller, id) = (call.caller.member, step_id(b"medproof invoice", call)?);
-    let _guard = lock(services, seller).await?;
-    let orders = &block_in_place(|| Orders::read(&services.node))?;
+    let _guard = lock(submitter.node, seller).await?;
+    let orders = &block_in_place(|| Orders::read(submitter.node))?;
     if orders.id_of(id)?.is_none() {
         let order = block_in_place(|| Order::load(orders, find(orders, seller, name, OrderRole::Seller)?))?;
         if order.head.seller != Some(seller) {
@@ -56,9 +55,9 @@ pub(crate) async fn create(
         }
         let document = block_in_place(|| document(orders, &order, new))?;
         let step = TradeStep { trade: id, follows: Some(order.head.id), counterparty: order.head.buyer };
-        submit_step(services, call, Act::Sale(step), &json!(document)).await?;
+        submit_step(submitter, call, Act::Sale(step), &json!(document)).await?;
     }
-    let orders = &block_in_place(|| Orders::read(&services.node))?;
+    let orders = &block_in_place(|| Orders::read(submitter.node))?;
     let invoices = block_in_place(|| of_order(orders, &Order::with_id(orders, id)?.head))?;
     invoices
         .into_iter()
@@ -68,8 +67,8 @@ pub(crate) async fn create(
 }
 
 /// Lists the invoices of the member's purchase or sale with this number or ID.
-pub(crate) fn list(services: &Services, member: MemberId, name: &str) -> Result<OrderInvoiceList, Problem> {
-    let orders = &Orders::read(&services.node)?;
+pub(crate) fn list(node: &Node, member: MemberId, name: &str) -> Result<OrderInvoiceList, Problem> {
+    let orders = &Orders::read(node)?;
     let invoices = of_order(orders, &find(orders, member, name, OrderRole::Either)?)?;
     Ok(OrderInvoiceList { invoices: invoices.into_iter().filter_map(describe).collect() })
 }

@@ -27,9 +27,11 @@ use crate::{
     platform::{
         api::{invalid, names, problem::Problem},
         history,
-        submit::call::{MemberRequest, RETRY_S, commit_timeout},
+        submit::{
+            Submitter,
+            call::{MemberRequest, RETRY_S, commit_timeout},
+        },
     },
-    services::Services,
 };
 pub(crate) use document::{Money, amount, checked_text};
 use document::{OrderDocument, text_field};
@@ -75,34 +77,34 @@ enum OrderRole {
 
 /// Places an order.
 pub(crate) async fn create(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     new: &NewOrder,
 ) -> Result<PurchaseOrder, Problem> {
-    let order = place(services, call, new).await?;
-    services.node.local_changes().note(call.caller.member, LocalChange::Orders);
+    let order = place(submitter, call, new).await?;
+    submitter.node.local_changes().note(call.caller.member, LocalChange::Orders);
     Ok(order)
 }
 
 /// Validates an order without placing it.
-pub(crate) fn check(services: &Services, buyer: MemberId, new: &NewOrder) -> Result<(), Problem> {
-    if let Some(seller) = checked_supplier(services, buyer, &new.supplier)?.member {
-        services.node.roles(MemberId(seller))?;
+pub(crate) fn check(node: &Node, buyer: MemberId, new: &NewOrder) -> Result<(), Problem> {
+    if let Some(seller) = checked_supplier(node, buyer, &new.supplier)?.member {
+        node.roles(MemberId(seller))?;
     }
-    OrderDocument::new(&LedgerIndex::new(&services.node.view()), new).map(drop)
+    OrderDocument::new(&LedgerIndex::new(&node.view()), new).map(drop)
 }
 
 /// Like [`create`], but does not trigger node contracts.
 pub(crate) async fn place(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     new: &NewOrder,
 ) -> Result<PurchaseOrder, Problem> {
     let buyer = call.caller.member;
-    let supplier = checked_supplier(services, buyer, &new.supplier)?;
-    let _guard = lock(services, buyer).await?;
+    let supplier = checked_supplier(submitter.node, buyer, &new.supplier)?;
+    let _guard = lock(submitter.node, buyer).await?;
     let id = step_id(b"medproof order", call)?;
-    let orders = block_in_place(|| Orders::read(&services.node))?;
+    let orders = block_in_place(|| Orders::read(submitter.node))?;
     if orders.id_of(id)?.is_none() {
         let document = OrderDocument::new(&orders.index(), new)?;
         if let Some(number) = &document.number
@@ -112,39 +114,39 @@ pub(crate) async fn place(
         }
         if let Some(seller) = supplier.member {
             let step = TradeStep { trade: id, follows: None, counterparty: MemberId(seller) };
-            submit_step(services, call, Act::Order(step), &json!(document)).await?;
+            submit_step(submitter, call, Act::Order(step), &json!(document)).await?;
         } else {
             // Lists are sorted by time, so an order placed in the same millisecond gets a later time.
             let next_ms = orders.newest(buyer, None).next().transpose()?.map(|newest| newest.time_ms + 1);
-            let time_ms = services.node.clock().now().0.max(next_ms.unwrap_or(0));
+            let time_ms = submitter.node.clock().now().0.max(next_ms.unwrap_or(0));
             let supplier = supplier.name.unwrap_or_default();
             let order = OutsideOrder { buyer: buyer.0, supplier, time_ms, document, cancellation: None };
-            services.node.db().write(index::SCOPE, |tx| {
+            submitter.node.db().write(index::SCOPE, |tx| {
                 OUTSIDE_ORDERS.insert(tx, &id, &order)?;
                 index::add_outside(tx, id, &order)
             })?;
         }
     }
-    block_in_place(|| describe_now(&services.node, id))
+    block_in_place(|| describe_now(submitter.node, id))
 }
 
 /// Returns the member's purchase or sale with this number or ID.
-pub(crate) fn show(services: &Services, member: MemberId, name: &str) -> Result<PurchaseOrder, Problem> {
-    let orders = &Orders::read(&services.node)?;
+pub(crate) fn show(node: &Node, member: MemberId, name: &str) -> Result<PurchaseOrder, Problem> {
+    let orders = &Orders::read(node)?;
     view::describe(orders, &Order::load(orders, find(orders, member, name, OrderRole::Either)?)?)
 }
 
 /// Cancels the outstanding part of an order, as its buyer or its seller. Cancelling again changes nothing.
 pub(crate) async fn cancel(
-    services: &Services,
+    submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     name: &str,
     request: &CancelOrderRequest,
 ) -> Result<PurchaseOrder, Problem> {
     let member = call.caller.member;
     let reason = request.reason.as_deref().map(|reason| checked_text("reason", reason)).transpose()?;
-    let _guard = lock(services, member).await?;
-    let orders = &block_in_place(|| Orders::read(&services.node))?;
+    let _guard = lock(submitter.node, member).await?;
+    let orders = &block_in_place(|| Orders::read(submitter.node))?;
     let order = block_in_place(|| Order::load(orders, find(orders, member, name, OrderRole::Either)?))?;
     let (described, head) = (block_in_place(|| view::describe(orders, &order))?, &order.head);
     match (described.status, head.seller) {
@@ -153,23 +155,23 @@ pub(crate) async fn cancel(
         (_, Some(seller)) => {
             let counterparty = if member == seller { head.buyer } else { seller };
             let step = TradeStep { trade: cancellation_id(head.id), follows: Some(head.id), counterparty };
-            submit_step(services, call, Act::Discrepancy(step), &json!({ "cancelled": true, "reason": reason }))
+            submit_step(submitter, call, Act::Discrepancy(step), &json!({ "cancelled": true, "reason": reason }))
                 .await?;
         }
         (_, None) => {
-            let day = clock::format_day(clock::day_of(services.node.clock().now()));
+            let day = clock::format_day(clock::day_of(submitter.node.clock().now()));
             let cancellation = Some(OrderNote { day, member: member.0, reason });
-            services.node.db().write(index::SCOPE, |tx| {
+            submitter.node.db().write(index::SCOPE, |tx| {
                 OUTSIDE_ORDERS.insert(
                     tx,
                     &head.id,
                     &OutsideOrder { cancellation, ..OUTSIDE_ORDERS.require(tx, &head.id)? },
                 )
             })?;
-            services.node.local_changes().note(member, LocalChange::Orders);
+            submitter.node.local_changes().note(member, LocalChange::Orders);
         }
     }
-    block_in_place(|| describe_now(&services.node, head.id))
+    block_in_place(|| describe_now(submitter.node, head.id))
 }
 
 fn describe_now(node: &Node, id: TradeId) -> Result<PurchaseOrder, Problem> {
@@ -261,8 +263,8 @@ fn find(orders: &Orders, member: MemberId, name: &str, role: OrderRole) -> Resul
 }
 
 /// Returns the buyer and the seller of the order that a trade step belongs to.
-pub(crate) fn parties_of(services: &Services, step: TradeId) -> Result<Vec<MemberId>, Problem> {
-    Ok(Orders::read(&services.node)?.of_step(step)?.iter().flat_map(OrderHead::parties).collect())
+pub(crate) fn parties_of(node: &Node, step: TradeId) -> Result<Vec<MemberId>, Problem> {
+    Ok(Orders::read(node)?.of_step(step)?.iter().flat_map(OrderHead::parties).collect())
 }
 
 /// Derives the ID of a new order or invoice from the request, so that a retry after a crash finds it.
@@ -273,15 +275,15 @@ fn step_id(domain: &[u8], call: &MemberRequest<'_>) -> Result<TradeId, Problem> 
 
 /// Waits for the member's other changes to its orders. A request holds this lock from comparing goods with an order
 /// until they count for it, which may need a block.
-pub(crate) async fn lock(services: &Services, member: MemberId) -> Result<OwnedMutexGuard<()>, Problem> {
-    let locked = timeout(commit_timeout(services), services.node.db().mutex(index::SCOPE, &member).lock_owned()).await;
+pub(crate) async fn lock(node: &Node, member: MemberId) -> Result<OwnedMutexGuard<()>, Problem> {
+    let locked = timeout(commit_timeout(node), node.db().mutex(index::SCOPE, &member).lock_owned()).await;
     locked.map_err(|_| Problem::new(Code::NodeBusy).retry_after_s(RETRY_S))
 }
 
-fn checked_supplier(services: &Services, buyer: MemberId, supplier: &Supplier) -> Result<Supplier, Problem> {
+fn checked_supplier(node: &Node, buyer: MemberId, supplier: &Supplier) -> Result<Supplier, Problem> {
     match (supplier.member, &supplier.name) {
         (Some(member), None) if member == buyer.0 => Err(Problem::new(Rule::TradeSelf)),
-        (Some(member), None) if services.node.roles(MemberId(member)).is_ok_and(|roles| roles == [Role::Regulator]) => {
+        (Some(member), None) if node.roles(MemberId(member)).is_ok_and(|roles| roles == [Role::Regulator]) => {
             Err(invalid::value("supplier", &member.to_string(), "invalid.regulator-supplier"))
         }
         (Some(_), None) => Ok(supplier.clone()),

@@ -18,7 +18,6 @@ use crate::{
         },
     },
     platform::api::{invalid, problem::Problem},
-    services::Services,
 };
 use medproof_basics::code::Code;
 use medproof_core::{
@@ -26,7 +25,7 @@ use medproof_core::{
     hash::Digest,
     identity::{MemberId, PackId},
 };
-use medproof_ledger::{documents, items::CanonicalItem};
+use medproof_ledger::{documents, items::CanonicalItem, node::Node};
 use medproof_rules::body::{Act, EventBody, TradeId, number};
 use serde_json::json;
 use std::collections::{BTreeMap, HashSet};
@@ -37,7 +36,7 @@ pub(crate) type Differences = Vec<(usize, Problem)>;
 
 /// A shipment or receipt that is being compared with orders.
 pub(crate) struct OrderCheck<'a> {
-    services: &'a Services,
+    node: &'a Node,
     member: MemberId,
     direction: Direction,
     /// The order that the request names. Without one, each received item is compared with the order of its shipment.
@@ -60,14 +59,14 @@ struct OrderItem {
 impl<'a> OrderCheck<'a> {
     /// Starts the comparison. Returns `None` if the action cannot concern an order.
     pub(crate) fn new(
-        services: &'a Services,
+        node: &'a Node,
         member: MemberId,
         kind: EventKind,
         params: &impl ActionParams<Error = Problem>,
     ) -> Result<Option<Self>, Problem> {
         let Some(direction) = direction_of(kind) else { return Ok(None) };
         let override_reason = params.override_reason().map(|reason| checked_text("override", reason)).transpose()?;
-        let orders = &Orders::read(&services.node)?;
+        let orders = &Orders::read(node)?;
         let named = named_order(orders, member, direction, params)?.map(|head| head.id);
         if named.is_none()
             && (direction == Direction::Shipping || orders.newest(member, None).next().transpose()?.is_none())
@@ -75,19 +74,19 @@ impl<'a> OrderCheck<'a> {
             return Ok(None);
         }
         let trade = params.trade()?;
-        Ok(Some(Self { services, member, direction, named, trade, override_reason, commitment: None, guard: None }))
+        Ok(Some(Self { node, member, direction, named, trade, override_reason, commitment: None, guard: None }))
     }
 
     /// Locks the member's orders until `self` is dropped, so that concurrent requests cannot both use up a quantity.
     pub(crate) async fn lock(&mut self) -> Result<(), Problem> {
-        self.guard = Some(lock(self.services, self.member).await?);
+        self.guard = Some(lock(self.node, self.member).await?);
         Ok(())
     }
 
     /// Returns the items that the named order's supplier still holds, because it has not shipped them.
     pub(crate) fn unshipped(&self, items: &[(usize, CanonicalItem)]) -> Result<Differences, Problem> {
         let Some(id) = self.named.filter(|_| self.direction == Direction::Receiving) else { return Ok(Vec::new()) };
-        let orders = Orders::read(&self.services.node)?;
+        let orders = Orders::read(self.node)?;
         let order = Order::with_id(&orders, id)?;
         let mut found = Vec::new();
         for (position, item) in items {
@@ -101,7 +100,7 @@ impl<'a> OrderCheck<'a> {
 
     /// Returns the items that do not fit their order. If there are too many, the later ones do not fit.
     pub(crate) fn differences(&self, items: &[(usize, CanonicalItem)]) -> Result<Differences, Problem> {
-        let orders = &Orders::read(&self.services.node)?;
+        let orders = &Orders::read(self.node)?;
         let mut found = Vec::new();
         for (id, items) in self.by_order(orders, items)? {
             let order = Order::with_id(orders, id)?;
@@ -113,7 +112,7 @@ impl<'a> OrderCheck<'a> {
     /// Stores the reason for accepting the differences. Returns false if the caller gave none.
     pub(crate) fn use_override(&mut self) -> Result<bool, Problem> {
         let Some(reason) = &self.override_reason else { return Ok(false) };
-        self.commitment = Some(documents::store(&**self.services.node.ledger(), &json!({ OVERRIDE_FIELD: reason }))?);
+        self.commitment = Some(documents::store(&**self.node.ledger(), &json!({ OVERRIDE_FIELD: reason }))?);
         Ok(true)
     }
 
@@ -121,7 +120,7 @@ impl<'a> OrderCheck<'a> {
     pub(crate) fn complete(&self, body: &mut EventBody) -> Result<(), Problem> {
         body.documents.extend(self.commitment);
         let Some(order) = self.named else { return Ok(()) };
-        let node = &self.services.node;
+        let node = self.node;
         match (&mut body.act, self.trade) {
             (_, Some(trade)) if Orders::read(node)?.id_of(trade)?.is_some() => {}
             // The despatch advice with this ID comes later. Until then only this node can count the shipment.
@@ -178,16 +177,16 @@ const fn direction_of(kind: EventKind) -> Option<Direction> {
 /// Returns the current comparison of the order that a shipment or receipt names, if any. `refused` has the
 /// reasons why items of the request were skipped.
 pub(crate) fn comparison(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     kind: EventKind,
     params: &impl ActionParams<Error = Problem>,
     refused: &[Option<Problem>],
 ) -> Result<Option<OrderComparison>, Problem> {
-    let Some(id) = OrderCheck::new(services, member, kind, params)?.and_then(|check| check.named) else {
+    let Some(id) = OrderCheck::new(node, member, kind, params)?.and_then(|check| check.named) else {
         return Ok(None);
     };
-    let order = super::describe_now(&services.node, id)?;
+    let order = super::describe_now(node, id)?;
     let has_difference = refused.iter().flatten().filter_map(Problem::known).any(|code| DIFFERENCES.contains(&code));
     let comparison = if has_difference { OrderMatch::Differs } else { order.comparison };
     Ok(Some(OrderComparison { id: order.id, number: order.number, comparison }))
@@ -196,12 +195,12 @@ pub(crate) fn comparison(
 /// Compares the scans of a delivery with the order that `advice` follows, if `member` placed one. Each scan comes with
 /// its position and its packs. `senders` are the members that shipped under the advice.
 pub(crate) fn compare_delivery(
-    services: &Services,
+    node: &Node,
     (member, advice): (MemberId, TradeId),
     senders: &[MemberId],
     scans: Vec<(usize, Vec<PackId>)>,
 ) -> Result<Option<(OrderComparison, Differences)>, Problem> {
-    let orders = &Orders::read(&services.node)?;
+    let orders = &Orders::read(node)?;
     let Some(head) = purchase_of(orders, member, Some(advice))? else { return Ok(None) };
     if senders.is_empty() && head.id == advice {
         return Err(Problem::new(Code::RequestOrderStep).because("missing-step.ship"));

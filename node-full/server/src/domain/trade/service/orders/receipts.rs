@@ -15,7 +15,6 @@ use super::{
 use crate::{
     domain::trade::types::orders::Supplier,
     platform::api::{names::product_text, problem::Problem},
-    services::Services,
 };
 use medproof_basics::{
     clock,
@@ -26,7 +25,7 @@ use medproof_core::{
     hash::Digest,
     identity::{Day, MemberId, ProductCode},
 };
-use medproof_ledger::local_changes::LocalChange;
+use medproof_ledger::{local_changes::LocalChange, node::Node};
 
 /// The result of comparing received goods with an order.
 #[derive(Clone, Debug)]
@@ -44,13 +43,13 @@ pub struct ReceiptCheck {
 ///
 /// Ignores a receipt that is already booked under `request`, so that a retry gets the same answer.
 pub fn check_receipt(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     number: &str,
     request: &Digest,
     lines: &[(ProductCode, u32)],
 ) -> Result<ReceiptCheck, Problem> {
-    Purchase::find(services, member, number)?.check(&services.node.view(), request, lines)
+    Purchase::find(node, member, number)?.check(&node.view(), request, lines)
 }
 
 /// Books received goods on an order, once per `request`. A zero `request` books every time.
@@ -58,27 +57,27 @@ pub fn check_receipt(
 /// Call [`check_receipt`] first: this records what arrived, even if it differs from the order. `override_reason` is the
 /// user's reason for accepting such goods.
 pub fn book_receipt(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     number: &str,
     request: &Digest,
     lines: &[(ProductCode, u32)],
     override_reason: Option<&str>,
 ) -> Result<(), Problem> {
-    let purchase = Purchase::find(services, member, number)?;
-    commit(services, member, |tx| purchase.book_receipt(tx, request, lines, override_reason))
+    let purchase = Purchase::find(node, member, number)?;
+    commit(node, member, |tx| purchase.book_receipt(tx, request, lines, override_reason))
 }
 
 /// Books a return of goods that were booked with [`book_receipt`], once per `request`. They are outstanding again.
 pub fn book_return(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     number: &str,
     request: &Digest,
     lines: &[(ProductCode, u32)],
 ) -> Result<(), Problem> {
-    let purchase = Purchase::find(services, member, number)?;
-    commit(services, member, |tx| purchase.book_return(tx, request, lines))
+    let purchase = Purchase::find(node, member, number)?;
+    commit(node, member, |tx| purchase.book_return(tx, request, lines))
 }
 
 /// An order that a member placed, read before a transaction that checks and books goods on it. That transaction must
@@ -94,10 +93,10 @@ type Goods<'a> = &'a [(ProductCode, u32)];
 
 impl Purchase {
     /// Finds the order that `member` placed under `number`.
-    pub(crate) fn find(services: &Services, member: MemberId, number: &str) -> Result<Self, Problem> {
-        let orders = Orders::read(&services.node)?;
+    pub(crate) fn find(node: &Node, member: MemberId, number: &str) -> Result<Self, Problem> {
+        let orders = Orders::read(node)?;
         let order = Order::load(&orders, find(&orders, member, number, OrderRole::Buyer)?)?;
-        Ok(Self { orders, order, today: clock::day_of(services.node.clock().now()) })
+        Ok(Self { orders, order, today: clock::day_of(node.clock().now()) })
     }
 
     /// Compares goods with what the order still allows after the bookings in `rows`, except that of `request`.
@@ -185,11 +184,11 @@ impl Purchase {
 }
 
 fn commit(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     work: impl FnOnce(&Transaction<'_>) -> Result<(), Problem>,
 ) -> Result<(), Problem> {
-    services.node.db().write(member, work)?;
-    services.node.local_changes().note(member, LocalChange::Orders);
+    node.db().write(member, work)?;
+    node.local_changes().note(member, LocalChange::Orders);
     Ok(())
 }

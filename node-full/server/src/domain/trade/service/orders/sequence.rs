@@ -3,23 +3,19 @@
 //! A step need not follow anything on the ledger, because parties may exchange their other papers elsewhere.
 
 use super::{Order, index::Orders, movement::wrong_supplier, short_id};
-use crate::{domain::trade::types::TradeStepKind, platform::api::problem::Problem, services::Services};
+use crate::{domain::trade::types::TradeStepKind, platform::api::problem::Problem};
 use medproof_basics::code::Code;
 use medproof_core::identity::MemberId;
+use medproof_ledger::node::Node;
 use medproof_rules::{Rule, body::TradeStep};
 
 /// Checks a step that `member` is about to record.
-pub(crate) fn check(
-    services: &Services,
-    member: MemberId,
-    kind: TradeStepKind,
-    step: &TradeStep,
-) -> Result<(), Problem> {
+pub(crate) fn check(node: &Node, member: MemberId, kind: TradeStepKind, step: &TradeStep) -> Result<(), Problem> {
     if step.counterparty == member {
         return Err(Problem::new(Rule::TradeSelf));
     }
     let Some(follows) = step.follows else { return Ok(()) };
-    let orders = &Orders::read(&services.node)?;
+    let orders = &Orders::read(node)?;
     let order = orders.of_step(follows)?;
     let Some(head) = order.filter(|_| kind != TradeStepKind::Order) else { return Ok(()) };
     if !head.has_party(member) || !head.has_party(step.counterparty) {

@@ -12,13 +12,13 @@ use super::{
 use crate::{
     domain::trade::types::orders::{OrderLine, Supplier},
     platform::api::problem::Problem,
-    services::Services,
 };
 use medproof_basics::{
     clock::format_day,
     db::{Json, Table},
 };
 use medproof_core::identity::{Day, MemberId};
+use medproof_ledger::node::Node;
 use medproof_rules::body::TradeId;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
@@ -64,10 +64,10 @@ struct CachedLines {
 }
 
 /// Lists the orders whose documents this node has, oldest first.
-pub(crate) fn list(services: &Services, query: SummaryQuery) -> Result<Vec<OrderSummary>, Problem> {
+pub(crate) fn list(node: &Node, query: SummaryQuery) -> Result<Vec<OrderSummary>, Problem> {
     let SummaryQuery { member, first_day, last_day, has_sales } = query;
     let is_known = |day: Day| last_day.is_none_or(|last| day <= last);
-    let orders = &Orders::read(&services.node)?;
+    let orders = &Orders::read(node)?;
     let recent =
         orders.newest(member, None).take_while(|head| head.as_ref().map_or(true, |head| head.day >= first_day));
     let mut heads = recent.collect::<Result<Vec<_>, _>>()?;
@@ -89,20 +89,17 @@ pub(crate) fn list(services: &Services, query: SummaryQuery) -> Result<Vec<Order
             invoices,
         });
     }
-    services
-        .node
-        .db()
-        .write(CACHE.name(), |tx| to_cache.iter().try_for_each(|(id, lines)| CACHE.insert(tx, id, lines)))?;
+    node.db().write(CACHE.name(), |tx| to_cache.iter().try_for_each(|(id, lines)| CACHE.insert(tx, id, lines)))?;
     Ok(summaries)
 }
 
 /// Returns each product's last purchase from each supplier, the newest first. Cancelled orders come last.
 pub(crate) fn last_purchases(
-    services: &Services,
+    node: &Node,
     member: MemberId,
     last_day: Option<Day>,
 ) -> Result<HashMap<String, Vec<LastPurchase>>, Problem> {
-    let orders = &Orders::read(&services.node)?;
+    let orders = &Orders::read(node)?;
     let mut heads = orders.newest(member, None).collect::<Result<Vec<_>, _>>()?;
     heads.retain(|head| head.buyer == member && last_day.is_none_or(|last| head.day <= last));
     let mut placed = heads.into_iter().map(|head| Order::load(orders, head)).collect::<Result<Vec<_>, _>>()?;

@@ -13,11 +13,10 @@ use crate::{
         types::orders::{OrderLine, OrderMatch, OrderStatus, PurchaseOrder, PurchaseOrderPage},
     },
     platform::api::{invalid, names, names::product_text, problem::Problem},
-    services::Services,
 };
 use medproof_basics::clock;
 use medproof_core::identity::{MemberId, ProductCode};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 
 /// The filters and the page of a list of orders.
 pub(crate) struct OrderQuery<'a> {
@@ -33,13 +32,9 @@ pub(crate) struct OrderQuery<'a> {
 }
 
 /// Returns one page of the member's purchases and sales, newest first.
-pub(crate) fn list(
-    services: &Services,
-    member: MemberId,
-    query: &OrderQuery<'_>,
-) -> Result<PurchaseOrderPage, Problem> {
+pub(crate) fn list(node: &Node, member: MemberId, query: &OrderQuery<'_>) -> Result<PurchaseOrderPage, Problem> {
     let limit = query.limit.unwrap_or(DEFAULT_PAGE_ORDERS).clamp(1, MAX_EXAMINED_ORDERS);
-    let orders = &Orders::read(&services.node)?;
+    let orders = &Orders::read(node)?;
     let before = query.before.map(|text| {
         let head = trade::id(text).map(|step| orders.of_step(step)).transpose()?.flatten();
         head.filter(|head| head.has_party(member)).ok_or_else(|| invalid::parameter("before"))
@@ -71,18 +66,13 @@ pub(crate) fn list(
         }
     }
     page.next = heads.next().and(page.next);
-    open::close(&services.node, orders, member, closed)?;
+    open::close(node, orders, member, closed)?;
     Ok(page)
 }
 
 /// Returns the member's newest `limit` orders whose number contains `part`.
-pub(crate) fn search(
-    services: &Services,
-    member: MemberId,
-    part: &str,
-    limit: usize,
-) -> Result<Vec<PurchaseOrder>, Problem> {
-    let orders = &Orders::read(&services.node)?;
+pub(crate) fn search(node: &Node, member: MemberId, part: &str, limit: usize) -> Result<Vec<PurchaseOrder>, Problem> {
+    let orders = &Orders::read(node)?;
     let mut heads = orders.with_number_part(member, part)?;
     heads.sort_by_key(|head| (head.time_ms, head.id));
     heads.into_iter().rev().take(limit).map(|head| describe(orders, &Order::load(orders, head)?)).collect()

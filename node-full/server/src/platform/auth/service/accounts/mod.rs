@@ -14,9 +14,12 @@ mod session;
 mod setup;
 
 use super::token::TokenVerifier;
-use crate::platform::auth::types::{
-    account::{Account, AccountUpdate, AccountWithCredentials, LoginCredentials, NewAccount, NewPassword},
-    api_key::CreatedApiKey,
+use crate::platform::{
+    audit::service::query::AccountDirectory,
+    auth::types::{
+        account::{Account, AccountUpdate, AccountWithCredentials, LoginCredentials, NewAccount, NewPassword},
+        api_key::CreatedApiKey,
+    },
 };
 use backoff::LoginBackoff;
 use failures::AuthFailureLimiter;
@@ -90,6 +93,12 @@ struct StoredAccount {
     openid: Option<openid::OpenIdSubject>,
 }
 
+impl AccountDirectory for AccountStore {
+    fn member_of(&self, name: &str) -> Option<MemberId> {
+        find(&self.db.read(), name).ok().flatten().map(|stored| MemberId(stored.member))
+    }
+}
+
 impl AccountStore {
     /// Opens the accounts stored in `rows`.
     pub fn new(rows: Arc<dyn RowStore>) -> Self {
@@ -136,11 +145,6 @@ impl AccountStore {
     /// Returns the names of all accounts that are not closed.
     pub fn open_account_names(&self) -> Result<Vec<String>> {
         Ok(all(&self.db.read())?.into_iter().filter(|stored| !stored.is_closed).map(|stored| stored.name).collect())
-    }
-
-    /// Returns the member organization that the named account belongs to.
-    pub(crate) fn member_of(&self, name: &str) -> Option<MemberId> {
-        find(&self.db.read(), name).ok().flatten().map(|stored| MemberId(stored.member))
     }
 
     /// Creates an account with an initial password that the user should change. `call` is the request's idempotency

@@ -7,9 +7,8 @@ mod checks;
 
 use super::{age, clock_guard, is_late, network};
 use crate::{
-    platform::tls::TlsCertificate,
+    platform::{tls::TlsCertificate, witnesses::WitnessClient},
     queries::status::types::{NodeWarning, WarningSeverity},
-    services::Services,
 };
 pub use checks::require_disk_space;
 pub(super) use checks::{anchor_expiry, backup_age_ms, disk_usage};
@@ -24,7 +23,7 @@ use medproof_basics::{
 use medproof_core::header::UnixMillis;
 use medproof_ledger::{chain::tip, node::Node};
 use medproof_store::StoreView;
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{collections::BTreeSet, time::Duration};
 
 /// The checks that work on a running and on a stopped node, by name.
 const CHECKS: &[(&str, Check)] = &[
@@ -66,13 +65,13 @@ impl<'a> CheckInput<'a> {
 
 /// Returns all warnings, failures first.
 pub(crate) fn of_running_node(
-    services: &Services,
+    node: &Node,
+    witnesses: &WitnessClient,
     certificate: Option<&TlsCertificate>,
     language: Language,
 ) -> Vec<NodeWarning> {
-    let node = &services.node;
     let mut warnings = CheckInput::of(node, certificate).warnings(language);
-    match network::health(node, &services.witnesses, language) {
+    match network::health(node, witnesses, language) {
         Ok(network) => {
             // If the other validators disagree with this node's clock, the chain's time is not at fault.
             warnings.retain(|warning| !network.is_own_clock_off() || warning.code != Code::NodeChainAhead.as_str());
@@ -94,12 +93,12 @@ pub(crate) fn of_running_node(
 }
 
 /// Logs each warning when it begins and ends, until the node stops. [`network::watch`] logs those about the network.
-pub async fn watch(services: Arc<Services>, certificate: Option<TlsCertificate>) {
+pub async fn watch(node: &Node, witnesses: &WitnessClient, certificate: Option<TlsCertificate>) {
     let mut logged = BTreeSet::new();
     loop {
         tokio::time::sleep(LOG_INTERVAL).await;
         let mut warnings =
-            tokio::task::block_in_place(|| of_running_node(&services, certificate.as_ref(), Language::English));
+            tokio::task::block_in_place(|| of_running_node(node, witnesses, certificate.as_ref(), Language::English));
         warnings.retain(|warning| warning.check != NodeWarning::NETWORK);
         for NodeWarning { code, title, detail, next, .. } in warnings.iter().filter(|one| !logged.contains(&one.code)) {
             tracing::warn!(code, "{}. {detail} {next}", title.as_deref().unwrap_or_default());

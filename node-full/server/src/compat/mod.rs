@@ -1,5 +1,7 @@
 //! Deprecated names from earlier releases. New code must not use them.
 
+pub(crate) mod adapters;
+
 use crate::{
     domain::members::service::approval::{ApprovalProgress, ApprovalRequest, DecodedRequest},
     http::{IdempotencyStore, android_app::AndroidApp, middleware::AuthMiddleware, pages::StaticPages},
