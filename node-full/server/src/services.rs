@@ -1,8 +1,17 @@
 //! The node's services and their background tasks.
 
-use crate::{
+use crate::compat::{Inventory, TradeIndex};
+use medproof_basics::{error::Result, rows::RowStore};
+use medproof_core::header::UnixMillis;
+use medproof_interop::{
+    epcis::service::{capture::CaptureService, subscriptions::SubscriptionService},
+    events::queued,
+    fhir::service::commitments,
+    replication,
+};
+use medproof_ledger::{chain::Ledger, node::Node, pool::EventReceipt};
+use medproof_pharmacy::{
     automation::{contracts, contracts::service::alerts::ContractAlerts},
-    compat::{Inventory, TradeIndex},
     domain::{
         restrictions::enforcement,
         stock::{
@@ -12,30 +21,21 @@ use crate::{
         suspects,
         trade::service::{orders::index::OrderIndex, parties::StepsByMember},
     },
-    interop::{
-        epcis::service::{capture::CaptureService, subscriptions::SubscriptionService},
-        events::queued,
-        fhir::service::commitments,
-        replication,
-    },
-    platform::{
-        api::problem::Problem,
-        audit::service::{AuditLog, anchor},
-        auth::service::accounts::{AccountStore, openid::OpenIdClient},
-        job, projection,
-        projection::Projection,
-        submit::{Submitter, in_flight::InFlightEvents, outbox::Outbox},
-        witnesses::WitnessClient,
-    },
     queries::{explorer::service::hashes, items::service::goods_history::GoodsEvents},
     workflows::{
         dispensing::service::counted, goods_in::service::execution::Receiving,
         readings::service::lookup::ReadingEvents, stocktakes::service::booking,
     },
 };
-use medproof_basics::{error::Result, rows::RowStore};
-use medproof_core::header::UnixMillis;
-use medproof_ledger::{chain::Ledger, node::Node, pool::EventReceipt};
+use medproof_platform::{
+    api::problem::Problem,
+    audit::service::{AuditLog, anchor},
+    auth::service::accounts::{AccountStore, openid::OpenIdClient},
+    job, projection,
+    projection::Projection,
+    submit::{Submitter, in_flight::InFlightEvents, outbox::Outbox},
+    witnesses::WitnessClient,
+};
 use medproof_records::{PatientRecordStore, ReportStore};
 use std::{sync::Arc, time::Duration};
 use tokio::{

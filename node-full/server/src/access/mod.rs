@@ -4,10 +4,11 @@
 //! allow. The token must have a listed staff role and a listed purpose. The caller's member organization must have a
 //! listed member role on the ledger. Requests for undeclared endpoints are refused.
 
-use crate::platform::permission::Permission;
 pub use medproof_basics::caller::{Caller, PurposeOfUse, StaffRole};
 use medproof_basics::code::Code;
 use medproof_ledger::genesis_file::Role;
+use medproof_platform::permission::Permission;
+pub use medproof_platform::permission::role_name;
 
 /// An HTTP method that the node supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -112,17 +113,6 @@ impl Endpoint {
 
 /// Query parameters in which clients sometimes send tokens. Doing so leaks the tokens into logs and browser history.
 pub const TOKEN_QUERY_PARAMS: [&str; 2] = ["access_token", "token"];
-
-/// Returns the name of a member role.
-pub const fn role_name(role: Role) -> &'static str {
-    match role {
-        Role::Regulator => "regulator",
-        Role::Manufacturer => "manufacturer",
-        Role::Wholesaler => "wholesaler",
-        Role::Hospital => "hospital",
-        Role::Pharmacy => "pharmacy",
-    }
-}
 
 #[cfg(test)]
 mod tests {

@@ -1,13 +1,6 @@
 //! The alert inbox for staff.
 
-use crate::{
-    domain::{
-        alerts::{service, service::AlertQuery},
-        suspects::service as suspects,
-    },
-    http::{app_state::SharedState, query::Query, request, request::RequestContext, response},
-    platform::api::problem::Problem,
-};
+use crate::http::{app_state::SharedState, query::Query, request, request::RequestContext, response};
 use axum::{
     body::Bytes,
     extract::{Path, State},
@@ -15,6 +8,11 @@ use axum::{
     response::Response,
 };
 use medproof_basics::alert::NewAlertOutcome;
+use medproof_pharmacy::domain::{
+    alerts::{service, service::AlertQuery},
+    suspects::service as suspects,
+};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

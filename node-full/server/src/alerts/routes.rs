@@ -6,18 +6,20 @@ use crate::{
         StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Records, Regulator},
     },
     alerts::handlers,
-    domain::suspects::types::{AlertDetails, NewSuspicion},
     http::{
         handler::on,
         response::FORK,
         route::{KIB, Route},
     },
     public::handlers::report,
-    workflows::reports::submission_types::SubmissionReceipt,
 };
 use medproof_basics::{
     alert::{Alert, AlertList, NewAlertOutcome},
     caller::StaffRole,
+};
+use medproof_pharmacy::{
+    domain::suspects::types::{AlertDetails, NewSuspicion},
+    workflows::reports::submission_types::SubmissionReceipt,
 };
 
 pub(crate) const ROUTES: &[Route] = &[

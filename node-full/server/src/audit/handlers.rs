@@ -1,29 +1,27 @@
 //! Listing and exporting the audit entries that the caller may read.
 
-use crate::{
-    http::{
-        app_state::{AppState, SharedState},
-        middleware,
-        params::CursorParams,
-        query::Query,
-        request::RequestContext,
-        response,
-    },
-    platform::{
-        api::{invalid, page::cursor_page_len, problem::Problem},
-        audit::{
-            service::{
-                list,
-                list::AuditFilter,
-                query as audit_query,
-                query::{AuditQuery, AuditReader},
-            },
-            types::Outcome,
-        },
-    },
+use crate::http::{
+    app_state::{AppState, SharedState},
+    middleware,
+    params::CursorParams,
+    query::Query,
+    request::RequestContext,
+    response,
 };
 use axum::{extract::State, response::Response};
 use medproof_basics::clock::Clock;
+use medproof_platform::{
+    api::{invalid, page::cursor_page_len, problem::Problem},
+    audit::{
+        service::{
+            list,
+            list::AuditFilter,
+            query as audit_query,
+            query::{AuditQuery, AuditReader},
+        },
+        types::Outcome,
+    },
+};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::platform::audit::service;
+pub use medproof_platform::audit::service;

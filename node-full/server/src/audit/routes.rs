@@ -4,8 +4,8 @@ use crate::{
     access::StaffRole::{Admin, Auditor},
     audit::handlers,
     http::{handler::on, route::Route},
-    platform::audit::types::AuditPage,
 };
+use medproof_platform::audit::types::AuditPage;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/audit", |method| on(method, handlers::export))

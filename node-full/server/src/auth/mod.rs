@@ -5,11 +5,11 @@ pub(crate) mod routes;
 
 /// Accounts, sessions and tokens.
 pub mod service {
-    pub use crate::platform::auth::service::*;
+    pub use medproof_platform::auth::service::*;
 
     /// First-run set-up
     pub mod setup {
         pub use crate::compat::adapters::setup::{open, remove_link};
     }
 }
-pub use crate::platform::auth::types;
+pub use medproof_platform::auth::types;

@@ -3,23 +3,23 @@
 use crate::{
     access::{RateLimitClass, StaffRole::Admin},
     auth::handlers::{api_keys, demo, login, me, setup},
-    domain::members::types::CallerInfo,
     http::{
         handler::on,
         route::{KIB, Route},
     },
-    platform::auth::types::{
-        account::{
-            Account, AccountList, AccountUpdate, AccountWithCredentials, LoginCredentials, LoginMethods, NewAccount,
-            NewPassword, OpenIdLoginRequest, OpenIdRedirect, Session, SessionRenewalRequest,
-        },
-        api_key::{ApiKey, ApiKeyList, CreatedApiKey, NewApiKey},
-        demo::{DemoLoginRequest, DemoToken},
-        setup::{SetupRequest, SetupStatus},
-    },
 };
 use axum::http::StatusCode;
 use medproof_basics::caller::StaffRole;
+use medproof_pharmacy::domain::members::types::CallerInfo;
+use medproof_platform::auth::types::{
+    account::{
+        Account, AccountList, AccountUpdate, AccountWithCredentials, LoginCredentials, LoginMethods, NewAccount,
+        NewPassword, OpenIdLoginRequest, OpenIdRedirect, Session, SessionRenewalRequest,
+    },
+    api_key::{ApiKey, ApiKeyList, CreatedApiKey, NewApiKey},
+    demo::{DemoLoginRequest, DemoToken},
+    setup::{SetupRequest, SetupStatus},
+};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/login", |method| on(method, login::log_in))

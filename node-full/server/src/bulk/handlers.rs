@@ -1,16 +1,16 @@
 //! Booking and reading stock without serials.
 
-use crate::{
-    domain::stock::counted::{
-        service,
-        service::{Booking, overview, requests},
-        types::{JournalAnchored, JournalEntry, JournalPage},
-    },
-    http::{app_state::SharedState, params::CursorParams, query::Query, request, request::RequestContext, response},
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::SharedState, params::CursorParams, query::Query, request, request::RequestContext, response,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_ledger::node::Node;
+use medproof_pharmacy::domain::stock::counted::{
+    service,
+    service::{Booking, overview, requests},
+    types::{JournalAnchored, JournalEntry, JournalPage},
+};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::{Deserialize, de::DeserializeOwned};
 use tokio::task::block_in_place;

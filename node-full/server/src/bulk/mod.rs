@@ -5,12 +5,10 @@ pub(crate) mod routes;
 
 /// Books and reads stock without serials.
 pub mod service {
-    pub use crate::{
-        compat::adapters::bulk::{
-            adjust, anchor, balances, check_receipt, entries, location, receive, return_to_supplier, transfer, verify,
-            write_off,
-        },
-        domain::stock::counted::service::*,
+    pub use crate::compat::adapters::bulk::{
+        adjust, anchor, balances, check_receipt, entries, location, receive, return_to_supplier, transfer, verify,
+        write_off,
     };
+    pub use medproof_pharmacy::domain::stock::counted::service::*;
 }
-pub use crate::domain::stock::counted::types;
+pub use medproof_pharmacy::domain::stock::counted::types;

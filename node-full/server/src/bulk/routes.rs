@@ -3,13 +3,13 @@
 use crate::{
     access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa},
     bulk::handlers,
-    domain::stock::counted::types::{
-        CountedBalances, JournalAnchored, JournalCheck, JournalPage, StockDeliveryRequest, StockMoveRequest,
-        StockWriteOffRequest,
-    },
     http::{handler::on, route::Route},
-    platform::permission::{STOCK_READERS, SUPPLY_CHAIN},
 };
+use medproof_pharmacy::domain::stock::counted::types::{
+    CountedBalances, JournalAnchored, JournalCheck, JournalPage, StockDeliveryRequest, StockMoveRequest,
+    StockWriteOffRequest,
+};
+use medproof_platform::permission::{STOCK_READERS, SUPPLY_CHAIN};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/stock/receive", |method| on(method, handlers::receive))

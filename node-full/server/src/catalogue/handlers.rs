@@ -1,12 +1,10 @@
 //! Handlers that import, list, search and remove catalogues.
 
-use crate::{
-    domain::catalogue::{service, service::CatalogueQuery, types::RemoveCatalogue},
-    http::{app_state::SharedState, query::Query, request, request::RequestContext, response},
-    platform::api::{invalid, problem::Problem},
-};
+use crate::http::{app_state::SharedState, query::Query, request, request::RequestContext, response};
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{CatalogueField, CatalogueOptions};
+use medproof_pharmacy::domain::catalogue::{service, service::CatalogueQuery, types::RemoveCatalogue};
+use medproof_platform::api::{invalid, problem::Problem};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

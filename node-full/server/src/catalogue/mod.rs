@@ -8,4 +8,4 @@ pub(crate) mod routes;
 pub mod service {
     pub use crate::compat::adapters::catalogue::find;
 }
-pub use crate::domain::catalogue::types;
+pub use medproof_pharmacy::domain::catalogue::types;

@@ -3,12 +3,14 @@
 use crate::{
     access::StaffRole::{Admin, Machine, Pharmacist, Qa},
     catalogue::handlers,
-    domain::catalogue::types::{CatalogueEntries, CatalogueImport, CatalogueList, CatalogueSummary, RemoveCatalogue},
     http::{handler::on, route::Route},
-    platform::permission::ALL_STAFF,
 };
 use medproof_basics::caller::StaffRole;
 use medproof_lists::MAX_CATALOGUE_BYTES;
+use medproof_pharmacy::domain::catalogue::types::{
+    CatalogueEntries, CatalogueImport, CatalogueList, CatalogueSummary, RemoveCatalogue,
+};
+use medproof_platform::permission::ALL_STAFF;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/catalogues", |method| on(method, handlers::list))

@@ -11,16 +11,14 @@ macro_rules! node_adapters {
 }
 
 pub(crate) mod bulk {
-    use crate::{
-        api::problem::Problem,
-        domain::stock::counted::{
-            service::{self, Adjustment, Balance, Booking, Delivery, StockLine},
-            types::{JournalCheck, JournalEntry},
-        },
-        services::Services,
-    };
+    use crate::{api::problem::Problem, services::Services};
     use medproof_basics::error::Result as NodeResult;
     use medproof_core::identity::{Lot, MemberId, ProductCode};
+    use medproof_pharmacy::domain::stock::counted::{
+        service,
+        service::{Adjustment, Balance, Booking, Delivery, StockLine},
+        types::{JournalCheck, JournalEntry},
+    };
     use medproof_rules::body::SiteId;
 
     type Booked = Result<Vec<JournalEntry>, Problem>;
@@ -55,15 +53,12 @@ pub(crate) mod bulk {
 }
 
 pub(crate) mod trade {
-    use crate::{
-        api::problem::Problem,
-        domain::trade::service::{self, ReceiptCheck},
-        services::Services,
-    };
+    use crate::{api::problem::Problem, services::Services};
     use medproof_core::{
         hash::Digest,
         identity::{MemberId, ProductCode},
     };
+    use medproof_pharmacy::domain::trade::{service, service::ReceiptCheck};
     use std::sync::Arc;
 
     type Goods<'a> = &'a [(ProductCode, u32)];
@@ -85,8 +80,9 @@ pub(crate) mod trade {
 }
 
 pub(crate) mod recalls {
-    use crate::{api::problem::Problem, domain::restrictions::blocking as service, services::Services};
+    use crate::{api::problem::Problem, services::Services};
     use medproof_core::identity::{Lot, MemberId, ProductCode};
+    use medproof_pharmacy::domain::restrictions::blocking as service;
 
     node_adapters! {
         /// Fails if the member has a recall notice in force for the lot or its product.
@@ -95,8 +91,9 @@ pub(crate) mod recalls {
 }
 
 pub(crate) mod suspects {
-    use crate::{access::Caller, api::problem::Problem, domain::suspects::service, services::Services};
+    use crate::{access::Caller, api::problem::Problem, services::Services};
     use medproof_core::identity::PackId;
+    use medproof_pharmacy::domain::suspects::service;
 
     node_adapters! {
         /// Raises an alert for each refused pack that another member holds or has dispensed.
@@ -105,11 +102,12 @@ pub(crate) mod suspects {
 }
 
 pub(crate) mod catalogue {
-    use crate::{api::problem::Problem, domain::catalogue::service, services::Services};
+    use crate::{api::problem::Problem, services::Services};
     use medproof_core::{
         identity::{MemberId, ProductCode},
         info::ProductInfo,
     };
+    use medproof_pharmacy::domain::catalogue::service;
 
     node_adapters! {
         /// Looks up a product in the member's catalogues.
@@ -118,8 +116,9 @@ pub(crate) mod catalogue {
 }
 
 pub(crate) mod setup {
-    use crate::{platform::auth::service::setup, services::Services};
+    use crate::services::Services;
     use medproof_basics::error::Result;
+    use medproof_platform::auth::service::setup;
 
     /// Opens the first-run set-up and returns its link, unless the node has an account.
     pub fn open(services: &Services, address: &str) -> Result<Option<String>> {
@@ -133,7 +132,8 @@ pub(crate) mod setup {
 }
 
 pub(crate) mod warnings {
-    use crate::{queries::status::service::warnings, services::Services, tls::TlsCertificate};
+    use crate::{services::Services, tls::TlsCertificate};
+    use medproof_pharmacy::queries::status::service::warnings;
     use std::sync::Arc;
 
     /// Logs the node's warnings, until the node stops.
@@ -143,8 +143,9 @@ pub(crate) mod warnings {
 }
 
 pub(crate) mod counted {
-    use crate::{services::Services, workflows::dispensing::service::counted};
+    use crate::services::Services;
     use medproof_basics::error::Result;
+    use medproof_pharmacy::workflows::dispensing::service::counted;
 
     /// Writes the patient records that lag behind the stock journal.
     pub fn catch_up(services: &Services) -> Result {
@@ -153,8 +154,9 @@ pub(crate) mod counted {
 }
 
 pub(crate) mod sync {
-    use crate::{services::Services, workflows::dispensing::service::sync};
+    use crate::services::Services;
     use medproof_basics::error::Result;
+    use medproof_pharmacy::workflows::dispensing::service::sync;
     use std::sync::Arc;
 
     /// Writes the patient records that lag behind the ledger.

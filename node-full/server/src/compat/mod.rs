@@ -3,35 +3,13 @@
 pub(crate) mod adapters;
 
 use crate::{
-    domain::members::service::approval::{ApprovalProgress, ApprovalRequest, DecodedRequest},
     http::{IdempotencyStore, android_app::AndroidApp, middleware::AuthMiddleware, pages::StaticPages},
-    interop::epcis::service::{
-        capture::{CaptureService, CapturedEvent, EventCommitmentProof},
-        subscriptions::{SubscribedQuery, SubscriptionCursor, SubscriptionService},
-    },
-    platform::{
-        submit::outbox::{ItemLockGuard, Outbox},
-        witnesses::WitnessClient,
-    },
     services::Services,
-    workflows::lists::{import::ImportPlan, types::import::RowOutcome},
 };
-use medproof_basics::{
-    error::{NodeError, Result},
-    rows::{RowChange, RowStore},
-};
-use medproof_core::{
-    anchor::Anchor,
-    event::{Event, EventKind},
-    hash::Digest,
-    header::UnixMillis,
-    identity::MemberId,
-};
-use medproof_epcis::document::{Document, ReceivedEvent};
-use medproof_ledger::{genesis_file::Role, node::SubmitStatus};
-use medproof_rules::body::{EventBody, number};
-use medproof_store::StoreView;
-use std::{sync::Arc, time::Duration};
+use medproof_basics::{error::Result, rows::RowStore};
+use medproof_core::{event::EventKind, header::UnixMillis};
+use medproof_rules::body::number;
+use std::sync::Arc;
 
 #[doc(hidden)]
 impl AuthMiddleware {
@@ -58,78 +36,6 @@ impl IdempotencyStore {
 }
 
 #[doc(hidden)]
-impl ApprovalRequest {
-    #[deprecated(note = "renamed to `check_not_expired`")]
-    pub fn require_in_time(&self, now: UnixMillis) -> Result {
-        self.check_not_expired(now)
-    }
-
-    #[deprecated(note = "renamed to `progress`")]
-    pub fn standing(&self, decoded: &DecodedRequest) -> Result<ApprovalProgress> {
-        self.progress(decoded)
-    }
-}
-
-#[doc(hidden)]
-impl EventCommitmentProof {
-    #[deprecated(note = "renamed to `build`")]
-    pub fn draw(view: &StoreView, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {
-        Self::build(view, anchor, stored)
-    }
-}
-
-#[doc(hidden)]
-impl CaptureService {
-    #[deprecated(note = "renamed to `conflicting_events`")]
-    pub fn taken<'d>(&self, member: MemberId, document: &'d Document<'d>) -> Result<Vec<&'d ReceivedEvent<'d>>> {
-        self.conflicting_events(member, document)
-    }
-}
-
-#[doc(hidden)]
-impl ImportPlan {
-    #[deprecated(note = "renamed to `row_outcomes`")]
-    pub fn fates(&self) -> [&[RowOutcome]; 2] {
-        self.row_outcomes()
-    }
-}
-
-#[doc(hidden)]
-impl Outbox {
-    #[deprecated(note = "renamed to `submit`")]
-    pub async fn enter(
-        &self,
-        guard: &ItemLockGuard<'_>,
-        actor: (MemberId, Role),
-        body: &EventBody,
-        commit_timeout: Duration,
-    ) -> Result<SubmitStatus> {
-        self.submit(guard, actor, body, commit_timeout).await
-    }
-
-    #[deprecated(note = "renamed to `find_by_request`")]
-    pub fn of_call(&self, member: MemberId, call: &Digest) -> Result<Option<Event>> {
-        self.find_by_request(member, call)
-    }
-
-    /// Like [`Self::retry`], with a function that returns raw rows.
-    pub async fn retry_all(
-        &self,
-        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<RowChange>>,
-    ) -> Result<Vec<(Event, NodeError)>> {
-        self.retry(|tx, event, error| on_refusal(event, error).map(|changes| tx.apply(changes))).await
-    }
-
-    #[deprecated(note = "renamed to `retry`")]
-    pub async fn tend(
-        &self,
-        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<RowChange>>,
-    ) -> Result<Vec<(Event, NodeError)>> {
-        self.retry_all(on_refusal).await
-    }
-}
-
-#[doc(hidden)]
 impl Services {
     #[deprecated(note = "renamed to `run_maintenance`")]
     pub async fn keep(self: Arc<Self>) {
@@ -144,37 +50,6 @@ impl Services {
     #[deprecated(note = "renamed to `run_record_commitments`")]
     pub async fn keep_commitments(self: Arc<Self>) {
         self.run_record_commitments().await
-    }
-}
-
-#[doc(hidden)]
-impl SubscriptionCursor {
-    #[deprecated(note = "renamed to `deliver`")]
-    pub fn tell<E: From<NodeError>>(
-        &mut self,
-        rows: &dyn RowStore,
-        subscribed: SubscribedQuery<'_>,
-        now: UnixMillis,
-        send: impl FnMut(String) -> std::result::Result<(), E>,
-        save: impl FnMut(&Self) -> std::result::Result<(), E>,
-    ) -> std::result::Result<(), E> {
-        self.deliver(rows, subscribed, now, send, save)
-    }
-}
-
-#[doc(hidden)]
-impl SubscriptionService {
-    #[deprecated(note = "renamed to `run`")]
-    pub async fn keep(self: Arc<Self>) {
-        self.run().await
-    }
-}
-
-#[doc(hidden)]
-impl WitnessClient {
-    #[deprecated(note = "renamed to `run`")]
-    pub async fn keep(self: Arc<Self>) {
-        self.run().await
     }
 }
 

@@ -1,26 +1,24 @@
 //! Contracts of the caller's member.
 
-use crate::{
-    automation::contracts::{
-        service,
-        service::{ContractKey, activity, code, ledger, node::proposals, trial},
-        types::{FreezeRequest, NewContractCall, NewContractCode},
-    },
-    http::{
-        app_state::SharedState,
-        params::PageParams,
-        query::Query,
-        request,
-        request::{MemberContext, RequestContext, member_request},
-        response,
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::SharedState,
+    params::PageParams,
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext, member_request},
+    response,
 };
 use axum::{
     body::Bytes,
     extract::{Path, State},
     response::Response,
 };
+use medproof_pharmacy::automation::contracts::{
+    service,
+    service::{ContractKey, activity, code, ledger, node::proposals, trial},
+    types::{FreezeRequest, NewContractCall, NewContractCode},
+};
+use medproof_platform::api::problem::Problem;
 use tokio::task::block_in_place;
 
 type HandlerResult = Result<Response, Problem>;

@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::automation::contracts::types;
+pub use medproof_pharmacy::automation::contracts::types;

@@ -2,19 +2,19 @@
 
 use crate::{
     access::StaffRole::{Admin, GoodsIn, Machine, Pharmacist, Qa, Regulator},
-    automation::contracts::types::{
-        ActivityEntry, Contract, ContractActivity, ContractAnswer, ContractCallResult, ContractCodeChange,
-        ContractList, ContractProposalList, ContractQueryRequest, ContractState, ContractTrial, DeclineRequest,
-        FreezeRequest, NewContract, NewContractCall, NewContractCode, NewContractTrial,
-    },
     contracts::handlers,
     http::{
         handler::on,
         route::{MIB, Route},
     },
-    platform::permission::{CALL_CONTRACT, EVENT_READERS},
 };
 use medproof_basics::caller::StaffRole;
+use medproof_pharmacy::automation::contracts::types::{
+    ActivityEntry, Contract, ContractActivity, ContractAnswer, ContractCallResult, ContractCodeChange, ContractList,
+    ContractProposalList, ContractQueryRequest, ContractState, ContractTrial, DeclineRequest, FreezeRequest,
+    NewContract, NewContractCall, NewContractCode, NewContractTrial,
+};
+use medproof_platform::permission::{CALL_CONTRACT, EVENT_READERS};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/contracts", |method| on(method, handlers::list))

@@ -1,7 +1,6 @@
 //! Dispensing to a patient, listing a pack's dispensings, and reversing one.
 
 use crate::{
-    domain::{action::ActionParams, stock::counted::types::BatchName},
     http::{
         app_state::SharedState,
         idempotency::DoNotCache,
@@ -11,10 +10,13 @@ use crate::{
         response, warnings,
     },
     packs::handlers::action_params::ActionQueryParams,
-    platform::api::problem::Problem,
-    workflows::dispensing::{service, service::counted},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_pharmacy::{
+    domain::{action::ActionParams, stock::counted::types::BatchName},
+    workflows::dispensing::{service, service::counted},
+};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

@@ -16,4 +16,4 @@ pub mod service {
         pub use crate::compat::adapters::sync::{catch_up, run};
     }
 }
-pub use crate::workflows::dispensing::types;
+pub use medproof_pharmacy::workflows::dispensing::types;

@@ -4,9 +4,11 @@ use crate::{
     access::StaffRole::{Machine, Nurse, Pharmacist, Qa},
     dispensing::{handlers, handlers::SiteParams},
     http::{handler::on, query::describe, route::Route},
-    platform::permission::{CARE_PROVIDERS, TREATMENT, UNDO_DISPENSING},
-    workflows::dispensing::types::{DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest},
 };
+use medproof_pharmacy::workflows::dispensing::types::{
+    DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest,
+};
+use medproof_platform::permission::{CARE_PROVIDERS, TREATMENT, UNDO_DISPENSING};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/dispensings", |method| on(method, handlers::create))

@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::interop::epcis::service;
+pub use medproof_interop::epcis::service;

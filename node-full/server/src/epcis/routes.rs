@@ -8,9 +8,9 @@ use crate::{
         response::JSON,
         route::{KIB, MIB, Route, XML},
     },
-    platform::permission::Permission,
 };
 use axum::{http::StatusCode, routing::MethodFilter};
+use medproof_platform::permission::Permission;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/epcis/capture", |method| on(method, capture::capture))

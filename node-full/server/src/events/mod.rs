@@ -5,6 +5,6 @@ pub(crate) mod routes;
 
 /// Submitting events that members have already signed, and reading committed and pending events.
 pub mod service {
-    pub use crate::platform::submit::{in_flight, outbox, role};
+    pub use medproof_platform::submit::{in_flight, outbox, role};
 }
-pub use crate::platform::submit::types;
+pub use medproof_platform::submit::types;

@@ -8,9 +8,9 @@ use crate::{
         response::EVENT,
         route::{MIB, Route},
     },
-    platform::{permission::EVENT_READERS, submit::types::LedgerReceipt},
-    workflows::packs::types::Outbox,
 };
+use medproof_pharmacy::workflows::packs::types::Outbox;
+use medproof_platform::{permission::EVENT_READERS, submit::types::LedgerReceipt};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/events", |method| on(method, handlers::submit))

@@ -1,20 +1,18 @@
 //! Reading blocks and events.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        params::CursorParams,
-        query::Query,
-        request::{RequestContext, parameter},
-        response,
-    },
-    platform::api::{page::cursor_page_len, problem::Problem},
-    queries::explorer::service::{Reader, events::EventQuery},
+use crate::http::{
+    app_state::SharedState,
+    params::CursorParams,
+    query::Query,
+    request::{RequestContext, parameter},
+    response,
 };
 use axum::{
     extract::{Path, State},
     response::Response,
 };
+use medproof_pharmacy::queries::explorer::service::{Reader, events::EventQuery};
+use medproof_platform::api::{page::cursor_page_len, problem::Problem};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

@@ -4,8 +4,8 @@ use crate::{
     access::RateLimitClass,
     explorer::handlers,
     http::{handler::on, route::Route},
-    queries::explorer::types::{BlockPage, EventPage, InclusionProofs, LedgerBlock},
 };
+use medproof_pharmacy::queries::explorer::types::{BlockPage, EventPage, InclusionProofs, LedgerBlock};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/ledger/blocks", |method| on(method, handlers::blocks))

@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::interop::fhir::types;
+pub use medproof_interop::fhir::types;

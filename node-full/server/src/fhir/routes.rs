@@ -15,11 +15,11 @@ use crate::{
         response::{DISCLOSURE, JSON},
         route::{FORM, KIB, Route},
     },
-    interop::fhir::types::{Invitation, PatientToken, RedeemInvitationRequest},
-    platform::permission::{CARE, CARE_PROVIDERS, READ_RECORDS, WRITE_RECORDS},
 };
 use axum::http::StatusCode;
 use medproof_basics::caller::PurposeOfUse;
+use medproof_interop::fhir::types::{Invitation, PatientToken, RedeemInvitationRequest};
+use medproof_platform::permission::{CARE, CARE_PROVIDERS, READ_RECORDS, WRITE_RECORDS};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/fhir/metadata", |method| on(method, handlers::metadata))

@@ -1,17 +1,15 @@
 //! Handlers for goods-in.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request,
-        request::{MemberContext, RequestContext},
-        response, warnings,
-    },
-    platform::api::problem::Problem,
-    workflows::goods_in::{service, types::NewDelivery},
+use crate::http::{
+    app_state::SharedState,
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext},
+    response, warnings,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_pharmacy::workflows::goods_in::{service, types::NewDelivery};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use std::collections::BTreeSet;

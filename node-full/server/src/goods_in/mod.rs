@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::workflows::goods_in::types;
+pub use medproof_pharmacy::workflows::goods_in::types;

@@ -7,10 +7,10 @@ use crate::{
         handler::on,
         route::{MIB, Route},
     },
-    platform::permission::STOCK_READERS,
-    workflows::goods_in::types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery},
 };
 use medproof_ledger::genesis_file::Role;
+use medproof_pharmacy::workflows::goods_in::types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery};
+use medproof_platform::permission::STOCK_READERS;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/goods-in/preview", |method| on(method, handlers::preview))

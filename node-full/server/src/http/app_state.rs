@@ -11,13 +11,7 @@ use super::{
     router::routes,
     widget_archive, with_middleware,
 };
-use crate::{
-    platform::auth::service::{
-        demo::DemoLogins,
-        token::{TokenVerifier, issuer},
-    },
-    services::Services,
-};
+use crate::services::Services;
 use axum::{Extension, Router};
 use medproof_basics::{
     caller::Caller,
@@ -26,6 +20,10 @@ use medproof_basics::{
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_ledger::{genesis_file::Role, node::Node};
+use medproof_platform::auth::service::{
+    demo::DemoLogins,
+    token::{TokenVerifier, issuer},
+};
 use medproof_rules::Rule;
 use std::{ops::Deref, sync::Arc};
 use tokio::sync::Semaphore;

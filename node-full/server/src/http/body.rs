@@ -3,7 +3,6 @@
 //! Bytes count against the budget only when they arrive, so a client that declares a length and sends nothing cannot
 //! exhaust the budget.
 
-use crate::platform::api::problem::Problem;
 use axum::{
     body::{Body, Bytes},
     extract::Request,
@@ -11,6 +10,7 @@ use axum::{
 };
 use http_body_util::BodyExt;
 use medproof_basics::code::Code;
+use medproof_platform::api::problem::Problem;
 use sha2::{Digest as _, Sha256};
 use std::{
     sync::{Arc, LazyLock},

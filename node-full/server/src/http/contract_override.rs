@@ -1,9 +1,9 @@
 //! The request header with which a person overrides ledger contracts.
 
-use crate::platform::api::problem::Problem;
 use axum::http::HeaderMap;
 use medproof_core::leaf::ContractId;
 use medproof_ledger::contracts::OverrideRequest;
+use medproof_platform::api::problem::Problem;
 
 /// The header's name. Its value is form-encoded: `contract=3&contract=5&reason=Urgent+need`.
 pub const HEADER: &str = "medproof-override";

@@ -1,15 +1,13 @@
 //! The CORS, security and caching headers of every response.
 
 use super::router;
-use crate::{
-    access::{AccessPolicy, HttpMethod},
-    platform::api::problem::Problem,
-};
+use crate::access::{AccessPolicy, HttpMethod};
 use axum::{
     http::{HeaderName, HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
 use medproof_basics::code::Code;
+use medproof_platform::api::problem::Problem;
 
 /// Adds the standard headers to the response for `path`.
 pub(crate) fn add(path: &str, response: &mut Response) {

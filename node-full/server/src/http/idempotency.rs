@@ -13,10 +13,7 @@
 //! reaches another of the member's nodes. Handlers then find the event on the ledger by its [`RequestDigest`]. A
 //! different request with the same key on another node counts as a separate request.
 
-use crate::{
-    access::Endpoint,
-    platform::{api::problem::Problem, audit},
-};
+use crate::access::Endpoint;
 use axum::{
     body::{Body, HttpBody},
     extract::Request,
@@ -32,6 +29,7 @@ use medproof_basics::{
     rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, header::UnixMillis};
+use medproof_platform::{api::problem::Problem, audit};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -306,7 +304,7 @@ async fn to_cacheable(response: Response) -> (Response, Option<CachedResponse>) 
 const RESPONSES: Table<Digest, Json<CacheEntry>> = Table::new("answer");
 
 const PROBLEM: &str = "application/problem+json";
-const WARNINGS: HeaderName = HeaderName::from_static(crate::platform::api::warning::Warning::HEADER);
+const WARNINGS: HeaderName = HeaderName::from_static(medproof_platform::api::warning::Warning::HEADER);
 const KEY_HEADER: HeaderName = HeaderName::from_static("idempotency-key");
 const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 const MAX_KEY_BYTES: usize = 128;

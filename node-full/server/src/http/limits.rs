@@ -1,13 +1,14 @@
 //! Rate limiting: one quota per endpoint class, keyed by token or address.
 
 use super::body::{MemoryBudget, PHOTO_MEMORY_BYTES};
-use crate::{access::RateLimitClass, platform::api::problem::Problem};
+use crate::access::RateLimitClass;
 use governor::{
     DefaultKeyedRateLimiter, Quota, RateLimiter,
     clock::{Clock, DefaultClock},
 };
 pub use medproof_basics::config::RateLimits;
 use medproof_basics::{caller::Caller, code::Code};
+use medproof_platform::api::problem::Problem;
 use std::{
     hash::{DefaultHasher, Hash, Hasher},
     net::IpAddr,

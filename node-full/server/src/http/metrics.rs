@@ -3,12 +3,12 @@
 //! `prometheus-client` writes the OpenMetrics format. This module omits that format's `# EOF` marker, and adjusts the
 //! lines that have a different meaning in the text format.
 
-pub use crate::queries::status::types::GaugeSample;
-use crate::queries::status::types::{NodeWarning, WarningSeverity};
 use axum::http::Method;
 use medproof_basics::{code::Code, log_queue};
 use medproof_consensus::PeerConnection;
 use medproof_ledger::health::{NetworkHealth, PeerHealth};
+pub use medproof_pharmacy::queries::status::types::GaugeSample;
+use medproof_pharmacy::queries::status::types::{NodeWarning, WarningSeverity};
 use prometheus_client::{
     encoding::text::encode_registry,
     metrics::{

@@ -15,11 +15,6 @@ use super::{
 use crate::{
     access,
     access::{AccessPolicy, Endpoint, HttpMethod},
-    platform::{
-        api::{problem::Problem, warning::Warning},
-        audit::service::{AuditEntry, AuditLog, AuditOutcome, actor, details},
-        auth::service::{token, token::TokenVerifier},
-    },
 };
 use axum::{
     RequestExt,
@@ -36,6 +31,11 @@ use medproof_basics::{
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_ledger::{contracts::OverrideRequest, genesis_file::Role};
+use medproof_platform::{
+    api::{problem::Problem, warning::Warning},
+    audit::service::{AuditEntry, AuditLog, AuditOutcome, actor, details},
+    auth::service::{token, token::TokenVerifier},
+};
 use std::{
     net::{IpAddr, SocketAddr},
     sync::Arc,

@@ -48,7 +48,7 @@ pub fn with_middleware(routes: Router, auth: &Arc<AuthMiddleware>) -> Router {
     routes
         // The auth middleware enforces each endpoint's own body limit.
         .layer(DefaultBodyLimit::disable())
-        .fallback(|| async { crate::platform::api::problem::Problem::new(Code::RequestPath) })
+        .fallback(|| async { medproof_platform::api::problem::Problem::new(Code::RequestPath) })
         .layer(from_fn_with_state(Arc::clone(auth), middleware::pass))
         .layer(from_fn_with_state(Arc::clone(auth), observe::observe))
 }

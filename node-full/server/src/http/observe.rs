@@ -6,7 +6,7 @@ use super::{
     compression, headers,
     middleware::{AuthMiddleware, PAGES, RequestId},
 };
-use crate::{epcis::handlers as epcis, platform::api::problem::Problem};
+use crate::epcis::handlers as epcis;
 use axum::{
     extract::{MatchedPath, Request, State},
     http::{HeaderValue, Method, header},
@@ -14,6 +14,7 @@ use axum::{
     response::Response,
 };
 use medproof_basics::{keyring, messages::Language};
+use medproof_platform::api::problem::Problem;
 use std::{sync::Arc, time::Instant};
 
 /// Runs a request through the inner layers and records the result.

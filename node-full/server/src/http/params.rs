@@ -1,10 +1,10 @@
 //! The query parameters that several features share.
 
-use crate::platform::api::{names, page::Page, problem::Problem};
 use medproof_core::{
     header::Height,
     identity::{Lot, ProductCode},
 };
+use medproof_platform::api::{names, page::Page, problem::Problem};
 use schemars::JsonSchema;
 use serde::Deserialize;
 

@@ -4,7 +4,6 @@
 //! `Option` or `#[serde(default)]` makes one optional. `#[serde(flatten)]` is not supported: to share parameters, a
 //! handler takes several [`Query`] arguments.
 
-use crate::platform::api::{invalid, problem::Problem};
 use axum::{
     extract::{FromRequestParts, Request, State},
     http::{Uri, request::Parts},
@@ -12,6 +11,7 @@ use axum::{
     response::Response,
 };
 use medproof_basics::code::Code;
+use medproof_platform::api::{invalid, problem::Problem};
 use schemars::JsonSchema;
 use serde::{
     Deserializer,

@@ -1,8 +1,6 @@
 //! Request parsing: the caller, the body and the identifiers in it.
 
 use super::{idempotency, limits::RateLimitKey, middleware::ClientOrigin, params::RoleParams, query::Query};
-pub(crate) use crate::platform::api::names::{day, lot, parameter, product};
-use crate::platform::{api::problem::Problem, submit::call::MemberRequest};
 use axum::{
     extract::{self, FromRequestParts},
     http::{HeaderMap, header, request::Parts},
@@ -10,6 +8,8 @@ use axum::{
 use medproof_basics::{caller::Caller, code::Code, messages::Language, text};
 use medproof_core::hash::Digest;
 use medproof_epcis::source;
+pub(crate) use medproof_platform::api::names::{day, lot, parameter, product};
+use medproof_platform::{api::problem::Problem, submit::call::MemberRequest};
 use serde::de::DeserializeOwned;
 use std::{borrow::Cow, net::IpAddr, ops::Deref};
 
@@ -144,8 +144,8 @@ fn media_type(context: &RequestContext) -> &str {
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::platform::api::names::product_text;
     use medproof_basics::clock::format_day;
+    use medproof_platform::api::names::product_text;
 
     #[test]
     fn days_and_products_round_trip() {

@@ -1,12 +1,12 @@
 //! Response helpers: content negotiation, binary messages and their JSON views.
 
-use crate::platform::api::problem::Problem;
 use axum::{
     http::{HeaderMap, HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
 use medproof_basics::code::Code;
 use medproof_core::encoding::Message;
+use medproof_platform::api::problem::Problem;
 use serde::Serialize;
 use serde_json::Value;
 

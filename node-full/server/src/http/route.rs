@@ -1,14 +1,12 @@
 //! The builder that declares an endpoint: route, handler, permission, limits and schema.
 
 use super::{handler::BoundHandler, query::QueryParam, response::JSON};
-use crate::{
-    access::{AccessPolicy, Endpoint, HttpMethod, RateLimitClass},
-    platform::{permission, permission::Permission},
-};
+use crate::access::{AccessPolicy, Endpoint, HttpMethod, RateLimitClass};
 use axum::{http::StatusCode, routing::MethodFilter};
 use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use medproof_core::event::EventKind;
 use medproof_ledger::genesis_file::Role;
+use medproof_platform::{permission, permission::Permission};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 
 /// The declaration of one endpoint. Nobody may call it until a permission is set.

@@ -109,7 +109,8 @@ const fn count(features: &[&[Route]]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{PACK_ACTIONS, access::AccessPolicy, platform::permission};
+    use crate::{PACK_ACTIONS, access::AccessPolicy};
+    use medproof_platform::permission;
     use medproof_rules::body::number;
     use std::collections::BTreeSet;
 

@@ -1,7 +1,6 @@
 //! The HTTP listener: loopback or TLS, with per-client connection limits and timeouts.
 
 use super::connection::{ConnectionCounts, LimitedAcceptor};
-use crate::platform::tls::TlsCertificate;
 use axum::Router;
 use axum_server::{Handle, Server, tls_rustls::RustlsAcceptor};
 use hyper_util::rt::{TokioExecutor, TokioTimer};
@@ -10,6 +9,7 @@ use medproof_basics::{
     config::ApiConfig,
     error::{NodeError, Result},
 };
+use medproof_platform::tls::TlsCertificate;
 use std::{
     net::{SocketAddr, TcpListener},
     time::Duration,

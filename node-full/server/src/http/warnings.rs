@@ -1,7 +1,7 @@
 //! The response header that lists warnings.
 
-use crate::platform::api::warning::Warning;
 use axum::{http::HeaderValue, response::Response};
+use medproof_platform::api::warning::Warning;
 
 /// Adds the warnings to those of `response`.
 pub(crate) fn attach(mut response: Response, warnings: impl IntoIterator<Item = Warning>) -> Response {

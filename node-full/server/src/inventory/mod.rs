@@ -7,4 +7,4 @@ pub(crate) mod routes;
 pub mod service {
     pub use crate::compat::Inventory;
 }
-pub use crate::domain::stock::inventory::types;
+pub use medproof_pharmacy::domain::stock::inventory::types;

@@ -2,17 +2,17 @@
 
 use crate::{
     access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
-    domain::stock::inventory::types::{
-        MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
-        balance::StockBalance,
-        quarantine::QuarantineList,
-        stock::{OpenedPacks, OwnStock, Statistics},
-    },
     http::{handler::on, params::RoleParams, query::describe, route::Route},
     inventory::{handlers, handlers::stats},
     packs::handlers::action_params::PackParams,
-    platform::permission::{CARE_PROVIDERS, STOCK_READERS, SUPPLY_CHAIN},
 };
+use medproof_pharmacy::domain::stock::inventory::types::{
+    MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
+    balance::StockBalance,
+    quarantine::QuarantineList,
+    stock::{OpenedPacks, OwnStock, Statistics},
+};
+use medproof_platform::permission::{CARE_PROVIDERS, STOCK_READERS, SUPPLY_CHAIN};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/stock", |method| on(method, stats::stock))

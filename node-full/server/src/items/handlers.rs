@@ -1,17 +1,15 @@
 //! Handlers for the details of packs, cases, batches and medicines.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        params::{PageParams, ProductParams},
-        query::Query,
-        request::{RequestContext, lot, product},
-        response,
-    },
-    platform::api::problem::Problem,
-    queries::items::service::{Viewer, batch, item, medicine},
+use crate::http::{
+    app_state::SharedState,
+    params::{PageParams, ProductParams},
+    query::Query,
+    request::{RequestContext, lot, product},
+    response,
 };
 use axum::{extract::State, response::Response};
+use medproof_pharmacy::queries::items::service::{Viewer, batch, item, medicine};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::task::block_in_place;

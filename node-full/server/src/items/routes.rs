@@ -3,9 +3,9 @@
 use crate::{
     http::{handler::on, route::Route},
     items::handlers,
-    platform::permission::{ALL_STAFF, STOCK_READERS},
-    queries::items::types::{BatchDetails, BatchPackPage, BatchPage, ItemDetails, MedicineOverview},
 };
+use medproof_pharmacy::queries::items::types::{BatchDetails, BatchPackPage, BatchPage, ItemDetails, MedicineOverview};
+use medproof_platform::permission::{ALL_STAFF, STOCK_READERS};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/items", |method| on(method, handlers::item))

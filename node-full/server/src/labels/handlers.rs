@@ -1,20 +1,18 @@
 //! Handlers that generate serials, SSCCs and labels.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        request,
-        request::{MemberContext, RequestContext},
-        response,
-    },
-    platform::api::problem::Problem,
-    workflows::labels::{
-        service,
-        service::{serials, ssccs},
-        types::{LabelFormat, LabelRequest},
-    },
+use crate::http::{
+    app_state::SharedState,
+    request,
+    request::{MemberContext, RequestContext},
+    response,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_pharmacy::workflows::labels::{
+    service,
+    service::{serials, ssccs},
+    types::{LabelFormat, LabelRequest},
+};
+use medproof_platform::api::problem::Problem;
 use tokio::task::block_in_place;
 
 /// Generates and registers serials.

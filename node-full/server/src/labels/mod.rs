@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::workflows::labels::{service, types};
+pub use medproof_pharmacy::workflows::labels::{service, types};

@@ -7,9 +7,11 @@ use crate::{
         route::{MIB, Route},
     },
     labels::handlers,
-    platform::permission::SUPPLY_CHAIN,
-    workflows::labels::types::{GenerateSerials, GenerateSsccs, GeneratedSerials, GeneratedSsccs, LabelRequest},
 };
+use medproof_pharmacy::workflows::labels::types::{
+    GenerateSerials, GenerateSsccs, GeneratedSerials, GeneratedSsccs, LabelRequest,
+};
+use medproof_platform::permission::SUPPLY_CHAIN;
 use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -1,18 +1,14 @@
 //! Handlers for leaflets.
 
-use crate::{
-    domain::leaflets::{service, service::read},
-    http::{
-        app_state::SharedState,
-        compression,
-        params::{HaveParams, ProductParams},
-        query::Query,
-        request,
-        request::{MemberContext, RequestContext, parameter},
-        response,
-        response::{BINARY, LEAFLET},
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::SharedState,
+    compression,
+    params::{HaveParams, ProductParams},
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext, parameter},
+    response,
+    response::{BINARY, LEAFLET},
 };
 use axum::{
     body::Bytes,
@@ -23,6 +19,8 @@ use axum::{
 use flate2::Compression;
 use medproof_basics::keyring::from_hex;
 use medproof_core::{client::LeafletQuery, encoding::Message, hash::Digest, leaflet::LeafletVersion};
+use medproof_pharmacy::domain::leaflets::{service, service::read};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

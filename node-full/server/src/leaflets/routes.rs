@@ -3,16 +3,18 @@
 use super::handlers;
 use crate::{
     access::RateLimitClass,
-    domain::leaflets::types::{LeafletHistory, LeafletPreview, LeafletWithdrawal, NewLeaflet, PublishedLeaflet},
     http::{
         handler::on,
         response::{BINARY, JPEG, LEAFLET},
         route::{MIB, Route},
     },
-    platform::{
-        permission::{ALL_STAFF, CHANGE_PRODUCT},
-        submit::types::LedgerReceipt,
-    },
+};
+use medproof_pharmacy::domain::leaflets::types::{
+    LeafletHistory, LeafletPreview, LeafletWithdrawal, NewLeaflet, PublishedLeaflet,
+};
+use medproof_platform::{
+    permission::{ALL_STAFF, CHANGE_PRODUCT},
+    submit::types::LedgerReceipt,
 };
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -5,7 +5,7 @@ pub(crate) mod routes;
 
 /// Medicine search and product changes.
 pub mod service {
-    pub use crate::{
+    pub use medproof_pharmacy::{
         domain::medicines::service::*,
         workflows::lists::{export, import},
     };
@@ -13,7 +13,7 @@ pub mod service {
 
 /// Medicines and their lots.
 pub mod types {
-    pub use crate::{
+    pub use medproof_pharmacy::{
         domain::medicines::types::*,
         workflows::lists::types::{columns, import},
     };

@@ -2,10 +2,6 @@
 
 use crate::{
     access::StaffRole::{Admin, Machine, Pharmacist, Qa},
-    domain::medicines::types::{
-        MedicineSearchResults, NewMedicine, NewProductAlias, RegisteredMedicine,
-        corrections::{ExpiryCorrection, MedicineHistory},
-    },
     http::{
         handler::on,
         query::describe,
@@ -16,9 +12,11 @@ use crate::{
         handlers,
         handlers::{corrections, export, import},
     },
-    platform::{
-        permission::{ALL_STAFF, CHANGE_PRODUCT, CORRECT_LOT, ISSUERS, STOCK_READERS, TAKE_OVER_PRODUCT},
-        submit::types::LedgerReceipt,
+};
+use medproof_pharmacy::{
+    domain::medicines::types::{
+        MedicineSearchResults, NewMedicine, NewProductAlias, RegisteredMedicine,
+        corrections::{ExpiryCorrection, MedicineHistory},
     },
     workflows::lists::{
         import::ImportChunk,
@@ -27,6 +25,10 @@ use crate::{
             import::{ListImportResult, WithStock},
         },
     },
+};
+use medproof_platform::{
+    permission::{ALL_STAFF, CHANGE_PRODUCT, CORRECT_LOT, ISSUERS, STOCK_READERS, TAKE_OVER_PRODUCT},
+    submit::types::LedgerReceipt,
 };
 
 pub(crate) const ROUTES: &[Route] = &[

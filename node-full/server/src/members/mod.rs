@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::domain::members::{service, types};
+pub use medproof_pharmacy::domain::members::{service, types};

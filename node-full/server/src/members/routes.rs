@@ -3,21 +3,21 @@
 use crate::{
     access::StaffRole::{Admin, Regulator},
     auth::handlers::me,
-    domain::members::{
-        service::approval::ApprovalRequest,
-        types::{
-            KeyUpdate, MemberList, MemberUpdate, NewMember,
-            governance::{CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetResponse},
-        },
-    },
     http::{
         handler::on,
         query::describe,
         route::{MIB, Route},
     },
     members::{handlers, handlers::approval},
-    platform::{permission::ALL_STAFF, submit::types::LedgerReceipt},
 };
+use medproof_pharmacy::domain::members::{
+    service::approval::ApprovalRequest,
+    types::{
+        KeyUpdate, MemberList, MemberUpdate, NewMember,
+        governance::{CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetResponse},
+    },
+};
+use medproof_platform::{permission::ALL_STAFF, submit::types::LedgerReceipt};
 use schemars::JsonSchema;
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -17,12 +17,12 @@ use crate::{
             goods, verify,
         },
     },
-    platform::{permission::ISSUERS, submit::types::LedgerReceipt},
-    workflows::packs::types::{
-        MovementResult, PackActionResult, ScannedItemInput, VerdictList,
-        goods::{NewLot, NewPackAliases, PackRegistration, UnitContents},
-    },
 };
+use medproof_pharmacy::workflows::packs::types::{
+    MovementResult, PackActionResult, ScannedItemInput, VerdictList,
+    goods::{NewLot, NewPackAliases, PackRegistration, UnitContents},
+};
+use medproof_platform::{permission::ISSUERS, submit::types::LedgerReceipt};
 use medproof_rules::body::number;
 
 /// Declares the endpoint that records one kind of event for a list of packs or units. `$own` has the query parameters

@@ -5,10 +5,10 @@ pub(crate) mod routes;
 
 /// Queries that need no token
 pub mod service {
-    pub use crate::platform::witnesses;
+    pub use medproof_platform::witnesses;
 }
 
 /// Request and response types of the public endpoints.
 pub mod types {
-    pub use crate::{queries::public::types::*, workflows::reports::submission_types as report};
+    pub use medproof_pharmacy::{queries::public::types::*, workflows::reports::submission_types as report};
 }

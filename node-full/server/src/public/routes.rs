@@ -2,7 +2,6 @@
 
 use crate::{
     access::RateLimitClass,
-    domain::medicines::types::Product,
     http::{
         handler::on,
         openapi,
@@ -10,6 +9,9 @@ use crate::{
         route::{MIB, Route},
     },
     public::handlers::{bundle, chain, link, notice, page, product, proof, tile, timeline, verification},
+};
+use medproof_pharmacy::{
+    domain::medicines::types::Product,
     queries::public::types::{
         chain::{AnchorSummary, HeaderSummary, UpdateSummary},
         proof::{BucketProofSummary, ProofBundleSummary, ProofRequest, ProofSummary, RecalledLots, Timeline},

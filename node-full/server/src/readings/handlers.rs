@@ -1,17 +1,15 @@
 //! Importing and listing temperature readings.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request,
-        request::{MemberContext, member_request},
-        response,
-    },
-    platform::api::problem::Problem,
-    workflows::readings::service,
+use crate::http::{
+    app_state::SharedState,
+    query::Query,
+    request,
+    request::{MemberContext, member_request},
+    response,
 };
 use axum::{body::Bytes, extract::State, response::Response};
+use medproof_pharmacy::workflows::readings::service;
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::workflows::readings::types;
+pub use medproof_pharmacy::workflows::readings::types;

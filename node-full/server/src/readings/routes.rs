@@ -6,10 +6,10 @@ use crate::{
         handler::on,
         route::{MIB, Route},
     },
-    platform::permission::SUPPLY_CHAIN,
     readings::handlers,
-    workflows::readings::types::{ReadingSeries, ReadingsImport, ReadingsImportResult},
 };
+use medproof_pharmacy::workflows::readings::types::{ReadingSeries, ReadingsImport, ReadingsImportResult};
+use medproof_platform::permission::SUPPLY_CHAIN;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/readings/import", |method| on(method, handlers::import))

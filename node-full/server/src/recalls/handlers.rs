@@ -1,17 +1,12 @@
 //! Recalls and other restrictions on lots and products, and their impact.
 
-use crate::{
-    domain::restrictions::{notices, types::LiftNoticeRequest},
-    http::{
-        app_state::SharedState,
-        params::TargetParams,
-        query::Query,
-        request,
-        request::{MemberContext, RequestContext},
-        response,
-    },
-    platform::api::problem::Problem,
-    workflows::recalls::service,
+use crate::http::{
+    app_state::SharedState,
+    params::TargetParams,
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext},
+    response,
 };
 use axum::{
     body::Bytes,
@@ -19,6 +14,11 @@ use axum::{
     http::StatusCode,
     response::Response,
 };
+use medproof_pharmacy::{
+    domain::restrictions::{notices, types::LiftNoticeRequest},
+    workflows::recalls::service,
+};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

@@ -10,5 +10,5 @@ pub mod service {
 
 /// Recalls and other restrictions on lots and products.
 pub mod types {
-    pub use crate::{domain::restrictions::types as notice, workflows::recalls::types::*};
+    pub use medproof_pharmacy::{domain::restrictions::types as notice, workflows::recalls::types::*};
 }

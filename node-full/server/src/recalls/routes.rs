@@ -2,14 +2,16 @@
 
 use crate::{
     access::StaffRole::{Auditor, GoodsIn, Machine, Pharmacist, Qa, Regulator},
-    domain::restrictions::types::{LiftNoticeRequest, NewStockNotice, StockNoticeList, StockNoticeResult},
     http::{handler::on, route::Route},
-    platform::permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE},
     recalls::handlers,
+};
+use medproof_pharmacy::{
+    domain::restrictions::types::{LiftNoticeRequest, NewStockNotice, StockNoticeList, StockNoticeResult},
     workflows::recalls::types::{
         NewRestriction, RecallImpact, RecordedRestriction, RestrictionList, progress::RecallProgress,
     },
 };
+use medproof_platform::permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE};
 use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[

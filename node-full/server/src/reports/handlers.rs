@@ -1,10 +1,6 @@
 //! Reports from the public, and their notes, places and photos for staff.
 
-use crate::{
-    http::{app_state::SharedState, query::Query, request, request::RequestContext, response, response::JPEG},
-    platform::api::problem::Problem,
-    workflows::reports::service,
-};
+use crate::http::{app_state::SharedState, query::Query, request, request::RequestContext, response, response::JPEG};
 use axum::{
     body::Bytes,
     extract::{Path, State},
@@ -12,6 +8,8 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use medproof_basics::code::Code;
+use medproof_pharmacy::workflows::reports::service;
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

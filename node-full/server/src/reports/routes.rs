@@ -8,10 +8,10 @@ use crate::{
         response::JPEG,
         route::{KIB, Route},
     },
-    workflows::reports::types::{NewReport, ReportDetails, ReportReceipt},
 };
 use axum::http::StatusCode;
 use medproof_basics::caller::StaffRole;
+use medproof_pharmacy::workflows::reports::types::{NewReport, ReportDetails, ReportReceipt};
 use medproof_records::ReportStore;
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -1,11 +1,9 @@
 //! The search handler.
 
-use crate::{
-    http::{app_state::SharedState, request, request::RequestContext, response},
-    platform::api::problem::Problem,
-    queries::search::{service, types::SearchRequest},
-};
+use crate::http::{app_state::SharedState, request, request::RequestContext, response};
 use axum::{body::Bytes, extract::State, response::Response};
+use medproof_pharmacy::queries::search::{service, types::SearchRequest};
+use medproof_platform::api::problem::Problem;
 use tokio::task::block_in_place;
 
 /// Searches everything that the caller may see.

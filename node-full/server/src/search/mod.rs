@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::queries::search::types;
+pub use medproof_pharmacy::queries::search::types;

@@ -5,10 +5,10 @@ use crate::{
         handler::on,
         route::{KIB, Route},
     },
-    platform::permission::ALL_STAFF,
-    queries::search::types::{SearchHits, SearchRequest},
     search::handlers,
 };
+use medproof_pharmacy::queries::search::types::{SearchHits, SearchRequest};
+use medproof_platform::permission::ALL_STAFF;
 
 pub(crate) const ROUTES: &[Route] = &[Route::post("/v1/search", |method| on(method, handlers::search))
     .summary("Searches medicines, lots, packs, orders and members")

@@ -1,19 +1,17 @@
 //! Health checks and metrics for operators.
 
-use crate::{
-    http::{app_state::SharedState, metrics, query::Query, request::RequestContext, response},
-    platform::{api::problem::Problem, tls::TlsCertificate},
-    queries::{
-        public::types::chain::LivenessResponse,
-        status::{
-            service,
-            service::{gauges, network, warnings},
-            types::{NodeHealthResponse, NodeWarnings},
-        },
-    },
-};
+use crate::http::{app_state::SharedState, metrics, query::Query, request::RequestContext, response};
 use axum::{Extension, extract::State, response::Response};
 use medproof_basics::messages::Language;
+use medproof_pharmacy::queries::{
+    public::types::chain::LivenessResponse,
+    status::{
+        service,
+        service::{gauges, network, warnings},
+        types::{NodeHealthResponse, NodeWarnings},
+    },
+};
+use medproof_platform::{api::problem::Problem, tls::TlsCertificate};
 use schemars::JsonSchema;
 use serde::Deserialize;
 

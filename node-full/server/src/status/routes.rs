@@ -3,11 +3,11 @@
 use crate::{
     access::{RateLimitClass, StaffRole::Admin},
     http::{handler::on, route::Route},
-    queries::{
-        public::types::chain::LivenessResponse,
-        status::types::{NodeHealthResponse, NodeWarnings, ReadinessResponse},
-    },
     status::handlers,
+};
+use medproof_pharmacy::queries::{
+    public::types::chain::LivenessResponse,
+    status::types::{NodeHealthResponse, NodeWarnings, ReadinessResponse},
 };
 
 pub(crate) const ROUTES: &[Route] = &[

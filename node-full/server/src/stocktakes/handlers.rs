@@ -1,21 +1,13 @@
 //! Stocktakes of the caller's member.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        idempotency::DoNotCache,
-        params::PageParams,
-        query::Query,
-        request,
-        request::{MemberContext, RequestContext, member_request},
-        response,
-    },
-    platform::api::{invalid, page::Page, problem::Problem},
-    workflows::stocktakes::{
-        service,
-        service::{booking, counting, differences},
-        types::{NewStocktake, ReasonRequest, StocktakeStatus},
-    },
+use crate::http::{
+    app_state::SharedState,
+    idempotency::DoNotCache,
+    params::PageParams,
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext, member_request},
+    response,
 };
 use axum::{
     body::Bytes,
@@ -23,6 +15,12 @@ use axum::{
     http::StatusCode,
     response::Response,
 };
+use medproof_pharmacy::workflows::stocktakes::{
+    service,
+    service::{booking, counting, differences},
+    types::{NewStocktake, ReasonRequest, StocktakeStatus},
+};
+use medproof_platform::api::{invalid, page::Page, problem::Problem};
 use tokio::task::block_in_place;
 
 type HandlerResult = Result<Response, Problem>;

@@ -3,4 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use crate::workflows::stocktakes::types;
+pub use medproof_pharmacy::workflows::stocktakes::types;

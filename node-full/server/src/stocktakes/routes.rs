@@ -6,14 +6,13 @@ use crate::{
         handler::on,
         route::{MIB, Route},
     },
-    platform::permission::SUPPLY_CHAIN,
     stocktakes::handlers,
-    workflows::stocktakes::types::{
-        ApprovalRequest, CountRequest, CountResult, NewStocktake, ReasonRequest, Stocktake, StocktakeList,
-        StocktakeReport,
-    },
 };
 use medproof_basics::caller::StaffRole;
+use medproof_pharmacy::workflows::stocktakes::types::{
+    ApprovalRequest, CountRequest, CountResult, NewStocktake, ReasonRequest, Stocktake, StocktakeList, StocktakeReport,
+};
+use medproof_platform::permission::SUPPLY_CHAIN;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/stocktakes", |method| on(method, handlers::list))

@@ -4,4 +4,4 @@
 pub mod service {
     pub use crate::compat::adapters::suspects::refused_at_goods_in;
 }
-pub use crate::domain::suspects::types;
+pub use medproof_pharmacy::domain::suspects::types;

@@ -5,10 +5,8 @@ pub(crate) mod routes;
 
 /// Trade steps.
 pub mod service {
-    pub use crate::{
-        compat::adapters::trade::{book_receipt, book_return, check_receipt, run_document_exchange},
-        domain::trade::service::*,
-    };
+    pub use crate::compat::adapters::trade::{book_receipt, book_return, check_receipt, run_document_exchange};
+    pub use medproof_pharmacy::domain::trade::service::*;
 
     /// An index of trade steps by member, including expected deliveries and unshipped orders.
     pub mod parties {
@@ -18,10 +16,10 @@ pub mod service {
 
 /// Trades
 pub mod types {
-    pub use crate::domain::trade::types::*;
+    pub use medproof_pharmacy::domain::trade::types::*;
 
     /// Purchase orders
     pub mod orders {
-        pub use crate::{domain::trade::types::orders::*, workflows::packs::types::MovementResult};
+        pub use medproof_pharmacy::{domain::trade::types::orders::*, workflows::packs::types::MovementResult};
     }
 }

@@ -2,6 +2,13 @@
 
 use crate::{
     access::StaffRole::{Auditor, GoodsIn, Machine, Pharmacist},
+    http::{handler::on, params::CursorParams, query::describe, route::Route},
+    trade::{
+        handlers,
+        handlers::{delivery, orders},
+    },
+};
+use medproof_pharmacy::{
     domain::trade::types::{
         NewTradeStep, RecordedTradeStep, TradeStepPage,
         orders::{
@@ -9,14 +16,9 @@ use crate::{
             PurchaseOrderPage,
         },
     },
-    http::{handler::on, params::CursorParams, query::describe, route::Route},
-    platform::permission::READ_ORDERS,
-    trade::{
-        handlers,
-        handlers::{delivery, orders},
-    },
     workflows::packs::types::ScannedItemInput,
 };
+use medproof_platform::permission::READ_ORDERS;
 use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[

@@ -1,19 +1,17 @@
 //! Creating, listing and revoking API keys.
 
 use super::login::{administrator, secret_response};
-use crate::{
-    http::{app_state::SharedState, request, request::RequestContext, response},
-    platform::{
-        api::problem::Problem,
-        audit::service::details,
-        auth::types::api_key::{ApiKeyList, NewApiKey},
-    },
-};
+use crate::http::{app_state::SharedState, request, request::RequestContext, response};
 use axum::{
     body::Bytes,
     extract::{Path, State},
     http::StatusCode,
     response::Response,
+};
+use medproof_platform::{
+    api::problem::Problem,
+    audit::service::details,
+    auth::types::api_key::{ApiKeyList, NewApiKey},
 };
 
 /// Lists the keys of the caller's member.

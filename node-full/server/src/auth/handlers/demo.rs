@@ -1,15 +1,6 @@
 //! The login without a password, which only `medproof demo` offers.
 
-use crate::{
-    http::{app_state::SharedState, request, request::RequestContext, response},
-    platform::{
-        api::problem::Problem,
-        auth::{
-            service::demo::DemoLogins,
-            types::demo::{DemoLoginRequest, DemoToken},
-        },
-    },
-};
+use crate::http::{app_state::SharedState, request, request::RequestContext, response};
 use axum::{
     Extension,
     body::Bytes,
@@ -18,6 +9,13 @@ use axum::{
     response::Response,
 };
 use medproof_basics::code::Code;
+use medproof_platform::{
+    api::problem::Problem,
+    auth::{
+        service::demo::DemoLogins,
+        types::demo::{DemoLoginRequest, DemoToken},
+    },
+};
 
 /// Issues a token to the demonstration's own page. The middleware has already checked that the peer is this machine.
 pub(crate) async fn log_in(

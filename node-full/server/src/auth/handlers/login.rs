@@ -1,26 +1,13 @@
 //! Login and account management.
 
-use crate::{
-    http::{
-        app_state::{AppState, SharedState},
-        idempotency::DoNotCache,
-        limits::RateLimitKey,
-        middleware::ClientOrigin,
-        request,
-        request::RequestContext,
-        response,
-    },
-    platform::{
-        api::problem::Problem,
-        audit::service::details,
-        auth::{
-            service::{accounts::Administrator, login},
-            types::account::{
-                AccountList, AccountUpdate, LoginCredentials, LoginMethods, NewAccount, NewPassword,
-                OpenIdLoginRequest, SessionRenewalRequest,
-            },
-        },
-    },
+use crate::http::{
+    app_state::{AppState, SharedState},
+    idempotency::DoNotCache,
+    limits::RateLimitKey,
+    middleware::ClientOrigin,
+    request,
+    request::RequestContext,
+    response,
 };
 use axum::{
     Extension,
@@ -30,6 +17,17 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use medproof_basics::{code::Code, error::NodeError};
+use medproof_platform::{
+    api::problem::Problem,
+    audit::service::details,
+    auth::{
+        service::{accounts::Administrator, login},
+        types::account::{
+            AccountList, AccountUpdate, LoginCredentials, LoginMethods, NewAccount, NewPassword, OpenIdLoginRequest,
+            SessionRenewalRequest,
+        },
+    },
+};
 use serde::Serialize;
 use tokio::task::block_in_place;
 

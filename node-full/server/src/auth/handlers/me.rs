@@ -1,11 +1,9 @@
 //! Handlers that return the caller's identity and the list of members.
 
-use crate::{
-    domain::members::service as members,
-    http::{app_state::SharedState, request::RequestContext, response},
-    platform::api::problem::Problem,
-};
+use crate::http::{app_state::SharedState, request::RequestContext, response};
 use axum::{extract::State, response::Response};
+use medproof_pharmacy::domain::members::service as members;
+use medproof_platform::api::problem::Problem;
 
 /// Returns the caller's identity.
 pub(crate) async fn me(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {

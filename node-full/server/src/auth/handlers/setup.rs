@@ -1,17 +1,15 @@
 //! First-run set-up.
 
-use crate::{
-    http::{app_state::SharedState, request, request::RequestContext, response},
-    platform::{
-        api::problem::Problem,
-        auth::{
-            service::setup,
-            types::setup::{SetupRequest, SetupStatus},
-        },
-    },
-};
+use crate::http::{app_state::SharedState, request, request::RequestContext, response};
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_basics::text::check_name;
+use medproof_platform::{
+    api::problem::Problem,
+    auth::{
+        service::setup,
+        types::setup::{SetupRequest, SetupStatus},
+    },
+};
 
 /// Reports whether the node waits for its first administrator.
 pub(crate) async fn status(State(app): State<SharedState>) -> Result<Response, Problem> {

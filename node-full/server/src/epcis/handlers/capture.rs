@@ -1,17 +1,11 @@
 //! `/epcis/capture` captures documents as jobs; `POST /epcis/events` captures a single event.
 
 use super::{events, refused, with_gs1_headers};
-use crate::{
-    http::{
-        app_state::{SharedState, not_found},
-        request::{RequestContext, charset, parameter},
-        response,
-        response::set,
-    },
-    interop::epcis::service::capture::{
-        CaptureService, CapturedEvent, corrupt_event, event_key, find_job, limits, load_event,
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::{SharedState, not_found},
+    request::{RequestContext, charset, parameter},
+    response,
+    response::set,
 };
 use axum::{
     body::Bytes,
@@ -24,6 +18,10 @@ use medproof_epcis::{
     response::{EpcFormat, StoredEvent, bare_event},
     source,
 };
+use medproof_interop::epcis::service::capture::{
+    CaptureService, CapturedEvent, corrupt_event, event_key, find_job, limits, load_event,
+};
+use medproof_platform::api::problem::Problem;
 use serde_json::{
     Value,
     value::{RawValue, to_raw_value},

@@ -1,18 +1,11 @@
 //! `/epcis/events` and `/epcis/epcs/{epc}/events`: queries over the caller's own events.
 
 use super::with_gs1_headers;
-use crate::{
-    http::{
-        app_state::{AppState, SharedState},
-        request::{RequestContext, parameter},
-        response,
-        response::JSON,
-    },
-    interop::epcis::service::{
-        capture::{CapturedEvent, corrupt_event},
-        query as epcis_query,
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::{AppState, SharedState},
+    request::{RequestContext, parameter},
+    response,
+    response::JSON,
 };
 use axum::{
     extract::{Path, Query as Parameters, State},
@@ -25,6 +18,11 @@ use medproof_epcis::{
     query::{EventQuery, QueryError},
     response::{EpcFormat, StoredEvent, query_document},
 };
+use medproof_interop::epcis::service::{
+    capture::{CapturedEvent, corrupt_event},
+    query as epcis_query,
+};
+use medproof_platform::api::problem::Problem;
 
 pub(super) type QueryPairs = Parameters<Vec<(String, String)>>;
 

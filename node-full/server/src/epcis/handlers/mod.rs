@@ -8,13 +8,14 @@ pub(crate) mod queries;
 pub(crate) mod subscriptions;
 mod watch;
 
-use crate::{interop::epcis::service::capture::error_view, platform::api::problem::Problem};
 use axum::{
     http::{HeaderValue, StatusCode},
     response::{IntoResponse, Response},
 };
 use medproof_basics::code::Code;
 use medproof_epcis::{document::ParseLimits, error::DocumentError};
+use medproof_interop::epcis::service::capture::error_view;
+use medproof_platform::api::problem::Problem;
 
 /// Builds the error response for an invalid document. The first error sets the code and message, and the `errors` field
 /// lists up to [`MAX_ERRORS`] of them.
@@ -38,7 +39,7 @@ pub(crate) fn discovery() -> Response {
 
 /// Adds the EPCIS version and limit headers to a response.
 fn with_gs1_headers(mut response: Response) -> Response {
-    let limits: ParseLimits = crate::interop::epcis::service::capture::limits();
+    let limits: ParseLimits = medproof_interop::epcis::service::capture::limits();
     let numbers = [("gs1-epcis-capture-limit", limits.events), ("gs1-epcis-capture-file-size-limit", limits.bytes)];
     let headers = response.headers_mut();
     for (name, number) in numbers {

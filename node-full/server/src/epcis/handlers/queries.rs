@@ -4,15 +4,11 @@ use super::{
     capture::{encoded, with_location},
     events, watch, with_gs1_headers,
 };
-use crate::{
-    http::{
-        app_state::{AppState, SharedState, not_found},
-        request,
-        request::{RequestContext, parameter},
-        response,
-    },
-    interop::epcis::service::{named_queries, named_queries::NamedQuery},
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::{AppState, SharedState, not_found},
+    request,
+    request::{RequestContext, parameter},
+    response,
 };
 use axum::{
     body::Bytes,
@@ -23,6 +19,8 @@ use axum::{
     http::StatusCode,
     response::{IntoResponse, Response},
 };
+use medproof_interop::epcis::service::{named_queries, named_queries::NamedQuery};
+use medproof_platform::api::problem::Problem;
 
 /// Lists the named queries of the caller's member.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {

@@ -5,17 +5,11 @@ use super::{
     events::{self, EPC_FORMAT},
     queries, with_gs1_headers,
 };
-use crate::{
-    http::{
-        app_state::{SharedState, not_found},
-        request,
-        request::{RequestContext, parameter},
-        response,
-    },
-    interop::epcis::service::subscriptions::{
-        DeliveryTrigger, Schedule, Subscription, SubscriptionParams, format_time,
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::{SharedState, not_found},
+    request,
+    request::{RequestContext, parameter},
+    response,
 };
 use axum::{
     body::Bytes,
@@ -25,6 +19,10 @@ use axum::{
 };
 use medproof_basics::code::Code;
 use medproof_core::header::UnixMillis;
+use medproof_interop::epcis::service::subscriptions::{
+    DeliveryTrigger, Schedule, Subscription, SubscriptionParams, format_time,
+};
+use medproof_platform::api::problem::Problem;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

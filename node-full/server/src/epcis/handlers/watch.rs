@@ -4,14 +4,7 @@ use super::{
     events,
     subscriptions::{delivery_mode, time},
 };
-use crate::{
-    http::{app_state::SharedState, request::RequestContext},
-    interop::epcis::service::{
-        named_queries::NamedQuery,
-        subscriptions::{Schedule, SubscribedQuery, SubscriptionCursor, TICK, parsed},
-    },
-    platform::api::problem::Problem,
-};
+use crate::http::{app_state::SharedState, request::RequestContext};
 use axum::{
     extract::ws::{CloseFrame, Message, WebSocket, WebSocketUpgrade, close_code},
     http::HeaderMap,
@@ -23,6 +16,11 @@ use medproof_basics::{
 };
 use medproof_core::identity::MemberId;
 use medproof_epcis::{query::EventQuery, response::EpcFormat};
+use medproof_interop::epcis::service::{
+    named_queries::NamedQuery,
+    subscriptions::{Schedule, SubscribedQuery, SubscriptionCursor, TICK, parsed},
+};
+use medproof_platform::api::problem::Problem;
 use std::time::Duration;
 use tokio::{task::block_in_place, time::interval};
 

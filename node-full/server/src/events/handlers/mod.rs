@@ -2,12 +2,7 @@
 
 pub(crate) mod outbox;
 
-use crate::{
-    http::{app_state::SharedState, query::Query, request::RequestContext, response, response::EVENT},
-    interop::events as service,
-    platform::api::problem::Problem,
-    queries::public::types::proof::StreamedEvent,
-};
+use crate::http::{app_state::SharedState, query::Query, request::RequestContext, response, response::EVENT};
 use axum::{
     body::Bytes,
     extract::State,
@@ -20,6 +15,9 @@ use axum::{
 use futures_util::stream;
 use medproof_basics::code::Code;
 use medproof_core::{encoding::Message, event::Event, header::Header, log::LeafIndex};
+use medproof_interop::events as service;
+use medproof_pharmacy::queries::public::types::proof::StreamedEvent;
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;

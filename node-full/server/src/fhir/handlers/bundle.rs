@@ -4,18 +4,16 @@ use super::{
     HandlerResult, etag, fhir_response, find_kind, normalized_body, preferences::ClientPreferences, request_actor,
     search,
 };
-use crate::{
-    http::{
-        app_state::{AppState, SharedState},
-        idempotency::DoNotCache,
-        query::Query,
-        request::RequestContext,
-        response::set,
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::{AppState, SharedState},
+    idempotency::DoNotCache,
+    query::Query,
+    request::RequestContext,
+    response::set,
 };
 use axum::{body::Bytes, extract::State};
 use medproof_basics::{clock, code::Code};
+use medproof_platform::api::problem::Problem;
 use medproof_records::{FhirBundle, WriteResult};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -1,15 +1,13 @@
 //! The operations `$merge` (<https://hl7.org/fhir/patient-operation-merge.html>) and `$unmerge` on patients.
 
 use super::{HandlerResult, fhir_response, normalized_body, preferences::ClientPreferences, request_actor};
-use crate::{
-    http::{app_state::SharedState, request::RequestContext},
-    platform::api::problem::Problem,
-};
+use crate::http::{app_state::SharedState, request::RequestContext};
 use axum::{
     body::Bytes,
     extract::{Path, State},
 };
 use medproof_basics::{code::Code, text::printable_name};
+use medproof_platform::api::problem::Problem;
 use medproof_records::ResourceId;
 use serde_json::{Value, json};
 use tokio::task::block_in_place;

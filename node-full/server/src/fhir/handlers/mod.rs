@@ -18,22 +18,15 @@ mod preferences;
 pub(crate) mod search;
 mod view;
 
-use crate::{
-    http::{
-        app_state::{AppState, SharedState},
-        idempotency::DoNotCache,
-        query::Query,
-        request,
-        request::{RequestContext, parameter},
-        response,
-        response::{DISCLOSURE, JSON, ResponseFormat, negotiate},
-        warnings,
-    },
-    interop::fhir::{
-        service::{erasure, warnings::of_resource},
-        types::RemovedRecords,
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::{AppState, SharedState},
+    idempotency::DoNotCache,
+    query::Query,
+    request,
+    request::{RequestContext, parameter},
+    response,
+    response::{DISCLOSURE, JSON, ResponseFormat, negotiate},
+    warnings,
 };
 use axum::{
     body::Bytes,
@@ -42,6 +35,11 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use medproof_basics::{code::Code, text};
+use medproof_interop::fhir::{
+    service::{erasure, warnings::of_resource},
+    types::RemovedRecords,
+};
+use medproof_platform::api::problem::Problem;
 use medproof_records::{
     AccessContext, FhirResource, FhirResourceType, FhirSearch, ResourceId, StoredResource, parse_etag,
 };

@@ -1,18 +1,16 @@
 //! Patients' access to their own data: an invitation code issued at the counter is exchanged for a token.
 
 use super::HandlerResult;
-use crate::{
-    http::{app_state::SharedState, request, request::RequestContext, response},
-    interop::fhir::{
-        service::patient_login,
-        types::{Invitation, RedeemInvitationRequest},
-    },
-};
+use crate::http::{app_state::SharedState, request, request::RequestContext, response};
 use axum::{
     body::Bytes,
     extract::{Path, State},
 };
 use medproof_basics::clock::Clock;
+use medproof_interop::fhir::{
+    service::patient_login,
+    types::{Invitation, RedeemInvitationRequest},
+};
 use medproof_records::AccessContext;
 use tokio::task::block_in_place;
 

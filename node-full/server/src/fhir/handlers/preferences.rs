@@ -1,13 +1,11 @@
 //! The client's response preferences, and the host name that it uses for this node.
 
-use crate::{
-    http::{app_state::SharedState, handler::ReadsQuery, response::JSON},
-    platform::api::problem::Problem,
-};
+use crate::http::{app_state::SharedState, handler::ReadsQuery, response::JSON};
 use axum::{
     extract::FromRequestParts,
     http::{HeaderMap, HeaderName, header, request::Parts},
 };
+use medproof_platform::api::problem::Problem;
 use medproof_records::rewrite_references;
 
 /// The values of the `Accept`, `Prefer` and `Host` headers.

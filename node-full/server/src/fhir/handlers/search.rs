@@ -1,21 +1,19 @@
 //! Handlers for FHIR searches, sent as a query string or as a form, and the pagination links in their results.
 
 use super::{HandlerResult, fhir_response, find_kind, preferences::ClientPreferences, request_actor, view};
-use crate::{
-    http::{
-        app_state::{AppState, SharedState},
-        request,
-        request::RequestContext,
-        warnings,
-    },
-    interop::fhir::service::{search as record_search, warnings::of_search},
-    platform::api::{problem::Problem, warning::Warning},
+use crate::http::{
+    app_state::{AppState, SharedState},
+    request,
+    request::RequestContext,
+    warnings,
 };
 use axum::{
     body::Bytes,
     extract::{Path, RawQuery, State},
 };
 use medproof_basics::code::Code;
+use medproof_interop::fhir::service::{search as record_search, warnings::of_search};
+use medproof_platform::api::{problem::Problem, warning::Warning};
 use medproof_records::{FhirSearch, PAGE_PARAMETER};
 use schemars::JsonSchema;
 use serde::Deserialize;

@@ -2,16 +2,14 @@
 
 pub(crate) mod stats;
 
-use crate::{
-    domain::stock::inventory::{
-        service,
-        service::{balance, overview},
-        types::{NewWard, WardList},
-    },
-    http::{app_state::SharedState, request, request::RequestContext, response},
-    platform::api::problem::Problem,
-};
+use crate::http::{app_state::SharedState, request, request::RequestContext, response};
 use axum::{body::Bytes, extract::State, response::Response};
+use medproof_pharmacy::domain::stock::inventory::{
+    service,
+    service::{balance, overview},
+    types::{NewWard, WardList},
+};
+use medproof_platform::api::problem::Problem;
 use tokio::task::block_in_place;
 
 type HandlerResult = Result<Response, Problem>;

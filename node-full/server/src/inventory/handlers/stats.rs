@@ -1,11 +1,11 @@
 //! Stock and statistics.
 
-use crate::{
-    domain::stock::inventory::service::{balance, balance::BalanceQuery, overview, quarantine},
-    http::{app_state::SharedState, params::PageParams, query::Query, request, request::RequestContext, response},
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::SharedState, params::PageParams, query::Query, request, request::RequestContext, response,
 };
 use axum::{extract::State, response::Response};
+use medproof_pharmacy::domain::stock::inventory::service::{balance, balance::BalanceQuery, overview, quarantine};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

@@ -1,17 +1,14 @@
 //! Handlers for corrections and takeovers.
 
-use crate::{
-    domain::medicines::{
-        service::{corrections, plausibility::lot_warnings},
-        types::corrections::ExpiryCorrection,
-    },
-    http::{
-        app_state::SharedState, params::ProductParams, query::Query, request, request::MemberContext, response,
-        warnings,
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::SharedState, params::ProductParams, query::Query, request, request::MemberContext, response, warnings,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_pharmacy::domain::medicines::{
+    service::{corrections, plausibility::lot_warnings},
+    types::corrections::ExpiryCorrection,
+};
+use medproof_platform::api::problem::Problem;
 use tokio::task::block_in_place;
 
 /// Corrects a batch's expiry date.

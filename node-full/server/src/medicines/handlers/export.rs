@@ -1,14 +1,10 @@
 //! Export of lists as spreadsheets.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request::{RequestContext, parameter},
-        response,
-    },
-    platform::api::problem::Problem,
-    workflows::lists::export::ExportKind,
+use crate::http::{
+    app_state::SharedState,
+    query::Query,
+    request::{RequestContext, parameter},
+    response,
 };
 use axum::{
     extract::{Path, State},
@@ -16,6 +12,8 @@ use axum::{
     response::Response,
 };
 use medproof_lists::ListFileFormat;
+use medproof_pharmacy::workflows::lists::export::ExportKind;
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

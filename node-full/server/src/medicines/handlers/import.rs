@@ -1,25 +1,23 @@
 //! Previewing and importing a list of medicines, lots and packs.
 
-use crate::{
-    http::{
-        app_state::{AppState, SharedState},
-        query::Query,
-        request,
-        request::{MemberContext, RequestContext, parameter},
-        response,
-    },
-    platform::api::problem::Problem,
-    workflows::lists::{
-        import,
-        import::{ImportChunk, ImportPlan, suppliers},
-        types::{
-            columns::{ListLayout, ListPreviewWithColumns, RemoveMapping, SupplierMappings},
-            import::WithStock,
-        },
-    },
+use crate::http::{
+    app_state::{AppState, SharedState},
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext, parameter},
+    response,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{DateOrder, ListError, ListReadOptions, ParsedList};
+use medproof_pharmacy::workflows::lists::{
+    import,
+    import::{ImportChunk, ImportPlan, suppliers},
+    types::{
+        columns::{ListLayout, ListPreviewWithColumns, RemoveMapping, SupplierMappings},
+        import::WithStock,
+    },
+};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;

@@ -4,12 +4,10 @@ pub(crate) mod corrections;
 pub(crate) mod export;
 pub(crate) mod import;
 
-use crate::{
-    domain::medicines::{service, service::MedicineQuery},
-    http::{app_state::SharedState, query::Query, request, request::MemberContext, response},
-    platform::api::problem::Problem,
-};
+use crate::http::{app_state::SharedState, query::Query, request, request::MemberContext, response};
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_pharmacy::domain::medicines::{service, service::MedicineQuery};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

@@ -1,16 +1,14 @@
 //! Governance endpoints: the current validators and parameters, approval requests, and submitting approved ones.
 
-use crate::{
-    domain::members::service::{approving, governance},
-    http::{
-        app_state::SharedState,
-        request,
-        request::{MemberContext, RequestContext},
-        response,
-    },
-    platform::{api::problem::Problem, submit::call::recorded},
+use crate::http::{
+    app_state::SharedState,
+    request,
+    request::{MemberContext, RequestContext},
+    response,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_pharmacy::domain::members::service::{approving, governance};
+use medproof_platform::{api::problem::Problem, submit::call::recorded};
 
 /// Returns the validators that sign the next block.
 pub(crate) async fn validators(State(app): State<SharedState>) -> Result<Response, Problem> {

@@ -6,16 +6,12 @@
 
 pub(crate) mod approval;
 
-use crate::{
-    domain::members::{service, service::ChangeOutcome},
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request,
-        request::{MemberContext, parameter},
-        response,
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::SharedState,
+    query::Query,
+    request,
+    request::{MemberContext, parameter},
+    response,
 };
 use axum::{
     body::Bytes,
@@ -24,6 +20,8 @@ use axum::{
     response::Response,
 };
 use medproof_core::identity::MemberId;
+use medproof_pharmacy::domain::members::{service, service::ChangeOutcome};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

@@ -1,12 +1,10 @@
 //! Query parameters of requests that act on packs.
 
-use crate::{
-    domain::{action::ActionParams, stock::counted::service as bulk, trade::service as trade},
-    http::{app_state::SharedState, query, request::parameter},
-    platform::api::{invalid, problem::Problem},
-};
+use crate::http::{app_state::SharedState, query, request::parameter};
 use medproof_core::{event::EventKind, identity::MemberId};
 use medproof_ledger::node::Node;
+use medproof_pharmacy::domain::{action::ActionParams, stock::counted::service as bulk, trade::service as trade};
+use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::{CountryCode, SiteId, TradeId, number};
 use schemars::JsonSchema;
 use serde::Deserialize;

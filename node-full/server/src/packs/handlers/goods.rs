@@ -1,12 +1,12 @@
 //! Handlers that create lots, packs and logistic units (cases and pallets).
 
-use crate::{
+use crate::http::{app_state::SharedState, request, request::MemberContext, response, warnings};
+use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_pharmacy::{
     domain::medicines::service::plausibility::lot_warnings,
-    http::{app_state::SharedState, request, request::MemberContext, response, warnings},
-    platform::api::problem::Problem,
     workflows::packs::{service::goods, types::goods::NewLot},
 };
-use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_platform::api::problem::Problem;
 
 /// Releases a lot.
 pub(crate) async fn release(

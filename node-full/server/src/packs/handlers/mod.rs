@@ -5,11 +5,6 @@ pub(crate) mod goods;
 pub(crate) mod verify;
 
 use crate::{
-    domain::{
-        action::ActionParams,
-        stock::counted::service as bulk,
-        trade::{service::orders::movement, types::orders::OrderComparison},
-    },
     http::{
         app_state::SharedState,
         idempotency::DoNotCache,
@@ -19,18 +14,6 @@ use crate::{
         response, warnings,
     },
     packs::handlers::action_params::{ActionQueryParams, OwnParams, PackParams},
-    platform::{
-        api::problem::Problem,
-        submit::{call::recorded, types::LedgerReceipt},
-    },
-    workflows::{
-        dispensing::service as dispensing,
-        packs::{
-            service,
-            service::{ActionRequest, ActionResult},
-            types::{ItemResult, MovementResult, PackActionResult, ScannedItemInput},
-        },
-    },
 };
 use axum::{
     body::Bytes,
@@ -41,6 +24,25 @@ use axum::{
 use medproof_basics::keyring::to_hex;
 use medproof_core::event::EventKind;
 use medproof_ledger::node::SubmitStatus;
+use medproof_pharmacy::{
+    domain::{
+        action::ActionParams,
+        stock::counted::service as bulk,
+        trade::{service::orders::movement, types::orders::OrderComparison},
+    },
+    workflows::{
+        dispensing::service as dispensing,
+        packs::{
+            service,
+            service::{ActionRequest, ActionResult},
+            types::{ItemResult, MovementResult, PackActionResult, ScannedItemInput},
+        },
+    },
+};
+use medproof_platform::{
+    api::problem::Problem,
+    submit::{call::recorded, types::LedgerReceipt},
+};
 use medproof_rules::{Rule, body::number};
 use serde_json::{Map, Value, json};
 use tokio::task::block_in_place;
@@ -130,13 +132,4 @@ fn packs_result(acted: &SubmitStatus, kind: EventKind, items: Vec<ItemResult>) -
 
 fn object_fields(value: Value) -> Map<String, Value> {
     if let Value::Object(members) = value { members } else { Map::new() }
-}
-
-impl From<ScannedItemInput> for service::RequestItem {
-    fn from(item: ScannedItemInput) -> Self {
-        match item {
-            ScannedItemInput::Code(code) => Self { code, amount: None },
-            ScannedItemInput::Portion { code, amount } => Self { code, amount },
-        }
-    }
 }

@@ -1,18 +1,16 @@
 //! Verdicts for clients that cannot verify proofs themselves.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request,
-        request::{MemberContext, member_request},
-        response,
-    },
-    platform::api::problem::Problem,
-    workflows::packs::{service::verdicts::verdicts, types::ScannedItemInput},
+use crate::http::{
+    app_state::SharedState,
+    query::Query,
+    request,
+    request::{MemberContext, member_request},
+    response,
 };
 use axum::{body::Bytes, extract::State, response::Response};
 use medproof_basics::code::Code;
+use medproof_pharmacy::workflows::packs::{service::verdicts::verdicts, types::ScannedItemInput};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

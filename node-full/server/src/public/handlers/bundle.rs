@@ -2,20 +2,18 @@
 //! again later.
 
 use super::proof::guess_quota;
-use crate::{
-    http::{
-        app_state::SharedState,
-        params::HaveParams,
-        query::Query,
-        request::{RequestContext, parameter},
-        response,
-        response::{BUNDLE, JSON, ResponseFormat, negotiate},
-    },
-    platform::api::problem::Problem,
-    queries::public::service::bundles,
+use crate::http::{
+    app_state::SharedState,
+    params::HaveParams,
+    query::Query,
+    request::{RequestContext, parameter},
+    response,
+    response::{BUNDLE, JSON, ResponseFormat, negotiate},
 };
 use axum::{extract::State, response::Response};
 use medproof_core::info::is_domain;
+use medproof_pharmacy::queries::public::service::bundles;
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

@@ -1,24 +1,22 @@
 //! Handlers that serve the chain's trust anchor, block headers and light client updates.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request::{RequestContext, parameter},
-        response,
-        response::{ANCHOR, JSON, ResponseFormat, UPDATE, negotiate},
-    },
-    platform::api::problem::Problem,
-    queries::public::{
-        service::{chain, chain::header_view},
-        types::chain::UpdateSummary,
-    },
+use crate::http::{
+    app_state::SharedState,
+    query::Query,
+    request::{RequestContext, parameter},
+    response,
+    response::{ANCHOR, JSON, ResponseFormat, UPDATE, negotiate},
 };
 use axum::{
     extract::{Path, State},
     response::Response,
 };
 use medproof_core::{header::Height, log::TreeSize};
+use medproof_pharmacy::queries::public::{
+    service::{chain, chain::header_view},
+    types::chain::UpdateSummary,
+};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

@@ -1,23 +1,21 @@
 //! Resolves GS1 Digital Link URLs that point at this node. The response is the patient page, a link set or a proof.
 
 use super::{page, proof::guess_quota};
-use crate::{
-    http::{
-        app_state::SharedState,
-        params::HaveParams,
-        query::Query,
-        request::RequestContext,
-        response,
-        response::{PROOF, ResponseFormat, negotiate},
-    },
-    platform::api::problem::Problem,
-    queries::public::service::proofs,
+use crate::http::{
+    app_state::SharedState,
+    params::HaveParams,
+    query::Query,
+    request::RequestContext,
+    response,
+    response::{PROOF, ResponseFormat, negotiate},
 };
 use axum::{
     extract::{Request, State},
     http::{HeaderValue, header},
     response::Response,
 };
+use medproof_pharmacy::queries::public::service::proofs;
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;

@@ -1,17 +1,15 @@
 //! Recall notices for people who hold a recalled pack.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        params::{HaveParams, TargetParams},
-        query::Query,
-        response,
-        response::NOTICE,
-    },
-    platform::api::problem::Problem,
-    queries::public::service::proofs,
+use crate::http::{
+    app_state::SharedState,
+    params::{HaveParams, TargetParams},
+    query::Query,
+    response,
+    response::NOTICE,
 };
 use axum::{extract::State, response::Response};
+use medproof_pharmacy::queries::public::service::proofs;
+use medproof_platform::api::problem::Problem;
 
 /// Returns who recalled a lot or product, when and why. The request does not identify a pack.
 pub(crate) async fn notice(

@@ -1,14 +1,10 @@
 //! Handlers for the web pages and their static files.
 
-use crate::{
-    http::{
-        app_state::{AppState, SharedState},
-        pages::StaticPages,
-        request::RequestContext,
-        response,
-    },
-    platform::api::problem::Problem,
-    queries::public::service::demo,
+use crate::http::{
+    app_state::{AppState, SharedState},
+    pages::StaticPages,
+    request::RequestContext,
+    response,
 };
 use axum::{
     extract::State,
@@ -17,6 +13,8 @@ use axum::{
 };
 use medproof_basics::code::Code;
 use medproof_core::encoding::Message;
+use medproof_pharmacy::queries::public::service::demo;
+use medproof_platform::api::problem::Problem;
 
 /// Serves the patient page.
 pub(crate) async fn index(State(app): State<SharedState>, context: RequestContext) -> Response {

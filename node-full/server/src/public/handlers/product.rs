@@ -1,22 +1,20 @@
 //! Public product details, as they should be printed on the box.
 
-use crate::{
-    http::{
-        app_state::SharedState,
-        params::HaveParams,
-        query::Query,
-        request,
-        request::{RequestContext, parameter},
-        response,
-        response::{JSON, PROOF, ResponseFormat, negotiate},
-    },
-    platform::api::problem::Problem,
-    queries::public::service::products,
+use crate::http::{
+    app_state::SharedState,
+    params::HaveParams,
+    query::Query,
+    request,
+    request::{RequestContext, parameter},
+    response,
+    response::{JSON, PROOF, ResponseFormat, negotiate},
 };
 use axum::{
     extract::{Path, State},
     response::Response,
 };
+use medproof_pharmacy::queries::public::service::products;
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

@@ -1,24 +1,14 @@
 //! Handlers that serve proofs for scans and contract values, and buckets (proofs of all packs that share a path
 //! prefix).
 
-use crate::{
-    http::{
-        app_state::{AppState, SharedState},
-        params::HaveParams,
-        query::Query,
-        request,
-        request::{RequestContext, parameter},
-        response,
-        response::{BUCKET, JSON, PROOF, REFUSAL, ResponseFormat, negotiate},
-    },
-    platform::api::problem::Problem,
-    queries::public::{
-        service::{
-            proofs,
-            proofs::{BucketProofContext, GuessQuota},
-        },
-        types::proof::{BucketProofSummary, ProofRequest, ProofSummary},
-    },
+use crate::http::{
+    app_state::{AppState, SharedState},
+    params::HaveParams,
+    query::Query,
+    request,
+    request::{RequestContext, parameter},
+    response,
+    response::{BUCKET, JSON, PROOF, REFUSAL, ResponseFormat, negotiate},
 };
 use axum::{
     body::Bytes,
@@ -36,6 +26,14 @@ use medproof_core::{
     state::{self, Prefix},
     text,
 };
+use medproof_pharmacy::queries::public::{
+    service::{
+        proofs,
+        proofs::{BucketProofContext, GuessQuota},
+    },
+    types::proof::{BucketProofSummary, ProofRequest, ProofSummary},
+};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

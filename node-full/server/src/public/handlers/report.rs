@@ -1,10 +1,6 @@
 //! Fork evidence from the public.
 
-use crate::{
-    http::{app_state::SharedState, request::RequestContext, response, response::FORK},
-    platform::api::problem::Problem,
-    workflows::reports::submissions,
-};
+use crate::http::{app_state::SharedState, request::RequestContext, response, response::FORK};
 use axum::{
     body::Bytes,
     extract::State,
@@ -12,6 +8,8 @@ use axum::{
     response::Response,
 };
 use medproof_basics::code::Code;
+use medproof_pharmacy::workflows::reports::submissions;
+use medproof_platform::api::problem::Problem;
 
 /// Accepts fork evidence: two certified headers at the same height.
 pub(crate) async fn fork(

@@ -2,16 +2,14 @@
 //!
 //! Tiles hold log entries and their hashes. An entry reveals the event kind, the day and the role.
 
-use crate::{
-    http::{app_state::SharedState, response},
-    platform::api::problem::Problem,
-    queries::public::service::tiles,
-};
+use crate::http::{app_state::SharedState, response};
 use axum::{
     extract::{Path, State},
     response::Response,
 };
 use medproof_basics::code::Code;
+use medproof_pharmacy::queries::public::service::tiles;
+use medproof_platform::api::problem::Problem;
 
 /// Returns the log's checkpoint with the witnesses' signatures.
 pub(crate) async fn checkpoint(State(app): State<SharedState>) -> Result<Response, Problem> {

@@ -1,17 +1,15 @@
 //! Timelines: the events of a pack or unit, with day and role. Only members can see who acted.
 
 use super::proof::guess_quota;
-use crate::{
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request::{RequestContext, parameter},
-        response,
-    },
-    platform::api::problem::Problem,
-    queries::public::service::timeline,
+use crate::http::{
+    app_state::SharedState,
+    query::Query,
+    request::{RequestContext, parameter},
+    response,
 };
 use axum::{extract::State, response::Response};
+use medproof_pharmacy::queries::public::service::timeline;
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

@@ -4,23 +4,21 @@
 //! US wholesalers use it to verify returned packs. The node responds for every registered product.
 
 use super::proof::guess_quota;
-use crate::{
-    http::{app_state::SharedState, query::Query, request::RequestContext, response},
-    platform::api::{names::parameter, problem::Problem},
-    queries::public::{
-        service::{
-            verification,
-            verification::{VerificationRequest, own_gln},
-        },
-        types::verification::ConnectivityResponse,
-    },
-};
+use crate::http::{app_state::SharedState, query::Query, request::RequestContext, response};
 use axum::{
     extract::{Path, State},
     http::{HeaderValue, header},
     response::Response,
 };
 use medproof_core::identity::{Lot, Serial};
+use medproof_pharmacy::queries::public::{
+    service::{
+        verification,
+        verification::{VerificationRequest, own_gln},
+    },
+    types::verification::ConnectivityResponse,
+};
+use medproof_platform::api::{names::parameter, problem::Problem};
 use schemars::JsonSchema;
 use serde::Deserialize;
 

@@ -1,12 +1,9 @@
 //! Compares a delivery with the shipment recorded on the ledger.
 
-use crate::{
-    domain::trade::service::delivery,
-    http::{app_state::SharedState, query::Query, request, request::RequestContext, response},
-    platform::api::problem::Problem,
-    workflows::packs::types::ScannedItemInput,
-};
+use crate::http::{app_state::SharedState, query::Query, request, request::RequestContext, response};
 use axum::{body::Bytes, extract::State, response::Response};
+use medproof_pharmacy::{domain::trade::service::delivery, workflows::packs::types::ScannedItemInput};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

@@ -6,20 +6,18 @@
 pub(crate) mod delivery;
 pub(crate) mod orders;
 
-use crate::{
-    domain::trade::{service, service::parties::TradeStepFilter},
-    http::{
-        app_state::SharedState,
-        params::CursorParams,
-        query::Query,
-        request,
-        request::{MemberContext, RequestContext},
-        response,
-    },
-    platform::api::problem::Problem,
+use crate::http::{
+    app_state::SharedState,
+    params::CursorParams,
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext},
+    response,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_core::log::LeafIndex;
+use medproof_pharmacy::domain::trade::{service, service::parties::TradeStepFilter};
+use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

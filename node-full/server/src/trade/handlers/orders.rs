@@ -1,18 +1,11 @@
 //! Places, lists, shows, cancels and invoices purchase orders.
 
-use crate::{
-    domain::trade::{
-        service::{orders, orders::view::OrderQuery},
-        types::orders::OrderStatus,
-    },
-    http::{
-        app_state::SharedState,
-        query::Query,
-        request,
-        request::{MemberContext, RequestContext},
-        response,
-    },
-    platform::api::{invalid, problem::Problem},
+use crate::http::{
+    app_state::SharedState,
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext},
+    response,
 };
 use axum::{
     body::Bytes,
@@ -22,6 +15,11 @@ use axum::{
 };
 use clap::ValueEnum;
 use medproof_core::identity::MemberId;
+use medproof_pharmacy::domain::trade::{
+    service::{orders, orders::view::OrderQuery},
+    types::orders::OrderStatus,
+};
+use medproof_platform::api::{invalid, problem::Problem};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;

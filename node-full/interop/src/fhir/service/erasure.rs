@@ -1,0 +1,18 @@
+//! Erasure of a patient.
+
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_ledger::node::Node;
+use medproof_records::{AccessContext, PatientRecordStore, ResourceId};
+
+/// Erases a patient, unless the recovery kit or the backup is failing. An erasure replaces the key of all records, so a
+/// recovery would then open none of them, or bring the patient back.
+pub fn erase(node: &Node, records: &PatientRecordStore, context: AccessContext<'_>, patient: ResourceId) -> Result {
+    node.backup_health().probe().map_err(|cause| {
+        tracing::error!(%cause, "an erasure was refused because of the backup or the recovery kit");
+        NodeError::new(Code::RecordBackup).with_source(cause)
+    })?;
+    records.erase(context, patient)
+}

@@ -1,0 +1,3 @@
+//! The alert inbox.
+
+pub mod service;

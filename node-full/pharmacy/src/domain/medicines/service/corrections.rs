@@ -1,0 +1,112 @@
+//! Corrections of batches, takeovers of recorded products, and the history of both.
+
+use super::check_limits;
+use crate::domain::medicines::types::{
+    MedicineInfo, NewMedicine,
+    corrections::{ExpiryCorrection, MedicineChange, MedicineHistory},
+};
+use medproof_basics::{clock::format_day, code::Code};
+use medproof_core::{event::EventKind, identity::ProductCode, leaf::Leaf, log::LeafIndex};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::{
+    api::{names, names::parameter, problem::Problem},
+    submit::{
+        Submitter,
+        call::{MemberRequest, event_with_receipt, recorded},
+        types::LedgerReceipt,
+    },
+};
+use medproof_rules::{
+    Rule,
+    body::{Act, EventBody, HoldReason, LotCorrection, ProductRecord, number},
+    kind,
+};
+
+/// Corrects a batch's expiry date.
+pub async fn correct_expiry(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    request: &ExpiryCorrection,
+) -> Result<LedgerReceipt, Problem> {
+    if let Some((_, receipt)) = call.sent_before(submitter.node)? {
+        return Ok(recorded(&receipt));
+    }
+    let act = correction(&LedgerIndex::new(&submitter.node.view()), request)?;
+    call.submit(submitter, act).await
+}
+
+fn correction(index: &LedgerIndex<'_>, request: &ExpiryCorrection) -> Result<Act, Problem> {
+    let (product, lot) = (canonical(index, &request.product)?, names::lot(&request.lot)?);
+    let Some(Leaf::Lot(leaf)) = index.leaf(&index.paths().lot(&product, &lot))? else {
+        return Err(Problem::new(Rule::LotAbsent));
+    };
+    let reason = request.reason.map_or(Some(HoldReason::Mistake), HoldReason::from_number);
+    let (expiry, reason) = (names::day(&request.expiry)?, reason.ok_or_else(|| parameter("reason"))?);
+    Ok(Act::LotCorrect(LotCorrection { product, lot, previous: leaf.expiry, expiry, reason }))
+}
+
+/// Makes the caller's member the manufacturer of a product that a hospital recorded.
+pub async fn take_over(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    medicine: NewMedicine,
+) -> Result<LedgerReceipt, Problem> {
+    check_limits(&medicine)?;
+    if medicine.issuer.is_some() {
+        return Err(parameter("issuer"));
+    }
+    if medicine.random_serials == Some(true) {
+        return Err(Problem::new(Rule::ProductRandomSerials));
+    }
+    let product = names::product(&medicine.product)?;
+    let info = medicine.into_info(LedgerIndex::new(&submitter.node.view()).product_info(&product)?);
+    let submitted = call.submit(submitter, Act::ProductTakeOver(ProductRecord { product, info })).await;
+    submitted.map_err(|problem| match problem.known() {
+        Some(Code::Rule(Rule::ProductOwned)) => problem.because("invalid.taken-over").advise("advice.taken-over"),
+        _ => problem,
+    })
+}
+
+/// Lists the events that set a product's details or corrected one of its batches, oldest first.
+pub fn history(node: &Node, code: &str) -> Result<MedicineHistory, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let (product, mut changes) = (canonical(&index, code)?, Vec::new());
+    for position in index.of_kinds_since(&KINDS, LeafIndex(0), usize::MAX)? {
+        let Some(event) = index.event(position)? else { continue };
+        let Ok(body) = EventBody::decode(event.head().kind, event.body()) else { continue };
+        let (of, info, correction) = match &body.act {
+            Act::ProductRegister(act) => (&act.product, Some(&act.info), None),
+            Act::ProductChange(act) => (&act.product, Some(&act.info), None),
+            Act::ProductRecord(act) | Act::ProductTakeOver(act) => (&act.product, Some(&act.info), None),
+            Act::LotCorrect(act) => (&act.product, None, Some(act)),
+            _ => continue,
+        };
+        if *of == product {
+            changes.push(MedicineChange {
+                kind: kind::find(body.kind()).map_or("", |kind| kind.name).to_owned(),
+                member: event.head().member.0,
+                recorded: recorded(&event_with_receipt(node, position)?.1),
+                info: info.map(MedicineInfo::from),
+                lot: correction.map(|act| act.lot.as_str().to_owned()),
+                previous_expiry: correction.map(|act| format_day(act.previous)),
+                expiry: correction.map(|act| format_day(act.expiry)),
+                reason: correction.map(|act| act.reason as u8),
+            });
+        }
+    }
+    Ok(MedicineHistory { changes })
+}
+
+/// Returns the canonical code of a registered product.
+pub(crate) fn canonical(index: &LedgerIndex<'_>, code: &str) -> Result<ProductCode, Problem> {
+    Ok(index.product(&names::product(code)?)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?.0)
+}
+
+const KINDS: [EventKind; 5] = [
+    number::PRODUCT_REGISTER,
+    number::PRODUCT_CHANGE,
+    number::PRODUCT_RECORD,
+    number::PRODUCT_TAKE_OVER,
+    number::LOT_CORRECT,
+];

@@ -1,0 +1,225 @@
+//! A pack's dispensings and returns, derived from its events on the ledger.
+
+use medproof_basics::{
+    caller::Caller,
+    code::Code,
+    db::Readable,
+    error::{NodeError, Result},
+};
+use medproof_core::{
+    event::{EventHeader, EventKind},
+    hash::Digest,
+    identity::PackId,
+    leaf::{self, Leaf, PriorState},
+    log::LeafIndex,
+};
+use medproof_ledger::index::LedgerIndex;
+use medproof_platform::submit::actor::RequestActor;
+use medproof_rules::{
+    Rule,
+    body::{Act, EventBody, SiteId, number},
+};
+use std::{collections::HashMap, num::NonZeroU16, rc::Rc};
+
+/// A pack's leaf and its dispensings, oldest first.
+#[derive(Debug)]
+pub(crate) struct DispensingHistory {
+    pub(crate) leaf: leaf::Pack,
+    pub(crate) dispensings: Vec<DispensingEvent>,
+    /// The dispensing that an `Undo` event would reverse, as an index into `dispensings`.
+    undoable: Option<usize>,
+}
+
+/// One event that dispensed all or part of a pack.
+#[derive(Clone, Debug)]
+pub(crate) struct DispensingEvent {
+    /// The request ID in the event's body, or the event ID if there is none. A request ID stays the same if the event
+    /// is signed again.
+    pub(crate) id: Digest,
+    pub(crate) head: EventHeader,
+    pub(crate) site: Option<SiteId>,
+    pub(crate) amount: u16,
+    pub(crate) returned: u16,
+    /// The ID of the latest request that returned units from this dispensing to the pack.
+    pub(crate) returned_by: Option<Digest>,
+}
+
+/// A reader of dispensing histories at one block height. It caches decoded events, because one event can name 10,000
+/// packs.
+pub(crate) struct HistoryReader<'a> {
+    index: &'a LedgerIndex<'a>,
+    events: HashMap<u64, Rc<DecodedEvent>>,
+}
+
+struct DecodedEvent {
+    id: Digest,
+    head: EventHeader,
+    act: Act,
+    portions: HashMap<PackId, u16>,
+}
+
+impl DispensingEvent {
+    pub(crate) const fn new(id: Digest, head: EventHeader, amount: u16) -> Self {
+        Self { id, head, site: None, amount, returned: 0, returned_by: None }
+    }
+
+    /// Returns the number of units that the patient still has.
+    pub(crate) const fn outstanding(&self) -> u16 {
+        self.amount.saturating_sub(self.returned)
+    }
+}
+
+impl DispensingHistory {
+    pub(crate) fn find(&self, id: &Digest) -> Option<&DispensingEvent> {
+        self.dispensings.iter().rev().find(|dispensing| dispensing.id == *id)
+    }
+
+    /// Returns true if an `Undo` event would reverse `dispensing`, and `amount` is either `None` or the amount that was
+    /// dispensed.
+    pub(crate) fn is_undo_exact(&self, dispensing: &DispensingEvent, amount: Option<NonZeroU16>) -> bool {
+        let is_last =
+            self.undoable.and_then(|at| self.dispensings.get(at)).is_some_and(|last| last.head == dispensing.head);
+        is_last && amount.is_none_or(|amount| amount.get() == dispensing.amount)
+    }
+
+    /// Picks the dispensing to undo if the request does not name one. Prefers the caller's latest dispensing, and falls
+    /// back to the pack's latest.
+    ///
+    /// Fails if the choice is ambiguous. That can happen if this node does not know who performed one of the
+    /// dispensings.
+    pub(crate) fn default_target(&self, rows: &impl Readable, caller: &Caller) -> Result<Option<&DispensingEvent>> {
+        let (mut target, mut unknown) = (self.dispensings.last(), Vec::new());
+        for dispensing in self.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {
+            match RequestActor::find(rows, caller.member, &dispensing.id)? {
+                Some(actor) if actor.subject == caller.subject => {
+                    target = Some(dispensing);
+                    break;
+                }
+                None if dispensing.outstanding() > 0 => unknown.push(&dispensing.head),
+                _ => {}
+            }
+        }
+        if unknown.iter().any(|head| target.is_some_and(|target| target.head != **head)) {
+            return Err(NodeError::new(Code::NodeUndoAmbiguous));
+        }
+        Ok(target)
+    }
+
+    /// Checks that an `Undo` event would reverse exactly the dispensing that `caller` intends, and returns an error
+    /// code if it would not. `undone` is the event kind that the request asks to undo.
+    pub(crate) fn undo_refusal(
+        &self,
+        rows: &impl Readable,
+        caller: &Caller,
+        undone: EventKind,
+        amount: Option<NonZeroU16>,
+    ) -> Result<Option<Code>> {
+        let target = match self.default_target(rows, caller) {
+            Ok(Some(target)) if target.head.member == caller.member => target,
+            // The caller's member has no dispensing to undo. Report no error here and let the ledger rules refuse the
+            // request, because they use the error codes that the European system (EMVS) expects.
+            Ok(_) => return Ok(None),
+            Err(error) if error.code() == Code::NodeUndoAmbiguous => return Ok(Some(error.code())),
+            Err(error) => return Err(error),
+        };
+        Ok(if target.outstanding() == 0 {
+            Some(Rule::UndoNothing.into())
+        } else if target.head.kind != undone {
+            Some(Rule::UndoKind.into())
+        } else {
+            (!self.is_undo_exact(target, amount)).then_some(Code::NodeUndoSingle)
+        })
+    }
+
+    fn undo(&mut self, by: Digest) {
+        if let Some(last) = self.undoable.take().and_then(|at| self.dispensings.get_mut(at)) {
+            (last.returned, last.returned_by) = (last.amount, Some(by));
+        }
+    }
+
+    fn put_back(&mut self, event: &DecodedEvent) {
+        self.undoable = None;
+        let Act::DispenseReturn(fields) = &event.act else { return };
+        if let Some(named) = self.dispensings.iter_mut().find(|dispensing| dispensing.head.id() == fields.dispensing) {
+            named.returned = named.returned.saturating_add(fields.amount.get()).min(named.amount);
+            named.returned_by = Some(event.id);
+        }
+    }
+}
+
+impl<'a> HistoryReader<'a> {
+    pub(crate) fn new(index: &'a LedgerIndex<'a>) -> Self {
+        Self { index, events: HashMap::new() }
+    }
+
+    /// Reads the history of a pack, given by its canonical identity.
+    pub(crate) fn read(&mut self, pack: &PackId) -> Result<DispensingHistory> {
+        let path = self.index.paths().pack(pack);
+        let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Err(NodeError::new(Rule::PackAbsent)) };
+        let steps = self.index.custody(&path)?;
+        let before_last = if let Some(PriorState::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
+        let mut history = DispensingHistory { leaf, dispensings: Vec::new(), undoable: None };
+        // `taken` counts the units removed from the pack so far. The pack's original quantity is read from its
+        // registration event only when needed, because that event is large and may be archived.
+        let (mut taken, mut registration) = (0_i64, None);
+        for (at, (index, step)) in steps.iter().enumerate() {
+            match step.entry().kind {
+                // A pack that was returned to an outside supplier can be recorded again, with another quantity.
+                number::PACK_REGISTER | number::PACK_RECORD => (taken, registration) = (0, Some(*index)),
+                number::DISPENSE | number::DISPENSE_PARTLY => {
+                    let event = self.event(*index)?;
+                    let known = event.portions.get(pack).copied().or(before_last.filter(|_| at + 1 == steps.len()));
+                    let amount = known.map_or_else(|| self.left_after(registration, taken), Ok)?;
+                    taken += i64::from(amount);
+                    history.undoable = Some(history.dispensings.len());
+                    let dispensing = DispensingEvent::new(event.id, event.head.clone(), amount);
+                    history.dispensings.push(DispensingEvent { site: event.act.site(), ..dispensing });
+                }
+                number::SAMPLE | number::EXPORT => history.undoable = None,
+                number::UNDO => {
+                    let last = history.undoable.and_then(|at| history.dispensings.get(at));
+                    taken -= last.map_or(0, |last| i64::from(last.amount));
+                    history.undo(self.event(*index)?.id);
+                }
+                number::DISPENSE_RETURN => {
+                    let event = self.event(*index)?;
+                    if let Act::DispenseReturn(fields) = &event.act {
+                        taken -= i64::from(fields.amount.get());
+                    }
+                    history.put_back(&event);
+                }
+                _ => {}
+            }
+        }
+        // The last dispensing can no longer be undone if the pack has since been put on hold or changed holder.
+        history.undoable = history.undoable.filter(|_| before_last.is_some());
+        Ok(history)
+    }
+
+    /// Returns the pack's original quantity, read from the `registration` event, minus `taken`.
+    fn left_after(&mut self, registration: Option<LeafIndex>, taken: i64) -> Result<u16> {
+        let event = self.event(registration.ok_or_else(index_error)?)?;
+        let (Act::PackRegister(fields) | Act::PackRecord(fields)) = &event.act else { return Err(index_error()) };
+        u16::try_from(i64::from(fields.quantity.get()) - taken).map_err(|_| index_error())
+    }
+
+    fn event(&mut self, index: LeafIndex) -> Result<Rc<DecodedEvent>> {
+        if let Some(event) = self.events.get(&index.0) {
+            return Ok(Rc::clone(event));
+        }
+        let event = self.index.event(index)?.ok_or_else(index_error)?;
+        let head = event.head().clone();
+        let EventBody { idempotency, act, .. } =
+            EventBody::decode(head.kind, event.body()).map_err(|_| index_error())?;
+        let portions = if let Act::DispensePartly(fields) = &act { fields.portions.as_slice() } else { &[] };
+        let portions = portions.iter().map(|portion| (portion.pack.clone(), portion.amount.get())).collect();
+        let id = if idempotency == Digest::ZERO { head.id() } else { idempotency };
+        let decoded = Rc::new(DecodedEvent { id, head, act, portions });
+        self.events.insert(index.0, Rc::clone(&decoded));
+        Ok(decoded)
+    }
+}
+
+fn index_error() -> NodeError {
+    NodeError::new(Code::NodeIndex).with("table", "events")
+}

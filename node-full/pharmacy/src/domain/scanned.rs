@@ -1,0 +1,156 @@
+//! Resolves scans and compares a pack's printed data with the ledger, by applying the verdict rules of `medproof_core`
+//! to the node's state.
+
+use medproof_basics::{code::Code, error::Result};
+use medproof_core::{
+    identity::{PackId, Sscc},
+    prove::{judge_own, scan_keys},
+    scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse},
+    verdict::{self, Policy, Purpose, Verdict, codes, fits, settle},
+};
+use medproof_epcis::case_number;
+use medproof_ledger::{chain::tip, index::LedgerIndex, items::ItemReference, proofs};
+use medproof_platform::api::{names::product_text, problem::Problem};
+use medproof_rules::Rule;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+/// Returns the scanned pack or unit.
+pub(crate) fn subject(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<ItemReference, Problem> {
+    read(index, scan).map(|(subject, _)| subject)
+}
+
+/// Like [`subject`], but takes a typed code that is not registered as it was typed, because somebody has checked it.
+pub(crate) fn confirmed_subject(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<ItemReference, Problem> {
+    subject(index, scan).or_else(|problem| match parse(scan, ParseMode::Tolerant).plausible().first() {
+        Some(typed) if problem.known() == Some(Code::IdentifierTyped) => subject_of(index, typed)?.ok_or(problem),
+        _ => Err(problem),
+    })
+}
+
+/// Returns the scanned pack or unit, and the data parsed from the scan.
+///
+/// If the scan can be parsed in several ways, uses the [`ScanInterpretation`] that the core verifier selects. If the
+/// scan contains several codes for one pack, uses the first registered code.
+pub fn read(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<(ItemReference, ScanInterpretation), Problem> {
+    let scan = parse(scan, ParseMode::Tolerant);
+    if let Scan::Unreadable(error) = scan {
+        return Err(Problem::new(error));
+    }
+    let none = || Problem::new(Code::RequestBody).with("cause", "a scan names no pack and no unit");
+    let mut readings = scan.plausible();
+    if let Some((sscc, mut reading)) = labelled_case(index, &readings)? {
+        reading.target = ScanTarget::Unit(sscc);
+        return Ok((ItemReference::Unit(sscc), reading));
+    }
+    let reading =
+        if readings.len() > 1 { select_reading(index, &readings)? } else { readings.pop().ok_or_else(none)? };
+    Ok((subject_of(index, &reading)?.ok_or_else(none)?, reading))
+}
+
+/// Finds the case whose label has a product code and a serial number instead of an SSCC. Returns the case's substitute
+/// SSCC and the reading that names it.
+///
+/// The code of a registered product is never a case, so that nobody can disguise an unregistered pack as one.
+pub(crate) fn labelled_case(
+    index: &LedgerIndex<'_>,
+    readings: &[ScanInterpretation],
+) -> Result<Option<(Sscc, ScanInterpretation)>> {
+    let mut cases = Vec::new();
+    for reading in readings {
+        let ScanTarget::Pack(packs) = &reading.target else { continue };
+        for pack in packs {
+            if index.product(&pack.product)?.is_some() {
+                return Ok(None);
+            }
+        }
+        if let Some(sscc) = case_number::of_scan(&reading.target)
+            && index.unit(sscc)?.is_some()
+        {
+            cases.push((sscc, reading));
+        }
+    }
+    let only = cases.first().filter(|(first, _)| cases.iter().all(|(sscc, _)| sscc == first));
+    Ok(only.map(|(sscc, reading)| (*sscc, (*reading).clone())))
+}
+
+/// Selects one of the possible parses of an ambiguous scan. Fails if the scan could refer to more than one pack, even
+/// if their verdicts are the same.
+fn select_reading(
+    index: &LedgerIndex<'_>,
+    readings: &[ScanInterpretation],
+) -> std::result::Result<ScanInterpretation, Problem> {
+    let verdicts = readings.iter().map(|reading| local_verdict(index, reading)).collect::<Result<Vec<_>>>()?;
+    let fitting = readings.iter().zip(&verdicts).filter(|(_, verdict)| fits(verdict));
+    let fitting: Vec<&ScanTarget> = fitting.map(|(reading, _)| &reading.target).collect();
+    let is_one = fitting.iter().all(|target| fitting.first() == Some(target));
+    let settled = settle(readings, &verdicts);
+    if settled.verdict.reasons.contains(&codes::TYPED) {
+        return Err(Problem::new(Code::IdentifierTyped));
+    }
+    settled.reading.filter(|_| is_one).ok_or_else(|| Problem::new(Code::IdentifierScanAmbiguous))
+}
+
+/// Returns the verdict that a client would reach for this parsed scan by verifying a proof.
+fn local_verdict(index: &LedgerIndex<'_>, reading: &ScanInterpretation) -> Result<Verdict> {
+    let facts = proofs::facts(index.view(), &scan_keys(reading))?;
+    let policy = Policy::new(Purpose::Dispenser, verdict::ProofOrigin::Online);
+    Ok(judge_own(reading, facts, tip(index.view())?, &policy))
+}
+
+fn subject_of(index: &LedgerIndex<'_>, reading: &ScanInterpretation) -> Result<Option<ItemReference>> {
+    Ok(match &reading.target {
+        ScanTarget::Pack(packs) => first_registered(index, packs)?.map(ItemReference::Pack),
+        ScanTarget::Unit(sscc) => Some(ItemReference::Unit(*sscc)),
+        _ => None,
+    })
+}
+
+/// Returns the API representation of a pack or unit.
+pub fn item_name(subject: &ItemReference) -> ItemIdentifier {
+    match subject {
+        ItemReference::Pack(pack) => ItemIdentifier {
+            product: Some(product_text(&pack.product)),
+            serial: Some(pack.serial.as_str().to_owned()),
+            sscc: None,
+        },
+        ItemReference::Unit(sscc) => ItemIdentifier { sscc: Some(sscc.digits()), ..ItemIdentifier::default() },
+    }
+}
+
+/// Returns [`item_name`] as JSON.
+pub fn item_view(subject: &ItemReference) -> Value {
+    json!(item_name(subject))
+}
+
+fn first_registered(index: &LedgerIndex<'_>, packs: &[PackId]) -> Result<Option<PackId>> {
+    for pack in packs {
+        if index.canonical_pack(pack)?.is_some() {
+            return Ok(Some(pack.clone()));
+        }
+    }
+    Ok(packs.first().cloned())
+}
+
+/// Returns the first mismatch between a pack's printed data and the ledger, checking codes, then lot, then expiry date.
+pub(crate) fn printed_data_mismatch(index: &LedgerIndex<'_>, reading: &ScanInterpretation) -> Result<Option<Rule>> {
+    let reasons = local_verdict(index, reading)?.reasons;
+    let differing = [Rule::CodesDiffer, Rule::LotMismatch, Rule::ExpiryMismatch];
+    Ok(differing.into_iter().find(|rule| reasons.contains(&rule.code())))
+}
+
+/// The identifier of a pack or unit.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "ItemName")]
+pub struct ItemIdentifier {
+    /// A pack's product.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub product: Option<String>,
+    /// A pack's serial.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub serial: Option<String>,
+    /// A unit's SSCC.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sscc: Option<String>,
+}

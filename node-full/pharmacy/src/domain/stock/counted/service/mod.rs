@@ -1,0 +1,33 @@
+//! Books and reads stock without serials.
+//!
+//! Each member has an append-only journal. Every entry changes one balance, so a balance is the sum of the changes of
+//! its entries. A booking writes all of its entries and balances in one transaction, or nothing.
+//!
+//! The synchronous functions block on the store: call them inside `block_in_place` from asynchronous code.
+
+mod anchor;
+pub mod batch;
+mod booking;
+mod delivery_note;
+pub mod dispensing;
+pub mod journal;
+mod location;
+pub mod overview;
+pub mod requests;
+pub(crate) mod scan;
+pub(crate) mod totals;
+mod verify;
+mod writer;
+
+pub use anchor::{anchor, anchor_due};
+pub(crate) use booking::append_receipt;
+pub use booking::{
+    Adjustment, Delivery, StockLine, adjust, check_receipt, receive, return_to_supplier, text as checked_text,
+    transfer, write_off,
+};
+pub(crate) use delivery_note::require_unused_note;
+pub use journal::{Balance, balances, entries};
+pub use location::{location, ward, ward_warning};
+pub use verify::verify;
+pub use writer::Booking;
+pub(crate) use writer::{append_once, received_under};

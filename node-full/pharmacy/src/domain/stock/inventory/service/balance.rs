@@ -1,0 +1,107 @@
+//! The stock balance of a period, and monthly totals. Both come from the stock book.
+
+use super::book::{StockBook, StockKey};
+use crate::domain::stock::inventory::types::{
+    MonthTotals, MonthlyReport,
+    balance::{BalanceFigures, BalanceRow, StockBalance, StockFlows},
+};
+use medproof_basics::{
+    clock::{day_of, format_day},
+    error::Result,
+    messages::Language,
+};
+use medproof_core::identity::{Day, MemberId, ProductCode};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::api::{invalid, names::product_text, page::Page, problem::Problem};
+use medproof_rules::Rule;
+use std::collections::BTreeMap;
+
+/// The parameters of a stock balance.
+pub struct BalanceQuery {
+    /// The first day. The default is the first of the last day's month.
+    pub from: Option<Day>,
+    /// The last day. The default is today.
+    pub to: Option<Day>,
+    /// Selects one product.
+    pub product: Option<ProductCode>,
+    /// The page of rows.
+    pub page: Page,
+    /// The language of medicines' names.
+    pub language: Language,
+}
+
+/// Builds the stock balance of `member`.
+pub fn report(node: &Node, member: MemberId, query: &BalanceQuery) -> std::result::Result<StockBalance, Problem> {
+    let to = query.to.unwrap_or_else(|| day_of(node.clock().now()));
+    let from = query.from.unwrap_or_else(|| first_of_month(to));
+    if from > to {
+        return Err(invalid::value("from", &format_day(from), "invalid.period").with("expected", format_day(to)));
+    }
+    let book = StockBook::open(node, member)?;
+    let index = book.index();
+    let mut figures = figures(&book, from, to)?;
+    if let Some(code) = &query.product {
+        let (product, _) = index.product(code)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
+        figures.retain(|key, _| key.product == product);
+    }
+    let (total, mut sum, mut rows) = (figures.len(), BalanceFigures::default(), Vec::new());
+    for row in figures.values() {
+        sum.opening += row.opening;
+        sum.flows.add(row.flows);
+        sum.on_hand += row.on_hand;
+    }
+    for (key, figures) in query.page.of(figures) {
+        rows.push(BalanceRow {
+            product: product_text(&key.product),
+            name: product_name(&index, &key.product, query.language)?,
+            lot: key.lot.as_str().to_owned(),
+            ward: key.location.ward(),
+            serialised: key.is_serialised,
+            figures,
+        });
+    }
+    Ok(StockBalance { from: format_day(from), to: format_day(to), total, sum, rows })
+}
+
+/// Returns the packs that a member received and dispensed in each month.
+pub fn monthly_totals(node: &Node, member: MemberId) -> Result<MonthlyReport> {
+    let months = StockBook::open(node, member)?.months()?.into_iter();
+    let totals = |(month, flows): (String, StockFlows)| MonthTotals {
+        month,
+        packs: flows.dispensed.try_into().unwrap_or(0),
+        received: flows.received.try_into().unwrap_or(0),
+    };
+    Ok(MonthlyReport { months: months.map(totals).collect() })
+}
+
+/// Returns a product's name in `language`, or in the other language if it has none.
+pub(crate) fn product_name(index: &LedgerIndex<'_>, product: &ProductCode, language: Language) -> Result<String> {
+    let Some(info) = index.product_info(product)? else { return Ok(String::new()) };
+    let is_chinese = info.name_en.is_empty() || (language == Language::Chinese && !info.name_zh.is_empty());
+    Ok(if is_chinese { info.name_zh } else { info.name_en })
+}
+
+/// Works backwards from today's stock, so that earlier years need not be read.
+fn figures(book: &StockBook, from: Day, to: Day) -> Result<BTreeMap<StockKey, BalanceFigures>> {
+    let mut figures = BTreeMap::<StockKey, BalanceFigures>::new();
+    for (key, packs) in book.totals()? {
+        let packs = i64::try_from(packs).unwrap_or(i64::MAX);
+        figures.insert(key, BalanceFigures { opening: packs, flows: StockFlows::default(), on_hand: packs });
+    }
+    for (day, key, flows) in book.days_since(from)? {
+        let row = figures.entry(key).or_default();
+        row.opening -= flows.net();
+        if day <= to {
+            row.flows.add(flows);
+        } else {
+            row.on_hand -= flows.net();
+        }
+    }
+    figures.retain(|_, row| *row != BalanceFigures::default());
+    Ok(figures)
+}
+
+fn first_of_month(day: Day) -> Day {
+    let day_of_month = format_day(day).rsplit('-').next().and_then(|digits| digits.parse::<u32>().ok());
+    Day(day.0.saturating_sub(day_of_month.map_or(0, |number| number.saturating_sub(1))))
+}

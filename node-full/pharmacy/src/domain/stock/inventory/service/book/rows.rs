@@ -1,0 +1,148 @@
+//! The keys and values of the stock book, and their encoding.
+
+use crate::domain::stock::inventory::types::balance::StockFlows;
+use medproof_basics::{
+    db::{Codec, CodecError},
+    struct_codec,
+};
+use medproof_core::{
+    encoding::{DecodeError, Reader},
+    identity::{Lot, ProductCode},
+};
+
+/// A place where stock is kept: a ward's site number, or 0 for the store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Location(u64);
+
+/// A batch at a location.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct StockKey {
+    pub(crate) product: ProductCode,
+    pub(crate) lot: Lot,
+    pub(crate) location: Location,
+    /// False for counted stock.
+    pub(crate) is_serialised: bool,
+}
+
+/// A pack that the member has or had.
+#[derive(Clone, Debug)]
+pub(crate) struct BookedPack {
+    pub(crate) lot: Lot,
+    /// The pack's location, or its last one if it has left.
+    pub(crate) location: Location,
+    /// The column in which the pack left the stock. `None` while it is on hand.
+    pub(crate) left_by: Option<Flow>,
+    /// The log index of the last event that moved the pack or took doses from it.
+    pub(crate) changed: u64,
+}
+
+/// A column of the stock balance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Flow {
+    Received = 1,
+    MovedIn,
+    MovedOut,
+    Dispensed,
+    WrittenOff,
+    Returned,
+    Adjusted,
+}
+
+impl Location {
+    pub(crate) const STORE: Self = Self(0);
+
+    /// Returns the location of a ward, or the store for `None`.
+    pub(crate) fn of(ward: Option<u64>) -> Self {
+        Self(ward.unwrap_or(0))
+    }
+
+    /// Returns the ward's site number, or `None` for the store.
+    pub(crate) fn ward(self) -> Option<u64> {
+        (self != Self::STORE).then_some(self.0)
+    }
+}
+
+impl BookedPack {
+    pub(crate) const fn is_on_hand(&self) -> bool {
+        self.left_by.is_none()
+    }
+}
+
+impl Flow {
+    const ALL: [Self; 7] = [
+        Self::Received,
+        Self::MovedIn,
+        Self::MovedOut,
+        Self::Dispensed,
+        Self::WrittenOff,
+        Self::Returned,
+        Self::Adjusted,
+    ];
+}
+
+impl StockFlows {
+    /// Books a `change` of the stock on hand in the column `flow`. Columns of outgoing stock count it as positive.
+    pub(crate) const fn book(&mut self, flow: Flow, change: i64) {
+        let is_incoming = matches!(flow, Flow::Received | Flow::MovedIn | Flow::Adjusted);
+        *self.column(flow) += if is_incoming { change } else { -change };
+    }
+
+    /// Adds other movements to these.
+    pub fn add(&mut self, mut other: Self) {
+        Flow::ALL.into_iter().for_each(|flow| *self.column(flow) += *other.column(flow));
+    }
+
+    /// Returns the change of the stock on hand.
+    pub(crate) const fn net(&self) -> i64 {
+        self.received + self.moved_in + self.adjusted
+            - (self.moved_out + self.dispensed + self.written_off + self.returned)
+    }
+
+    const fn column(&mut self, flow: Flow) -> &mut i64 {
+        match flow {
+            Flow::Received => &mut self.received,
+            Flow::MovedIn => &mut self.moved_in,
+            Flow::MovedOut => &mut self.moved_out,
+            Flow::Dispensed => &mut self.dispensed,
+            Flow::WrittenOff => &mut self.written_off,
+            Flow::Returned => &mut self.returned,
+            Flow::Adjusted => &mut self.adjusted,
+        }
+    }
+}
+
+impl Codec for StockFlows {
+    fn encode(&self, out: &mut Vec<u8>) {
+        let mut flows = *self;
+        Flow::ALL.into_iter().for_each(|flow| out.extend_from_slice(&flows.column(flow).to_be_bytes()));
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, CodecError> {
+        let mut flows = Self::default();
+        for flow in Flow::ALL {
+            *flows.column(flow) = i64::from_be_bytes(reader.array()?);
+        }
+        Ok(flows)
+    }
+}
+
+impl Codec for BookedPack {
+    fn encode(&self, out: &mut Vec<u8>) {
+        self.lot.encode(out);
+        self.location.encode(out);
+        out.push(self.left_by.map_or(0, |flow| flow as u8));
+        out.extend_from_slice(&self.changed.to_be_bytes());
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, CodecError> {
+        let (lot, location) = (Lot::decode(reader)?, Location::decode(reader)?);
+        let left_by = match reader.u8()? {
+            0 => None,
+            number => Some(Flow::ALL.into_iter().find(|flow| *flow as u8 == number).ok_or(DecodeError::Value)?),
+        };
+        Ok(Self { lot, location, left_by, changed: reader.u64()? })
+    }
+}
+
+struct_codec!(Location { 0 });
+struct_codec!(StockKey { product, lot, location, is_serialised });

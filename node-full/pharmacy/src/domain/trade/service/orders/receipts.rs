@@ -1,0 +1,192 @@
+//! Receipts of goods that no shipment on the ledger covers: outside packs, and stock without serials.
+//!
+//! Packs that a member shipped are counted from the ledger, and must not be booked here.
+
+use super::{
+    Order, OrderRole,
+    compare::{Allowance, Direction},
+    document::checked_text,
+    find,
+    index::Orders,
+    open,
+    store::{BOOKINGS, Booking, RecordedPacks},
+    tally::Tally,
+};
+use crate::domain::trade::types::orders::Supplier;
+use medproof_basics::{
+    clock,
+    db::{Readable, Transaction},
+    keyring,
+};
+use medproof_core::{
+    hash::Digest,
+    identity::{Day, MemberId, ProductCode},
+};
+use medproof_ledger::{local_changes::LocalChange, node::Node};
+use medproof_platform::api::{names::product_text, problem::Problem};
+
+/// The result of comparing received goods with an order.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ReceiptCheck {
+    /// The order's supplier.
+    pub supplier: Supplier,
+    /// False if this node lacks the order's lines. Then the absence of problems does not mean a match.
+    pub is_compared: bool,
+    /// For each line of the receipt, the reason why it does not fit the order: not ordered, too many, or cancelled.
+    pub problems: Vec<Option<Problem>>,
+}
+
+/// Compares products and quantities with the outstanding part of the order that `member` placed under `number`.
+///
+/// Ignores a receipt that is already booked under `request`, so that a retry gets the same answer.
+pub fn check_receipt(
+    node: &Node,
+    member: MemberId,
+    number: &str,
+    request: &Digest,
+    lines: &[(ProductCode, u32)],
+) -> Result<ReceiptCheck, Problem> {
+    Purchase::find(node, member, number)?.check(&node.view(), request, lines)
+}
+
+/// Books received goods on an order, once per `request`. A zero `request` books every time.
+///
+/// Call [`check_receipt`] first: this records what arrived, even if it differs from the order. `override_reason` is the
+/// user's reason for accepting such goods.
+pub fn book_receipt(
+    node: &Node,
+    member: MemberId,
+    number: &str,
+    request: &Digest,
+    lines: &[(ProductCode, u32)],
+    override_reason: Option<&str>,
+) -> Result<(), Problem> {
+    let purchase = Purchase::find(node, member, number)?;
+    commit(node, member, |tx| purchase.book_receipt(tx, request, lines, override_reason))
+}
+
+/// Books a return of goods that were booked with [`book_receipt`], once per `request`. They are outstanding again.
+pub fn book_return(
+    node: &Node,
+    member: MemberId,
+    number: &str,
+    request: &Digest,
+    lines: &[(ProductCode, u32)],
+) -> Result<(), Problem> {
+    let purchase = Purchase::find(node, member, number)?;
+    commit(node, member, |tx| purchase.book_return(tx, request, lines))
+}
+
+/// An order that a member placed, read before a transaction that checks and books goods on it. That transaction must
+/// have the buyer's scope.
+pub(crate) struct Purchase {
+    orders: Orders,
+    order: Order,
+    today: Day,
+}
+
+/// Products with their quantities.
+type Goods<'a> = &'a [(ProductCode, u32)];
+
+impl Purchase {
+    /// Finds the order that `member` placed under `number`.
+    pub(crate) fn find(node: &Node, member: MemberId, number: &str) -> Result<Self, Problem> {
+        let orders = Orders::read(node)?;
+        let order = Order::load(&orders, find(&orders, member, number, OrderRole::Buyer)?)?;
+        Ok(Self { orders, order, today: clock::day_of(node.clock().now()) })
+    }
+
+    /// Compares goods with what the order still allows after the bookings in `rows`, except that of `request`.
+    pub(crate) fn check(
+        &self,
+        rows: &impl Readable,
+        request: &Digest,
+        goods: Goods<'_>,
+    ) -> Result<ReceiptCheck, Problem> {
+        let index = self.orders.index();
+        let mut tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
+        tally.bookings.retain(|(id, _)| id != request);
+        let mut allowance = Allowance::new(&index, &self.order, &tally, Direction::Receiving, &|_| false)?;
+        let problems =
+            goods.iter().map(|(product, quantity)| allowance.take(&[(product.clone(), u64::from(*quantity))]));
+        let problems = problems.collect::<Result<_, _>>()?;
+        Ok(ReceiptCheck { supplier: self.order.supplier.clone(), is_compared: self.order.lines().is_some(), problems })
+    }
+
+    /// Keeps other receipts from using up these quantities, until `request` books or releases them.
+    pub(crate) fn reserve(&self, tx: &Transaction<'_>, request: &Digest, goods: Goods<'_>) -> Result<(), Problem> {
+        self.book(tx, request, &Booking { is_reserved: true, ..self.booking(goods) }).map(drop)
+    }
+
+    /// Removes the reservation of `request`, if it has one.
+    pub(crate) fn release(&self, tx: &Transaction<'_>, request: &Digest) -> Result<(), Problem> {
+        let key = (self.order.head.id, *request);
+        let booked = BOOKINGS.get(tx, &key)?.filter(|booking| !booking.is_reserved);
+        Ok(BOOKINGS.set(tx, &key, booked.as_ref())?)
+    }
+
+    /// Books received goods, once per `request`.
+    pub(crate) fn book_receipt(
+        &self,
+        tx: &Transaction<'_>,
+        request: &Digest,
+        goods: Goods<'_>,
+        override_reason: Option<&str>,
+    ) -> Result<(), Problem> {
+        let override_reason = override_reason.map(|reason| checked_text("override", reason)).transpose()?;
+        self.book(tx, request, &Booking { override_reason, ..self.booking(goods) }).map(drop)
+    }
+
+    /// Books returned goods, once per `request`.
+    pub(crate) fn book_return(&self, tx: &Transaction<'_>, request: &Digest, goods: Goods<'_>) -> Result<(), Problem> {
+        let request = self.book(tx, request, &Booking { is_return: true, ..self.booking(goods) })?;
+        Ok(open::mark(tx, &self.order.head, request)?)
+    }
+
+    /// Notes the product and the serial of each outside pack that was booked, once per `request`. A pack that is later
+    /// returned to the supplier or taken back is then outstanding again.
+    pub(crate) fn link_packs(
+        &self,
+        tx: &Transaction<'_>,
+        request: &Digest,
+        packs: Vec<(String, String)>,
+    ) -> Result<(), Problem> {
+        if packs.is_empty() {
+            return Ok(());
+        }
+        let recorded = Some(RecordedPacks { after: self.orders.rows.position().saturating_sub(1), packs });
+        self.book(tx, request, &Booking { recorded, ..self.booking(&[]) }).map(drop)
+    }
+
+    fn booking(&self, goods: Goods<'_>) -> Booking {
+        Booking {
+            day: clock::format_day(self.today),
+            lines: goods.iter().map(|(product, quantity)| (product_text(product), *quantity)).collect(),
+            is_return: false,
+            override_reason: None,
+            is_reserved: false,
+            recorded: None,
+        }
+    }
+
+    /// Stores a booking unless `request` already has a final one. Returns the ID under which it is stored.
+    fn book(&self, tx: &Transaction<'_>, request: &Digest, booking: &Booking) -> Result<Digest, Problem> {
+        let request = if *request == Digest::ZERO { Digest(keyring::random()?) } else { *request };
+        let key = (self.order.head.id, request);
+        if BOOKINGS.get(tx, &key)?.is_none_or(|stored| stored.is_reserved) {
+            BOOKINGS.insert(tx, &key, booking)?;
+        }
+        Ok(request)
+    }
+}
+
+fn commit(
+    node: &Node,
+    member: MemberId,
+    work: impl FnOnce(&Transaction<'_>) -> Result<(), Problem>,
+) -> Result<(), Problem> {
+    node.db().write(member, work)?;
+    node.local_changes().note(member, LocalChange::Orders);
+    Ok(())
+}

@@ -1,0 +1,423 @@
+//! Counts the packs that were shipped, received and returned under an order.
+//!
+//! The counts come from the ledger, so both parties get the same figures. A shipment belongs to the order if it names
+//! the order or one of its steps. Its receipt, cancellation or return counts whether or not it names the order.
+
+use super::{
+    Order,
+    document::text_field,
+    index::{Orders, RETURNS},
+    store,
+    store::Booking,
+};
+use crate::domain::trade::types::orders::OrderNote;
+use medproof_basics::{clock, code::Code, db::Readable};
+use medproof_core::{
+    hash::Digest,
+    identity::{Day, MemberId, PackId, ProductCode, Serial},
+    log::LeafIndex,
+};
+use medproof_ledger::{
+    documents,
+    index::LedgerIndex,
+    items::{CanonicalItem, affected_by},
+};
+use medproof_platform::api::{names, problem::Problem};
+use medproof_rules::body::{Act, EventBody, TradeId};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    rc::Rc,
+};
+
+/// The goods of one order.
+#[derive(Default)]
+pub(super) struct Tally {
+    /// The packs that are in transit (false) or received (true).
+    packs: HashMap<PackId, bool>,
+    returned: Vec<PackId>,
+    /// The product of each booked outside pack that has since been returned or taken back.
+    removed: Vec<ProductCode>,
+    /// The receipts and returns that are not on the ledger, by request.
+    pub(super) bookings: Vec<(Digest, Booking)>,
+    /// The overrides of shipments and receipts, by log index.
+    overrides: BTreeMap<LeafIndex, OrderNote>,
+    /// A day, `YYYY-MM-DD`, after which the counts did not change. Empty if nothing was counted.
+    pub(super) last_change: String,
+}
+
+/// The counts of one product.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Progress {
+    pub(super) in_transit: u64,
+    /// Received and not returned.
+    pub(super) received: u64,
+    pub(super) returned: u64,
+}
+
+/// A decoded event.
+pub(super) struct LoggedEvent {
+    position: LeafIndex,
+    pub(super) member: MemberId,
+    day: Day,
+    pub(super) body: EventBody,
+}
+
+/// A reader of items' histories. It decodes each event once, because one event can cover thousands of items.
+pub(super) struct MovementReader<'a> {
+    index: &'a LedgerIndex<'a>,
+    events: HashMap<LeafIndex, Rc<LoggedEvent>>,
+    /// The last day whose movements count; `None` for all.
+    last_day: Option<Day>,
+}
+
+impl Tally {
+    /// Counts the goods as they are now.
+    pub(super) fn of(orders: &Orders, order: &Order) -> Result<Self, Problem> {
+        Self::until(orders, order, None)
+    }
+
+    /// Counts the goods as they were at the end of `last_day`.
+    pub(super) fn until(orders: &Orders, order: &Order, last_day: Option<Day>) -> Result<Self, Problem> {
+        let mut bookings = store::bookings(&orders.rows, order.head.id)?;
+        bookings.retain(|(_, booking)| {
+            !booking.is_reserved && last_day.is_none_or(|last| booking.day <= clock::format_day(last))
+        });
+        Self::count(orders, order, bookings, last_day)
+    }
+
+    /// Counts the goods that use up the order's quantities: those of [`Self::of`], and those that goods-in has reserved.
+    /// Reads the bookings from `rows`.
+    pub(super) fn with_reserved(orders: &Orders, rows: &impl Readable, order: &Order) -> Result<Self, Problem> {
+        Self::count(orders, order, store::bookings(rows, order.head.id)?, None)
+    }
+
+    /// Returns the packs with serials that count for the order.
+    pub(super) fn counted_packs(&self) -> Vec<PackId> {
+        let recorded =
+            self.bookings.iter().flat_map(|(_, booking)| &booking.recorded).flat_map(|recorded| &recorded.packs);
+        let parse = |(product, serial): &(String, String)| {
+            Some(PackId {
+                product: medproof_basics::identifiers::parse_product(product)?,
+                serial: Serial::new(serial).ok()?,
+            })
+        };
+        self.packs.keys().cloned().chain(recorded.filter_map(parse)).collect()
+    }
+
+    fn count(
+        orders: &Orders,
+        order: &Order,
+        bookings: Vec<(Digest, Booking)>,
+        last_day: Option<Day>,
+    ) -> Result<Self, Problem> {
+        let head = &order.head;
+        let index = &orders.index();
+        let mut tally = Self { bookings, ..Self::default() };
+        let mut reader = MovementReader { last_day, ..MovementReader::new(index) };
+        for position in related_events(orders, order)? {
+            let event = reader.event(position)?;
+            let is_by_buyer = event.member == head.buyer;
+            match &event.body.act {
+                _ if reader.is_too_late(&event) => {}
+                Act::Ship(ship) if head.seller == Some(event.member) && ship.consignee == head.buyer => {
+                    tally.add_shipment(orders, &mut reader, order, &event)?;
+                }
+                Act::Receive(_) if is_by_buyer => {
+                    tally.add_override(orders, &event)?;
+                    for item in affected_by(&event.body.act) {
+                        tally.packs.extend(reader.packs_at(item, position)?.into_iter().map(|pack| (pack, true)));
+                    }
+                }
+                Act::Return(fields) if is_by_buyer && head.seller == Some(fields.consignee) => {
+                    tally.add_return(&mut reader, &event)?;
+                }
+                _ => {}
+            }
+        }
+        tally.add_outside_returns(orders, &mut reader, head.buyer)?;
+        let last_event = reader.events.values().map(|event| event.day).max().map(clock::format_day);
+        let booked = tally.bookings.iter().map(|(_, booking)| booking.day.clone());
+        tally.last_change = booked.chain(last_event).max().unwrap_or_default();
+        Ok(tally)
+    }
+
+    /// Returns the counts by canonical product code, leaving out the packs for which `is_excluded` is true.
+    pub(super) fn progress(
+        &self,
+        index: &LedgerIndex<'_>,
+        is_excluded: &dyn Fn(&PackId) -> bool,
+    ) -> Result<BTreeMap<ProductCode, Progress>, Problem> {
+        let mut counts: BTreeMap<ProductCode, Progress> = BTreeMap::new();
+        for (pack, is_received) in self.packs.iter().filter(|(pack, _)| !is_excluded(pack)) {
+            let progress = counts.entry(pack.product.clone()).or_default();
+            progress.received += u64::from(*is_received);
+            progress.in_transit += u64::from(!*is_received);
+        }
+        for pack in &self.returned {
+            counts.entry(pack.product.clone()).or_default().returned += 1;
+        }
+        // Bookings are not stored in time order, so add all receipts before subtracting returns.
+        for is_return in [false, true] {
+            let bookings = self.bookings.iter().filter(|(_, booking)| booking.is_return == is_return);
+            for (product, quantity) in bookings.flat_map(|(_, booking)| &booking.lines) {
+                let progress = counts.entry(canonical(index, &names::product(product)?)?).or_default();
+                let quantity = u64::from(*quantity);
+                if is_return {
+                    progress.received = progress.received.saturating_sub(quantity);
+                    progress.returned += quantity;
+                } else {
+                    progress.received += quantity;
+                }
+            }
+        }
+        for product in &self.removed {
+            let progress = counts.entry(product.clone()).or_default();
+            progress.received = progress.received.saturating_sub(1);
+        }
+        Ok(counts)
+    }
+
+    /// Returns the overrides, oldest day first.
+    pub(super) fn overrides(&self, buyer: MemberId) -> Vec<OrderNote> {
+        let booked = self.bookings.iter().filter(|(_, booking)| booking.override_reason.is_some());
+        let booked = booked.map(|(_, booking)| OrderNote {
+            day: booking.day.clone(),
+            member: buyer.0,
+            reason: booking.override_reason.clone(),
+        });
+        let mut notes: Vec<_> = self.overrides.values().cloned().chain(booked).collect();
+        notes.sort_by(|first, second| first.day.cmp(&second.day));
+        notes
+    }
+
+    fn add_shipment(
+        &mut self,
+        orders: &Orders,
+        reader: &mut MovementReader<'_>,
+        order: &Order,
+        shipment: &LoggedEvent,
+    ) -> Result<(), Problem> {
+        self.add_override(orders, shipment)?;
+        // Many items share one receipt, so look at each receipt once.
+        let (mut seen_receipts, mut other_receipts) = (BTreeSet::new(), BTreeSet::new());
+        for item in affected_by(&shipment.body.act) {
+            let next = reader.next_movement(&item, shipment.position)?;
+            let is_received = match next.as_deref().map(|next| (next, &next.body.act)) {
+                // A return is subtracted when its own event is processed.
+                None | Some((_, Act::Return(_))) => false,
+                Some((receipt, Act::Receive(fields))) => {
+                    if seen_receipts.insert(receipt.position) {
+                        if belongs_to_other_order(orders, fields.trade, order)? {
+                            other_receipts.insert(receipt.position);
+                        } else {
+                            self.add_override(orders, receipt)?;
+                        }
+                    }
+                    if other_receipts.contains(&receipt.position) {
+                        continue;
+                    }
+                    true
+                }
+                Some(_) => continue,
+            };
+            self.packs.extend(reader.packs_at(item, shipment.position)?.into_iter().map(|pack| (pack, is_received)));
+        }
+        Ok(())
+    }
+
+    fn add_return(&mut self, reader: &mut MovementReader<'_>, event: &LoggedEvent) -> Result<(), Problem> {
+        for item in affected_by(&event.body.act) {
+            let mut packs = reader.packs_at(item.clone(), event.position)?;
+            packs.retain(|pack| self.packs.contains_key(pack));
+            if packs.is_empty() {
+                continue;
+            }
+            let next = reader.next_movement(&item, event.position)?;
+            let is_cancelled = next.is_some_and(|next| matches!(next.body.act, Act::ShipCancel(_)));
+            for pack in packs {
+                if is_cancelled {
+                    self.packs.insert(pack, true);
+                } else {
+                    self.packs.remove(&pack);
+                    self.returned.push(pack);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds the booked outside packs that the buyer has since returned to the supplier or taken back.
+    fn add_outside_returns(
+        &mut self,
+        orders: &Orders,
+        reader: &mut MovementReader<'_>,
+        buyer: MemberId,
+    ) -> Result<(), Problem> {
+        // A pack can be received on one order several times, so each receipt of it matches one later event.
+        let mut receipts: HashMap<(String, String), Vec<u64>> = HashMap::new();
+        for recorded in self.bookings.iter().filter_map(|(_, booking)| booking.recorded.as_ref()) {
+            for pack in &recorded.packs {
+                receipts.entry(pack.clone()).or_default().push(recorded.after);
+            }
+        }
+        let Some(first) = receipts.values().flatten().min().copied() else { return Ok(()) };
+        for position in orders.returns_after(buyer, LeafIndex(first))? {
+            let event = reader.event(position)?;
+            let (items, is_return) = match &event.body.act {
+                _ if reader.is_too_late(&event) => break,
+                Act::ReturnOutside(fields) => (&fields.items, true),
+                Act::TakeBack(fields) => (&fields.items, false),
+                _ => continue,
+            };
+            for pack in items.packs.iter().map(|item| &item.pack) {
+                let name = (names::product_text(&pack.product), pack.serial.as_str().to_owned());
+                let Some(open) = receipts.get_mut(&name) else { continue };
+                let Some(receipt) = open.iter().position(|after| *after < position.0) else { continue };
+                open.swap_remove(receipt);
+                self.removed.push(pack.product.clone());
+                self.returned.extend(is_return.then(|| pack.clone()));
+            }
+        }
+        Ok(())
+    }
+
+    fn add_override(&mut self, orders: &Orders, event: &LoggedEvent) -> Result<(), Problem> {
+        for commitment in &event.body.documents {
+            let document = documents::read(&orders.rows, commitment)?;
+            if let Some(reason) = document.as_ref().and_then(|document| text_field(document, OVERRIDE_FIELD)) {
+                let (day, reason) = (clock::format_day(event.day), Some(reason.to_owned()));
+                self.overrides.insert(event.position, OrderNote { day, member: event.member.0, reason });
+            }
+        }
+        Ok(())
+    }
+}
+
+impl<'a> MovementReader<'a> {
+    pub(super) fn new(index: &'a LedgerIndex<'a>) -> Self {
+        Self { index, events: HashMap::new(), last_day: None }
+    }
+
+    fn is_too_late(&self, event: &LoggedEvent) -> bool {
+        self.last_day.is_some_and(|last| event.day > last)
+    }
+
+    /// Returns the latest event that sent, received or wrote off the item.
+    pub(super) fn last_movement(&mut self, item: &CanonicalItem) -> Result<Option<Rc<LoggedEvent>>, Problem> {
+        let positions = self.positions(item)?;
+        self.first_movement(positions.into_iter().rev())
+    }
+
+    fn next_movement(&mut self, item: &CanonicalItem, after: LeafIndex) -> Result<Option<Rc<LoggedEvent>>, Problem> {
+        let positions = self.positions(item)?;
+        self.first_movement(positions.into_iter().filter(|position| *position > after))
+    }
+
+    fn first_movement(
+        &mut self,
+        positions: impl Iterator<Item = LeafIndex>,
+    ) -> Result<Option<Rc<LoggedEvent>>, Problem> {
+        for position in positions {
+            let event = self.event(position)?;
+            if self.is_too_late(&event) {
+                continue;
+            }
+            if matches!(
+                event.body.act,
+                Act::Ship(_) | Act::ShipCancel(_) | Act::Receive(_) | Act::Return(_) | Act::Stolen(_) | Act::Destroy(_)
+            ) {
+                return Ok(Some(event));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns the pack itself, or the packs that a unit contained at `position`. The unit may have been unpacked
+    /// since, so its contents are replayed from its history.
+    fn packs_at(&mut self, item: CanonicalItem, position: LeafIndex) -> Result<Vec<PackId>, Problem> {
+        let unit = match item {
+            CanonicalItem::Pack(pack) => return Ok(vec![pack]),
+            CanonicalItem::Unit(unit) => unit,
+        };
+        let (mut packs, mut units) = (BTreeSet::new(), BTreeSet::new());
+        for earlier in self.positions(&CanonicalItem::Unit(unit))?.into_iter().filter(|earlier| *earlier < position) {
+            match &self.event(earlier)?.body.act {
+                Act::Aggregate(fields) if fields.unit == unit => {
+                    packs.extend(fields.items.packs.iter().map(|child| child.pack.clone()));
+                    units.extend(fields.items.units.iter().map(|child| child.unit));
+                }
+                Act::Disaggregate(fields) if fields.unit == unit => {
+                    for child in &fields.items.packs {
+                        packs.remove(&child.pack);
+                    }
+                    for child in &fields.items.units {
+                        units.remove(&child.unit);
+                    }
+                }
+                Act::Dissolve(fields) => {
+                    units.remove(&fields.unit);
+                }
+                _ => {}
+            }
+        }
+        for child in units {
+            packs.extend(self.packs_at(CanonicalItem::Unit(child), position)?);
+        }
+        Ok(packs.into_iter().collect())
+    }
+
+    fn positions(&self, item: &CanonicalItem) -> Result<Vec<LeafIndex>, Problem> {
+        Ok(self.index.custody(&item.path(&self.index.paths()))?.into_iter().map(|(position, _)| position).collect())
+    }
+
+    fn event(&mut self, position: LeafIndex) -> Result<Rc<LoggedEvent>, Problem> {
+        if let Some(event) = self.events.get(&position) {
+            return Ok(Rc::clone(event));
+        }
+        let event = self.index.event(position)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
+        let head = event.head();
+        let body = EventBody::decode(head.kind, event.body()).map_err(|_| Problem::new(Code::NodeIndex))?;
+        let event = Rc::new(LoggedEvent { position, member: head.member, day: head.day, body });
+        self.events.insert(position, Rc::clone(&event));
+        Ok(event)
+    }
+}
+
+/// Returns a product's canonical code, or `code` itself if the product is not on the ledger.
+pub(super) fn canonical(index: &LedgerIndex<'_>, code: &ProductCode) -> Result<ProductCode, Problem> {
+    Ok(index.product(code)?.map_or_else(|| code.clone(), |(canonical, _)| canonical))
+}
+
+/// Returns a number that grows with each event or booking that can change a delivered or cancelled order.
+pub(super) fn revision(orders: &Orders, order: &Order) -> Result<u64, Problem> {
+    let head = &order.head;
+    let last_return = RETURNS.under(&orders.rows, &head.buyer).descending().first()?;
+    let returns = last_return.map_or(0, |((_, position), ())| position.0);
+    Ok(returns + (related_events(orders, order)?.len() + store::bookings(&orders.rows, head.id)?.len()) as u64)
+}
+
+/// Returns the log indexes of the events that name the order or its steps, and of the buyer's later returns.
+fn related_events(orders: &Orders, order: &Order) -> Result<BTreeSet<LeafIndex>, Problem> {
+    let mut trades = order.head.steps.clone();
+    for shipment in store::shipments(&orders.rows, order.head.id)? {
+        if !belongs_to_other_order(orders, Some(shipment), order)? {
+            trades.push(shipment);
+        }
+    }
+    let mut positions = BTreeSet::new();
+    for trade in trades {
+        positions.extend(orders.index().of_trade(&trade.0)?);
+    }
+    if let Some(first) = positions.first().copied() {
+        positions.extend(orders.returns_after(order.head.buyer, first)?);
+    }
+    Ok(positions)
+}
+
+fn belongs_to_other_order(orders: &Orders, trade: Option<TradeId>, order: &Order) -> Result<bool, Problem> {
+    let Some(trade) = trade else { return Ok(false) };
+    Ok(orders.id_of(trade)?.is_some_and(|id| id != order.head.id))
+}
+
+/// The field of an override's document that holds the reason.
+pub(super) const OVERRIDE_FIELD: &str = "order_override";

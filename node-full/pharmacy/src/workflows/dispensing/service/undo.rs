@@ -1,0 +1,203 @@
+//! Reverses one dispensing, or a part of it, on the ledger and in the patient's record.
+//!
+//! An `Undo` event reverses a pack's newest dispensing in full, and exists in every rules version. Any other reversal
+//! needs a `DispenseReturn` event, which requires rules version 3. On older chains such a request is rejected, because
+//! an undo would change the pack's quantity by the wrong amount.
+
+use super::{completed, counted, scanned_pack, sync};
+use crate::{
+    domain::{action::ActionParams, pack_history::HistoryReader},
+    workflows::{
+        dispensing::types::{DispensingRecord, UndoDispensingRequest},
+        packs::{
+            service as packs,
+            service::{ActionRequest, ActionResult, RequestItem},
+        },
+    },
+};
+use medproof_basics::{caller::Caller, clock::day_of, code::Code, error::NodeError, keyring::from_hex};
+use medproof_core::{event::EventKind, hash::Digest, identity::PackId};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{self, CanonicalItem, ItemReference},
+    node::{Node, SubmitStatus},
+    pool::EventReceipt,
+};
+use medproof_platform::{
+    api::{names::parameter, problem::Problem},
+    submit::{
+        Submitter, actor,
+        actor::RequestActor,
+        call::{MemberRequest, event_with_receipt},
+    },
+};
+use medproof_records::PatientRecordStore;
+use medproof_rules::{
+    Rule,
+    body::{Act, Capacity, DispenseReturn, EventBody, SiteId, Undo, number},
+    kind,
+};
+use std::num::NonZeroU16;
+use tokio::task::block_in_place;
+
+/// A request to put dose units from one dispensing back into the pack.
+struct ReversalRequest {
+    pack: PackId,
+    dispensing: Digest,
+    /// The number of dose units to put back, or `None` for all that have not been returned yet.
+    amount: Option<NonZeroU16>,
+    site: SiteId,
+}
+
+/// Reverses the dispensing that the request names, and updates its record.
+pub async fn undo(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    call: MemberRequest<'_>,
+    site: SiteId,
+    request: &UndoDispensingRequest,
+) -> Result<DispensingRecord, Problem> {
+    let dispensing = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
+    if let Some(done) = block_in_place(|| counted::undo(submitter.node, records, call, site, &dispensing, request))? {
+        return Ok(done);
+    }
+    let pack = scanned_pack(&LedgerIndex::new(&submitter.node.view()), &request.code)?;
+    let reversal = ReversalRequest { pack, dispensing, amount: request.amount, site };
+    reversal.send(submitter, actor::ensure_request_id(call)?).await?;
+    // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
+    let done = block_in_place(|| completed(submitter.node, records, &reversal.pack, &dispensing))?;
+    Ok(DispensingRecord { record: None, record_type: None, ..done })
+}
+
+/// Undoes the last change to packs and units. If a pack has several dispensings, reverses the caller's most recent one.
+///
+/// Returns the event kind that was used (undo or return) and the result.
+pub async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    action_request: ActionRequest<'_, S>,
+    items: Vec<RequestItem>,
+) -> Result<(EventKind, ActionResult), Problem> {
+    let (call, params) = (actor::ensure_request_id(action_request.call)?, action_request.params);
+    let single = if let [item] = items.as_slice() { Some(item.clone()) } else { None };
+    let mut done = packs::act(submitter, ActionRequest { call, ..action_request }, items).await?;
+    let needs_return = done.left_out.iter().flatten().any(|problem| problem.known() == Some(Code::NodeUndoSingle));
+    if let Some(item) = single.filter(|_| needs_return) {
+        let reversal = block_in_place(|| ReversalRequest::by_default(submitter.node, &call, &item, params.site()?))?;
+        done = match reversal.send(submitter, call).await {
+            Ok(receipt) => ActionResult { acted: Some(SubmitStatus::Accepted(receipt)), left_out: vec![None] },
+            Err(problem) if !problem.is_server_error() => ActionResult { acted: None, left_out: vec![Some(problem)] },
+            Err(problem) => return Err(problem),
+        };
+    }
+    let Some(SubmitStatus::Accepted(receipt)) = &done.acted else { return Ok((number::UNDO, done)) };
+    if let Err(error) = block_in_place(|| sync::apply(submitter.node, records, &[receipt.index])) {
+        // Updating the records failed, but the undo is already on the ledger. Only log the error, because the
+        // background task will retry the update.
+        tracing::error!(code = error.code().as_str(), "patients' records were not updated after an undo");
+    }
+    Ok((event_with_receipt(submitter.node, receipt.index)?.0.head().kind, done))
+}
+
+/// Returns true if the caller's member could now reverse one of its dispensings from a pack.
+pub(crate) fn has_reversible(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    pack: &PackId,
+) -> Result<bool, Problem> {
+    if submitter.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_some() {
+        return Ok(false);
+    }
+    let view = submitter.node.view();
+    let index = LedgerIndex::new(&view);
+    let (history, site) = (HistoryReader::new(&index).read(pack)?, SiteId(submitter.node.config().member.site));
+    let mut own = history.dispensings.iter().filter(|it| it.head.member == call.caller.member && it.site == Some(site));
+    // If the newest dispensing cannot be reversed, an older one cannot either.
+    let Some(newest) = own.rfind(|dispensing| dispensing.outstanding() > 0) else { return Ok(false) };
+    let reversal = ReversalRequest { pack: pack.clone(), dispensing: newest.id, amount: None, site };
+    packs::allowed::is_accepted(reversal.plan(submitter.node, call).and_then(|act| call.check(submitter.node, act)))
+}
+
+/// Returns the event kind to undo when the request does not specify one. For a single pack, this is the kind of the
+/// dispensing that would be reversed.
+pub fn default_kind(node: &Node, caller: &Caller, items: &[RequestItem]) -> EventKind {
+    let [item] = items else { return number::DISPENSE };
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    // Ignore errors here, because the undo itself will report them.
+    let history = scanned_pack(&index, &item.code).ok().and_then(|pack| HistoryReader::new(&index).read(&pack).ok());
+    let target = history.as_ref().and_then(|history| history.default_target(&node.view(), caller).ok()?);
+    target.map_or(number::DISPENSE, |target| target.head.kind)
+}
+
+impl ReversalRequest {
+    fn by_default(node: &Node, call: &MemberRequest<'_>, item: &RequestItem, site: SiteId) -> Result<Self, Problem> {
+        let view = node.view();
+        let index = LedgerIndex::new(&view);
+        let pack = scanned_pack(&index, &item.code)?;
+        let history = HistoryReader::new(&index).read(&pack)?;
+        let target = history.default_target(&node.view(), call.caller)?.ok_or(Problem::new(Rule::UndoNothing))?;
+        Ok(Self { pack, dispensing: target.id, amount: item.amount, site })
+    }
+
+    async fn send(&self, submitter: Submitter<'_>, call: MemberRequest<'_>) -> Result<EventReceipt, Problem> {
+        if let Some((_, receipt)) = call.sent_before(submitter.node)? {
+            return Ok(receipt);
+        }
+        let _held = submitter.outbox.hold(&[CanonicalItem::Pack(self.pack.clone())]).await?;
+        let act = match block_in_place(|| self.plan(submitter.node, &call)) {
+            Ok(act) => act,
+            // This request may also have been sent before a restart. If that earlier attempt reached the ledger after
+            // the check above, planning can fail. In that case, return the earlier attempt's receipt instead of the
+            // error.
+            Err(problem) => return call.sent_before(submitter.node)?.map(|(_, receipt)| receipt).ok_or(problem),
+        };
+        block_in_place(|| RequestActor::save(submitter.node.db(), &call, self.amount.is_some()))?;
+        let capacity = act.items().map(|items| items.capacity);
+        call.send(submitter, EventBody::new(call.id, act), capacity).await
+    }
+
+    /// Builds an undo or return event from the pack's history. If the history changes before the event is committed,
+    /// the rules refuse the event.
+    fn plan(&self, node: &Node, call: &MemberRequest<'_>) -> Result<Act, Problem> {
+        let (view, ledger) = (node.view(), node.ledger());
+        let index = LedgerIndex::new(&view);
+        let history = HistoryReader::new(&index).read(&self.pack)?;
+        let own = history.find(&self.dispensing).filter(|found| found.head.member == call.caller.member);
+        let dispensing = own.ok_or(Problem::new(Code::NodeUndoUnknown))?;
+        let outstanding = NonZeroU16::new(dispensing.outstanding()).ok_or(Problem::new(Rule::UndoNothing))?;
+        let amount = self.amount.unwrap_or(outstanding);
+        if amount > outstanding {
+            return Err(Problem::new(Rule::QuantityOver));
+        }
+        let items = |capacity| {
+            Ok::<_, NodeError>(items::resolve(&index, capacity, &[ItemReference::Pack(self.pack.clone())])?.items)
+        };
+        if history.is_undo_exact(dispensing, Some(amount)) {
+            return Ok(Act::Undo(Undo {
+                undone: dispensing.head.kind,
+                site: self.site,
+                items: items(Capacity::Shipper)?,
+            }));
+        }
+        let version = ledger.rules_version(&view)?;
+        if kind::find(number::DISPENSE_RETURN).is_none_or(|kind| version < kind.rules_version) {
+            return Err(Problem::new(Code::NodeUndoOldRules));
+        }
+        if dispensing.site != Some(self.site) {
+            return Err(Problem::new(Rule::UndoPlace));
+        }
+        let last_day = dispensing.head.day.0.saturating_add(ledger.parameters(&view)?.undo_days.into());
+        if day_of(node.clock().now()).0 > last_day {
+            return Err(Problem::new(Rule::UndoDays));
+        }
+        Ok(Act::DispenseReturn(DispenseReturn {
+            site: self.site,
+            dispensing: dispensing.head.id(),
+            events: history.leaf.events,
+            left: history.leaf.quantity_left,
+            amount,
+            items: items(Capacity::Holder)?,
+        }))
+    }
+}

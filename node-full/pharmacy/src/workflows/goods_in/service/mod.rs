@@ -1,0 +1,298 @@
+//! Receives a delivery in one operation.
+//!
+//! ```text
+//! check every line ─► store the receipt and reserve its goods on the order ─► run the job that receives them
+//! ```
+//!
+//! If one line has a problem, nothing is received. Otherwise the user could not send the corrected delivery again
+//! without counting its other lines twice.  The node completes an interrupted delivery by itself, and sending
+//! it again returns the same receipt.
+
+mod advices;
+mod checks;
+mod contracts;
+pub mod execution;
+mod line;
+mod plan;
+pub mod receipts;
+mod record;
+
+use crate::{
+    domain::{
+        medicines::types::MedicineInfo,
+        stock::counted::service as bulk,
+        suspects,
+        trade::service::{orders, orders::receipts::Purchase},
+    },
+    workflows::goods_in::types::{
+        DeliveryLine, DeliveryPreview, GoodsReceipt, LinePreview, NewDelivery, ReceiptAction, ReceiptLine,
+    },
+};
+use medproof_basics::{
+    clock::format_day,
+    code::Code,
+    db::{Readable, Transaction},
+    messages::Language,
+};
+use medproof_core::{
+    hash::{Digest, sha256},
+    header::UnixMillis,
+    identity::MemberId,
+};
+use medproof_ledger::{node::Node, proofs::check_scan_count};
+use medproof_platform::{
+    api::{
+        invalid,
+        names::{parameter, product_text},
+        problem::Problem,
+    },
+    audit::service::details as audit,
+    submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
+};
+use plan::{Plan, PlannedLine};
+use receipts::StoredReceipt;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use tokio::task::block_in_place;
+
+/// Checks a delivery, and fills in what the ledger and the catalogue know about each line.
+pub fn preview(
+    node: &Node,
+    member: MemberId,
+    delivery: &NewDelivery,
+    language: Language,
+) -> Result<DeliveryPreview, Problem> {
+    let (mut plan, _) = checked_plan(node, member, delivery)?;
+    let view = node.view();
+    refuse_repeated_counts(&view, member, delivery, &mut plan);
+    let purchase = find_purchase(node, member, delivery)?;
+    compare_with_order(&view, purchase.as_ref(), delivery, &Digest::ZERO, &mut plan)?;
+    contracts::check(node, member, &mut plan)?;
+    let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(line, language)).collect();
+    Ok(DeliveryPreview { is_ready: lines.iter().all(|line| line.problem.is_none()), lines })
+}
+
+/// Receives every line of a delivery.
+pub async fn receive(
+    submitter: Submitter<'_>,
+    call: MemberRequest<'_>,
+    delivery: &NewDelivery,
+    language: Language,
+) -> Result<GoodsReceipt, Problem> {
+    let call = ensure_request_id(call)?;
+    let begun = begin(submitter.node, &call, delivery, language).await;
+    let number = begun.map_err(|problem| problem.extra("nothing_received", true))?;
+    execution::complete(submitter, (call.caller.member, number), language).await
+}
+
+/// Checks the delivery, and stores its receipt or finds the one of an earlier attempt. Returns the receipt's number.
+async fn begin(
+    node: &Node,
+    call: &MemberRequest<'_>,
+    delivery: &NewDelivery,
+    language: Language,
+) -> Result<u64, Problem> {
+    let member = call.caller.member;
+    let (plan, papers) = block_in_place(|| inspect(node, call, delivery, language))?;
+    let content = content_hash(&papers, &plan, delivery);
+    // A shipment from a member may be using up the same order.
+    let _guard = if delivery.order.is_some() { Some(orders::lock(node, member).await?) } else { None };
+    let purchase = block_in_place(|| find_purchase(node, member, delivery))?;
+    let now = node.clock().now();
+    node.db().write(member, |tx| {
+        let stored = match receipts::find(tx, member, &content)?.filter(|earlier| is_same_delivery(earlier, call, now))
+        {
+            Some(earlier) => StoredReceipt { request: call.id.0, ..earlier },
+            None => new_receipt(tx, call, (delivery, papers), purchase.as_ref(), plan, (now, language))?,
+        };
+        receipts::save(tx, member, &content, &stored)?;
+        if !stored.receipt.is_complete {
+            execution::start(tx, call, delivery, &stored, purchase.as_ref())?;
+        }
+        Ok(stored.receipt.number)
+    })
+}
+
+/// Runs the checks that do not depend on other deliveries, and raises the alerts for suspect packs.
+fn inspect(
+    node: &Node,
+    call: &MemberRequest<'_>,
+    delivery: &NewDelivery,
+    language: Language,
+) -> Result<(Plan, bulk::Delivery), Problem> {
+    let member = call.caller.member;
+    let (mut plan, papers) = checked_plan(node, member, delivery)?;
+    raise_alerts(node, call, &plan)?;
+    suspects::service::set_aside_at_goods_in(node, call.caller, &delivery.refused)?;
+    audit::note_set_aside(delivery.refused.len());
+    contracts::check(node, member, &mut plan)?;
+    require_ready(&plan, language)?;
+    advices::arrivals(node, member, delivery)?;
+    Ok((plan, papers))
+}
+
+/// Returns true if a request with the content of `earlier` repeats it, because its sender never saw it succeed.
+fn is_same_delivery(earlier: &StoredReceipt, call: &MemberRequest<'_>, now: UnixMillis) -> bool {
+    let is_unseen = earlier.resumed_ms.is_some_and(|resumed_ms| now.0 < resumed_ms.saturating_add(RESEND_WINDOW_MS));
+    !earlier.receipt.is_complete || earlier.request == call.id.0 || is_unseen
+}
+
+/// Compares a delivery with earlier ones and with its order, and numbers its receipt.
+fn new_receipt(
+    tx: &Transaction<'_>,
+    call: &MemberRequest<'_>,
+    (delivery, papers): (&NewDelivery, bulk::Delivery),
+    purchase: Option<&Purchase>,
+    mut plan: Plan,
+    (now, language): (UnixMillis, Language),
+) -> Result<StoredReceipt, Problem> {
+    refuse_repeated_counts(tx, call.caller.member, delivery, &mut plan);
+    let order_supplier = compare_with_order(tx, purchase, delivery, &call.id, &mut plan)?;
+    require_ready(&plan, language)?;
+    let lines = receipt_lines(&plan);
+    if !lines.is_empty() && lines.iter().all(|line| line.action == ReceiptAction::InStock) {
+        return Err(Problem::new(Code::RequestReceivedBefore));
+    }
+    let receipt = GoodsReceipt {
+        number: receipts::next_number(tx, call.caller.member)?,
+        time_ms: now.0,
+        staff: call.caller.subject.clone(),
+        supplier: papers.supplier.or(order_supplier),
+        delivery_note: papers.delivery_note,
+        order: papers.order,
+        is_complete: false,
+        lines,
+        warnings: plan.lines.iter().filter_map(|line| line.warning).collect::<BTreeSet<_>>().into_iter().collect(),
+    };
+    let ordered_packs = if receipt.order.is_some() { recorded_packs(&plan) } else { Vec::new() };
+    Ok(StoredReceipt { id: call.id.0, request: call.id.0, receipt, ordered_packs, resumed_ms: None })
+}
+
+fn find_purchase(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result<Option<Purchase>, Problem> {
+    delivery.order.as_deref().map(|order| Purchase::find(node, member, order.trim())).transpose()
+}
+
+fn checked_plan(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result<(Plan, bulk::Delivery), Problem> {
+    if delivery.lines.is_empty() && delivery.refused.is_empty() {
+        return Err(invalid::missing("lines"));
+    }
+    check_scan_count(delivery.lines.len() + delivery.refused.len())?;
+    let NewDelivery { supplier, delivery_note, order, .. } = delivery;
+    let papers =
+        bulk::Delivery { supplier: supplier.clone(), delivery_note: delivery_note.clone(), order: order.clone() };
+    Ok((Plan::new(node, member, delivery), papers.checked()?))
+}
+
+/// Raises an alert for each refused pack that another member holds or has dispensed, or that its issuer never registered.
+fn raise_alerts(node: &Node, call: &MemberRequest<'_>, plan: &Plan) -> Result<(), Problem> {
+    let refused = plan.lines.iter().filter(|line| line.outcome.is_err());
+    let packs: Vec<_> = refused.filter_map(|line| line.goods.as_ref()?.pack()).collect();
+    suspects::service::refused_at_goods_in(node, call.caller, &packs)
+}
+
+/// Refuses the delivery with the first line's problem, and lists the outcome of every line.
+fn require_ready(plan: &Plan, language: Language) -> Result<(), Problem> {
+    let Some(first) = plan.lines.iter().find_map(|line| line.outcome.as_ref().err()) else { return Ok(()) };
+    let item = |line: &PlannedLine| match &line.outcome {
+        Ok(_) => json!({ "status": 200 }),
+        Err(problem) => problem.clone().with_status().to_item(language),
+    };
+    Err(first.clone().extra("items", plan.lines.iter().map(item).collect::<Vec<Value>>()))
+}
+
+/// Marks the counted lines whose batch has already been received under the delivery note.
+fn refuse_repeated_counts(rows: &impl Readable, member: MemberId, delivery: &NewDelivery, plan: &mut Plan) {
+    let Some(note) = &delivery.delivery_note else { return };
+    for line in plan.lines.iter_mut().filter(|line| matches!(line.outcome, Ok(ReceiptAction::Count))) {
+        let Some((product, lot, _)) = line.contents.first() else { continue };
+        if let Err(problem) = bulk::require_unused_note(rows, member, note, product, lot) {
+            line.outcome = Err(problem);
+        }
+    }
+}
+
+/// Returns the product and the serial of each pack that the plan records.
+fn recorded_packs(plan: &Plan) -> Vec<(String, String)> {
+    let recorded = plan.lines.iter().filter(|line| matches!(line.outcome, Ok(ReceiptAction::Record)));
+    let packs = recorded.filter_map(|line| line.goods.as_ref()?.pack());
+    packs.map(|pack| (product_text(&pack.product), pack.serial.as_str().to_owned())).collect()
+}
+
+/// Marks the lines that differ from the order, unless the user overrides. Returns the name of the order's supplier.
+fn compare_with_order(
+    rows: &impl Readable,
+    purchase: Option<&Purchase>,
+    delivery: &NewDelivery,
+    request: &Digest,
+    plan: &mut Plan,
+) -> Result<Option<String>, Problem> {
+    let Some(purchase) = purchase else { return Ok(None) };
+    let mut lines: Vec<_> =
+        plan.lines.iter_mut().filter(|line| line.outcome.as_ref().is_ok_and(|action| is_off_ledger(*action))).collect();
+    let goods = lines.iter().flat_map(|line| &line.contents).map(|(product, _, packs)| (product.clone(), *packs));
+    let check = purchase.check(rows, request, &goods.collect::<Vec<_>>())?;
+    if !check.is_compared && delivery.override_reason.is_none() {
+        return Err(parameter("order").because("invalid.order-unread"));
+    }
+    for (line, problem) in lines.iter_mut().zip(check.problems).filter(|_| delivery.override_reason.is_none()) {
+        if let Some(problem) = problem {
+            line.outcome = Err(problem);
+        }
+    }
+    Ok(check.supplier.name)
+}
+
+/// Returns true if no shipment on the ledger covers the goods, so that goods-in must count them for the order.
+const fn is_off_ledger(action: ReceiptAction) -> bool {
+    matches!(action, ReceiptAction::Record | ReceiptAction::Count)
+}
+
+/// Hashes the delivery's papers and goods, whatever their order and notation.
+fn content_hash(papers: &bulk::Delivery, plan: &Plan, delivery: &NewDelivery) -> Digest {
+    let describe = |(planned, line): (&PlannedLine, &DeliveryLine)| match &planned.goods {
+        Some(goods) => json!([
+            product_text(&goods.product),
+            goods.lot.as_ref().map(|lot| lot.as_str()),
+            goods.serial.as_ref().map(|serial| serial.as_str()),
+            line.quantity.filter(|_| goods.serial.is_none()),
+        ]),
+        None => json!(line.code),
+    };
+    let mut lines: Vec<_> = plan.lines.iter().zip(&delivery.lines).map(|line| describe(line).to_string()).collect();
+    lines.sort_unstable();
+    sha256(json!([papers.supplier, papers.delivery_note, papers.order, lines]).to_string().as_bytes())
+}
+
+fn receipt_lines(plan: &Plan) -> Vec<ReceiptLine> {
+    let mut totals = BTreeMap::new();
+    for line in &plan.lines {
+        let Ok(action) = line.outcome else { continue };
+        for (product, lot, packs) in &line.contents {
+            *totals.entry((product_text(product), lot.as_str().to_owned(), action, line.units)).or_default() +=
+                u64::from(*packs);
+        }
+    }
+    let line =
+        |((product, lot, action, units_per_pack), packs)| ReceiptLine { product, lot, action, packs, units_per_pack };
+    totals.into_iter().map(line).collect()
+}
+
+fn preview_line(line: &PlannedLine, language: Language) -> LinePreview {
+    let goods = line.goods.as_ref();
+    LinePreview {
+        action: line.outcome.as_ref().ok().copied(),
+        product: goods.map(|goods| product_text(&goods.product)),
+        lot: goods.and_then(|goods| Some(goods.lot.as_ref()?.as_str().to_owned())),
+        expiry: goods.and_then(|goods| goods.expiry).map(format_day),
+        serial: goods.and_then(|goods| Some(goods.serial.as_ref()?.as_str().to_owned())),
+        medicine: line.medicine.as_ref().map(MedicineInfo::from),
+        missing: line.missing.iter().map(|name| (*name).to_owned()).collect(),
+        units_per_pack: line.units,
+        warnings: line.warning.into_iter().collect(),
+        quarantine: line.quarantine.as_ref().map(|sentence| sentence.get(language).to_owned()),
+        problem: line.outcome.as_ref().err().map(|problem| problem.to_item(language)),
+    }
+}
+
+/// The time for which sending a delivery again returns the receipt that the node completed by itself.
+const RESEND_WINDOW_MS: u64 = 24 * 3_600_000;

@@ -1,0 +1,209 @@
+//! Deliveries and goods receipts.
+
+use crate::domain::medicines::types::{MedicineInfo, TemperatureLimits};
+use medproof_core::{info::ProductInfo, leaf::StorageLimits};
+use medproof_platform::api::warning::Warning;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::num::{NonZeroU16, NonZeroU32};
+
+/// A delivery to receive.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewDelivery {
+    /// The supplier's name; it need not be a member. Defaults to the order's supplier.
+    pub supplier: Option<String>,
+    /// The number of the delivery note. A batch without serials is received only once under one number.
+    pub delivery_note: Option<String>,
+    /// The number of the order to compare the goods with.
+    pub order: Option<String>,
+    /// The reason for accepting goods that differ from the order.
+    pub override_reason: Option<String>,
+    /// True if the user has compared the new batches with their packs. Goods-in then accepts an expiry date that is
+    /// more than ten years away, and a batch number that differs from a known one only in case.
+    #[serde(default)]
+    pub confirmed: bool,
+    /// The scanned or typed lines, at most 10,000. May be empty only if `refused` is not.
+    pub lines: Vec<DeliveryLine>,
+    /// The scans of the packs that arrived and were set aside. The suspect ones raise alerts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refused: Vec<String>,
+    /// The IDs of the despatch advices that announced the goods, at most 100. The node records a delivery step for
+    /// each, which tells the sender how many packs arrived.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub advices: Vec<String>,
+}
+
+/// One pack, one case, or a number of packs without serials.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DeliveryLine {
+    /// The scan, or a product code.
+    pub code: String,
+    /// The batch number, if the code has none.
+    pub lot: Option<String>,
+    /// The expiry date, `YYYY-MM-DD`, if neither the code nor the ledger has it.
+    pub expiry: Option<String>,
+    /// The number of packs, for a code without a serial.
+    pub quantity: Option<NonZeroU32>,
+    /// The tablets or other units in an outside pack. Defaults to the medicine's pack size, and is needed if it has
+    /// none.
+    pub units_per_pack: Option<NonZeroU16>,
+    /// The SSCC of the outside case that the pack arrived in.
+    pub case: Option<String>,
+    /// The details of a medicine that is not on the ledger. One line for each medicine is enough.
+    pub medicine: Option<MedicineDetails>,
+}
+
+/// Details of a medicine. A field that is left out keeps its value from the catalogue or the ledger.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct MedicineDetails {
+    /// The name in Chinese.
+    pub name_zh: Option<String>,
+    /// The name in English.
+    pub name_en: Option<String>,
+    /// The marketing authorisation holder.
+    pub holder: Option<String>,
+    /// The dosage form, such as `capsule`.
+    pub form: Option<String>,
+    /// The strength, such as `500 mg`.
+    pub strength: Option<String>,
+    /// The quantity in one pack.
+    pub pack_size: Option<String>,
+    /// The approval number.
+    pub approval_number: Option<String>,
+    /// The ATC code.
+    pub atc: Option<String>,
+    /// The storage limits.
+    pub limits: Option<TemperatureLimits>,
+}
+
+impl MedicineDetails {
+    /// Fills in the fields that were left out from `base`.
+    pub fn over(self, base: Option<ProductInfo>) -> ProductInfo {
+        let field = |given: Option<String>, of: fn(&ProductInfo) -> &String| {
+            given.map(|text| text.trim().to_owned()).or_else(|| base.as_ref().map(of).cloned()).unwrap_or_default()
+        };
+        ProductInfo {
+            name_zh: field(self.name_zh, |info| &info.name_zh),
+            name_en: field(self.name_en, |info| &info.name_en),
+            holder: field(self.holder, |info| &info.holder),
+            form: field(self.form, |info| &info.form),
+            strength: field(self.strength, |info| &info.strength),
+            pack_size: field(self.pack_size, |info| &info.pack_size),
+            approval_number: field(self.approval_number, |info| &info.approval_number),
+            atc: field(self.atc, |info| &info.atc),
+            limits: self.limits.map(StorageLimits::from).or_else(|| base.as_ref()?.limits),
+        }
+    }
+}
+
+/// The way in which a line enters stock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ReceiptAction {
+    /// A member shipped the pack or case, and the hospital confirms its arrival.
+    Receive,
+    /// The manufacturer did not register the pack, so the hospital records it.
+    Record,
+    /// The packs have no serials and are counted.
+    Count,
+    /// The pack or case is in stock already, so nothing changes.
+    InStock,
+}
+
+/// The result of checking a delivery.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct DeliveryPreview {
+    /// Whether the delivery can be received as it is.
+    pub is_ready: bool,
+    /// One entry for each line.
+    pub lines: Vec<LinePreview>,
+}
+
+/// The result of checking one line.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct LinePreview {
+    /// The planned action, or null if the line has a problem.
+    pub action: Option<ReceiptAction>,
+    /// The product's code, if the line names one.
+    pub product: Option<String>,
+    /// The batch number, from the code, the line or the ledger.
+    pub lot: Option<String>,
+    /// The expiry date, from the code, the line or the ledger.
+    pub expiry: Option<String>,
+    /// The pack's serial.
+    pub serial: Option<String>,
+    /// The medicine's details, from the ledger, or else from the line and the catalogue.
+    pub medicine: Option<MedicineInfo>,
+    /// The fields that the line still needs: `medicine`, `lot`, `expiry`, `quantity` or `units_per_pack`.
+    pub missing: Vec<String>,
+    /// The tablets or other units that a pack will be recorded with.
+    #[serde(default)]
+    pub units_per_pack: Option<NonZeroU16>,
+    /// The reasons to check a line that can be received.
+    #[serde(default)]
+    pub warnings: Vec<Warning>,
+    /// The sentence of a contract that will put the goods into quarantine.
+    #[serde(default)]
+    pub quarantine: Option<String>,
+    /// The reason why the line cannot be received, as a problem document.
+    pub problem: Option<Value>,
+}
+
+/// The record of a received delivery.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct GoodsReceipt {
+    /// The receipt's number, counted for each member.
+    pub number: u64,
+    /// The time at which receiving began, in Unix ms.
+    pub time_ms: u64,
+    /// The person or client application that received the goods.
+    pub staff: String,
+    /// The supplier's name.
+    pub supplier: Option<String>,
+    /// The number of the delivery note.
+    pub delivery_note: Option<String>,
+    /// The number of the order.
+    pub order: Option<String>,
+    /// False if receiving was interrupted. Sending the same delivery again completes it.
+    pub is_complete: bool,
+    /// The packs by batch and action.
+    pub lines: Vec<ReceiptLine>,
+    /// The warnings of all lines.
+    #[serde(default)]
+    pub warnings: Vec<Warning>,
+}
+
+/// The packs of one batch that entered stock in the same way.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ReceiptLine {
+    /// The product's code.
+    pub product: String,
+    /// The batch number.
+    pub lot: String,
+    /// The way in which they entered stock.
+    pub action: ReceiptAction,
+    /// The number of packs.
+    pub packs: u64,
+    /// The tablets or other units in each recorded pack.
+    #[serde(default)]
+    pub units_per_pack: Option<NonZeroU16>,
+}
+
+/// A page of goods receipts, newest first.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct GoodsReceiptPage {
+    /// The receipts on this page.
+    pub receipts: Vec<GoodsReceipt>,
+    /// The `before` value for the next page; null on the last page.
+    pub next: Option<u64>,
+}

@@ -1,0 +1,4 @@
+//! Packs and units: registration, actions and verdicts.
+
+pub mod service;
+pub mod types;

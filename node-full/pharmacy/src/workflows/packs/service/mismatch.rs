@@ -1,0 +1,72 @@
+//! Checks on a request's items that the node runs before the ledger rules. They cannot be part of the rules, because
+//! they need data from the request, the outbox or the recall notices.
+
+use super::{PackAction, entry::ParsedItem, uses_outbox};
+use crate::domain::{
+    action::ActionParams, pack_history::HistoryReader, restrictions::blocking::is_blocked,
+    scanned::printed_data_mismatch,
+};
+use medproof_basics::code::Code;
+use medproof_core::event::EventKind;
+use medproof_ledger::{index::LedgerIndex, items::CanonicalItem};
+use medproof_platform::{api::problem::Problem, submit::outbox::refusal};
+use medproof_rules::body::number;
+
+impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
+    /// Returns the items that fail a check, each with its position in the request.
+    pub(super) fn mismatches(
+        &self,
+        index: &LedgerIndex<'_>,
+        entries: &[ParsedItem],
+        resolved: &[(usize, CanonicalItem)],
+    ) -> Result<Vec<(usize, Problem)>, Problem> {
+        let (mut histories, mut found) = (HistoryReader::new(index), Vec::new());
+        for (position, item) in resolved {
+            let Some(entry) = entries.get(*position) else { continue };
+            let code = self.mismatch(index, &mut histories, item, entry)?;
+            found.extend(code.map(|code| (*position, Problem::new(code).of_kind(self.kind))));
+        }
+        Ok(found)
+    }
+
+    fn mismatch(
+        &self,
+        index: &LedgerIndex<'_>,
+        histories: &mut HistoryReader<'_>,
+        item: &CanonicalItem,
+        entry: &ParsedItem,
+    ) -> Result<Option<Code>, Problem> {
+        let kind = self.kind;
+        if (leaves_supply_chain(kind) || uses_outbox(kind) || kind == number::UNDO)
+            && let Some(waiting) = self.submitter.outbox.waiting(item)?
+        {
+            return Ok(Some(refusal(waiting).code()));
+        }
+        if is_blocked(index, self.call.caller.member, kind, item)? {
+            return Ok(Some(Code::NodeNoticeRecalled));
+        }
+        let CanonicalItem::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
+        // Compare the printed lot and expiry date when the pack leaves the supply chain.
+        if leaves_supply_chain(kind)
+            && let Ok((_, reading)) = &entry.read
+            && let Some(rule) = printed_data_mismatch(index, reading)?
+        {
+            return Ok(Some(rule.into()));
+        }
+        let undone = if kind == number::UNDO { Some(self.params.undone()?) } else { None };
+        if let Some(undone @ (number::DISPENSE | number::DISPENSE_PARTLY)) = undone {
+            let history = histories.read(pack)?;
+            return Ok(history.undo_refusal(&self.submitter.node.view(), self.call.caller, undone, entry.amount)?);
+        }
+        let Some(amount) = entry.amount.filter(|_| kind != number::DISPENSE_PARTLY) else { return Ok(None) };
+        // Skip the amount check if the request dispenses an empty pack. The ledger rules then refuse it as "already
+        // dispensed", which raises an alert; the amount error below would not raise one.
+        let left = index.quantity_left(pack)?.filter(|left| *left > 0 || kind != number::DISPENSE);
+        Ok(left.is_some_and(|left| left != amount.get()).then_some(Code::RequestAmount))
+    }
+}
+
+/// Returns true for the kinds that take a pack out of the supply chain.
+const fn leaves_supply_chain(kind: EventKind) -> bool {
+    matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::SAMPLE | number::EXPORT)
+}

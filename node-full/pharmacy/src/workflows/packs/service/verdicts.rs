@@ -1,0 +1,202 @@
+//! Verdicts for clients that cannot verify proofs themselves. Such clients must trust this node, and the response says
+//! so.
+
+use super::undoable::undoable;
+use crate::{
+    domain::{restrictions::notices, scanned, suspects::service as suspects},
+    workflows::packs::types::{NodeVerdict, VerdictList},
+};
+use medproof_basics::{code::Code, identifiers::parse_product};
+use medproof_core::{
+    anchor::Anchor,
+    encoding::Message,
+    header::UnixMillis,
+    identity::Lot,
+    plain::{Client, ManySettled, Policy, Settled, scan_codes},
+    proof::{LookupKey, MAX_KEYS, Proof},
+    scan::{ParseMode, parse},
+    verdict::codes,
+};
+use medproof_epcis::case_number;
+use medproof_ledger::{
+    chain::tip,
+    index::LedgerIndex,
+    items::{CanonicalItem, ItemReference},
+    node::Node,
+    proofs,
+};
+use medproof_platform::{
+    api::problem::Problem,
+    submit::{Submitter, call::MemberRequest},
+};
+use medproof_store::StoreView;
+use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
+
+/// Returns a verdict for each scan. `purpose` is a purpose name from the client library, such as `dispenser`.
+///
+/// A check before dispensing raises an alert for each suspect pack, unless `is_lookup` is set.
+pub fn verdicts(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    scans: &[String],
+    (purpose, is_lookup): (&str, bool),
+    now: UnixMillis,
+) -> Result<VerdictList, Problem> {
+    proofs::check_scan_count(scans.len())?;
+    let (view, anchor) = (submitter.node.view(), submitter.node.anchors().in_use());
+    let index = LedgerIndex::new(&view);
+    let scans = &scans.iter().map(|scan| code_to_prove(&index, scan, now)).collect::<Result<Vec<_>, _>>()?;
+    let many = VerdictContext { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
+    if purpose == "dispenser" && !is_lookup {
+        raise_alerts(submitter.node, call, scans, &many);
+    }
+    let responses =
+        many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(submitter, call, settled, scan));
+    let verdicts = responses.collect::<Result<_, _>>()?;
+    Ok(VerdictList { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
+}
+
+/// Returns the substitute SSCC for the label of a case, and any other scan unchanged. A label whose printed date has
+/// passed also stays, so that its verdict says so.
+fn code_to_prove(index: &LedgerIndex<'_>, scan: &str, now: UnixMillis) -> Result<String, Problem> {
+    let case = scanned::labelled_case(index, &parse(scan, ParseMode::Tolerant).plausible())?;
+    let case = case.filter(|(_, label)| label.expiry.is_none_or(|day| now.0 < day.end_ms()));
+    Ok(case.map_or_else(|| scan.to_owned(), |(sscc, _)| case_number::scan_text(sscc)))
+}
+
+/// Raises alerts for the suspect packs. A failure is only logged, because staff need the verdicts in any case.
+fn raise_alerts(node: &Node, call: &MemberRequest<'_>, scans: &[String], many: &ManySettled) {
+    let is_sound = |settled: &Settled| {
+        let has = |code: &'static str| settled.verdict.reasons.contains(&code);
+        has(codes::ACTIVE) && ![codes::LOT_MISMATCH, codes::EXPIRY_MISMATCH, codes::CODES_DIFFER].into_iter().any(has)
+    };
+    let doubtful = scans.iter().zip(&many.settled).filter(|(_, settled)| !is_sound(settled));
+    let doubtful: Vec<_> = doubtful.map(|(scan, _)| scan.as_str()).collect();
+    if let Err(error) = suspects::checked_for_dispensing(node, call.caller, &doubtful) {
+        tracing::error!(code = error.code().as_str(), "an alert about a suspect pack was not stored");
+    }
+}
+
+/// The ledger state, trust anchor, purpose and time used to compute verdicts.
+struct VerdictContext<'a> {
+    view: &'a StoreView,
+    anchor: &'a Anchor,
+    purpose: &'a str,
+    now: UnixMillis,
+}
+
+impl VerdictContext<'_> {
+    /// Computes the verdicts for `scans`. Uses several proofs if the scans need more keys than one proof can hold.
+    fn settle(&self, scans: &[String]) -> Result<ManySettled, Problem> {
+        let key_sets = keys_for_scans(scans)?;
+        if scans.len() < 2 || key_sets.iter().flatten().collect::<BTreeSet<_>>().len() <= MAX_KEYS {
+            return self.settle_with_one_proof(scans, &key_sets);
+        }
+        let (first, second) = scans.split_at(scans.len() / 2);
+        let (mut many, rest) = (self.settle(first)?, self.settle(second)?);
+        many.settled.extend(rest.settled);
+        if !many.contents.is_empty() || !rest.contents.is_empty() {
+            // A unit and its packs may have ended up in different halves of the list. Check the units' contents again
+            // over the whole list, using only the code that was selected for each scan.
+            let codes: Vec<String> = many.settled.iter().filter_map(|settled| settled.code.clone()).collect();
+            many.contents = self.settle_with_one_proof(&codes, &self::keys_for_scans(&codes)?)?.contents;
+        }
+        Ok(many)
+    }
+
+    fn settle_with_one_proof(&self, scans: &[String], key_sets: &[Vec<LookupKey>]) -> Result<ManySettled, Problem> {
+        let proof = proofs::prove(self.view, key_sets, Some(self.anchor.header().height()))?;
+        verify_as_client(self.anchor, scans, &proof, self.purpose, self.now)
+    }
+}
+
+/// Returns the ledger keys to prove for every possible parse of every scan. Fails at the first unreadable scan.
+fn keys_for_scans(scans: &[String]) -> Result<Vec<Vec<LookupKey>>, Problem> {
+    let mut key_sets = Vec::with_capacity(scans.len());
+    for scan in scans {
+        let codes = scan_codes(scan);
+        for code in if codes.is_empty() { std::slice::from_ref(scan) } else { &codes } {
+            key_sets.push(proofs::keys_for_scan(code)?);
+        }
+    }
+    Ok(key_sets)
+}
+
+/// Returns the verdict for one scan, checked for the purpose `receiver`.
+pub(crate) fn for_receiver(anchor: &Anchor, scan: &str, proof: &Proof, now: UnixMillis) -> Result<Settled, Problem> {
+    let mut many = verify_as_client(anchor, &[scan.to_owned()], proof, "receiver", now)?;
+    many.settled.pop().ok_or_else(|| Problem::new(Code::NodeState))
+}
+
+/// Verifies a proof like a client that has only the anchor.
+fn verify_as_client(
+    anchor: &Anchor,
+    scans: &[String],
+    proof: &Proof,
+    purpose: &str,
+    now: UnixMillis,
+) -> Result<ManySettled, Problem> {
+    let mut client = Client::new(&anchor.to_bytes()).map_err(|_| Problem::new(Code::NodeState))?;
+    let policy = Policy {
+        purpose: purpose.into(),
+        mode: "online".into(),
+        max_age_online_ms: None,
+        max_age_carried_ms: None,
+        clock_tolerance_ms: None,
+    };
+    let many = client.settle_many(scans, &proof.to_bytes(), now.0, &policy);
+    many.map_err(|problem| Problem::new(Code::RequestBody).with("cause", problem.code))
+}
+
+fn verdict_response(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    settled: &Settled,
+    scan: &str,
+) -> Result<NodeVerdict, Problem> {
+    let mut verdict = if let Value::Object(members) = json!(settled.verdict) { members } else { Map::new() };
+    // The ledger cannot show a notice for a lot code, for an unrecorded serial or before the quarantine is recorded.
+    if let Some(notice) = recall_notice(submitter.node, call, settled)? {
+        let reasons = settled.verdict.reasons.iter().copied().filter(|reason| *reason != codes::ACTIVE);
+        let reasons: Vec<_> = [Code::NodeNoticeRecalled.as_str()].into_iter().chain(reasons).collect();
+        let fields = [("overall", json!("do-not-use")), ("reasons", json!(reasons)), ("recall_notice", json!(notice))];
+        verdict.extend(fields.map(|(name, value)| (name.to_owned(), value)));
+    }
+    let item = canonical(submitter.node, scan)?;
+    let waiting = item.as_ref().map(|item| submitter.outbox.waiting(item)).transpose()?.flatten();
+    let undoable = match &item {
+        Some(CanonicalItem::Pack(pack)) => undoable(submitter.node, call, pack)?,
+        _ => None,
+    };
+    let [waiting, undoable] = [waiting, undoable].map(|kind| kind.map(|kind| kind.0));
+    Ok(NodeVerdict { verdict, reading: json!(settled.reading), waiting, undoable })
+}
+
+/// Returns the ID of the member's recall notice that covers a scan.
+fn recall_notice(node: &Node, call: &MemberRequest<'_>, settled: &Settled) -> Result<Option<String>, Problem> {
+    let (rows, member) = (&node.view(), call.caller.member);
+    let Some(reading) = &settled.reading else { return Ok(None) };
+    if !notices::has_any(rows, member)? {
+        return Ok(None);
+    }
+    let lot = settled.verdict.axes.lot_ledger.as_ref().or(reading.lot.as_ref()).and_then(|lot| Lot::new(lot).ok());
+    let view = node.view();
+    for product in reading.products.iter().filter_map(|product| parse_product(product)) {
+        if let Some(id) = notices::covering(&LedgerIndex::new(&view), member, (&product, lot.as_ref()))? {
+            return Ok(Some(id));
+        }
+    }
+    Ok(None)
+}
+
+/// Returns the registered pack or unit for a scan.
+fn canonical(node: &Node, scan: &str) -> Result<Option<CanonicalItem>, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    Ok(match scanned::subject(&index, scan) {
+        Ok(ItemReference::Pack(pack)) => index.canonical_pack(&pack)?.map(CanonicalItem::Pack),
+        Ok(ItemReference::Unit(sscc)) => index.unit(sscc)?.map(CanonicalItem::Unit),
+        Err(_) => None,
+    })
+}

@@ -1,0 +1,4 @@
+//! Temperature readings: importing loggers' files, and reading an item's series back.
+
+pub mod service;
+pub mod types;

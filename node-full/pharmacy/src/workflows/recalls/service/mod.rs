@@ -1,0 +1,217 @@
+//! Recalls and other restrictions on lots and products.
+
+pub(crate) mod journeys;
+pub mod progress;
+
+use crate::{
+    domain::{medicines::types::BilingualNames, restrictions::notices, stock::inventory::service::stock},
+    workflows::recalls::types::{
+        NewRestriction, RecallImpact, RecordedRestriction, RestrictedLot, RestrictedProduct, RestrictionAction,
+        RestrictionList,
+    },
+};
+use medproof_basics::{caller::Caller, clock, code::Code, error};
+use medproof_core::{
+    identity::{Lot, MemberId, ProductCode},
+    leaf::{State, StateCode},
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::{
+    api::{
+        names,
+        names::{parameter, product_text, state_name},
+        problem::Problem,
+    },
+    permission::CARE_PROVIDERS,
+    submit::{Submitter, call::MemberRequest, role},
+};
+use medproof_rules::{
+    Rule,
+    body::{
+        Act, HoldReason, LotHold, LotRecallReason, LotRestriction, ProductLift, ProductRecallReason,
+        ProductRestriction, RecallDepth, RecallReason, Severity,
+    },
+};
+use std::collections::HashSet;
+
+/// Imposes or lifts a recall or another restriction by recording it on the ledger.
+pub async fn apply(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    request: &NewRestriction,
+) -> Result<RecordedRestriction, Problem> {
+    let (act, cause_recorded) = act(submitter.node, request)?;
+    match call.submit(submitter, act).await {
+        Ok(recorded) => Ok(RecordedRestriction { recorded, cause_recorded }),
+        Err(problem) if needs_notice(submitter.node, call.caller, request, &problem)? => {
+            Err(problem.because("invalid.recall-use-notice"))
+        }
+        Err(problem) => Err(match problem.known() {
+            Some(Code::Rule(Rule::State(State::Recalled | State::Withdrawn, _))) => {
+                problem.advise("advice.recalled-before")
+            }
+            _ => problem,
+        }),
+    }
+}
+
+/// Returns true if a hospital or pharmacy tried to recall goods that it did not issue.
+fn needs_notice(node: &Node, caller: &Caller, request: &NewRestriction, problem: &Problem) -> error::Result<bool> {
+    let is_recall = matches!(request.measure, RestrictionAction::Recall | RestrictionAction::Withdraw);
+    let is_foreign = matches!(
+        problem.known(),
+        Some(Code::Rule(Rule::IssuerOther | Rule::EventSender | Rule::ProductAbsent | Rule::LotAbsent))
+    );
+    Ok(is_recall && is_foreign && node.roles(caller.member)?.iter().any(|role| CARE_PROVIDERS.contains(role)))
+}
+
+/// Lists the products and lots that are recalled, withdrawn, quarantined or locked. Those that are on the ledger
+/// and under a recall notice of `member` count as recalled.
+pub fn in_force(node: &Node, member: MemberId) -> Result<RestrictionList, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let noticed = noticed(node, &index, member)?;
+    let state_of = |product: &ProductCode, lot: Option<&Lot>, state: StateCode| {
+        if noticed.contains(&(product.clone(), lot.cloned())) { State::Recalled.into() } else { state }
+    };
+    let (mut products, mut lots) = (Vec::new(), Vec::new());
+    for (product, info) in index.products()? {
+        let names = BilingualNames::from(&info);
+        if let Some((_, leaf)) = index.product(&product)?
+            && let state = state_of(&product, None, leaf.state)
+            && is_restricted(state.known())
+        {
+            products.push(RestrictedProduct {
+                product: product_text(&product),
+                names: names.clone(),
+                state: state_name(state).to_owned(),
+            });
+        }
+        for lot in index.lots(&product)? {
+            let state = state_of(&product, Some(&lot.lot), lot.state);
+            if !is_restricted(state.known()) {
+                continue;
+            }
+            lots.push(RestrictedLot {
+                product: product_text(&product),
+                names: names.clone(),
+                lot: lot.lot.as_str().to_owned(),
+                expiry: clock::format_day(lot.expiry),
+                state: state_name(state).to_owned(),
+            });
+        }
+    }
+    Ok(RestrictionList { products, lots })
+}
+
+/// Lists who holds packs of a product or lot. The regulator and the issuer see all stock, others only their own.
+pub fn impact(node: &Node, caller: &Caller, product: &ProductCode, lot: Option<&Lot>) -> Result<RecallImpact, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let (product, leaf) = index.product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
+    let sees_all = role::is_regulator(node, caller)? || leaf.issuer == caller.member;
+    let stock = index.stock(Some(&product), lot)?;
+    let seen = stock.iter().filter(|row| sees_all || row.member == caller.member);
+    let stock = seen.map(stock::to_stock_row).collect();
+    Ok(RecallImpact { product: product_text(&product), sees_all, stock })
+}
+
+/// Returns the lots under the member's notices. A notice for a whole product has no lot.
+fn noticed(
+    node: &Node,
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+) -> error::Result<HashSet<(ProductCode, Option<Lot>)>> {
+    let mut noticed = HashSet::new();
+    for notice in notices::in_force(&node.view(), member)? {
+        let Some((product, lots)) = notices::scope(index, &notice)? else { continue };
+        let lots = if notice.lot.is_some() { lots.into_iter().map(Some).collect() } else { vec![None] };
+        noticed.extend(lots.into_iter().map(|lot| (product.clone(), lot)));
+    }
+    Ok(noticed)
+}
+
+const fn is_restricted(state: Option<State>) -> bool {
+    matches!(state, Some(State::Recalled | State::Withdrawn | State::Quarantined | State::Locked))
+}
+
+/// Builds the action for a request. If the request states a cause, also returns whether the ledger will record it.
+fn act(node: &Node, request: &NewRestriction) -> Result<(Act, Option<bool>), Problem> {
+    let (act, cause) = (request.act()?, request.cause()?);
+    let (act, is_recorded) = with_cause(node, act, cause)?;
+    Ok((act, Some(is_recorded).filter(|_| cause != RecallReason::NotStated)))
+}
+
+/// Adds the cause to a recall, and returns whether the chain's rules version supports causes. If it does not, the
+/// recall goes ahead without the cause.
+fn with_cause(node: &Node, act: Act, reason: RecallReason) -> error::Result<(Act, bool)> {
+    let supports_causes = node.ledger().rules_version(&node.view())? >= CAUSES_SINCE;
+    let act = match act {
+        act if !supports_causes || reason == RecallReason::NotStated => act,
+        Act::LotRecall(measure) => Act::LotRecallReason(LotRecallReason { measure, reason }),
+        Act::ProductRecall(measure) => Act::ProductRecallReason(ProductRecallReason { measure, reason }),
+        act => act,
+    };
+    Ok((act, supports_causes))
+}
+
+impl NewRestriction {
+    /// Builds the action, without a recall's cause.
+    pub fn act(&self) -> Result<Act, Problem> {
+        let product = names::product(&self.product)?;
+        match self.lot.as_deref().map(names::lot).transpose()? {
+            Some(lot) => self.of_lot(product, lot),
+            None => self.of_product(product),
+        }
+    }
+
+    fn of_lot(&self, product: ProductCode, lot: Lot) -> Result<Act, Problem> {
+        if matches!(self.measure, RestrictionAction::Recall | RestrictionAction::Withdraw) {
+            let fields = LotRestriction { product, lot, severity: self.severity()?, depth: self.depth()? };
+            return Ok(if matches!(self.measure, RestrictionAction::Recall) {
+                Act::LotRecall(fields)
+            } else {
+                Act::LotWithdraw(fields)
+            });
+        }
+        let fields = LotHold { product, lot, reason: self.reason()? };
+        Ok(match self.measure {
+            RestrictionAction::Quarantine => Act::LotQuarantine(fields),
+            RestrictionAction::ReleaseQuarantine => Act::LotReleaseQuarantine(fields),
+            RestrictionAction::Lock => Act::LotLock(fields),
+            RestrictionAction::Unlock => Act::LotUnlock(fields),
+            _ => Act::LotLift(fields),
+        })
+    }
+
+    fn of_product(&self, product: ProductCode) -> Result<Act, Problem> {
+        let measure = |product| Ok(ProductRestriction { product, severity: self.severity()?, depth: self.depth()? });
+        match self.measure {
+            RestrictionAction::Recall => measure(product).map(Act::ProductRecall),
+            RestrictionAction::Withdraw => measure(product).map(Act::ProductWithdraw),
+            RestrictionAction::Lift => Ok(Act::ProductLift(ProductLift { product, reason: self.reason()? })),
+            _ => Err(parameter("lot")),
+        }
+    }
+
+    fn severity(&self) -> Result<Severity, Problem> {
+        Severity::from_number(self.severity).ok_or_else(|| parameter("severity"))
+    }
+
+    fn depth(&self) -> Result<RecallDepth, Problem> {
+        RecallDepth::from_number(self.depth).ok_or_else(|| parameter("depth"))
+    }
+
+    fn cause(&self) -> Result<RecallReason, Problem> {
+        let cause = RecallReason::from_number(self.cause).ok_or_else(|| parameter("cause"))?;
+        let is_allowed = cause == RecallReason::NotStated || matches!(self.measure, RestrictionAction::Recall);
+        if is_allowed { Ok(cause) } else { Err(parameter("cause")) }
+    }
+
+    fn reason(&self) -> Result<HoldReason, Problem> {
+        HoldReason::from_number(self.reason).ok_or_else(|| parameter("reason"))
+    }
+}
+
+/// The rules version that introduced recalls with a cause (the events `product-recall-reason` and `lot-recall-reason`).
+const CAUSES_SINCE: u32 = 2;

@@ -1,0 +1,175 @@
+//! The progress of a recall: where the packs are, and how many patients have been reached.
+
+use super::journeys::Journeys;
+use crate::{
+    domain::{
+        restrictions::notices,
+        stock::counted::{service::totals::totals, types::EntryKind},
+    },
+    workflows::recalls::types::progress::{HolderProgress, PatientProgress, RecallCounts, RecallProgress},
+};
+use medproof_basics::{caller::Caller, error::Result};
+use medproof_core::{
+    identity::{Lot, MemberId, ProductCode},
+    leaf::{Leaf, State},
+};
+use medproof_ledger::{
+    index::{LedgerIndex, PackStanding, StockStatus},
+    node::Node,
+};
+use medproof_platform::{
+    api::{
+        names::{parameter, product_text},
+        problem::Problem,
+    },
+    permission::CARE_PROVIDERS,
+    submit::role,
+};
+use medproof_records::{PatientRecordStore, codes};
+use medproof_rules::Rule;
+use std::collections::BTreeMap;
+
+/// The lots that a request asks about.
+struct Scope {
+    product: ProductCode,
+    lots: Vec<Lot>,
+    issuers: Vec<MemberId>,
+}
+
+/// Returns the progress for a lot or product. A regulator and the issuer see all holders, others only themselves.
+pub fn progress(
+    node: &Node,
+    records: &PatientRecordStore,
+    caller: &Caller,
+    product: &ProductCode,
+    lot: Option<&Lot>,
+) -> std::result::Result<RecallProgress, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let scope = Scope::find(&index, caller.member, (product, lot))?;
+    let sees_all = role::is_regulator(node, caller)? || scope.issuers.contains(&caller.member);
+    let mut packs = count_packs(&index, &scope)?;
+    let mut patients = count_patients(node, records, &index, &scope, |member| sees_all || member == caller.member)?;
+    let without_serials = count_without_serials(node, caller.member, &scope)?;
+    for (member, _) in patients.iter().filter(|(_, patients)| patients.affected > 0) {
+        packs.entry(*member).or_default();
+    }
+    if !sees_all || without_serials != RecallCounts::default() {
+        packs.entry(caller.member).or_default();
+    }
+    let visible = packs.into_iter().filter(|(member, _)| sees_all || *member == caller.member);
+    let holders = visible.map(|(member, packs)| HolderProgress {
+        member: member.0,
+        packs,
+        without_serials: (member == caller.member).then_some(without_serials),
+        patients: patients.remove(&member),
+    });
+    let lot = lot.and(scope.lots.first()).map(|lot| lot.as_str().to_owned());
+    Ok(RecallProgress { product: product_text(&scope.product), lot, sees_all, holders: holders.collect() })
+}
+
+impl Scope {
+    /// Looks up the lots. Refuses a product or lot that is not on the ledger, unless the member has a notice for it.
+    fn find(
+        index: &LedgerIndex<'_>,
+        member: MemberId,
+        (product, lot): (&ProductCode, Option<&Lot>),
+    ) -> std::result::Result<Self, Problem> {
+        let known = index.product(product)?;
+        let mut issuers: Vec<_> = known.iter().map(|(_, leaf)| leaf.issuer).collect();
+        let product = known.map_or_else(|| product.clone(), |(canonical, _)| canonical);
+        let mut lots = notices::matching_lots(index, &product, lot)?;
+        let is_absent = issuers.is_empty() || (lot.is_some() && lots.is_empty());
+        if is_absent && notices::covering(index, member, (&product, lot))?.is_none() {
+            return Err(Problem::new(if issuers.is_empty() { Rule::ProductAbsent } else { Rule::LotAbsent }));
+        }
+        if let Some(lot) = lot.filter(|lot| lots.is_empty() || lots.contains(lot)) {
+            lots = vec![lot.clone()];
+            if let Some(Leaf::Lot(leaf)) = index.leaf(&index.paths().lot(&product, lot))? {
+                issuers.push(leaf.issuer);
+            }
+        }
+        Ok(Self { product, lots, issuers })
+    }
+}
+
+fn count_packs(
+    index: &LedgerIndex<'_>,
+    scope: &Scope,
+) -> std::result::Result<BTreeMap<MemberId, RecallCounts>, Problem> {
+    let stock = index.stock(Some(&scope.product), None)?;
+    if stock.iter().filter(|row| scope.lots.contains(&row.lot)).map(|row| row.packs).sum::<u64>() > MAX_PACKS {
+        return Err(parameter("lot").because("invalid.recall-size").with("max", MAX_PACKS));
+    }
+    let (mut counts, mut journeys) = (BTreeMap::<MemberId, RecallCounts>::new(), Journeys::new(index));
+    index.each_pack(&scope.product, &scope.lots, |path, leaf| {
+        if leaf.is_taken_back() {
+            return Ok(());
+        }
+        let (standing, journey) = (index.pack_standing(path, leaf)?, journeys.read(path)?);
+        for member in journey.returned_by.iter().filter(|member| **member != standing.holder) {
+            counts.entry(*member).or_default().returned += 1;
+        }
+        *counts.entry(standing.holder).or_default().column(standing, journey.is_returned_outside) += 1;
+        Ok(())
+    })?;
+    Ok(counts)
+}
+
+impl RecallCounts {
+    /// Returns the figure under which its holder counts a pack.
+    fn column(&mut self, standing: PackStanding, is_returned_outside: bool) -> &mut u64 {
+        match (standing.status, standing.state.known()) {
+            (StockStatus::Held | StockStatus::InTransit, Some(State::Quarantined | State::Locked)) => {
+                &mut self.quarantined
+            }
+            (StockStatus::Held, _) => &mut self.on_hand,
+            (StockStatus::InTransit, _) => &mut self.in_transit,
+            (StockStatus::Dispensed, _) => &mut self.dispensed,
+            (StockStatus::Out, Some(State::Destroyed)) => &mut self.destroyed,
+            (StockStatus::Out, _) if is_returned_outside => &mut self.returned,
+            (StockStatus::Out, _) => &mut self.other,
+        }
+    }
+}
+
+/// Counts the patients of the hospitals and pharmacies whose records this node keeps.
+fn count_patients(
+    node: &Node,
+    records: &PatientRecordStore,
+    index: &LedgerIndex<'_>,
+    scope: &Scope,
+    is_visible: impl Fn(MemberId) -> bool,
+) -> Result<BTreeMap<MemberId, PatientProgress>> {
+    let mut members = node.author().members();
+    members.retain(|member| {
+        let roles = node.roles(*member).unwrap_or_default();
+        is_visible(*member) && roles.iter().any(|role| CARE_PROVIDERS.contains(role))
+    });
+    if members.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    let lots: Vec<_> = scope.lots.iter().map(Lot::as_str).collect();
+    let counts = records.count_contacts(&members, &codes(index, &product_text(&scope.product))?, &lots)?;
+    let progress = |member| {
+        let found = counts.get(&member).copied().unwrap_or_default();
+        (member, PatientProgress { affected: found.affected, reached: found.reached })
+    };
+    Ok(members.into_iter().map(progress).collect())
+}
+
+fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> Result<RecallCounts> {
+    let sums = totals(&node.view(), member, &scope.product, &scope.lots)?;
+    let removed = |kinds: &[EntryKind]| u64::try_from(-kinds.iter().filter_map(|kind| sums.get(kind)).sum::<i64>());
+    Ok(RecallCounts {
+        on_hand: u64::try_from(sums.values().sum::<i64>()).unwrap_or(0),
+        returned: removed(&[EntryKind::SupplierReturn]).unwrap_or(0),
+        destroyed: removed(&[EntryKind::WriteOff]).unwrap_or(0),
+        dispensed: removed(&[EntryKind::Dispense, EntryKind::Undo, EntryKind::PatientReturn]).unwrap_or(0),
+        other: removed(&[EntryKind::Adjustment]).unwrap_or(0),
+        ..RecallCounts::default()
+    })
+}
+
+/// Maximum number of packs in one report.
+const MAX_PACKS: u64 = 1_000_000;

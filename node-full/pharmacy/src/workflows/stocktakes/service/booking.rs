@@ -1,0 +1,345 @@
+//! Books the pending differences of an approved stocktake, each exactly once, even after a crash.
+//!
+//! A quantity is adjusted under a request ID of its own, which the journal remembers. A pack's booking is decided from
+//! the ledger: the node sends an event only for packs that still need it, and stores an outcome only once the ledger
+//! shows it. So an interrupted run can simply be repeated.
+
+use super::{
+    StocktakeId, journal_site,
+    storage::{self, LINES, Line, Record},
+};
+use crate::{
+    domain::stock::{
+        counted as bulk,
+        counted::service::{Adjustment, Booking},
+        inventory::service::{
+            book::{BookedPack, Flow, Location, StockBook},
+            holds,
+            holds::{EffectiveState, MissingMark},
+        },
+    },
+    workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, SignOff, StocktakeStatus},
+};
+use medproof_basics::{
+    caller::{Caller, StaffRole},
+    code::Code,
+    db::{Scope, Table, Transaction},
+    error::NodeError,
+};
+use medproof_core::{
+    hash::{Digest, sha256},
+    identity::{PackId, Serial},
+    leaf::Leaf,
+};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{self, ItemReference},
+};
+use medproof_platform::{
+    api::{names, problem::Problem},
+    job,
+    job::Job,
+    submit::{
+        Submitter,
+        call::{MemberRequest, commit_timeout},
+    },
+};
+use medproof_rules::body::{Act, Capacity, EventBody, EventItems, ItemsAtSite, PackHoldReason, Quarantine, SiteId};
+use std::collections::BTreeMap;
+use tokio::{task::block_in_place, time::timeout};
+
+/// One run over the pending differences of a stocktake.
+struct BookingRun<'a> {
+    submitter: Submitter<'a>,
+    id: StocktakeId,
+    record: Record,
+    /// The approver, in whose name the events are sent.
+    caller: Caller,
+    reason: String,
+}
+
+/// A difference with its number.
+type KeyedLine = (u64, Line);
+
+/// The next step for the difference of one pack.
+enum Step {
+    Finish(Outcome),
+    /// An event must name this pack, or the case around it.
+    Send(ItemReference),
+}
+
+/// Books as much as a request may wait for. The node's maintenance task books the rest.
+pub async fn run_within_timeout(submitter: Submitter<'_>, id: StocktakeId) {
+    match timeout(commit_timeout(submitter.node), job::run(submitter.node.db(), &StocktakeBooking(submitter), &id))
+        .await
+    {
+        Ok(Ok(_)) => {}
+        Ok(Err(problem)) => tracing::warn!(
+            stocktake = id.number,
+            code = problem.code(),
+            "booking a stocktake failed and will be retried"
+        ),
+        Err(_) => tracing::info!(stocktake = id.number, "a stocktake is still being booked"),
+    }
+}
+
+/// The job that books a stocktake.
+pub struct StocktakeBooking<'a>(pub Submitter<'a>);
+
+impl Job for StocktakeBooking<'_> {
+    type Key = StocktakeId;
+    type Intent = ();
+    type Output = ();
+
+    const PENDING: Table<StocktakeId, ()> = storage::BEING_BOOKED;
+
+    fn scope(id: &StocktakeId) -> Scope {
+        id.member.into()
+    }
+
+    async fn advance(&self, id: &StocktakeId, (): &()) -> Result<Option<()>, Problem> {
+        book_pending(self.0, *id).await.map(Some)
+    }
+
+    fn finish(&self, tx: &Transaction<'_>, id: &StocktakeId, (): ()) -> Result<(), Problem> {
+        let mut record = id.load(tx)?;
+        record.stocktake.status = StocktakeStatus::Approved;
+        Ok(id.save(tx, &record)?)
+    }
+}
+
+async fn book_pending(submitter: Submitter<'_>, id: StocktakeId) -> Result<(), Problem> {
+    let record = id.load(&submitter.node.view())?;
+    let decision = record.stocktake.written_off.as_ref().or(record.stocktake.approved.as_ref());
+    let SignOff { by, reason, .. } = decision.cloned().ok_or_else(|| LINES.damaged())?;
+    let caller = Caller { subject: by, member: id.member, staff: vec![StaffRole::Pharmacist], purpose: None };
+    let run = BookingRun { submitter, id, record, caller, reason: reason.unwrap_or_default() };
+    let mut pending = BTreeMap::<DifferenceKind, Vec<KeyedLine>>::new();
+    for ((_, key), line) in block_in_place(|| LINES.under(&submitter.node.view(), &id).collect::<Result<Vec<_>, _>>())?
+    {
+        if line.difference.outcome == Some(Outcome::Pending) {
+            pending.entry(line.difference.kind).or_default().push((key, line));
+        }
+    }
+    for (kind, mut lines) in pending {
+        while !lines.is_empty() {
+            let chunk = lines.split_off(lines.len().saturating_sub(CHUNK_LEN));
+            match kind {
+                DifferenceKind::Quantity => block_in_place(|| run.adjust(chunk))?,
+                _ => run.book_packs(kind, chunk).await?,
+            }
+        }
+    }
+    Ok(())
+}
+
+impl BookingRun<'_> {
+    fn adjust(&self, lines: Vec<KeyedLine>) -> Result<(), Problem> {
+        let site = journal_site(self.submitter.node, self.record.stocktake.ward).ok_or_else(|| LINES.damaged())?;
+        let reason = format!("#{} {}", self.id.number, self.reason);
+        let mut finished = Vec::new();
+        for (key, line) in lines {
+            let Difference { product, lot, booked, found, .. } = &line.difference;
+            let (product, lot) = (names::product(product)?, names::lot(lot.as_deref().unwrap_or_default())?);
+            let change = i64::try_from(i128::from(*found) - i128::from(*booked)).map_err(|_| LINES.damaged())?;
+            let booking = Booking {
+                member: self.id.member,
+                staff: &self.caller.subject,
+                request: self.request(&key.to_be_bytes()),
+            };
+            let adjustment = Adjustment { product, lot, site, change };
+            let result = match bulk::service::adjust(self.submitter.node, booking, &reason, &[adjustment]) {
+                Err(problem) if problem.is_server_error() => return Err(problem),
+                result => result.map(|_| Outcome::Adjusted),
+            };
+            finished.push(((key, line), result));
+        }
+        self.save_outcomes(finished, &[])
+    }
+
+    /// Sends one event for the packs that need it, and then stores the outcomes that the ledger shows.
+    async fn book_packs(&self, kind: DifferenceKind, mut lines: Vec<KeyedLine>) -> Result<(), Problem> {
+        loop {
+            let items;
+            let book = block_in_place(|| StockBook::open(self.submitter.node, self.id.member))?;
+            (lines, items) = block_in_place(|| self.settle(&book, kind, lines))?;
+            if lines.is_empty() {
+                return Ok(());
+            }
+            let act = self.act(kind, items);
+            let keys: Vec<u8> = lines.iter().flat_map(|(key, _)| key.to_be_bytes()).collect();
+            // The same lines get the same ID, so that an event that is still on its way is not sent again.
+            let id = self.request(&[&act.kind().0.to_be_bytes()[..], &keys].concat());
+            let call = MemberRequest { caller: &self.caller, role: None, id };
+            match call.sent_before(self.submitter.node)? {
+                None => drop(call.send(self.submitter, EventBody::new(id, act), Some(Capacity::Holder)).await?),
+                // An attempt from before a restart arrived after the book was read.
+                Some((_, receipt)) if receipt.index.0 >= book.position() => {}
+                // The event took effect, and somebody has reversed it since.
+                Some(_) => {
+                    return self
+                        .save_outcomes(lines.into_iter().map(|line| (line, Ok(Outcome::Superseded))).collect(), &[]);
+                }
+            }
+        }
+    }
+
+    /// Stores the outcome of each line that needs no event or whose event would be refused. Returns the other lines,
+    /// and the items of their event.
+    fn settle(
+        &self,
+        book: &StockBook,
+        kind: DifferenceKind,
+        lines: Vec<KeyedLine>,
+    ) -> Result<(Vec<KeyedLine>, EventItems), Problem> {
+        let mut finished = Vec::new();
+        let mut missing = Vec::new();
+        let mut waiting = BTreeMap::<ItemReference, Vec<KeyedLine>>::new();
+        for line in lines {
+            let pack = pack_of(&line.1.difference)?;
+            let booked = book.pack(&pack)?.ok_or_else(|| LINES.damaged())?;
+            match self.next_step(book, &pack, &booked, &line.1.difference)? {
+                Step::Send(item) => waiting.entry(item).or_default().push(line),
+                Step::Finish(outcome) => {
+                    if outcome == Outcome::Quarantined {
+                        missing.push((
+                            pack,
+                            MissingMark { stocktake: self.id.number, position: book.position(), is_found: false },
+                        ));
+                    }
+                    finished.push((line, Ok(outcome)));
+                }
+            }
+        }
+        let (mut lines, mut items) = (Vec::new(), EventItems::new(Capacity::Holder));
+        let checked = self.check_each(book, kind, waiting.keys())?;
+        for (of_item, checked) in waiting.into_values().zip(checked) {
+            match checked {
+                Ok(item) => {
+                    items.units.extend(item.units);
+                    items.packs.extend(item.packs);
+                    lines.extend(of_item);
+                }
+                Err(problem) if problem.is_server_error() => return Err(problem),
+                Err(problem) => finished.extend(of_item.into_iter().map(|line| (line, Err(problem.clone())))),
+            }
+        }
+        self.save_outcomes(finished, &missing)?;
+        Ok((lines, items))
+    }
+
+    fn next_step(
+        &self,
+        book: &StockBook,
+        pack: &PackId,
+        booked: &BookedPack,
+        difference: &Difference,
+    ) -> Result<Step, Problem> {
+        let is_untouched = booked.is_on_hand() && booked.changed < self.record.approved_at;
+        let itself = || Step::Send(ItemReference::Pack(pack.clone()));
+        Ok(if difference.kind == DifferenceKind::Misplaced {
+            match &difference.sscc {
+                _ if booked.is_on_hand() && booked.location == self.location() => Step::Finish(Outcome::Moved),
+                _ if !is_untouched => Step::Finish(Outcome::Superseded),
+                Some(sscc) if is_in_unopened_unit(&book.index(), pack)? => {
+                    Step::Send(ItemReference::Unit(names::sscc(sscc)?))
+                }
+                _ => itself(),
+            }
+        } else if self.record.stocktake.written_off.is_some() {
+            match holds::missing_mark(book, self.id.member, pack)? {
+                _ if booked.left_by == Some(Flow::WrittenOff) => Step::Finish(Outcome::WrittenOff),
+                Some(mark) if is_untouched && !mark.is_found => itself(),
+                _ => Step::Finish(Outcome::Superseded),
+            }
+        } else {
+            match EffectiveState::of(&book.index(), pack)? {
+                _ if !is_untouched => Step::Finish(Outcome::Superseded),
+                Some(state) if state.is_quarantined() => Step::Finish(Outcome::Quarantined),
+                _ => itself(),
+            }
+        })
+    }
+
+    /// Asks the rules about each item by itself, and returns it in the form that an event needs.
+    fn check_each<'i>(
+        &self,
+        book: &StockBook,
+        kind: DifferenceKind,
+        subjects: impl Iterator<Item = &'i ItemReference>,
+    ) -> Result<Vec<Result<EventItems, Problem>>, Problem> {
+        let (mut items, mut bodies) = (Vec::new(), Vec::new());
+        for subject in subjects {
+            let item = items::resolve(&book.index(), Capacity::Holder, std::slice::from_ref(subject))?.items;
+            bodies.push(EventBody::new(Digest::ZERO, self.act(kind, item.clone())));
+            items.push(item);
+        }
+        let Some(first) = bodies.first() else { return Ok(Vec::new()) };
+        let call = MemberRequest { caller: &self.caller, role: None, id: Digest::ZERO };
+        let role = call.role(self.submitter.node, first.kind(), Some(Capacity::Holder))?;
+        let checked = self.submitter.node.check_each(self.id.member, role, &bodies)?.into_iter().zip(items);
+        let (view, mut results) = (self.submitter.node.view(), Vec::new());
+        for ((checked, item), body) in checked.zip(&bodies) {
+            // The rules saw a newer state. An earlier attempt that arrived just now may be the cause of a refusal.
+            for path in items::affected_by(&body.act).iter().map(|item| item.path(&book.index().paths())) {
+                if checked.is_err() && LedgerIndex::new(&view).leaf(&path)? != book.index().leaf(&path)? {
+                    return Err(Problem::new(Code::NodeBusy));
+                }
+            }
+            results.push(checked.map(|()| item).map_err(Problem::from));
+        }
+        Ok(results)
+    }
+
+    fn act(&self, kind: DifferenceKind, items: EventItems) -> Act {
+        let ward = self.location().ward();
+        let site = SiteId(ward.unwrap_or(self.submitter.node.config().member.site));
+        match kind {
+            DifferenceKind::Misplaced if ward.is_some() => Act::WardIssue(ItemsAtSite { site, items }),
+            DifferenceKind::Misplaced => Act::PutAway(ItemsAtSite { site, items }),
+            // Nobody saw these packs destroyed, and whoever finds one must not use it.
+            _ if self.record.stocktake.written_off.is_some() => Act::Stolen(ItemsAtSite { site, items }),
+            _ => Act::Quarantine(Quarantine { reason: PackHoldReason::Inspection, items }),
+        }
+    }
+
+    /// Stores the outcomes of lines, and marks the packs that were quarantined as missing.
+    fn save_outcomes(
+        &self,
+        finished: Vec<(KeyedLine, Result<Outcome, Problem>)>,
+        missing: &[(PackId, MissingMark)],
+    ) -> Result<(), Problem> {
+        self.submitter.node.db().write(self.id.member, |tx| {
+            for ((number, mut line), result) in finished {
+                line.difference.outcome = Some(*result.as_ref().unwrap_or(&Outcome::Refused));
+                line.problem = result.err();
+                LINES.insert(tx, &(self.id, number), &line)?;
+            }
+            Ok(missing.iter().try_for_each(|(pack, mark)| mark.save(tx, self.id.member, pack))?)
+        })
+    }
+
+    /// Derives the request ID of one booking.
+    fn request(&self, booking: &[u8]) -> Digest {
+        sha256(&[&b"medproof stocktake"[..], &self.record.request, &self.id.number.to_be_bytes(), booking].concat())
+    }
+
+    fn location(&self) -> Location {
+        Location::of(self.record.stocktake.ward)
+    }
+}
+
+fn is_in_unopened_unit(index: &LedgerIndex<'_>, pack: &PackId) -> Result<bool, NodeError> {
+    let path = index.paths().pack(pack);
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(false) };
+    Ok(index.pack_whereabouts(&path, &leaf)?.inside.is_some())
+}
+
+fn pack_of(difference: &Difference) -> Result<PackId, Problem> {
+    let serial =
+        difference.serial.as_deref().and_then(|serial| Serial::new(serial).ok()).ok_or_else(|| LINES.damaged())?;
+    Ok(PackId { product: names::product(&difference.product)?, serial })
+}
+
+/// Maximum number of differences that are booked together.
+const CHUNK_LEN: usize = 1_000;

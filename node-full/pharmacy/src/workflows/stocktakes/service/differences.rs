@@ -1,0 +1,160 @@
+//! Compares a stocktake's scans and counts with the books.
+
+use super::{
+    StocktakeId, counted_stock, journal_site,
+    storage::{BATCHES, Count, LINES, Line, Record, SCANS, Scan},
+};
+use crate::{
+    domain::stock::{
+        counted as bulk,
+        counted::types::EntryKind,
+        inventory::service::{
+            balance::product_name,
+            book::{BookedPack, Location, StockBook},
+            holds::EffectiveState,
+        },
+    },
+    workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, StocktakeReport, StocktakeStatus},
+};
+use medproof_basics::{db::Readable, messages::Language};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
+use medproof_ledger::{
+    index::{LedgerIndex, StockStatus},
+    items::CanonicalItem,
+    node::Node,
+};
+use medproof_platform::{
+    api::{names, names::product_text, page::Page, problem::Problem},
+    submit::Submitter,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Returns a stocktake with one page of its differences.
+pub fn report(
+    submitter: Submitter<'_>,
+    id: StocktakeId,
+    page: Page,
+    language: Language,
+) -> Result<StocktakeReport, Problem> {
+    let book = StockBook::open(submitter.node, id.member)?;
+    let record = id.load(book.rows())?;
+    let lines: Vec<Line> = if record.stocktake.status == StocktakeStatus::Open {
+        find(submitter, book.rows(), &book, id, &record)?
+            .into_iter()
+            .map(|difference| Line { difference, problem: None })
+            .collect()
+    } else {
+        LINES.under(book.rows(), &id).values().collect::<Result<_, _>>()?
+    };
+    let missing = lines.iter().filter(|line| line.difference.kind == DifferenceKind::Missing).count();
+    let refused = lines.iter().filter(|line| line.difference.outcome == Some(Outcome::Refused)).count();
+    let (total, mut differences) = (lines.len(), Vec::new());
+    for Line { difference, problem } in page.of(lines) {
+        let name = product_name(&book.index(), &names::product(&difference.product)?, language)?;
+        differences.push(Difference { name, problem: problem.map(|problem| problem.to_item(language)), ..difference });
+    }
+    Ok(StocktakeReport { stocktake: record.stocktake, total, missing, refused, differences })
+}
+
+/// Returns the present differences of an open stocktake, sorted by kind.
+pub(super) fn find(
+    submitter: Submitter<'_>,
+    rows: &impl Readable,
+    book: &StockBook,
+    id: StocktakeId,
+    record: &Record,
+) -> Result<Vec<Difference>, Problem> {
+    let location = Location::of(record.stocktake.ward);
+    let mut differences = of_batches(submitter.node, rows, id, record.stocktake.ward)?;
+    let scans = SCANS.under(rows, &id).map(|row| row.map(|((_, pack), scan)| (pack, scan)));
+    let scans = scans.collect::<Result<BTreeMap<_, _>, _>>()?;
+    for pack in book.packs_at(location)?.into_iter().filter(|pack| !scans.contains_key(pack)) {
+        // A pack that arrived or was handled during the count may have reached a shelf that was already counted.
+        let Some(booked) = book.pack(&pack)?.filter(|booked| booked.changed < record.started_at) else { continue };
+        // A queued event, such as a dispensing, is not in the book yet.
+        if submitter.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_none() {
+            let missing = of_pack(DifferenceKind::Missing, &pack, Some(&booked.lot));
+            differences.push(Difference { booked: 1, found: 0, ..missing });
+        }
+    }
+    for (pack, Scan { position, sscc }) in scans {
+        let difference = match book.pack(&pack)? {
+            Some(booked) if booked.changed >= position => continue,
+            Some(booked) if booked.is_on_hand() && booked.location == location => continue,
+            Some(BookedPack { lot, location, left_by: None, .. }) => {
+                Difference { booked_ward: location.ward(), ..of_pack(DifferenceKind::Misplaced, &pack, Some(&lot)) }
+            }
+            _ => not_in_stock(&book.index(), id.member, &pack)?,
+        };
+        differences.push(Difference { sscc, ..difference });
+    }
+    differences.sort_by_key(|difference| difference.kind);
+    Ok(differences)
+}
+
+fn of_batches(
+    node: &Node,
+    rows: &impl Readable,
+    id: StocktakeId,
+    ward: Option<u64>,
+) -> Result<Vec<Difference>, Problem> {
+    let stock = counted_stock(node, id.member, ward)?;
+    let in_stock: BTreeSet<_> = stock.iter().map(|balance| (&balance.product, &balance.lot)).collect();
+    let mut differences = Vec::new();
+    let counts = BATCHES.under(rows, &id).map(|row| row.map(|((_, product, lot), count)| ((product, lot), count)));
+    let mut counts = counts.collect::<Result<BTreeMap<_, _>, _>>()?;
+    // An adjustment after the count has corrected the books already, such as one for dispensing more than they had.
+    let first = counts.values().filter(|count| count.found.is_some()).map(|count| count.journal_position).min();
+    let site = journal_site(node, ward).map(|site| site.0);
+    for entry in first.into_iter().flat_map(|after| bulk::service::entries(node, id.member, after)) {
+        let entry = entry?;
+        if entry.kind == EntryKind::Adjustment
+            && Some(entry.site) == site
+            && let Some(count) = counts.get_mut(&(names::product(&entry.product)?, names::lot(&entry.lot)?))
+            && entry.number > count.journal_position
+        {
+            count.booked = count.booked.saturating_add_signed(entry.change);
+        }
+    }
+    for ((product, lot), Count { booked, found, .. }) in counts {
+        let kind = match found {
+            Some(found) if found != booked => DifferenceKind::Quantity,
+            None if in_stock.contains(&(&product, &lot)) => DifferenceKind::NotCounted,
+            _ => continue,
+        };
+        differences.push(Difference { booked, found: found.unwrap_or(0), ..new(kind, &product, Some(&lot)) });
+    }
+    Ok(differences)
+}
+
+/// Describes a scanned pack that the member does not have on hand.
+fn not_in_stock(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Difference, Problem> {
+    let kind = match EffectiveState::of(index, pack)? {
+        None => DifferenceKind::Unknown,
+        Some(state) if state.holder != member => DifferenceKind::NotOurs,
+        Some(state) if state.standing == StockStatus::InTransit => DifferenceKind::NotReceived,
+        Some(_) => DifferenceKind::AlreadyOut,
+    };
+    let lot = index.item(&index.paths().pack(pack))?.and_then(|row| row.lot);
+    Ok(of_pack(kind, pack, lot.as_ref()))
+}
+
+fn of_pack(kind: DifferenceKind, pack: &PackId, lot: Option<&Lot>) -> Difference {
+    Difference { serial: Some(pack.serial.as_str().to_owned()), found: 1, ..new(kind, &pack.product, lot) }
+}
+
+fn new(kind: DifferenceKind, product: &ProductCode, lot: Option<&Lot>) -> Difference {
+    Difference {
+        kind,
+        product: product_text(product),
+        name: String::new(),
+        lot: lot.map(|lot| lot.as_str().to_owned()),
+        serial: None,
+        sscc: None,
+        booked_ward: None,
+        booked: 0,
+        found: 0,
+        outcome: None,
+        problem: None,
+    }
+}

@@ -1,0 +1,107 @@
+//! The stored form of stocktakes.
+
+use crate::{
+    domain::stock::inventory::service::book::Location,
+    workflows::stocktakes::types::{Difference, Stocktake, StocktakeStatus},
+};
+use medproof_basics::{
+    code::Code,
+    db::{IndexEntries, Json, Prefix, Readable, Table, Transaction},
+    error::Result,
+    struct_codec,
+};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
+use medproof_platform::api::problem::Problem;
+use serde::{Deserialize, Serialize};
+
+/// The identifier of a stocktake.
+#[derive(Clone, Copy, Debug)]
+pub struct StocktakeId {
+    /// The member that counts.
+    pub member: MemberId,
+    /// The member's number for the stocktake, from 1.
+    pub number: u64,
+}
+
+/// A stocktake, with the fields that only the node needs.
+#[derive(Deserialize, Serialize)]
+pub(super) struct Record {
+    pub(super) stocktake: Stocktake,
+    /// The ID of the request that started it, or random bytes. The IDs of its bookings derive from it.
+    pub(super) request: [u8; 32],
+    /// The log size at the start.
+    pub(super) started_at: u64,
+    /// The log size at the approval.
+    pub(super) approved_at: u64,
+}
+
+/// The newest scan of a pack.
+#[derive(Deserialize, Serialize)]
+pub(super) struct Scan {
+    /// The log size at the time of the scan.
+    pub(super) position: u64,
+    /// The case or pallet that was scanned instead of the pack.
+    pub(super) sscc: Option<String>,
+}
+
+/// The newest count of a batch without serials.
+#[derive(Deserialize, Serialize)]
+pub(super) struct Count {
+    /// The quantity in the books at the time of the count.
+    pub(super) booked: u64,
+    /// The number of the journal's last entry at that time.
+    pub(super) journal_position: u64,
+    /// The counted quantity. `None` for a batch that was in the books at the start and has yet to be counted.
+    pub(super) found: Option<u64>,
+}
+
+/// A difference, with its problem in a form that can be shown in any language.
+#[derive(Deserialize, Serialize)]
+pub(super) struct Line {
+    pub(super) difference: Difference,
+    pub(super) problem: Option<Problem>,
+}
+
+impl StocktakeId {
+    /// Reads the stocktake's record.
+    pub(super) fn load(self, rows: &impl Readable) -> std::result::Result<Record, Problem> {
+        RECORDS.get(rows, &self)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
+    }
+
+    /// Stores the stocktake's record. With the status `booking`, this also starts its job.
+    pub(super) fn save(self, tx: &Transaction<'_>, record: &Record) -> Result {
+        RECORDS.insert(tx, &self, record)
+    }
+}
+
+struct_codec!(StocktakeId { member, number });
+
+impl Prefix<StocktakeId> for MemberId {}
+
+/// Returns the number of the member's newest stocktake, or 0.
+pub(super) fn newest(rows: &impl Readable, member: MemberId) -> Result<u64> {
+    Ok(RECORDS.under(rows, &member).descending().first()?.map_or(0, |(id, _)| id.number))
+}
+
+/// Returns the stocktake that is open or being booked at `location`.
+pub(super) fn unfinished(rows: &impl Readable, member: MemberId, location: Location) -> Result<Option<StocktakeId>> {
+    Ok(UNFINISHED.get(rows, &(member, location))?.map(|number| StocktakeId { member, number }))
+}
+
+fn index(id: &StocktakeId, record: &Record, entries: &mut IndexEntries) {
+    let Stocktake { status, ward, written_off, .. } = &record.stocktake;
+    if *status == StocktakeStatus::Booking {
+        entries.add(BEING_BOOKED, id, &());
+    }
+    // At the time of a write-off the location may belong to a newer stocktake.
+    if written_off.is_none() && matches!(status, StocktakeStatus::Open | StocktakeStatus::Booking) {
+        entries.add(UNFINISHED, &(id.member, Location::of(*ward)), &id.number);
+    }
+}
+
+const RECORDS: Table<StocktakeId, Json<Record>> = Table::new("stocktake").with_indexes(index);
+const UNFINISHED: Table<(MemberId, Location), u64> = Table::new("stocktake-open");
+pub(super) const BEING_BOOKED: Table<StocktakeId, ()> = Table::new("stocktake-booking");
+pub(super) const SCANS: Table<(StocktakeId, PackId), Json<Scan>> = Table::new("stocktake-scan");
+pub(super) const BATCHES: Table<(StocktakeId, ProductCode, Lot), Json<Count>> = Table::new("stocktake-batch");
+pub(super) const LINES: Table<(StocktakeId, u64), Json<Line>> = Table::new("stocktake-line");

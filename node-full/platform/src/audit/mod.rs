@@ -1,0 +1,5 @@
+//! The audit log.
+
+pub mod service;
+pub mod summary;
+pub mod types;

@@ -1,0 +1,153 @@
+//! Facts about past events that the newest state no longer shows, reconstructed from custody chains.
+
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+};
+use medproof_core::{
+    event::Event,
+    header::UnixMillis,
+    identity::PackId,
+    leaf,
+    leaf::{Leaf, ParentUnitId, PriorState, State},
+    log::LeafIndex,
+};
+use medproof_ledger::{
+    index::{
+        LedgerIndex, StockStatus,
+        project::{pack_stock_status, unit_stock_status},
+    },
+    items::{self, CanonicalItem},
+};
+use medproof_rules::{
+    ItemId,
+    body::{Act, EventBody, number},
+};
+use std::collections::BTreeSet;
+
+/// Returns the event at `position`, which the index has listed.
+pub fn event_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Event> {
+    index.event(position)?.ok_or_else(damaged)
+}
+
+/// Decodes the action of an event from the log.
+pub fn act_of(event: &Event) -> Result<Act> {
+    let body = EventBody::decode(event.head().kind, event.body());
+    Ok(body.map_err(|cause| damaged().with_source(cause))?.act)
+}
+
+/// Returns the action of the event at `position`.
+pub fn act_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Act> {
+    act_of(&event_at(index, position)?)
+}
+
+/// Returns the log indexes of up to `limit` events from `first` on that have a contract's run.
+pub fn events_with_runs(index: &LedgerIndex<'_>, mut first: u64, limit: usize) -> Result<Vec<u64>> {
+    let mut events = Vec::new();
+    while events.len() < limit {
+        let runs = index.runs_since(LeafIndex(first), limit - events.len())?;
+        let Some(last) = runs.last() else { break };
+        first = last.index.0 + 1;
+        events.extend(runs.iter().map(|run| run.index.0));
+        events.dedup();
+    }
+    Ok(events)
+}
+
+/// Returns the time of the block that contains the event at `position`.
+pub fn block_time(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<UnixMillis> {
+    let height = index.view().height_of(position)?.ok_or_else(damaged)?;
+    Ok(index.view().header(height)?.ok_or_else(damaged)?.time())
+}
+
+/// Returns the packs that `items` stood for just before the event at `position`. A case or pallet stands for its
+/// contents at that time, without those that had been reported stolen.
+pub fn packs_at(index: &LedgerIndex<'_>, mut items: Vec<CanonicalItem>, position: LeafIndex) -> Result<Vec<PackId>> {
+    let mut packs = Vec::new();
+    while let Some(item) = items.pop() {
+        match item {
+            CanonicalItem::Pack(pack) => packs.push(pack),
+            CanonicalItem::Unit(unit) => {
+                for child in children_at(index, unit, position)? {
+                    if !was_stolen(index, &child, position)? {
+                        items.push(child);
+                    }
+                }
+            }
+        }
+    }
+    Ok(packs)
+}
+
+/// Returns true if the return at `position` put `item` into the consignee's stock without a receipt. The rules do so
+/// for opened and quarantined goods, which cannot be in transit.
+///
+/// The item's state at that time is gone, so this looks at what happened to it next.
+pub fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex) -> Result<bool> {
+    let path = item.path(&index.paths());
+    for (_, step) in index.custody(&path)?.into_iter().filter(|(at, _)| at.0 > position.0) {
+        match step.entry().kind {
+            number::LOCK | number::UNLOCK | number::QUARANTINE | number::RELEASE | number::READING => {}
+            number::RECEIVE | number::SHIP_CANCEL | number::RETURN | number::STOLEN => return Ok(false),
+            _ => return Ok(true),
+        }
+    }
+    Ok(match index.leaf(&path)? {
+        Some(Leaf::Pack(pack)) => pack_stock_status(&pack) == StockStatus::Held,
+        Some(Leaf::Unit(unit)) => unit_stock_status(&unit) == StockStatus::Held,
+        _ => false,
+    })
+}
+
+/// Returns the state that a pack has once its holds are lifted.
+pub fn state_without_holds(pack: &leaf::Pack) -> Option<State> {
+    if let Some(PriorState::Held { state, .. }) = pack.prior { state.known() } else { pack.state.known() }
+}
+
+/// Replays the packing and unpacking of `unit` up to `position`.
+fn children_at(index: &LedgerIndex<'_>, unit: ParentUnitId, position: LeafIndex) -> Result<Vec<CanonicalItem>> {
+    let mut children = BTreeSet::new();
+    for (at, step) in index.custody(&index.paths().unit(unit))? {
+        let is_packing = matches!(step.entry().kind, number::AGGREGATE | number::DISAGGREGATE | number::DISSOLVE);
+        if at.0 >= position.0 || !is_packing {
+            continue;
+        }
+        let act = act_at(index, at)?;
+        let named = items::affected_by(&act).into_iter().map(|item| match item {
+            CanonicalItem::Pack(pack) => ItemId::Pack(pack),
+            CanonicalItem::Unit(unit) => ItemId::Unit(unit),
+        });
+        match &act {
+            Act::Aggregate(packing) if packing.unit == unit => children.extend(named),
+            Act::Disaggregate(unpacking) if unpacking.unit == unit => {
+                for child in named {
+                    children.remove(&child);
+                }
+            }
+            Act::Dissolve(inner) => {
+                children.remove(&ItemId::Unit(inner.unit));
+            }
+            _ => {}
+        }
+    }
+    let canonical = |child| match child {
+        ItemId::Pack(pack) => CanonicalItem::Pack(pack),
+        ItemId::Unit(unit) => CanonicalItem::Unit(unit),
+    };
+    Ok(children.into_iter().map(canonical).collect())
+}
+
+/// Returns true if `item` was reported stolen before `position`. That state is final, so the report is its last event.
+fn was_stolen(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex) -> Result<bool> {
+    let path = item.path(&index.paths());
+    let state = match index.leaf(&path)? {
+        Some(Leaf::Pack(pack)) => pack.state.known(),
+        Some(Leaf::Unit(unit)) => unit.state.known(),
+        _ => None,
+    };
+    Ok(state == Some(State::Stolen) && index.custody(&path)?.last().is_some_and(|(at, _)| at.0 < position.0))
+}
+
+fn damaged() -> NodeError {
+    NodeError::new(Code::NodeIndex).with("table", "event")
+}

@@ -1,0 +1,59 @@
+//! Chooses the member role (manufacturer, pharmacy and so on) under which a caller's event is sent.
+
+use crate::permission::role_name;
+use medproof_basics::{
+    caller::{Caller, StaffRole},
+    code::Code,
+    error::{NodeError, Result},
+    phrases::CAUSE_PHRASE,
+};
+use medproof_core::event::{EventKind, MemberRole};
+use medproof_ledger::{genesis_file::Role, node::Node};
+use medproof_rules::{Rule, body::Capacity, kind};
+
+/// Returns true if `caller` has the regulator staff role and belongs to a member that is a regulator.
+pub fn is_regulator(node: &Node, caller: &Caller) -> Result<bool> {
+    Ok(caller.staff.contains(&StaffRole::Regulator) && node.roles(caller.member)?.contains(&Role::Regulator))
+}
+
+/// Returns the member role called `name`, or the role that [`default_role`] selects if `name` is `None`.
+pub fn requested_or_default_role(
+    node: &Node,
+    caller: &Caller,
+    name: Option<&str>,
+    kind: EventKind,
+    capacity: Option<Capacity>,
+) -> Result<Role> {
+    let Some(name) = name else { return default_role(node, caller, kind, capacity) };
+    let roles = node.roles(caller.member)?;
+    let named = roles.iter().copied().find(|role| role_name(*role) == name).ok_or_else(|| {
+        let choices = roles.iter().map(|role| role_name(*role)).collect::<Vec<_>>().join(", ");
+        NodeError::new(Code::RequestParameter)
+            .with("name", "as")
+            .with(CAUSE_PHRASE, "invalid.choice")
+            .with("expected", choices)
+    })?;
+    // Acting as the regulator also requires the regulator staff role.
+    let is_allowed = named != Role::Regulator || caller.staff.contains(&StaffRole::Regulator);
+    if is_allowed { Ok(named) } else { Err(NodeError::new(Code::AccessStaffRole)) }
+}
+
+/// Returns the member role in which `caller` may send an event of `kind`.
+///
+/// Not all staff of a regulator member are regulators. Actions reserved for the regulator also need the regulator staff
+/// role.
+pub fn default_role(node: &Node, caller: &Caller, kind: EventKind, capacity: Option<Capacity>) -> Result<Role> {
+    let Some(kind) = kind::find(kind) else { return Err(NodeError::new(Rule::EventKind)) };
+    let allows = |role: &Role| {
+        let number = MemberRole(*role as u8);
+        capacity.map_or_else(|| !kind.senders_of(number).is_empty(), |capacity| kind.allows(number, capacity))
+    };
+    // Try the regulator role last. A member with a second role, such as pharmacy, then acts in that role by default.
+    let mut roles = node.roles(caller.member)?.into_iter().rev().filter(allows).peekable();
+    if roles.peek().is_none() {
+        return Err(NodeError::new(Rule::EventSender));
+    }
+    let needs_regulator = |role: &Role| *role == Role::Regulator && kind.senders_of(MemberRole(1)).contains('r');
+    let is_allowed = |role: &Role| !needs_regulator(role) || caller.staff.contains(&StaffRole::Regulator);
+    roles.find(is_allowed).ok_or_else(|| NodeError::new(Code::AccessStaffRole))
+}

@@ -1,4 +1,0 @@
-//! Contracts: their code, switching them on and off, their state and what they did.
-
-pub(crate) mod service;
-pub mod types;

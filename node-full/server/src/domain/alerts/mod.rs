@@ -1,3 +1,0 @@
-//! The alert inbox.
-
-pub(crate) mod service;

@@ -1,4 +1,0 @@
-//! The FHIR R4 API for patients' records.
-
-pub(crate) mod service;
-pub mod types;

@@ -1,6 +1,0 @@
-//! Exchange with other systems.
-
-pub mod epcis;
-pub mod events;
-pub mod fhir;
-pub mod replication;

@@ -1,5 +1,0 @@
-//! The audit log.
-
-pub mod service;
-pub(crate) mod summary;
-pub(crate) mod types;

@@ -1,7 +1,0 @@
-//! Accounts, sessions and tokens.
-
-pub mod accounts;
-pub mod demo;
-pub(crate) mod login;
-pub mod setup;
-pub mod token;

@@ -1,6 +1,0 @@
-//! Request and response types for accounts and API keys.
-
-pub mod account;
-pub mod api_key;
-pub(crate) mod demo;
-pub(crate) mod setup;

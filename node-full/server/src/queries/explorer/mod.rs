@@ -1,4 +1,0 @@
-//! The ledger explorer: blocks, their signers and their events.
-
-pub(crate) mod service;
-pub mod types;

@@ -1,4 +1,0 @@
-//! The details of one pack, case, batch or medicine: its history, and the actions that the caller may take on it.
-
-pub(crate) mod service;
-pub mod types;

@@ -1,4 +1,0 @@
-//! One search for medicines, batches, packs, orders and members. Patients are searched through FHIR, which logs access.
-
-pub(crate) mod service;
-pub mod types;

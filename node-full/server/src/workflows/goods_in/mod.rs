@@ -1,4 +1,0 @@
-//! Goods-in: receives a hospital's deliveries, whether or not their manufacturers are members.
-
-pub(crate) mod service;
-pub mod types;

@@ -1,4 +1,0 @@
-//! Packs and units: registration, actions and verdicts.
-
-pub(crate) mod service;
-pub mod types;

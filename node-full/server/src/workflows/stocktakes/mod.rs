@@ -1,4 +1,0 @@
-//! Stocktakes: staff scan or count what is at a location, and the node books the approved differences.
-
-pub(crate) mod service;
-pub mod types;
