@@ -13,7 +13,7 @@ async fn goods_receipts_are_limited_by_most_or_limit() {
     let node = TestNode::stocked(1).await;
     let token = node.token(&[StaffRole::Pharmacist], PurposeOfUse::Treat);
     for note in ["A", "B", "C"] {
-        let line = json!({ "code": GTIN, "lot": "L1", "quantity": 1 });
+        let line = json!({ "code": crate::goods_in::batch(crate::goods_in::SALINE, "B"), "quantity": 1, "medicine": { "name_en": "Saline" } });
         let delivery = json!({ "delivery_note": note, "lines": [line] }).to_string();
         let received = node.call("POST", "/v1/goods-in", Some(&token), &delivery).await;
         assert_eq!(received.status, StatusCode::CREATED, "{}", received.text());
@@ -35,7 +35,11 @@ async fn a_refusal_names_the_parameter_and_the_cause() {
         ("GET", "/v1/goods-in?most=x", "The parameter most must be a whole number within its range, not `x`."),
         ("POST", "/v1/packs/ship", "The parameter consignee is required."),
     ] {
-        assert_eq!(node.call(method, uri, Some(&token), "[]").await.json()["detail"], detail, "{uri}");
+        assert_eq!(
+            node.call(method, uri, Some(&token), if method == "GET" { "" } else { "[]" }).await.json()["detail"],
+            detail,
+            "{uri}"
+        );
     }
 }
 

@@ -166,7 +166,8 @@ pub(crate) struct DiscloseArgs {
 /// One page of a FHIR search. FHIR leaves out empty lists.
 #[derive(Deserialize)]
 struct SearchBundle {
-    total: usize,
+    /// The number of matches. A search by lot does not count them.
+    total: Option<usize>,
     #[serde(default)]
     entry: Vec<SearchEntry>,
     #[serde(default)]
@@ -260,7 +261,7 @@ impl FindPatientArgs {
         let found = node.search("/fhir/Patient/_search", &form)?;
         let SearchBundle { total, entry, .. } = typed(&found)?;
         let lines = table(output, "columns.patients", entry.iter().map(|entry| patient_cells(&entry.resource)));
-        let message = OutputMessage::new("cli.patient.found").with("count", total);
+        let message = OutputMessage::new("cli.patient.found").with("count", total.unwrap_or(entry.len()));
         Ok(CommandOutput { lines, ..CommandOutput::message(message, found) })
     }
 }
