@@ -285,11 +285,11 @@ fn every_phrase_in_use_exists_in_both_languages() {
     let families: BTreeSet<&str> = phrases.keys().filter_map(|key| Some(key.split_once('.')?.0)).collect();
     let files = [
         "basics/src",
-        "server/src/api",
+        "platform/src/api",
         "src/cli",
         "src/cli/contract",
         "src/cli/leaflet",
-        "server/src/leaflets/service",
+        "pharmacy/src/domain/leaflets/service",
     ]
     .into_iter()
     .flat_map(|folder| fs::read_dir(sources.join(folder)).unwrap());

@@ -297,7 +297,10 @@ fn epcis_codes() -> BTreeSet<String> {
 fn node_codes() -> BTreeSet<String> {
     let sources = Path::new("../node-full");
     let mut texts = vec![fs::read_to_string(sources.join("rules/src/refusal.rs")).unwrap()];
-    for folder in [".", "basics", "leaflets", "ledger", "records", "recovery", "server", "demo", "lists"] {
+    for folder in [
+        ".", "basics", "interop", "leaflets", "ledger", "pharmacy", "platform", "records", "recovery", "server",
+        "demo", "lists",
+    ] {
         add_texts(&sources.join(folder).join("src"), &mut texts);
     }
     let is_code = |text: &&str| {

@@ -358,14 +358,19 @@ pub(super) fn init_logging(context: &CommandContext, config: &Config) {
     }
 }
 
-/// Expands the legacy target `medproof_node` in a log filter into one directive for each of the node's crates.
+/// Expands the targets `medproof_node` and `medproof_server` in a log filter into one directive for each crate that was
+/// split from them.
 fn expand_legacy_targets(filter: &str) -> String {
     let expand = |directive: &str| {
-        if !directive.starts_with("medproof_node") {
+        let crates: &[&str] = if directive.starts_with("medproof_node") {
+            &["basics", "ledger", "records", "server", "demo", "platform", "pharmacy", "interop"]
+        } else if directive.starts_with("medproof_server") {
+            &["server", "platform", "pharmacy", "interop"]
+        } else {
             return directive.to_owned();
-        }
+        };
         let level = directive.rsplit_once('=').map_or("trace", |(_, level)| level);
-        ["basics", "ledger", "records", "server", "demo"].map(|name| format!("medproof_{name}={level}")).join(",")
+        crates.iter().map(|name| format!("medproof_{name}={level}")).collect::<Vec<_>>().join(",")
     };
     filter.split(',').map(expand).collect::<Vec<_>>().join(",")
 }
@@ -394,7 +399,11 @@ mod tests {
         assert_eq!(
             super::expand_legacy_targets("warn,medproof_node::ledger=debug"),
             "warn,medproof_basics=debug,medproof_ledger=debug,medproof_records=debug,medproof_server=debug,\
-             medproof_demo=debug"
+             medproof_demo=debug,medproof_platform=debug,medproof_pharmacy=debug,medproof_interop=debug"
+        );
+        assert_eq!(
+            super::expand_legacy_targets("medproof_server::epcis=info"),
+            "medproof_server=info,medproof_platform=info,medproof_pharmacy=info,medproof_interop=info"
         );
     }
 }

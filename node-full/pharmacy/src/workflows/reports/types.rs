@@ -82,12 +82,10 @@ impl ReportReceipt {
 /// A private part of a report.
 #[derive(Clone, Copy, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "descriptions would turn the released schema's enum into alternatives")]
 pub enum ReportPart {
-    /// The reporter's note.
     Note,
-    /// The place of purchase.
     Place,
-    /// The photo.
     Photo,
 }
 
