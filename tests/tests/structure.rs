@@ -16,7 +16,7 @@ const CODE_TABLE_FILES: [&str; 4] =
 /// String literals that look like error codes but are not: a file name, and the cause given in an error of the `lists`
 /// crate.
 const EXCEPTIONS: [(&str, &str); 2] =
-    [("server/src/auth/service/token/mod.rs", "token.key"), ("lists/src/scan.rs", "scan.unreadable")];
+    [("platform/src/auth/service/token/mod.rs", "token.key"), ("lists/src/scan.rs", "scan.unreadable")];
 
 #[test]
 fn code_texts_appear_only_in_their_tables() {
@@ -38,9 +38,12 @@ fn code_texts_appear_only_in_their_tables() {
         "contracts",
         "demo",
         "epcis",
+        "interop",
         "leaflets",
         "ledger",
         "lists",
+        "pharmacy",
+        "platform",
         "records",
         "recovery",
         "rules",
@@ -65,22 +68,65 @@ fn code_texts_appear_only_in_their_tables() {
 fn modules_have_no_dependency_cycles() {
     // One cycle is allowed: `facts` uses the key type from `proof`, and `proof` needs `facts` to work out the required
     // leaves when it expands a QR proof.
-    for (root, known) in
-        [("../core/src", &["facts", "proof"][..]), ("../node-full/basics/src", &[]), ("../node-full/ledger/src", &[])]
-    {
-        let mut needs = dependencies(Path::new(root));
-        assert!(needs.len() > 15, "{root}");
-        // A module cannot be in a cycle if it has no dependencies left.
-        while let Some(free) = needs.iter().find(|(_, needed)| needed.iter().all(|name| !needs.contains_key(name))) {
-            let free = free.0.clone();
-            needs.remove(&free);
-        }
-        // A module also cannot be in a cycle if it has no dependents left.
-        while let Some(last) = needs.keys().find(|name| !needs.values().any(|needed| needed.contains(*name))).cloned() {
-            needs.remove(&last);
-        }
-        assert_eq!(needs.keys().collect::<Vec<_>>(), known, "{root}: {needs:#?}");
+    assert_eq!(cycle(dependencies(Path::new("../core/src"), 1)), ["facts", "proof"]);
+    for (folder, depth) in [("basics", 1), ("ledger", 1), ("platform", 1), ("pharmacy", 2), ("interop", 1)] {
+        let needs = dependencies(&Path::new(NODE).join(folder).join("src"), depth);
+        assert!(needs.len() >= 5, "{folder}: {needs:?}");
+        assert_eq!(cycle(needs.clone()), [""; 0], "{folder}: {needs:#?}");
     }
+}
+
+#[test]
+fn a_cycle_is_told_from_the_modules_around_it() {
+    let edges = [("orders", "stock"), ("stock", "recalls"), ("recalls", "stock"), ("recalls", "audit")];
+    let mut needs = BTreeMap::<String, BTreeSet<String>>::new();
+    for (from, to) in edges {
+        needs.entry(from.into()).or_default().insert(to.into());
+    }
+    assert_eq!(cycle(needs), ["recalls", "stock"]);
+}
+
+#[test]
+fn no_layer_of_the_pharmacy_uses_a_higher_one() {
+    let level = |name: &String| ["domain", "workflows", "automation", "queries"].iter().position(|layer| layer == name);
+    let needs = dependencies(&Path::new(NODE).join("pharmacy/src"), 1);
+    assert!(needs["queries"].contains("domain"), "{needs:?}");
+    for (layer, needed) in &needs {
+        assert!(needed.iter().all(|other| level(other) < level(layer)), "{layer} uses {needed:?}");
+    }
+}
+
+#[test]
+fn the_pharmacy_knows_no_http() {
+    for file in sources(&Path::new(NODE).join("pharmacy/src")) {
+        let source = production_code(&file);
+        let found = ["axum", "http::", "StatusCode", ".status()"].into_iter().find(|name| source.contains(name));
+        assert_eq!(found, None, "{}", file.display());
+    }
+}
+
+#[test]
+fn only_the_table_layer_reads_and_writes_raw_rows() {
+    let mut found = Vec::new();
+    for folder in ["demo", "interop", "pharmacy", "platform", "records", "server"] {
+        for file in sources(&Path::new(NODE).join(folder).join("src")) {
+            let names = raw_row_access(&production_code(&file));
+            // `Projected` is a source of rows, and passes reads on to the table layer.
+            let names =
+                names.into_iter().filter(|name| !(file.ends_with("projection.rs") && name.starts_with(".raw_")));
+            found.extend(names.map(|name| format!("{}: {name}", file.display())));
+        }
+    }
+    assert!(found.is_empty(), "use a `Table`:\n{}", found.join("\n"));
+}
+
+#[test]
+fn raw_row_access_is_detected_and_tables_are_not() {
+    assert_eq!(raw_row_access("self.rows\n    .under(TABLE, &prefix, &prefix, 1)?"), [".under(TABLE"]);
+    assert_eq!(raw_row_access(r#"node.ledger().get("alert", id)"#), [".get(\"alert\""]);
+    assert_eq!(raw_row_access("store.put(vec![RowChange { table, key, value }])"), ["RowChange{", ".put(vec!"]);
+    assert_eq!(raw_row_access("view.raw_value(name, key)"), [".raw_value("]);
+    assert!(raw_row_access(r#"ALERTS.get(tx, &id); rows.get(0); details.get("item"); map.get(KEY)"#).is_empty());
 }
 
 /// Checks the layering inside the server crate. Cargo already enforces the layering between crates.
@@ -139,6 +185,7 @@ fn referenced_paths_are_found_in_any_syntax() {
     assert_eq!(found, expected);
 }
 
+const NODE: &str = "../node-full";
 const SERVER: &str = "../node-full/server/src";
 
 /// The layers of the server, from the lowest to the highest.
@@ -164,21 +211,51 @@ fn ledger_access(source: &str) -> Vec<&str> {
     types.chain([".view()", ".store()"].into_iter().filter(|call| source.contains(call))).collect()
 }
 
-/// Returns the modules of a crate, each with the modules that it references.
-fn dependencies(root: &Path) -> BTreeMap<String, BTreeSet<String>> {
+/// Returns the calls in `source` that read or write rows by a table's name, or that build a raw change.
+fn raw_row_access(source: &str) -> Vec<String> {
+    let source: String = source.split_whitespace().collect();
+    let names = ["RowChange{", "RowWrite{", ".put(vec!", ".put_async(", ".put_rows(", ".raw_value(", ".raw_rows("];
+    let mut found: Vec<_> = names.into_iter().filter(|name| source.contains(name)).map(String::from).collect();
+    for call in [".get(", ".from(", ".under(", ".last(", ".row(", ".rows(", ".rows_under("] {
+        for arguments in source.split(call).skip(1) {
+            // A raw read has a constant or a literal as its first argument, and then a key.
+            let first = arguments.split_inclusive([',', ')', '(', '[']).next().unwrap_or_default();
+            let Some(table) = first.strip_suffix(',') else { continue };
+            if (table.starts_with('"') && !table.starts_with("\"/"))
+                || table.chars().all(|c| c.is_ascii_uppercase() || c == '_')
+            {
+                found.push(format!("{call}{table}"));
+            }
+        }
+    }
+    found
+}
+
+/// Returns the modules that are in a cycle, or between two cycles.
+fn cycle(mut needs: BTreeMap<String, BTreeSet<String>>) -> Vec<String> {
+    // A module cannot be in a cycle if it has no dependencies left.
+    while let Some(free) = needs.iter().find(|(_, needed)| needed.iter().all(|name| !needs.contains_key(name))) {
+        let free = free.0.clone();
+        needs.remove(&free);
+    }
+    // A module also cannot be in a cycle if it has no dependents left.
+    while let Some(last) = needs.keys().find(|name| !needs.values().any(|needed| needed.contains(*name))).cloned() {
+        needs.remove(&last);
+    }
+    needs.into_keys().collect()
+}
+
+/// Returns the modules of a crate that are `depth` levels below its root, each with those that it references.
+fn dependencies(root: &Path, depth: usize) -> BTreeMap<String, BTreeSet<String>> {
     let mut needs = BTreeMap::<String, BTreeSet<String>>::new();
     for file in sources(root) {
         let module = module(root, &file);
-        let named = referenced_paths(&production_code(&file), &module).into_iter().map(|path| top_level_module(&path));
-        let module = top_level_module(&module);
+        let name = |path: &[String]| path[..depth.min(path.len())].join("::");
+        let named = referenced_paths(&production_code(&file), &module).into_iter().map(|path| name(&path));
+        let module = name(&module);
         needs.entry(module.clone()).or_default().extend(named.filter(|name| *name != module));
     }
     needs
-}
-
-/// Returns the top-level module of a path.
-fn top_level_module(path: &[String]) -> String {
-    path.first().cloned().unwrap_or_default()
 }
 
 /// Returns the module path of a file.
@@ -245,7 +322,7 @@ fn production_code(file: &Path) -> String {
 fn sources(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("sources").map(|entry| entry.expect("an entry").path());
     let files = entries.flat_map(|path| if path.is_dir() { sources(&path) } else { vec![path] });
-    // Skip `compat.rs`, whose deprecated aliases refer to every layer.
-    let files = files.filter(|path| !path.ends_with("compat.rs"));
+    // Skip `compat`, whose deprecated aliases refer to every layer.
+    let files = files.filter(|path| !path.iter().any(|name| name == "compat" || name == "compat.rs"));
     files.filter(|path| path.extension().is_some_and(|ending| ending == "rs") && !path.ends_with("tests.rs")).collect()
 }

@@ -20,6 +20,8 @@ pub mod log_queue;
 pub mod messages;
 pub mod phrases;
 pub mod role;
-pub mod rows;
+
 pub mod search;
 pub mod text;
+
+pub use db::rows;

@@ -28,6 +28,7 @@ mod keyed_mutex;
 mod overlay;
 mod queue;
 mod range;
+pub mod rows;
 mod source;
 mod table;
 #[cfg(test)]
@@ -35,10 +36,8 @@ mod tests;
 mod transaction;
 mod write_set;
 
-use crate::{
-    error::{NodeError, Result},
-    rows::RowStore,
-};
+use self::rows::RowStore;
+use crate::error::{NodeError, Result};
 pub use codec::{Codec, CodecError, Json, Prefix, Terminated, Value};
 pub use keyed_mutex::AsyncMutex;
 pub use overlay::Overlay;

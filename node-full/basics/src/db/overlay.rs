@@ -1,7 +1,7 @@
 //! Writes that exist only in memory.
 
 use super::{KeyRange, Readable, Transaction, write_set::WriteSet};
-use crate::{error::Result, rows::KeyValuePair};
+use crate::{db::rows::KeyValuePair, error::Result};
 
 /// A source of rows with changes on top that are never stored.
 pub struct Overlay<S> {

@@ -6,9 +6,9 @@
 use super::{KeyRange, Readable, Transaction, source::Indirect, write_set::WriteSet};
 use crate::{
     code::Code,
+    db::rows::{KeyValuePair, RowStore},
     error::{NodeError, Result},
     group_commit::blocking,
-    rows::{KeyValuePair, RowStore},
 };
 use medproof_core::identity::MemberId;
 use std::{

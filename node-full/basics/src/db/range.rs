@@ -1,7 +1,7 @@
 //! Lazy iteration over a range of a table.
 
 use super::{Codec, KeyRange, Prefix, Readable, Table, Value};
-use crate::{error::Result, rows::KeyValuePair};
+use crate::{db::rows::KeyValuePair, error::Result};
 use std::vec;
 
 /// An iterator over the rows of a range, in key order. It reads one page at a time.

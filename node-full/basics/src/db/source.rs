@@ -1,8 +1,8 @@
 //! The sources from which tables are read.
 
 use crate::{
+    db::rows::{KeyValuePair, RowStore},
     error::Result,
-    rows::{KeyValuePair, RowStore},
 };
 use medproof_store::{RowRange, StoreView};
 use std::{

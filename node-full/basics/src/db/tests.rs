@@ -3,7 +3,7 @@
 use super::*;
 use crate::{
     code::Code,
-    rows::{KeyValuePair, RowChange},
+    db::rows::{KeyValuePair, RowChange},
 };
 use medproof_core::identity::MemberId;
 use medproof_store::{RowWrite, Store, StoreKey, StoreOptions, StoreView};

@@ -2,8 +2,8 @@
 
 use super::{KeyRange, Readable, source::Indirect, write_set::WriteSet};
 use crate::{
+    db::rows::{KeyValuePair, RowChange},
     error::Result,
-    rows::{KeyValuePair, RowChange},
 };
 use std::cell::RefCell;
 

@@ -2,8 +2,8 @@
 
 use super::{KeyRange, Readable};
 use crate::{
+    db::rows::{KeyValuePair, RowChange},
     error::Result,
-    rows::{KeyValuePair, RowChange},
 };
 use std::{collections::BTreeMap, iter};
 

@@ -1,11 +1,10 @@
 //! Asks a member's ledger contracts about goods before any event exists, so that goods-in can answer each scan.
 
-use crate::automation::contracts::types::BilingualText;
 use medproof_basics::{
     clock::day_of,
     error::{NodeError, Result},
 };
-use medproof_contracts::Budget;
+use medproof_contracts::{Budget, manifest::BilingualText};
 use medproof_core::{event::EventKind, hash::Digest, identity::MemberId, leaf::ContractId};
 use medproof_ledger::{contracts, index::LedgerIndex, node::Node};
 use medproof_rules::{

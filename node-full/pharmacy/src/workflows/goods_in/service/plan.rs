@@ -5,7 +5,6 @@ use super::{
     line::{Goods, ParsedLine, parse_line},
 };
 use crate::{
-    automation::contracts::types::BilingualText,
     domain::{
         catalogue, medicines,
         medicines::service::{plausibility::is_distant, units_per_pack},
@@ -18,6 +17,7 @@ use medproof_basics::{
     code::Code,
     error::NodeError,
 };
+use medproof_contracts::manifest::BilingualText;
 use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc},
     info::ProductInfo,
