@@ -52,31 +52,6 @@ pub trait Job: Sync {
 /// Runs a job, after waiting for another run of the same job. Returns true if it is complete or was never stored.
 pub async fn run<J: Job>(db: &Database, job: &J, key: &J::Key) -> Result<bool, Problem> {
     let _guard = db.mutex(J::PENDING.name(), key).lock_owned().await;
-    run_locked(db, job, key).await
-}
-
-/// Runs up to [`MAX_CONCURRENT_JOBS`] of these jobs at once, and leaves the others to the background task.
-pub async fn run_each<J: Job>(db: &Database, job: &J, keys: Vec<J::Key>) -> Result<(), Problem> {
-    let runs: Vec<_> = keys.iter().take(MAX_CONCURRENT_JOBS).map(|key| run(db, job, key)).collect();
-    join_all(runs).await.into_iter().try_for_each(|result| result.map(drop))
-}
-
-/// Runs the pending jobs of one kind, several at once so that their events can share a block. Skips those that are
-/// already running. A job that fails is logged, stays pending and does not hold up the others. Returns false if any failed.
-pub async fn resume_all<J: Job>(db: &Database, job: &J) -> bool {
-    let resume = |key: error::Result<J::Key>| async move {
-        let key = key?;
-        let Ok(_guard) = db.mutex(J::PENDING.name(), &key).try_lock_owned() else { return Ok(false) };
-        run_locked(db, job, &key).await
-    };
-    let runs: Vec<_> = J::PENDING.all(&db.read()).keys().map(resume).collect();
-    let results: Vec<_> = stream::iter(runs).buffer_unordered(MAX_CONCURRENT_JOBS).collect().await;
-    let Some(problem) = results.into_iter().find_map(Result::err) else { return true };
-    tracing::warn!(job = J::PENDING.name(), code = problem.code(), "a job failed and will be retried");
-    false
-}
-
-async fn run_locked<J: Job>(db: &Database, job: &J, key: &J::Key) -> Result<bool, Problem> {
     let Some(intent) = J::PENDING.get(&db.read(), key)? else { return Ok(true) };
     let Some(output) = job.advance(key, &intent).await? else { return Ok(false) };
 
@@ -91,6 +66,23 @@ async fn run_locked<J: Job>(db: &Database, job: &J, key: &J::Key) -> Result<bool
     })?;
     job.after_commit(key);
     Ok(is_complete)
+}
+
+/// Runs up to [`MAX_CONCURRENT_JOBS`] of these jobs at once, and leaves the others to the background task.
+pub async fn run_each<J: Job>(db: &Database, job: &J, keys: Vec<J::Key>) -> Result<(), Problem> {
+    let runs: Vec<_> = keys.iter().take(MAX_CONCURRENT_JOBS).map(|key| run(db, job, key)).collect();
+    join_all(runs).await.into_iter().try_for_each(|result| result.map(drop))
+}
+
+/// Runs the pending jobs of one kind, several at once so that their events can share a block.  A job that fails is
+/// logged, stays pending and does not hold up the others. Returns false if any failed.
+pub async fn resume_all<J: Job>(db: &Database, job: &J) -> bool {
+    let resume = |key: error::Result<J::Key>| async move { run(db, job, &key?).await };
+    let runs: Vec<_> = J::PENDING.all(&db.read()).keys().map(resume).collect();
+    let results: Vec<_> = stream::iter(runs).buffer_unordered(MAX_CONCURRENT_JOBS).collect().await;
+    let Some(problem) = results.into_iter().find_map(Result::err) else { return true };
+    tracing::warn!(job = J::PENDING.name(), code = problem.code(), "a job failed and will be retried");
+    false
 }
 
 fn encode<J: Job>(intent: &<J::Intent as Value>::Item) -> Result<Vec<u8>, Problem> {

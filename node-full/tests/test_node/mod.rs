@@ -122,7 +122,7 @@ impl TestNode {
         Self::started(temp_dir, node).await
     }
 
-    fn opened(temp_dir: tempfile::TempDir, clock: Clock, quotas: &RateLimits) -> Self {
+    pub(crate) fn opened(temp_dir: tempfile::TempDir, clock: Clock, quotas: &RateLimits) -> Self {
         let folder = DataFolder::new(temp_dir.path().join("data"));
         let config = config(&folder, quotas);
         let node = Arc::new(Node::open(folder, config, clock).expect("opened"));

@@ -233,8 +233,8 @@ export const MESSAGES = defineMessages({
   receiptComplete: ["Received", "已入库"],
   interrupted: ["Interrupted", "已中断"],
   interruptedHint: [
-    "Receiving was interrupted. To complete it, scan the same goods with the same supplier, delivery note and order.",
-    "入库过程中断。请使用相同的供应商、随货同行单号和订单，重新扫描这批药品以完成入库。",
+    "Receiving was interrupted. The node completes it by itself. If it stays like this, scan the same goods with the same supplier, delivery note and order to see why.",
+    "入库过程中断，节点会自动继续完成。如长时间未完成，请使用相同的供应商、随货同行单号和订单重新扫描这批药品，查看原因。",
   ],
   source: ["Kind", "入库方式"],
   "action.receive": ["Shipped by a member", "成员发货"],

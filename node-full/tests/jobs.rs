@@ -1,0 +1,249 @@
+//! Durable jobs: a crash after any write leads to the same result, and concurrent receipts respect their order.
+
+use crate::{
+    goods_in::{AMOXICILLIN, SALINE, batch, pack},
+    stock_balance::{fields, get, post, scan, token},
+    test_node::{GTIN, ME, TestNode},
+};
+use futures_util::future::join_all;
+use medproof_basics::{clock::Clock, config::RateLimits};
+use medproof_store::{StoreError, StoreView, WriteBarrier};
+use medproof_tests::calendar;
+use serde_json::{Value, json};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+use tempfile::TempDir;
+
+/// The file by which a node recognises that its folder is a copy, and then refuses to sign.
+const FOLDER_MARKER: &str = "place";
+
+/// Copies the data folder after each durable write. Each copy is what a crash at that point would leave.
+struct CrashImages {
+    folder: PathBuf,
+    images: Mutex<Option<Vec<TempDir>>>,
+}
+
+impl WriteBarrier for CrashImages {
+    fn check(&self) -> Result<(), StoreError> {
+        drop(self.images.lock());
+        Ok(())
+    }
+
+    fn wait(&self, _: &StoreView) -> Result<(), StoreError> {
+        if let Some(images) = &mut *self.images.lock().unwrap() {
+            let image = tempfile::tempdir().unwrap();
+            copy_folder(&self.folder, &image.path().join("data"));
+            images.push(image);
+        }
+        Ok(())
+    }
+}
+
+fn copy_folder(from: &Path, to: &Path) {
+    fs::create_dir(to).unwrap();
+    fs::set_permissions(to, fs::metadata(from).unwrap().permissions()).unwrap();
+    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
+        let target = to.join(entry.file_name());
+        if entry.path().is_dir() {
+            copy_folder(&entry.path(), &target);
+        } else if entry.file_name() != FOLDER_MARKER
+            && let Err(error) = fs::copy(entry.path(), target)
+        {
+            // A temporary file can disappear meanwhile.
+            assert_eq!(error.kind(), std::io::ErrorKind::NotFound);
+        }
+    }
+}
+
+/// Sends a request, and restarts a copy of the node from each of its writes. Unless nothing was stored yet, each copy
+/// must reach the request's result by itself. Returns that result.
+async fn crash_after_each_write(
+    node: &TestNode,
+    path: &str,
+    body: Value,
+    state: impl AsyncFn(&TestNode) -> Value,
+) -> Value {
+    let before = state(node).await;
+    let barrier =
+        Arc::new(CrashImages { folder: node.node.folder().path().into(), images: Mutex::new(Some(Vec::new())) });
+    node.node.ledger().store().set_barrier(barrier.clone());
+    post(node, ME, path, body).await;
+    let images = barrier.images.lock().unwrap().take().unwrap();
+    let expected = state(node).await;
+    let mut interrupted = 0;
+    for (number, image) in images.into_iter().enumerate() {
+        let mut copy = TestNode::opened(image, Clock::wall(), &unlimited());
+        let found = state(&copy).await;
+        if found == before && interrupted == 0 {
+            continue;
+        }
+        interrupted += usize::from(found != expected);
+        copy.start_consensus().await;
+        let services = || Arc::clone(&copy.app.services);
+        let tasks = [
+            tokio::spawn(services().run_maintenance()),
+            tokio::spawn(services().run_suspect_reports()),
+            tokio::spawn(services().run_recall_notices()),
+        ];
+        for _ in 0..600 {
+            if state(&copy).await == expected {
+                break;
+            }
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+        tasks.iter().for_each(|task| task.abort());
+        assert_eq!(state(&copy).await, expected, "after write {number}");
+        copy.stop_consensus().await;
+    }
+    assert!(interrupted > 0, "no copy had work left");
+    expected
+}
+
+pub(crate) fn unlimited() -> RateLimits {
+    RateLimits { query: u32::MAX, change: u32::MAX, ..RateLimits::default() }
+}
+
+async fn stocked(packs: usize) -> TestNode {
+    let node = TestNode::new(&unlimited()).await;
+    node.stock(GTIN, packs).await;
+    node
+}
+
+async fn stock(node: &TestNode) -> Value {
+    fields(&get(node, ME, "/v1/stock").await["stock"], &["product", "lot", "standing", "packs", "quarantined"])
+}
+
+async fn order(node: &TestNode, lines: Value) {
+    post(
+        node,
+        ME,
+        "/v1/purchase-orders",
+        json!({ "number": "PO-1", "supplier": { "name": "Example" }, "lines": lines }),
+    )
+    .await;
+}
+
+async fn received(node: &TestNode) -> Value {
+    fields(&get(node, ME, "/v1/purchase-orders/PO-1").await["lines"], &["received"])
+}
+
+fn saline(lot: &str, quantity: u32) -> Value {
+    json!({ "code": batch(SALINE, lot), "quantity": quantity, "medicine": { "name_en": "Saline" } })
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_goods_receipt_completes_after_a_crash() {
+    let node = stocked(1).await;
+    order(&node, json!([{ "product": AMOXICILLIN, "quantity": 1 }, { "product": SALINE, "quantity": 60 }])).await;
+    post(&node, ME, "/v1/packs/ship?consignee=1", json!([scan(0)])).await;
+    let outside =
+        json!({ "code": pack(AMOXICILLIN, "A", "A1"), "medicine": { "name_en": "Amoxicillin", "pack_size": "24" } });
+    let delivery = json!({ "order": "PO-1", "override_reason": "Agreed", "lines": [{ "code": scan(0) }, outside, saline("B", 60)] });
+    let state = async |node: &TestNode| {
+        let receipts = fields(&get(node, ME, "/v1/goods-in").await["receipts"], &["number", "is_complete"]);
+        let journal = fields(&get(node, ME, "/v1/stock/journal").await["entries"], &["kind", "change"]);
+        json!({ "receipts": receipts, "journal": journal, "order": received(node).await, "stock": stock(node).await })
+    };
+    let result = crash_after_each_write(&node, "/v1/goods-in", delivery, state).await;
+    assert_eq!((&result["receipts"], &result["journal"]), (&json!([[1, true]]), &json!([["receipt", 60]])));
+    assert_eq!((&result["order"][0], &result["order"][1]), (&json!([1]), &json!([60])));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stocktake_is_booked_after_a_crash() {
+    let node = stocked(3).await;
+    post(&node, ME, "/v1/lots", json!({ "product": GTIN, "lot": "B1", "expiry": calendar::expiry_date() })).await;
+    let bags = |quantity: u64| json!([{ "product": GTIN, "lot": "B1", "quantity": quantity }]);
+    post(&node, ME, "/v1/stock/receive", json!({ "lines": bags(100) })).await;
+    post(&node, ME, "/v1/wards", json!({ "name": "ICU" })).await;
+    post(&node, ME, "/v1/packs/ward-issue?ward=ICU", json!([scan(0)])).await;
+    post(&node, ME, "/v1/stocktakes", json!({})).await;
+    post(&node, ME, "/v1/stocktakes/1/count", json!({ "scans": [scan(0), scan(1)], "batches": bags(97) })).await;
+    let state = async |node: &TestNode| {
+        let stocktake = get(node, ME, "/v1/stocktakes/1").await;
+        let outcomes = fields(&stocktake["differences"], &["outcome"]);
+        let held = fields(&get(node, ME, "/v1/stock/quarantine").await["packs"], &["serial", "next"]);
+        json!({ "status": stocktake["status"], "outcomes": outcomes, "held": held, "stock": stock(node).await })
+    };
+    let result = crash_after_each_write(&node, "/v1/stocktakes/1/approve", json!({ "reason": "Annual" }), state).await;
+    assert_eq!(result["outcomes"], json!([["adjusted"], ["moved"], ["quarantined"]]));
+    assert_eq!(result["held"], json!([["S00002", "search"]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_confirmed_suspicion_is_reported_and_quarantined_after_a_crash() {
+    let node = stocked(2).await;
+    let alert = post(&node, ME, "/v1/alerts", json!({ "code": scan(0), "signs": ["seal-broken"] })).await;
+    let path = format!("/v1/alerts/{}", alert["id"].as_str().unwrap());
+    let state = async |node: &TestNode| {
+        let steps = fields(&get(node, ME, &path).await["packs"], &["report", "quarantine"]);
+        json!({ "steps": steps, "stock": stock(node).await })
+    };
+    let result = crash_after_each_write(&node, &path, json!({ "outcome": "confirmed" }), state).await;
+    assert_eq!(result["steps"], json!([["recorded", "recorded"]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lifted_notice_releases_its_packs_after_a_crash() {
+    let node = stocked(2).await;
+    let notice = json!({ "product": GTIN, "lot": "L1", "severity": 2, "cause": 2, "issuer": "Example Pharma" });
+    let notice = post(&node, ME, "/v1/recalls/notices", notice).await;
+    let state = async |node: &TestNode| {
+        let is_lifted = get(node, ME, "/v1/recalls/notices").await["notices"][0]["lifted"].is_object();
+        json!([is_lifted, get(node, ME, "/v1/stock/quarantine").await["total"]])
+    };
+    assert_eq!(state(&node).await, json!([false, 2]));
+    let path = format!("/v1/recalls/notices/{}/lift", notice["id"].as_str().unwrap());
+    assert_eq!(crash_after_each_write(&node, &path, json!({ "reason": "Cleared" }), state).await, json!([true, 0]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn sending_a_resumed_delivery_again_returns_its_receipt_once() {
+    let mut node = stocked(1).await;
+    order(&node, json!([{ "product": SALINE, "quantity": 10 }])).await;
+    let delivery = json!({ "order": "PO-1", "lines": [saline("B", 10)] });
+    let receipts = async |node: &TestNode| fields(&get(node, ME, "/v1/goods-in").await["receipts"], &["is_complete"]);
+    node.stop_consensus().await;
+    // Drop the request once its receipt is stored. Without blocks it cannot finish.
+    tokio::select! {
+        _ = async { node.call("POST", "/v1/goods-in", Some(&token(&node, ME)), &delivery.to_string()).await } => {}
+        () = async { while receipts(&node).await == json!([]) { tokio::task::yield_now().await } } => {}
+    }
+    assert_eq!(received(&node).await, json!([[0]]), "reserved goods have not been received");
+    let other = json!({ "order": "PO-1", "lines": [saline("C", 1)] }).to_string();
+    let refused = node.call("POST", "/v1/goods-in", Some(&token(&node, ME)), &other).await;
+    assert_eq!(refused.code(), "request.order.quantity");
+
+    let node = node.restarted().await;
+    node.app.services.resume_jobs().await;
+    assert_eq!((receipts(&node).await, received(&node).await), (json!([[true]]), json!([[10]])));
+    assert_eq!(post(&node, ME, "/v1/goods-in", delivery.clone()).await["number"], 1);
+    let third = node.call("POST", "/v1/goods-in", Some(&token(&node, ME)), &delivery.to_string()).await;
+    assert_eq!(third.code(), "request.order.quantity", "once its sender has seen the receipt, this is a new delivery");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn concurrent_receipts_on_all_routes_fill_an_order_once() {
+    let node = Arc::new(stocked(1).await);
+    post(&node, ME, "/v1/goods-in", json!({ "lines": [saline("B", 1)] })).await;
+    order(&node, json!([{ "product": SALINE, "quantity": 3 }])).await;
+    let send = |number: u32| {
+        let note = format!("DN-{number}");
+        let (path, line) = match number % 2 {
+            0 => ("/v1/goods-in", saline(&format!("L{number}"), 1)),
+            _ => ("/v1/stock/receive", json!({ "product": SALINE, "lot": "B", "quantity": 1 })),
+        };
+        let body = json!({ "order": "PO-1", "delivery_note": note, "lines": [line] }).to_string();
+        let node = Arc::clone(&node);
+        tokio::spawn(async move { node.call("POST", path, Some(&token(&node, ME)), &body).await.code() })
+    };
+    let mut codes: Vec<_> = join_all((0..12).map(send)).await.into_iter().map(Result::unwrap).collect();
+    codes.sort();
+    assert_eq!(codes, [vec![""; 3], vec!["request.order.quantity"; 9]].concat());
+    assert_eq!(received(&node).await, json!([[3]]));
+    assert_eq!(get(&node, ME, "/v1/stock/journal").await["entries"].as_array().unwrap().len(), 4);
+}
