@@ -86,6 +86,13 @@ pub(crate) async fn checked_rows(node: &TestNode, member: MemberId, period: &str
     let held = stock.filter(|row| row.member == member && row.standing == StockStatus::Held);
     let held = held.map(|row| ((product_text(&row.product), row.lot.as_str().to_owned()), row.packs));
     assert_eq!(on_hand(&rows, true), held.collect::<BTreeMap<_, _>>(), "member {}", member.0);
+    let mut all = get(node, member, "/v1/stock").await["stock"].as_array().unwrap().clone();
+    all.retain(|row| row["standing"] == "held" || row["standing"] == "in-transit");
+    let mut current = get(node, member, "/v1/stock?current=true").await["stock"].as_array().unwrap().clone();
+    for rows in [&mut all, &mut current] {
+        rows.sort_by_key(Value::to_string);
+    }
+    assert_eq!(current, all, "member {}", member.0);
     let mut counted = BTreeMap::new();
     for balance in bulk::service::balances(&node.app, member, None, None).unwrap() {
         *counted.entry((product_text(&balance.product), balance.lot.as_str().to_owned())).or_default() +=

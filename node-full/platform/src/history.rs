@@ -5,9 +5,9 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{
-    event::Event,
+    event::{Event, EventKind},
     header::UnixMillis,
-    identity::PackId,
+    identity::{Lot, PackId, ProductCode},
     leaf,
     leaf::{Leaf, ParentUnitId, PriorState, State},
     log::LeafIndex,
@@ -22,6 +22,7 @@ use medproof_ledger::{
 use medproof_rules::{
     ItemId,
     body::{Act, EventBody, number},
+    kind::KINDS,
 };
 use std::collections::BTreeSet;
 
@@ -39,6 +40,40 @@ pub fn act_of(event: &Event) -> Result<Act> {
 /// Returns the action of the event at `position`.
 pub fn act_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Act> {
     act_of(&event_at(index, position)?)
+}
+
+/// Returns the product that an action names, with its lot if it names one.
+pub fn product_and_lot(act: &Act) -> Option<(&ProductCode, Option<&Lot>)> {
+    Some(match act {
+        Act::ProductRegister(fields) => (&fields.product, None),
+        Act::ProductChange(fields) => (&fields.product, None),
+        Act::ProductWithdraw(fields) | Act::ProductRecall(fields) => (&fields.product, None),
+        Act::ProductLift(fields) => (&fields.product, None),
+        Act::ProductAlias(fields) => (&fields.canonical, None),
+        Act::ProductRecallReason(fields) => (&fields.measure.product, None),
+        Act::ProductRecord(fields) | Act::ProductTakeOver(fields) => (&fields.product, None),
+        Act::LeafletFile(fields) => (&fields.product, None),
+        Act::LeafletPublish(fields) => (&fields.product, None),
+        Act::LeafletWithdraw(fields) => (&fields.product, None),
+        Act::LotRelease(fields) | Act::LotRecord(fields) => (&fields.product, Some(&fields.lot)),
+        Act::LotQuarantine(fields)
+        | Act::LotReleaseQuarantine(fields)
+        | Act::LotLock(fields)
+        | Act::LotUnlock(fields)
+        | Act::LotLift(fields) => (&fields.product, Some(&fields.lot)),
+        Act::LotWithdraw(fields) | Act::LotRecall(fields) => (&fields.product, Some(&fields.lot)),
+        Act::LotRecallReason(fields) => (&fields.measure.product, Some(&fields.measure.lot)),
+        Act::LotCorrect(fields) => (&fields.product, Some(&fields.lot)),
+        Act::PackRegister(fields) | Act::PackRecord(fields) => (&fields.product, Some(&fields.lot)),
+        _ => return None,
+    })
+}
+
+/// Returns the kinds of events that change products and lots. Leaflets are not included.
+pub fn goods_kinds() -> Vec<EventKind> {
+    let range = number::PRODUCT_REGISTER..number::PACK_REGISTER;
+    let leaflets = number::LEAFLET_FILE..=number::LEAFLET_WITHDRAW;
+    KINDS.iter().map(|kind| kind.number).filter(|kind| range.contains(kind) && !leaflets.contains(kind)).collect()
 }
 
 /// Returns the log indexes of up to `limit` events from `first` on that have a contract's run.

@@ -5,7 +5,7 @@
 //! projection, give its cursor and its tables new names; it then starts again from the first entry.
 
 use medproof_basics::{
-    db::{Codec, KeyRange, Overlay, Readable, Table, Transaction},
+    db::{Codec, KeyRange, Overlay, Readable, Table, Transaction, Value},
     error::Result,
     rows::KeyValuePair,
 };
@@ -95,6 +95,28 @@ impl Projected {
     /// Returns the log index that the next event will get.
     pub fn position(&self) -> u64 {
         self.0.base().log_size().0
+    }
+
+    /// Removes rows that a reader found outdated at this moment, except those that a later event has written again.
+    /// `written_at` returns the log index of the event that wrote a value. The table's name must be its scope.
+    pub fn remove_outdated<K: Codec, V: Value>(
+        &self,
+        node: &Node,
+        table: Table<K, V>,
+        keys: &[K],
+        written_at: impl Fn(&V::Item) -> u64,
+    ) -> Result {
+        if keys.is_empty() {
+            return Ok(());
+        }
+        node.db().write(table.name(), |tx| {
+            for key in keys {
+                if table.get(tx, key)?.is_some_and(|value| written_at(&value) < self.position()) {
+                    table.remove(tx, key)?;
+                }
+            }
+            Ok(())
+        })
     }
 }
 

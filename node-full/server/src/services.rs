@@ -24,7 +24,8 @@ use medproof_pharmacy::{
     queries::{explorer::service::hashes, items::service::goods_history::GoodsEvents},
     workflows::{
         dispensing::service::counted, goods_in::service::execution::Receiving,
-        readings::service::lookup::ReadingEvents, stocktakes::service::booking,
+        readings::service::lookup::ReadingEvents, recalls::service::restricted::RestrictedLots,
+        stocktakes::service::booking,
     },
 };
 use medproof_platform::{
@@ -220,8 +221,8 @@ impl Services {
 
     /// Reads new events into the projections that are in use, so that the next query has little to catch up on.
     fn refresh_projections(&self) -> Result {
-        let shared: [&dyn Projection; 6] =
-            [&HoldNotes, &OpenedPackList, &OrderIndex, &StepsByMember, &GoodsEvents, &ReadingEvents];
+        let shared: [&dyn Projection; 7] =
+            [&HoldNotes, &OpenedPackList, &OrderIndex, &StepsByMember, &GoodsEvents, &ReadingEvents, &RestrictedLots];
         shared.into_iter().try_for_each(|shared| projection::refresh_if_used(&self.node, shared))?;
         projection::refresh(&self.node, &hashes::BlockHashes)?;
         book::refresh(&self.node)

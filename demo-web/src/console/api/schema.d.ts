@@ -8558,7 +8558,12 @@ export interface operations {
     };
     get_00_link: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `linkset` or `all` returns the link set, whatever `Accept` says. */
+                linkType?: string;
+                /** @description The client's newest height. */
+                have?: string;
+            };
             header?: never;
             path: {
                 link: string;
@@ -8596,7 +8601,12 @@ export interface operations {
     };
     get_01_link: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `linkset` or `all` returns the link set, whatever `Accept` says. */
+                linkType?: string;
+                /** @description The client's newest height. */
+                have?: string;
+            };
             header?: never;
             path: {
                 link: string;
@@ -8635,9 +8645,9 @@ export interface operations {
     get_checkConnectivity: {
         parameters: {
             query: {
-                /** @description the product to verify */
+                /** @description The product to verify. */
                 gtin: string;
-                /** @description the requester's GLN */
+                /** @description The requester's GLN. */
                 reqGLN: string;
             };
             header?: never;
@@ -9490,7 +9500,7 @@ export interface operations {
     post_fhir: {
         parameters: {
             query?: {
-                /** @description `true` skips the resource types that the node does not store */
+                /** @description `true` skips the resource types that the node does not store. */
                 "skip-unsupported"?: string;
             };
             header?: {
@@ -9573,7 +9583,7 @@ export interface operations {
     get_fhir_AuditEvent: {
         parameters: {
             query: {
-                /** @description the patient whose data was accessed */
+                /** @description The patient whose data was accessed. */
                 patient: string;
             };
             header?: never;
@@ -9800,21 +9810,21 @@ export interface operations {
     get_fhir_kind: {
         parameters: {
             query?: {
-                /** @description patients: the start of a name, or the initials or pinyin of a Chinese name */
+                /** @description Patients: the start of a name, or the initials or pinyin of a Chinese name. */
                 name?: string;
-                /** @description `value`, `system|value` or `system|`; case-sensitive */
+                /** @description `value`, `system|value` or `system|`; case-sensitive. */
                 identifier?: string;
-                /** @description patients: an identifier in upper or lower case */
+                /** @description Patients: an identifier in upper or lower case. */
                 "identifier-ignore-case"?: string;
-                /** @description patients: a day, month or year of birth, or a range such as `ge1950` */
+                /** @description Patients: a day, month or year of birth, or a range such as `ge1950`. */
                 birthdate?: string;
-                /** @description patients: the patient that they were merged into */
+                /** @description Patients: the patient that they were merged into. */
                 link?: string;
-                /** @description records: the patient they belong to */
+                /** @description Records: the patient they belong to. */
                 patient?: string;
-                /** @description the sort order: `family`, `-birthdate`, `-_lastUpdated` */
+                /** @description The sort order: `family`, `-birthdate`, `-_lastUpdated`. */
                 _sort?: string;
-                /** @description the maximum number of results; 0 returns only the total */
+                /** @description The maximum number of results; 0 returns only the total. */
                 _count?: string;
             };
             header?: never;
@@ -10004,7 +10014,7 @@ export interface operations {
     get_fhir_kind_id_disclose: {
         parameters: {
             query: {
-                /** @description comma-separated element names */
+                /** @description Comma-separated element names. */
                 fields: string;
             };
             header?: never;
@@ -10164,7 +10174,7 @@ export interface operations {
     get_metrics: {
         parameters: {
             query?: {
-                /** @description `false` leaves out the gauges in milliseconds */
+                /** @description `false` leaves out the gauges in milliseconds. */
                 deprecated?: string;
             };
             header?: never;
@@ -10413,13 +10423,13 @@ export interface operations {
     get_alerts: {
         parameters: {
             query?: {
-                /** @description only alerts older than the one with this id */
+                /** @description Only alerts older than the one with this id. */
                 before?: string;
-                /** @description report, refusal, staff, suspicion, fork, outbox, epcis or emergency */
+                /** @description `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis` or `emergency`. */
                 cause?: string;
-                /** @description `true` returns only alerts that nobody has reviewed */
+                /** @description `true` returns only alerts that nobody has reviewed. */
                 open?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -10566,7 +10576,7 @@ export interface operations {
     get_anchor: {
         parameters: {
             query?: {
-                /** @description `true` returns the anchor to ship instead of the one the node's pages use */
+                /** @description `true` returns the anchor to ship instead of the one the node's pages use. */
                 newest?: string;
             };
             header?: never;
@@ -10753,9 +10763,9 @@ export interface operations {
     get_audit: {
         parameters: {
             query?: {
-                /** @description the number of the first entry */
+                /** @description The number of the first entry. */
                 from?: string;
-                /** @description the number of newest entries to return */
+                /** @description The number of newest entries to return. */
                 last?: string;
             };
             header?: never;
@@ -10788,19 +10798,19 @@ export interface operations {
     get_audit_entries: {
         parameters: {
             query?: {
-                /** @description a part of the person's name, in any letter case */
+                /** @description A part of the person's name, in any letter case. */
                 person?: string;
-                /** @description actions such as `POST /v1/dispensings`, separated by commas */
+                /** @description Actions such as `POST /v1/dispensings`, separated by commas. */
                 action?: string;
-                /** @description done, refused, failed */
+                /** @description `done`, `refused` or `failed`. */
                 outcome?: string;
-                /** @description the earliest time, in Unix ms */
+                /** @description The earliest time, in Unix ms. */
                 from_ms?: string;
-                /** @description the first time to leave out, in Unix ms */
+                /** @description The first time to leave out, in Unix ms. */
                 until_ms?: string;
-                /** @description the `next` value of the previous page */
+                /** @description The `next` value of the previous page. */
                 before?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -10833,9 +10843,9 @@ export interface operations {
     get_buckets_bits_hex: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
-                /** @description the client's newest height */
+                /** @description The client's newest height. */
                 have?: string;
             };
             header?: never;
@@ -10875,11 +10885,11 @@ export interface operations {
     get_bundles: {
         parameters: {
             query?: {
-                /** @description the scanned text; give this or `seller` */
+                /** @description The scanned text; give this or `seller`. */
                 code?: string;
-                /** @description a seller's domain in lower case; give this or `code` */
+                /** @description A seller's domain in lower case; give this or `code`. */
                 seller?: string;
-                /** @description the client's newest height */
+                /** @description The client's newest height. */
                 have?: string;
             };
             header?: never;
@@ -10944,13 +10954,13 @@ export interface operations {
     post_catalogues: {
         parameters: {
             query: {
-                /** @description the catalogue's name */
+                /** @description The catalogue's name. */
                 name: string;
-                /** @description the sheet of a workbook */
+                /** @description The sheet of a workbook. */
                 sheet?: string;
-                /** @description lines of FIELD=COLUMN, where COLUMN is a heading, number or letter */
+                /** @description Lines of FIELD=COLUMN, where COLUMN is a heading, number or letter. */
                 columns?: string;
-                /** @description `true` only shows how the file is read */
+                /** @description `true` only shows how the file is read. */
                 "dry-run"?: string;
             };
             header?: {
@@ -10993,13 +11003,13 @@ export interface operations {
     get_catalogues_entries: {
         parameters: {
             query?: {
-                /** @description a scan, a product code, or words: names, initials, holder or approval number */
+                /** @description A scan, a product code, or words: names, initials, holder or approval number. */
                 q?: string;
-                /** @description only this catalogue */
+                /** @description Only this catalogue. */
                 catalogue?: string;
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 from?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -11071,7 +11081,10 @@ export interface operations {
     };
     post_contract_code: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -11143,7 +11156,10 @@ export interface operations {
     };
     post_contract_code_code_freeze: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -11215,7 +11231,10 @@ export interface operations {
     };
     post_contract_proposals_number_accept: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -11257,7 +11276,10 @@ export interface operations {
     };
     post_contract_proposals_number_decline: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -11364,7 +11386,10 @@ export interface operations {
     };
     post_contracts: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -11437,9 +11462,9 @@ export interface operations {
     get_contracts_contract_activity: {
         parameters: {
             query?: {
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 offset?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -11473,7 +11498,10 @@ export interface operations {
     };
     post_contracts_contract_call: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -11515,7 +11543,10 @@ export interface operations {
     };
     post_contracts_contract_follow: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -11557,7 +11588,10 @@ export interface operations {
     };
     post_contracts_contract_leave: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -11600,9 +11634,9 @@ export interface operations {
     get_contracts_contract_proof: {
         parameters: {
             query: {
-                /** @description the value's key, 1 to 128 bytes */
+                /** @description The value's key, 1 to 128 bytes. */
                 key: string;
-                /** @description the client's newest height */
+                /** @description The client's newest height. */
                 have?: string;
             };
             header?: never;
@@ -11678,9 +11712,9 @@ export interface operations {
     get_contracts_contract_state: {
         parameters: {
             query?: {
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 offset?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -11715,7 +11749,7 @@ export interface operations {
     post_deliveries_check: {
         parameters: {
             query: {
-                /** @description the trade id of the despatch advice */
+                /** @description The trade id of the despatch advice. */
                 advice: string;
             };
             header?: never;
@@ -11753,15 +11787,15 @@ export interface operations {
     get_dispensings: {
         parameters: {
             query?: {
-                /** @description the scan of the pack */
+                /** @description The scan of the pack. */
                 code?: string;
-                /** @description instead of a scan without a serial: GTIN-14, or scheme:code */
+                /** @description Instead of a scan without a serial: GTIN-14, or scheme:code. */
                 product?: string;
-                /** @description the batch number, if no scan gives it */
+                /** @description The batch number, if no scan gives it. */
                 lot?: string;
-                /** @description the `next` value of the previous page */
+                /** @description The `next` value of the previous page. */
                 before?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
             };
             header?: never;
@@ -11794,8 +11828,10 @@ export interface operations {
     post_dispensings: {
         parameters: {
             query?: {
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
+                /** @description The member role in which to act. */
+                as?: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
@@ -11837,8 +11873,10 @@ export interface operations {
     post_dispensings_undo: {
         parameters: {
             query?: {
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
+                /** @description The member role in which to act. */
+                as?: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
@@ -11920,7 +11958,7 @@ export interface operations {
     get_events_stream: {
         parameters: {
             query?: {
-                /** @description the id of the last event received */
+                /** @description The id of the last event received. */
                 after?: string;
             };
             header?: never;
@@ -11953,7 +11991,7 @@ export interface operations {
     get_export_list: {
         parameters: {
             query?: {
-                /** @description csv, or xlsx */
+                /** @description `csv` or `xlsx`. */
                 format?: string;
             };
             header?: never;
@@ -12025,10 +12063,12 @@ export interface operations {
     get_goods_in: {
         parameters: {
             query?: {
-                /** @description the `next` value of the previous page */
+                /** @description The `next` value of the previous page. */
                 before?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
+                /** @description Another name for `most`. */
+                limit?: string;
             };
             header?: never;
             path?: never;
@@ -12059,7 +12099,10 @@ export interface operations {
     };
     post_goods_in: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -12169,24 +12212,26 @@ export interface operations {
     post_import: {
         parameters: {
             query?: {
-                /** @description the default product for rows without one: GTIN-14, or scheme:code */
+                /** @description The default product for rows without one: GTIN-14, or scheme:code. */
                 product?: string;
-                /** @description the default lot for rows without one */
+                /** @description The default lot for rows without one. */
                 lot?: string;
-                /** @description the default expiry for lots without one, YYYY-MM-DD */
+                /** @description The default expiry for lots without one, YYYY-MM-DD. */
                 expiry?: string;
-                /** @description how to read ambiguous dates: dmy, mdy or ymd */
+                /** @description How to read ambiguous dates: dmy, mdy or ymd. */
                 dates?: string;
-                /** @description the sheet of a workbook */
+                /** @description The sheet of a workbook. */
                 sheet?: string;
-                /** @description lines of FIELD=COLUMN, where COLUMN is a heading, number or letter */
+                /** @description Lines of FIELD=COLUMN, where COLUMN is a heading, number or letter. */
                 columns?: string;
-                /** @description the number of the heading row; 0 for a list without headings */
+                /** @description The number of the heading row; 0 for a list without headings. */
                 "heading-row"?: string;
-                /** @description the supplier whose saved mapping to use */
+                /** @description The supplier whose saved mapping to use. */
                 supplier?: string;
-                /** @description `true` skips rows that cannot be registered */
+                /** @description `true` skips rows that cannot be registered. */
                 proceed?: string;
+                /** @description The member role in which to act. */
+                as?: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
@@ -12339,27 +12384,27 @@ export interface operations {
     post_import_preview: {
         parameters: {
             query?: {
-                /** @description the default product for rows without one: GTIN-14, or scheme:code */
+                /** @description The default product for rows without one: GTIN-14, or scheme:code. */
                 product?: string;
-                /** @description the default lot for rows without one */
+                /** @description The default lot for rows without one. */
                 lot?: string;
-                /** @description the default expiry for lots without one, YYYY-MM-DD */
+                /** @description The default expiry for lots without one, YYYY-MM-DD. */
                 expiry?: string;
-                /** @description how to read ambiguous dates: dmy, mdy or ymd */
+                /** @description How to read ambiguous dates: dmy, mdy or ymd. */
                 dates?: string;
-                /** @description the sheet of a workbook */
+                /** @description The sheet of a workbook. */
                 sheet?: string;
-                /** @description lines of FIELD=COLUMN, where COLUMN is a heading, number or letter */
+                /** @description Lines of FIELD=COLUMN, where COLUMN is a heading, number or letter. */
                 columns?: string;
-                /** @description the number of the heading row; 0 for a list without headings */
+                /** @description The number of the heading row; 0 for a list without headings. */
                 "heading-row"?: string;
-                /** @description the supplier whose saved mapping to use */
+                /** @description The supplier whose saved mapping to use. */
                 supplier?: string;
-                /** @description `true` returns a question about the columns or dates in the preview, not as an error */
+                /** @description `true` returns a question about the columns or dates in the preview, not as an error. */
                 ask?: string;
-                /** @description the maximum number of rows */
+                /** @description The maximum number of rows. */
                 most?: string;
-                /** @description `true` also returns the list, split into request bodies for /v1/import */
+                /** @description `true` also returns the list, split into request bodies for /v1/import. */
                 parts?: string;
             };
             header?: never;
@@ -12398,7 +12443,7 @@ export interface operations {
     get_items: {
         parameters: {
             query: {
-                /** @description the scan of the pack, case or pallet */
+                /** @description The scan of the pack, case or pallet. */
                 code: string;
             };
             header?: never;
@@ -12468,8 +12513,10 @@ export interface operations {
     get_leaflets: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
+                /** @description The member role in which to act. */
+                as?: string;
             };
             header?: never;
             path?: never;
@@ -12501,7 +12548,7 @@ export interface operations {
     post_leaflets: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
             };
             header?: {
@@ -12544,11 +12591,11 @@ export interface operations {
     get_leaflets_original: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
-                /** @description the leaflet's version */
+                /** @description The leaflet's version. */
                 version: string;
-                /** @description the position in `originals`, from 0; the default is the last */
+                /** @description The position in `originals`, from 0; the default is the last. */
                 index?: string;
             };
             header?: never;
@@ -12581,7 +12628,7 @@ export interface operations {
     get_leaflets_picture: {
         parameters: {
             query: {
-                /** @description the file's SHA-256 hash in hex */
+                /** @description The file's SHA-256 hash in hex. */
                 hash: string;
             };
             header?: never;
@@ -12620,7 +12667,7 @@ export interface operations {
     post_leaflets_preview: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
             };
             header?: never;
@@ -12658,13 +12705,13 @@ export interface operations {
     get_leaflets_proof: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
-                /** @description the reader's language, as a BCP 47 tag */
+                /** @description The reader's language, as a BCP 47 tag. */
                 language?: string;
-                /** @description the reader's country, such as CN */
+                /** @description The reader's country, such as CN. */
                 market?: string;
-                /** @description the client's newest height */
+                /** @description The client's newest height. */
                 have?: string;
             };
             header?: never;
@@ -12697,7 +12744,7 @@ export interface operations {
     post_leaflets_withdraw: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
             };
             header?: {
@@ -12740,11 +12787,11 @@ export interface operations {
     get_ledger_blocks: {
         parameters: {
             query?: {
-                /** @description the `next` value of the previous page */
+                /** @description The `next` value of the previous page. */
                 before?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
-                /** @description `true` leaves out empty blocks */
+                /** @description `true` leaves out empty blocks. */
                 with_events?: string;
             };
             header?: never;
@@ -12809,15 +12856,15 @@ export interface operations {
     get_ledger_events: {
         parameters: {
             query?: {
-                /** @description the `next` value of the previous page */
+                /** @description The `next` value of the previous page. */
                 before?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
-                /** @description the name of an event kind, such as `dispense` */
+                /** @description The name of an event kind, such as `dispense`. */
                 kind?: string;
-                /** @description the height of a block */
+                /** @description The height of a block. */
                 height?: string;
-                /** @description `true` lists only the events of the caller's member */
+                /** @description `true` lists only the events of the caller's member. */
                 own?: string;
             };
             header?: never;
@@ -12850,9 +12897,9 @@ export interface operations {
     get_ledger_inclusions: {
         parameters: {
             query: {
-                /** @description the log size in a header that the client trusts */
+                /** @description The log size in a header that the client trusts. */
                 size: string;
-                /** @description up to 100 log indexes, separated by commas */
+                /** @description Up to 100 log indexes, separated by commas. */
                 indexes: string;
             };
             header?: never;
@@ -13065,11 +13112,11 @@ export interface operations {
     get_lots: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 offset?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -13101,7 +13148,10 @@ export interface operations {
     };
     post_lots: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -13142,7 +13192,7 @@ export interface operations {
     post_lots_correct: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
             };
             header?: {
@@ -13185,9 +13235,9 @@ export interface operations {
     get_lots_details: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
-                /** @description the lot */
+                /** @description The lot. */
                 lot: string;
             };
             header?: never;
@@ -13220,13 +13270,13 @@ export interface operations {
     get_lots_packs: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
-                /** @description the lot */
+                /** @description The lot. */
                 lot: string;
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 offset?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -13289,15 +13339,15 @@ export interface operations {
     get_medicines: {
         parameters: {
             query?: {
-                /** @description search words: names, initials, codes or holder */
+                /** @description Search words: names, initials, codes or holder. */
                 q?: string;
-                /** @description up to 200 comma-separated product codes; returns only these, without lots */
+                /** @description Up to 200 comma-separated product codes; returns only these, without lots. */
                 codes?: string;
-                /** @description only products with this lot */
+                /** @description Only products with this lot. */
                 lot?: string;
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 from?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -13330,15 +13380,17 @@ export interface operations {
     post_medicines: {
         parameters: {
             query?: {
-                /** @description search words: names, initials, codes or holder */
+                /** @description The member role in which to act. */
+                as?: string;
+                /** @description Search words: names, initials, codes or holder. */
                 q?: string;
-                /** @description up to 200 comma-separated product codes; returns only these, without lots */
+                /** @description Up to 200 comma-separated product codes; returns only these, without lots. */
                 codes?: string;
-                /** @description only products with this lot */
+                /** @description Only products with this lot. */
                 lot?: string;
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 from?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: {
@@ -13380,7 +13432,10 @@ export interface operations {
     };
     post_medicines_alias: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -13420,7 +13475,10 @@ export interface operations {
     };
     post_medicines_change: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -13461,7 +13519,7 @@ export interface operations {
     get_medicines_details: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
             };
             header?: never;
@@ -13494,7 +13552,7 @@ export interface operations {
     get_medicines_history: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
             };
             header?: never;
@@ -13526,7 +13584,10 @@ export interface operations {
     };
     post_medicines_take_over: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -13567,7 +13628,7 @@ export interface operations {
     get_members: {
         parameters: {
             query?: {
-                /** @description `request` returns an approval request for the validators and changes nothing */
+                /** @description `request` returns an approval request for the validators and changes nothing. */
                 approval?: string;
             };
             header?: never;
@@ -13600,8 +13661,10 @@ export interface operations {
     post_members: {
         parameters: {
             query?: {
-                /** @description `request` returns an approval request for the validators and changes nothing */
+                /** @description `request` returns an approval request for the validators and changes nothing. */
                 approval?: string;
+                /** @description The member role in which to act. */
+                as?: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
@@ -13643,8 +13706,10 @@ export interface operations {
     post_members_member: {
         parameters: {
             query?: {
-                /** @description `request` returns an approval request for the validators and changes nothing */
+                /** @description `request` returns an approval request for the validators and changes nothing. */
                 approval?: string;
+                /** @description The member role in which to act. */
+                as?: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
@@ -13688,8 +13753,10 @@ export interface operations {
     post_members_member_keys: {
         parameters: {
             query?: {
-                /** @description `request` returns an approval request for the validators and changes nothing */
+                /** @description `request` returns an approval request for the validators and changes nothing. */
                 approval?: string;
+                /** @description The member role in which to act. */
+                as?: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
@@ -13798,11 +13865,11 @@ export interface operations {
     get_notices: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
-                /** @description the lot; omit it for the whole product */
+                /** @description The lot; omit it for the whole product. */
                 lot?: string;
-                /** @description the client's newest height */
+                /** @description The client's newest height. */
                 have?: string;
             };
             header?: never;
@@ -13835,13 +13902,13 @@ export interface operations {
     get_orders: {
         parameters: {
             query?: {
-                /** @description `true` returns only incoming despatches that have not been received */
+                /** @description `true` returns only incoming despatches that have not been received. */
                 awaited?: string;
-                /** @description `true` returns only incoming orders with no despatch yet */
+                /** @description `true` returns only incoming orders with no despatch yet. */
                 unsent?: string;
-                /** @description the `next` value of the previous page */
+                /** @description The `next` value of the previous page. */
                 before?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -13874,13 +13941,15 @@ export interface operations {
     post_orders: {
         parameters: {
             query?: {
-                /** @description `true` returns only incoming despatches that have not been received */
+                /** @description The member role in which to act. */
+                as?: string;
+                /** @description `true` returns only incoming despatches that have not been received. */
                 awaited?: string;
-                /** @description `true` returns only incoming orders with no despatch yet */
+                /** @description `true` returns only incoming orders with no despatch yet. */
                 unsent?: string;
-                /** @description the `next` value of the previous page */
+                /** @description The `next` value of the previous page. */
                 before?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: {
@@ -13954,7 +14023,10 @@ export interface operations {
     };
     post_orders_order_invoices: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -14027,13 +14099,13 @@ export interface operations {
     post_packs_alias: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14076,13 +14148,13 @@ export interface operations {
     post_packs_destroy: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14125,13 +14197,13 @@ export interface operations {
     post_packs_dispense: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14174,13 +14246,13 @@ export interface operations {
     post_packs_dispense_partly: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14223,15 +14295,15 @@ export interface operations {
     post_packs_export: {
         parameters: {
             query: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
-                /** @description ISO 3166-1, two letters */
+                /** @description ISO 3166-1, two letters. */
                 country: string;
             };
             header?: {
@@ -14274,13 +14346,13 @@ export interface operations {
     post_packs_lock: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14323,13 +14395,13 @@ export interface operations {
     get_packs_opened: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: never;
@@ -14362,13 +14434,13 @@ export interface operations {
     post_packs_put_away: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14411,13 +14483,13 @@ export interface operations {
     post_packs_quarantine: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14460,19 +14532,19 @@ export interface operations {
     post_packs_receive: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
-                /** @description the related trade step */
+                /** @description The related trade step. */
                 trade?: string;
-                /** @description the number or ID of the order to compare the items with */
+                /** @description The number or ID of the order to compare the items with. */
                 order?: string;
-                /** @description the reason for accepting items that do not fit the order */
+                /** @description The reason for accepting items that do not fit the order. */
                 override?: string;
             };
             header?: {
@@ -14515,13 +14587,13 @@ export interface operations {
     post_packs_register: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14564,17 +14636,17 @@ export interface operations {
     post_packs_release: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
-                /** @description the reason in words, up to 200 characters; it stays on this node */
+                /** @description The reason in words, up to 200 characters; it stays on this node. */
                 note?: string;
-                /** @description the accepted number of minutes out of temperature range */
+                /** @description The accepted number of minutes out of temperature range. */
                 allowance_minutes?: string;
             };
             header?: {
@@ -14617,17 +14689,17 @@ export interface operations {
     post_packs_return: {
         parameters: {
             query: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
-                /** @description the receiving member */
+                /** @description The receiving member. */
                 consignee: string;
-                /** @description the related trade step */
+                /** @description The related trade step. */
                 trade?: string;
             };
             header?: {
@@ -14670,13 +14742,13 @@ export interface operations {
     post_packs_return_outside: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14719,13 +14791,13 @@ export interface operations {
     post_packs_sample: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14768,21 +14840,21 @@ export interface operations {
     post_packs_ship: {
         parameters: {
             query: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
-                /** @description the receiving member */
+                /** @description The receiving member. */
                 consignee: string;
-                /** @description the related trade step */
+                /** @description The related trade step. */
                 trade?: string;
-                /** @description the number or ID of the order to compare the items with */
+                /** @description The number or ID of the order to compare the items with. */
                 order?: string;
-                /** @description the reason for accepting items that do not fit the order */
+                /** @description The reason for accepting items that do not fit the order. */
                 override?: string;
             };
             header?: {
@@ -14825,13 +14897,13 @@ export interface operations {
     post_packs_ship_cancel: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14874,13 +14946,13 @@ export interface operations {
     post_packs_stolen: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14923,13 +14995,13 @@ export interface operations {
     post_packs_take_back: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: {
@@ -14972,15 +15044,15 @@ export interface operations {
     post_packs_undo: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
-                /** @description the event kind to undo; defaults to 1000, or 1001 for one partly dispensed pack */
+                /** @description The event kind to undo; defaults to 1000, or 1001 for one partly dispensed pack. */
                 kind?: string;
             };
             header?: {
@@ -15023,15 +15095,15 @@ export interface operations {
     post_packs_unlock: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
-                /** @description the reason in words, up to 200 characters; it stays on this node */
+                /** @description The reason in words, up to 200 characters; it stays on this node. */
                 note?: string;
             };
             header?: {
@@ -15074,17 +15146,17 @@ export interface operations {
     post_packs_verify: {
         parameters: {
             query?: {
-                /** @description holder, buyer, dispenser, receiver */
+                /** @description `holder`, `buyer`, `dispenser` (the default) or `receiver`. */
                 purpose?: string;
-                /** @description `true` raises no alert for a suspect pack */
+                /** @description `true` raises no alert for a suspect pack. */
                 lookup?: string;
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
             };
             header?: never;
@@ -15122,15 +15194,15 @@ export interface operations {
     post_packs_ward_issue: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
-                /** @description holder, issuer, regulator, shipper */
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
                 capacity?: string;
-                /** @description a GLN as a number; defaults to the node's site */
+                /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
-                /** @description a reason number from events.md */
+                /** @description A reason number from events.md. */
                 reason?: string;
-                /** @description the name or site number of a known ward, instead of `site` */
+                /** @description The name or site number of a known ward, instead of `site`. */
                 ward?: string;
             };
             header?: {
@@ -15202,7 +15274,10 @@ export interface operations {
     };
     post_parameters: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -15242,7 +15317,10 @@ export interface operations {
     };
     get_products_scheme_code: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The client's newest height. */
+                have?: string;
+            };
             header?: never;
             path: {
                 scheme: string;
@@ -15278,11 +15356,11 @@ export interface operations {
     get_proofs: {
         parameters: {
             query?: {
-                /** @description the scanned text; give this or `record` */
+                /** @description The scanned text; give this or `record`. */
                 code?: string;
-                /** @description a record's ledger name, from a disclosure; give this or `code` */
+                /** @description A record's ledger name, from a disclosure; give this or `code`. */
                 record?: string;
-                /** @description the client's newest height */
+                /** @description The client's newest height. */
                 have?: string;
             };
             header?: never;
@@ -15358,17 +15436,17 @@ export interface operations {
     get_purchase_orders: {
         parameters: {
             query?: {
-                /** @description one or more of open, partly-delivered, delivered and cancelled, separated by commas */
+                /** @description One or more of open, partly-delivered, delivered and cancelled, separated by commas. */
                 status?: string;
-                /** @description the buyer's member ID */
+                /** @description The buyer's member ID. */
                 buyer?: string;
-                /** @description a member ID, or a part of an outside supplier's name */
+                /** @description A member ID, or a part of an outside supplier's name. */
                 supplier?: string;
-                /** @description the code of an ordered product */
+                /** @description The code of an ordered product. */
                 product?: string;
-                /** @description the `next` value of the previous page */
+                /** @description The `next` value of the previous page. */
                 before?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -15400,7 +15478,10 @@ export interface operations {
     };
     post_purchase_orders: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -15472,7 +15553,10 @@ export interface operations {
     };
     post_purchase_orders_order_cancel: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -15515,11 +15599,11 @@ export interface operations {
     get_readings: {
         parameters: {
             query: {
-                /** @description the scan of the item */
+                /** @description The scan of the item. */
                 code: string;
-                /** @description the number of readings to skip */
+                /** @description The number of readings to skip. */
                 from?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -15552,7 +15636,7 @@ export interface operations {
     post_readings_import: {
         parameters: {
             query?: {
-                /** @description the member role in which to act */
+                /** @description The member role in which to act. */
                 as?: string;
             };
             header?: {
@@ -15595,7 +15679,7 @@ export interface operations {
     get_recalled_lots: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
             };
             header?: never;
@@ -15657,7 +15741,10 @@ export interface operations {
     };
     post_recalls: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -15698,9 +15785,9 @@ export interface operations {
     get_recalls_impact: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
-                /** @description the lot */
+                /** @description The lot; omit it for the whole product. */
                 lot?: string;
             };
             header?: never;
@@ -15733,7 +15820,7 @@ export interface operations {
     get_recalls_notices: {
         parameters: {
             query?: {
-                /** @description only notices older than the one with this id */
+                /** @description Only notices older than the one with this id. */
                 before?: string;
             };
             header?: never;
@@ -15848,9 +15935,9 @@ export interface operations {
     get_recalls_progress: {
         parameters: {
             query: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product: string;
-                /** @description the lot */
+                /** @description The lot; omit it for the whole product. */
                 lot?: string;
             };
             header?: never;
@@ -16022,7 +16109,7 @@ export interface operations {
     put_reports_id_photo: {
         parameters: {
             query: {
-                /** @description the `photo_ticket` of the report's receipt */
+                /** @description The `photo_ticket` of the report's receipt. */
                 ticket: string;
             };
             header?: never;
@@ -16096,7 +16183,10 @@ export interface operations {
     };
     post_serials: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -16272,10 +16362,12 @@ export interface operations {
     get_stock: {
         parameters: {
             query?: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product?: string;
-                /** @description `true` lists each ward's stock separately */
+                /** @description `true` lists each ward's stock separately. */
                 wards?: string;
+                /** @description `true` lists only the stock on hand and in transit. */
+                current?: string;
             };
             header?: never;
             path?: never;
@@ -16347,15 +16439,15 @@ export interface operations {
     get_stock_balance: {
         parameters: {
             query?: {
-                /** @description the first day, YYYY-MM-DD in UTC; defaults to the first day of the last day's month */
+                /** @description The first day, YYYY-MM-DD in UTC; defaults to the first day of the last day's month. */
                 from?: string;
-                /** @description the last day; defaults to today */
+                /** @description The last day; defaults to today. */
                 to?: string;
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product?: string;
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 offset?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -16388,11 +16480,11 @@ export interface operations {
     get_stock_counted: {
         parameters: {
             query?: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product?: string;
-                /** @description a batch number */
+                /** @description A batch number. */
                 lot?: string;
-                /** @description a ward's name or a site number */
+                /** @description A ward's name or a site number. */
                 location?: string;
             };
             header?: never;
@@ -16455,13 +16547,13 @@ export interface operations {
     get_stock_journal: {
         parameters: {
             query?: {
-                /** @description GTIN-14, or scheme:code */
+                /** @description GTIN-14, or scheme:code. */
                 product?: string;
-                /** @description a batch number */
+                /** @description A batch number. */
                 lot?: string;
-                /** @description the `next` value of the previous page */
+                /** @description The `next` value of the previous page. */
                 before?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -16604,9 +16696,9 @@ export interface operations {
     get_stock_quarantine: {
         parameters: {
             query?: {
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 offset?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -16789,9 +16881,9 @@ export interface operations {
     get_stocktakes: {
         parameters: {
             query?: {
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 offset?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -16823,7 +16915,10 @@ export interface operations {
     };
     post_stocktakes: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -16864,9 +16959,9 @@ export interface operations {
     get_stocktakes_number: {
         parameters: {
             query?: {
-                /** @description the number of results to skip */
+                /** @description The number of results to skip. */
                 offset?: string;
-                /** @description the maximum number of results */
+                /** @description The maximum number of results. */
                 most?: string;
             };
             header?: never;
@@ -17069,7 +17164,7 @@ export interface operations {
     get_timeline: {
         parameters: {
             query: {
-                /** @description the scanned text */
+                /** @description The scanned text. */
                 code: string;
             };
             header?: never;
@@ -17101,7 +17196,10 @@ export interface operations {
     };
     post_units_pack: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -17141,7 +17239,10 @@ export interface operations {
     };
     post_units_unpack: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -17182,9 +17283,9 @@ export interface operations {
     get_updates: {
         parameters: {
             query?: {
-                /** @description the client's newest height */
+                /** @description The client's newest height. */
                 from?: string;
-                /** @description the client's log size, if it differs from that of its header */
+                /** @description The client's log size, if it differs from that of its header. */
                 size?: string;
             };
             header?: never;
@@ -17248,7 +17349,10 @@ export interface operations {
     };
     post_validators: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -17359,11 +17463,11 @@ export interface operations {
     get_verify_gtin_gtin_lot_lot_ser_ser: {
         parameters: {
             query: {
-                /** @description the expiry date, YYMMDD */
+                /** @description The expiry date, YYMMDD. */
                 exp: string;
-                /** @description the requester's GLN */
+                /** @description The requester's GLN. */
                 reqGLN: string;
-                /** @description a random UUID, repeated in the response */
+                /** @description A random UUID, repeated in the response. */
                 corrUUID: string;
             };
             header?: never;

@@ -1,8 +1,8 @@
 //! Summaries of changes, from which pages build sentences.
 
-use crate::api::names::product_text;
+use crate::{api::names::product_text, history::product_and_lot};
 use medproof_basics::{error::Result, identifiers::parse_product};
-use medproof_core::identity::{Lot, MemberId, ProductCode};
+use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
 use medproof_rules::{body::Act, kind};
 use schemars::JsonSchema;
@@ -129,32 +129,6 @@ impl ChangeSummary {
             self.has_more = true;
         }
     }
-}
-
-fn product_and_lot(act: &Act) -> Option<(&ProductCode, Option<&Lot>)> {
-    Some(match act {
-        Act::ProductRegister(fields) => (&fields.product, None),
-        Act::ProductChange(fields) => (&fields.product, None),
-        Act::ProductWithdraw(fields) | Act::ProductRecall(fields) => (&fields.product, None),
-        Act::ProductLift(fields) => (&fields.product, None),
-        Act::ProductAlias(fields) => (&fields.canonical, None),
-        Act::ProductRecallReason(fields) => (&fields.measure.product, None),
-        Act::ProductRecord(fields) | Act::ProductTakeOver(fields) => (&fields.product, None),
-        Act::LeafletFile(fields) => (&fields.product, None),
-        Act::LeafletPublish(fields) => (&fields.product, None),
-        Act::LeafletWithdraw(fields) => (&fields.product, None),
-        Act::LotRelease(fields) | Act::LotRecord(fields) => (&fields.product, Some(&fields.lot)),
-        Act::LotQuarantine(fields)
-        | Act::LotReleaseQuarantine(fields)
-        | Act::LotLock(fields)
-        | Act::LotUnlock(fields)
-        | Act::LotLift(fields) => (&fields.product, Some(&fields.lot)),
-        Act::LotWithdraw(fields) | Act::LotRecall(fields) => (&fields.product, Some(&fields.lot)),
-        Act::LotRecallReason(fields) => (&fields.measure.product, Some(&fields.measure.lot)),
-        Act::LotCorrect(fields) => (&fields.product, Some(&fields.lot)),
-        Act::PackRegister(fields) | Act::PackRecord(fields) => (&fields.product, Some(&fields.lot)),
-        _ => return None,
-    })
 }
 
 const fn other_member(act: &Act) -> Option<MemberId> {

@@ -175,7 +175,7 @@ function Generated({ product, lot, serials }: Batch & { serials: string[] }): Re
 
 /** Loads the batches of the medicines that `member` issued: medicines without a batch first, then the latest expiry date. */
 async function loadRows(member: number): Promise<Row[]> {
-  const { stock } = await body(api.GET("/v1/stock"));
+  const { stock } = await body(api.GET("/v1/stock", { params: { query: { current: "true" } } }));
   const held = new Map(
     stock.filter(({ standing }) => standing === "held").map(({ product, lot, packs }) => [`${product} ${lot}`, packs]),
   );

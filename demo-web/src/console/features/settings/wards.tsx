@@ -107,7 +107,7 @@ function WardDialog({ ward, onClose }: { ward?: Ward; onClose: () => void }): Re
 
 async function hasStock(site: number): Promise<boolean> {
   const [{ stock }, { balances }] = await Promise.all([
-    body(api.GET("/v1/stock", { params: { query: { wards: "true" } } })),
+    body(api.GET("/v1/stock", { params: { query: { wards: "true", current: "true" } } })),
     body(api.GET("/v1/stock/counted")),
   ]);
   return stock.some(({ ward }) => ward === site) || balances.some((balance) => balance.site === site);

@@ -55,7 +55,7 @@ export const VIEWS = {
 export const onHandQuery = queryOptions({
   queryKey: ["stock", "on-hand"],
   queryFn: async () =>
-    (await body(api.GET("/v1/stock"))).stock.filter(({ standing, packs }) => standing === "held" && packs > 0),
+    (await body(api.GET("/v1/stock", { params: { query: { current: "true" } } }))).stock.filter(({ standing, packs }) => standing === "held" && packs > 0),
 });
 
 /** The query for the reorder levels. */
@@ -67,7 +67,7 @@ export const levelsQuery = queryOptions({
 /** Loads the stock on hand and in transit. Unusable stock comes first, then the earliest expiry date. */
 export async function loadStock(): Promise<Stock> {
   const [{ stock }, { balances, store }, recalls] = await Promise.all([
-    body(api.GET("/v1/stock", { params: { query: { wards: "true" } } })),
+    body(api.GET("/v1/stock", { params: { query: { wards: "true", current: "true" } } })),
     body(api.GET("/v1/stock/counted")),
     body(api.GET("/v1/recalls")),
   ]);

@@ -18,6 +18,9 @@ pub(crate) struct StockParams {
     /// `true` lists each ward's stock separately.
     #[serde(default)]
     wards: bool,
+    /// `true` lists only the stock on hand and in transit.
+    #[serde(default)]
+    current: bool,
 }
 
 /// Returns the stock of the caller's member by product and lot.
@@ -28,8 +31,8 @@ pub(crate) async fn stock(
 ) -> Result<Response, Problem> {
     let member = context.caller()?.member;
     let product = query.product.as_deref().map(request::product).transpose()?;
-    let is_by_ward = query.wards;
-    Ok(response::json(&block_in_place(|| overview::own_stock(&app.node, member, product.as_ref(), is_by_ward))?))
+    let query = overview::StockQuery { product, is_by_ward: query.wards, is_current: query.current };
+    Ok(response::json(&block_in_place(|| overview::own_stock(&app.node, member, &query))?))
 }
 
 /// The period and product of a balance.

@@ -11,19 +11,15 @@ use medproof_basics::{
 };
 use medproof_core::{
     encoding::Reader,
-    event::EventKind,
     identity::{Lot, ProductCode},
     log::LeafIndex,
 };
 use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
 use medproof_platform::{
-    history::act_at,
+    history::{act_at, goods_kinds, product_and_lot},
     projection::{Cursor, Projected, Projection, events_of},
 };
-use medproof_rules::{
-    body::{Act, number},
-    kind::KINDS,
-};
+use medproof_rules::body::Act;
 
 /// Returns the events of a lot, or of the product itself, oldest first.
 pub(super) fn read(viewer: &Viewer<'_>, product: &ProductCode, lot: Option<&Lot>) -> Result<Vec<HistoryEntry>> {
@@ -58,21 +54,14 @@ impl Projection for GoodsEvents {
     }
 
     fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
-        events_of(index, &kinds(), first, limit)
+        events_of(index, &goods_kinds(), first, limit)
     }
 
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
         let act = act_at(index, LeafIndex(position))?;
-        let Some((product, lot)) = subject(&act) else { return Ok(()) };
+        let Some((product, lot)) = product_and_lot(&act) else { return Ok(()) };
         EVENTS.insert(tx, &(product.clone(), SubjectLot(lot.cloned()), LeafIndex(position)), &())
     }
-}
-
-/// Returns the kinds of events on products and lots. Leaflets have their own history.
-fn kinds() -> Vec<EventKind> {
-    let range = number::PRODUCT_REGISTER..number::PACK_REGISTER;
-    let leaflets = number::LEAFLET_FILE..=number::LEAFLET_WITHDRAW;
-    KINDS.iter().map(|kind| kind.number).filter(|kind| range.contains(kind) && !leaflets.contains(kind)).collect()
 }
 
 /// A lot, or `None` for the product itself.
@@ -92,28 +81,6 @@ impl Codec for SubjectLot {
         }
         Ok(Self(Some(Codec::decode(reader)?)))
     }
-}
-
-const fn subject(act: &Act) -> Option<(&ProductCode, Option<&Lot>)> {
-    Some(match act {
-        Act::ProductRegister(it) => (&it.product, None),
-        Act::ProductChange(it) => (&it.product, None),
-        Act::ProductWithdraw(it) | Act::ProductRecall(it) => (&it.product, None),
-        Act::ProductRecallReason(it) => (&it.measure.product, None),
-        Act::ProductLift(it) => (&it.product, None),
-        Act::ProductAlias(it) => (&it.canonical, None),
-        Act::ProductRecord(it) | Act::ProductTakeOver(it) => (&it.product, None),
-        Act::LotRelease(it) | Act::LotRecord(it) => (&it.product, Some(&it.lot)),
-        Act::LotQuarantine(it)
-        | Act::LotReleaseQuarantine(it)
-        | Act::LotLock(it)
-        | Act::LotUnlock(it)
-        | Act::LotLift(it) => (&it.product, Some(&it.lot)),
-        Act::LotWithdraw(it) | Act::LotRecall(it) => (&it.product, Some(&it.lot)),
-        Act::LotRecallReason(it) => (&it.measure.product, Some(&it.measure.lot)),
-        Act::LotCorrect(it) => (&it.product, Some(&it.lot)),
-        _ => return None,
-    })
 }
 
 fn add_details(entry: &mut HistoryEntry, act: &Act) {

@@ -2,6 +2,7 @@
 
 pub(crate) mod journeys;
 pub mod progress;
+pub mod restricted;
 
 use crate::{
     domain::{medicines::types::BilingualNames, restrictions::notices, stock::inventory::service::stock},
@@ -10,10 +11,10 @@ use crate::{
         RestrictionList,
     },
 };
-use medproof_basics::{caller::Caller, clock, code::Code, error};
+use medproof_basics::{caller::Caller, clock, code::Code, db::Codec, error};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
-    leaf::{State, StateCode},
+    leaf::{Leaf, State, StateCode},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
@@ -23,6 +24,7 @@ use medproof_platform::{
         problem::Problem,
     },
     permission::CARE_PROVIDERS,
+    projection::Projected,
     submit::{Submitter, call::MemberRequest, role},
 };
 use medproof_rules::{
@@ -68,8 +70,8 @@ fn needs_notice(node: &Node, caller: &Caller, request: &NewRestriction, problem:
 /// Lists the products and lots that are recalled, withdrawn, quarantined or locked. Those that are on the ledger
 /// and under a recall notice of `member` count as recalled.
 pub fn in_force(node: &Node, member: MemberId) -> Result<RestrictionList, Problem> {
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
+    let rows = Projected::read(node, &[&restricted::RestrictedLots])?;
+    let index = rows.index();
     let noticed = noticed(node, &index, member)?;
     let state_of = |product: &ProductCode, lot: Option<&Lot>, state: StateCode| {
         if noticed.contains(&(product.clone(), lot.cloned())) { State::Recalled.into() } else { state }
@@ -87,11 +89,13 @@ pub fn in_force(node: &Node, member: MemberId) -> Result<RestrictionList, Proble
                 state: state_name(state).to_owned(),
             });
         }
-        for lot in index.lots(&product)? {
+        let mut listed = restricted::of_product(&rows, &product)?;
+        listed.extend(noticed.iter().filter(|(of, _)| *of == product).filter_map(|(_, lot)| lot.clone()));
+        listed.sort_by_cached_key(Codec::encoded);
+        listed.dedup();
+        for lot in listed {
+            let Some(Leaf::Lot(lot)) = index.leaf(&index.paths().lot(&product, &lot))? else { continue };
             let state = state_of(&product, Some(&lot.lot), lot.state);
-            if !is_restricted(state.known()) {
-                continue;
-            }
             lots.push(RestrictedLot {
                 product: product_text(&product),
                 names: names.clone(),

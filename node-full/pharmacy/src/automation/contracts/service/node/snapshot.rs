@@ -53,7 +53,7 @@ impl MemberData {
         if reads_stock {
             let packs = match past_day {
                 Some(day) => levels::dispensable_packs_on(node, member, day)?,
-                None => dispensable_packs(&overview::own_stock(node, member, None, false)?.stock, day),
+                None => dispensable_packs(&overview::current_stock(node, member)?, day),
             };
             let levels = levels::list(node, member, day, &[])?;
             let levels = levels.into_iter().map(|level| (level.product, level.level)).collect();

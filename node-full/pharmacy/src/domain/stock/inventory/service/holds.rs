@@ -113,7 +113,7 @@ pub(crate) fn packs_on_hold(node: &Node, rows: &Projected, member: MemberId) -> 
             packs.push(PackOnHold { pack, lot, state, notes: vec![(bit, note)] });
         }
     }
-    drop_notes(node, &ended, rows.position())?;
+    rows.remove_outdated(node, NOTES, &ended, |note| note.position)?;
     Ok(packs)
 }
 
@@ -130,21 +130,6 @@ impl MissingMark {
     pub(crate) fn save(&self, tx: &Transaction<'_>, member: MemberId, pack: &PackId) -> Result {
         MISSING.insert(tx, &(member, pack.clone()), self)
     }
-}
-
-/// Removes the notes of holds that had ended at `log_size`, unless a later event has set them again.
-fn drop_notes(node: &Node, ended: &[(PackId, u8)], log_size: u64) -> Result {
-    if ended.is_empty() {
-        return Ok(());
-    }
-    node.db().write(NOTES.name(), |tx| {
-        for key in ended {
-            if NOTES.get(tx, key)?.is_some_and(|note| note.position < log_size) {
-                NOTES.remove(tx, key)?;
-            }
-        }
-        Ok(())
-    })
 }
 
 impl EffectiveState {

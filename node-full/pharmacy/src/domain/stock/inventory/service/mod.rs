@@ -6,6 +6,7 @@
 pub mod balance;
 pub mod book;
 pub mod holds;
+mod incoming;
 pub mod levels;
 pub mod opened;
 pub mod overview;

@@ -13,8 +13,8 @@ use medproof_core::{
     log::LeafIndex,
 };
 use medproof_ledger::{index::LedgerIndex, items, items::CanonicalItem, node::Node};
-use medproof_lists::product_text;
 use medproof_platform::{
+    api::names::product_text,
     history,
     projection::{Cursor, Projected, Projection, events_of},
 };

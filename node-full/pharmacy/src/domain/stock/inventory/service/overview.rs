@@ -1,41 +1,75 @@
 //! A member's stock, reorder levels and statistics.
 
-use super::{book::StockBook, holds, holds::HoldNotes, levels, opened, stock};
+use super::{book::StockBook, holds, incoming, incoming::IncomingLots, levels, opened, stock};
 use crate::domain::stock::{
     counted::service::overview::add_to_stock,
     inventory::types::{
         NewReorderLevel, ReorderLevels,
-        stock::{OpenedPacks, OwnStock, Statistics},
+        stock::{OpenedPacks, OwnStock, OwnStockRow, Statistics},
     },
 };
-use medproof_basics::clock::day_of;
+use medproof_basics::{clock::day_of, db::Codec};
 use medproof_core::identity::{MemberId, ProductCode};
-use medproof_ledger::{chain::tip, index::LedgerIndex, node::Node};
-use medproof_platform::{
-    api::{names, names::parameter, problem::Problem},
-    projection::Projected,
+use medproof_ledger::{
+    chain::tip,
+    index::{LedgerIndex, StockEntry, StockStatus},
+    node::Node,
 };
+use medproof_platform::api::{names, names::parameter, problem::Problem};
 use std::collections::BTreeMap;
 
-/// Lists a member's packs by product and lot, and optionally by ward.
-pub fn own_stock(
+/// A selection of a member's stock.
+#[derive(Default)]
+pub struct StockQuery {
+    /// Selects one product.
+    pub product: Option<ProductCode>,
+    /// Gives each ward its own rows.
+    pub is_by_ward: bool,
+    /// Selects the packs on hand and in transit, and leaves out those that have left the stock.
+    pub is_current: bool,
+}
+
+/// Lists a member's packs by product and lot.
+pub fn own_stock(node: &Node, member: MemberId, query: &StockQuery) -> Result<OwnStock, Problem> {
+    let book = StockBook::open_with(node, member, &[&IncomingLots(member)])?;
+    let product = query.product.as_ref();
+    let entries = if query.is_current {
+        current_entries(node, &book, member, product)?
+    } else {
+        book.index().stock(product, None)?
+    };
+    let mut rows = stock::of_member(&book.index(), member, entries)?;
+    if query.is_by_ward {
+        rows = stock::split_by_ward(rows, &book)?;
+    }
+    add_to_stock(node, member, product, query.is_by_ward, &mut rows)?;
+    let on_hold = holds::packs_on_hold(node, book.rows(), member)?;
+    Ok(OwnStock { stock: stock::with_quarantined(rows, &on_hold, query.is_by_ward.then_some(&book))? })
+}
+
+/// Lists a member's packs on hand and in transit.
+pub(crate) fn current_stock(node: &Node, member: MemberId) -> Result<Vec<OwnStockRow>, Problem> {
+    Ok(own_stock(node, member, &StockQuery { is_current: true, ..StockQuery::default() })?.stock)
+}
+
+/// Reads the index only for the lots that the member has or expects.
+fn current_entries(
     node: &Node,
+    book: &StockBook,
     member: MemberId,
     product: Option<&ProductCode>,
-    is_by_ward: bool,
-) -> Result<OwnStock, Problem> {
-    let book = is_by_ward.then(|| StockBook::open(node, member)).transpose()?;
-    let projected = match &book {
-        Some(book) => book.rows(),
-        None => &Projected::read(node, &[&HoldNotes])?,
-    };
-    let on_hold = holds::packs_on_hold(node, projected, member)?;
-    let mut rows = stock::of_member(&projected.index(), member, product)?;
-    if let Some(book) = &book {
-        rows = stock::split_by_ward(rows, book)?;
+) -> Result<Vec<StockEntry>, Problem> {
+    let mut lots = incoming::in_transit(node, book.rows(), member)?;
+    lots.extend(book.totals()?.into_iter().filter(|(key, _)| key.is_serialised).map(|(key, _)| (key.product, key.lot)));
+    lots.retain(|(of, _)| product.is_none_or(|product| product == of));
+    lots.sort_by_cached_key(Codec::encoded);
+    lots.dedup();
+    let mut entries = Vec::new();
+    for (product, lot) in &lots {
+        entries.extend(book.index().stock(Some(product), Some(lot))?);
     }
-    add_to_stock(node, member, product, is_by_ward, &mut rows)?;
-    Ok(OwnStock { stock: stock::with_quarantined(rows, &on_hold, book.as_ref())? })
+    entries.retain(|row| matches!(row.standing, StockStatus::Held | StockStatus::InTransit));
+    Ok(entries)
 }
 
 /// Lists a member's partly dispensed packs.
@@ -69,7 +103,7 @@ pub fn statistics(node: &Node, member: MemberId) -> Result<Statistics, Problem> 
 
 /// Lists a member's reorder levels with the current stock.
 pub fn reorder_levels(node: &Node, member: MemberId) -> Result<ReorderLevels, Problem> {
-    let stock = own_stock(node, member, None, false)?.stock;
+    let stock = current_stock(node, member)?;
     let levels = levels::list(node, member, day_of(node.clock().now()), &stock)?;
     Ok(ReorderLevels { levels })
 }

@@ -3,21 +3,14 @@
 use super::{book::StockBook, holds::PackOnHold};
 use crate::domain::stock::inventory::types::stock::{OwnStockRow, StockRow};
 use medproof_basics::{clock::format_day, error::Result};
-use medproof_core::{
-    identity::{MemberId, ProductCode},
-    leaf::Leaf,
-};
+use medproof_core::{identity::MemberId, leaf::Leaf};
 use medproof_ledger::index::{LedgerIndex, StockEntry, StockStatus};
 use medproof_platform::api::names::{product_text, state_name};
 use std::collections::BTreeMap;
 
-/// Returns the stock of `member` by product and lot, with each lot's expiry date and state.
-pub(crate) fn of_member(
-    index: &LedgerIndex<'_>,
-    member: MemberId,
-    product: Option<&ProductCode>,
-) -> Result<Vec<StockRow>> {
-    let rows = index.stock(product, None)?.into_iter().filter(|row| row.member == member);
+/// Converts the index rows of `member` to their API form, with each lot's expiry date and state.
+pub(super) fn of_member(index: &LedgerIndex<'_>, member: MemberId, stock: Vec<StockEntry>) -> Result<Vec<StockRow>> {
+    let rows = stock.into_iter().filter(|row| row.member == member);
     let with_lot = |stock: StockEntry| {
         let Some(Leaf::Lot(lot)) = index.leaf(&index.paths().lot(&stock.product, &stock.lot))? else {
             return Ok(to_stock_row(&stock));

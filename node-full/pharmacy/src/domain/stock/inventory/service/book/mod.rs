@@ -18,7 +18,7 @@ use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::page::Page,
-    projection::{Cursor, Projected, refresh_if_used},
+    projection::{Cursor, Projected, Projection, refresh_if_used},
 };
 pub(crate) use rows::{BookedPack, Flow, Location, StockKey};
 
@@ -31,8 +31,15 @@ pub(crate) struct StockBook {
 impl StockBook {
     /// Brings the book of `member` up to date.
     pub(crate) fn open(node: &Node, member: MemberId) -> Result<Self> {
+        Self::open_with(node, member, &[])
+    }
+
+    /// Like [`Self::open`], and also brings `others` up to date.
+    pub(super) fn open_with(node: &Node, member: MemberId, others: &[&dyn Projection]) -> Result<Self> {
         let journal = JournalReplay { member, store: node.config().member.site };
-        Ok(Self { rows: Projected::read(node, &[&journal, &LogReplay(member), &HoldNotes])?, member })
+        let log = LogReplay(member);
+        let own: [&dyn Projection; 3] = [&journal, &log, &HoldNotes];
+        Ok(Self { rows: Projected::read(node, &[&own, others].concat())?, member })
     }
 
     /// Returns the rows and the ledger at the book's moment.

@@ -1,0 +1,46 @@
+//! The lots that are recalled, withdrawn, quarantined or locked, so that listing them does not read all others.
+
+use super::is_restricted;
+use medproof_basics::{
+    db::{Table, Transaction},
+    error::Result,
+};
+use medproof_core::{
+    identity::{Lot, ProductCode},
+    leaf::Leaf,
+    log::LeafIndex,
+};
+use medproof_ledger::index::LedgerIndex;
+use medproof_platform::{
+    history,
+    projection::{Cursor, Projected, Projection, events_of},
+};
+
+/// The projection of the events on lots.
+pub struct RestrictedLots;
+
+impl Projection for RestrictedLots {
+    fn cursor(&self) -> Cursor {
+        Cursor::new("restricted-lot-cursor", LOTS.name())
+    }
+
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        events_of(index, &history::goods_kinds(), first, limit)
+    }
+
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        let act = history::act_at(index, LeafIndex(position))?;
+        let Some((product, Some(lot))) = history::product_and_lot(&act) else { return Ok(()) };
+        let Some((product, _)) = index.product(product)? else { return Ok(()) };
+        let leaf = index.leaf(&index.paths().lot(&product, lot))?;
+        let is_listed = matches!(leaf, Some(Leaf::Lot(leaf)) if is_restricted(leaf.state.known()));
+        LOTS.set(tx, &(product, lot.clone()), is_listed.then_some(&()))
+    }
+}
+
+/// Lists the restricted lots of a product. `rows` must include [`RestrictedLots`].
+pub(super) fn of_product(rows: &Projected, product: &ProductCode) -> Result<Vec<Lot>> {
+    LOTS.under(rows, product).keys().map(|key| Ok(key?.1)).collect()
+}
+
+const LOTS: Table<(ProductCode, Lot), ()> = Table::new("restricted-lot");

@@ -1,0 +1,157 @@
+//! The console's lists read what they show, however much closed history the node has.
+
+use crate::{
+    goods_in::{AMOXICILLIN, SALINE, batch, pack},
+    jobs::unlimited,
+    stock_balance::{fields, get, post},
+    supply_chain::{HOSPITAL, MAKER, SupplyChain},
+    test_node::{GTIN, ME, TestNode},
+};
+use medproof_basics::caller::{PurposeOfUse, StaffRole};
+use medproof_core::identity::MemberId;
+use medproof_tests::calendar;
+use serde_json::{Value, json};
+use std::{collections::BTreeMap, ops::Range};
+
+/// The first page of each list. A list with a fixed page size is asked for five rows, so that both histories fill it.
+const LISTS: [&str; 15] = [
+    "/v1/alerts?open=true",
+    "/v1/alerts?most=5",
+    "/v1/audit/entries?most=5",
+    "/v1/goods-in?most=5",
+    "/v1/ledger/blocks?most=5",
+    "/v1/packs/opened",
+    "/v1/purchase-orders?most=5",
+    "/v1/purchase-orders?status=open,partly-delivered&most=200",
+    "/v1/recalls",
+    "/v1/stock?current=true&wards=true",
+    "/v1/stock/counted",
+    "/v1/stock/journal?most=5",
+    "/v1/stock/levels",
+    "/v1/stock/quarantine",
+    "/v1/stocktakes?most=5",
+];
+
+/// Orders and receives an outside pack and ten bags. Returns the pack's code.
+async fn receive(node: &TestNode, name: &str) -> String {
+    let lines = json!([{ "product": AMOXICILLIN, "quantity": 1 }, { "product": SALINE, "quantity": 10 }]);
+    post(node, ME, "/v1/purchase-orders", json!({ "number": name, "supplier": { "name": "Example" }, "lines": lines }))
+        .await;
+    let code = pack(AMOXICILLIN, name, name);
+    let boxed = json!({ "code": code, "medicine": { "name_en": "Amoxicillin", "pack_size": "24" } });
+    let bags = json!({ "code": batch(SALINE, name), "quantity": 10, "medicine": { "name_en": "Saline" } });
+    post(node, ME, "/v1/goods-in", json!({ "order": name, "lines": [boxed, bags] })).await;
+    code
+}
+
+/// Adds work that leaves nothing open: each order is delivered, each pack used up, and each hold and alert ended.
+async fn add_closed_history(node: &TestNode, rounds: Range<u32>) {
+    for round in rounds {
+        let name = format!("R{round:03}");
+        let code = receive(node, &name).await;
+        let alert = post(node, ME, "/v1/alerts", json!({ "code": code, "signs": ["seal-broken"] })).await;
+        post(node, ME, &format!("/v1/alerts/{}", alert["id"].as_str().unwrap()), json!({ "outcome": "technical" }))
+            .await;
+        post(node, ME, "/v1/packs/quarantine", json!([code])).await;
+        get(node, ME, "/v1/stock/quarantine").await;
+        post(node, ME, "/v1/packs/release", json!([code])).await;
+        post(node, ME, "/v1/packs/dispense-partly", json!([{ "code": code, "amount": 4 }])).await;
+        get(node, ME, "/v1/packs/opened").await;
+        post(node, ME, "/v1/packs/dispense", json!([code])).await;
+        let bags = json!([{ "product": SALINE, "lot": name, "quantity": 10 }]);
+        post(node, ME, "/v1/stock/write-off", json!({ "reason": "Leaking", "lines": bags })).await;
+        let stocktake = post(node, ME, "/v1/stocktakes", json!({})).await;
+        post(node, ME, &format!("/v1/stocktakes/{}/cancel", stocktake["number"]), json!({ "reason": "Postponed" }))
+            .await;
+    }
+}
+
+/// Counts the rows that each list reads, once the projections have caught up.
+async fn rows_read(node: &mut TestNode, member: MemberId, lists: &[&'static str]) -> BTreeMap<&'static str, u64> {
+    node.stop_consensus().await;
+    let mut counts = BTreeMap::new();
+    for &list in lists {
+        let token =
+            node.token_of(member, &[StaffRole::Pharmacist, StaffRole::Qa, StaffRole::Auditor], PurposeOfUse::Hoperat);
+        for _ in 0..2 {
+            let before = node.node.ledger().store().rows_read();
+            let response = node.call("GET", list, Some(&token), "").await;
+            assert!(response.status.is_success(), "{list}: {}", response.text());
+            counts.insert(list, node.node.ledger().store().rows_read() - before);
+        }
+    }
+    node.start_consensus().await;
+    counts
+}
+
+fn assert_no_growth(short: &BTreeMap<&str, u64>, long: &BTreeMap<&str, u64>) {
+    let grown: Vec<_> = short.iter().zip(long.values()).filter(|((_, short), long)| long > short).collect();
+    assert!(grown.is_empty(), "{grown:?}");
+    assert!(long.values().all(|rows| *rows > 0), "the counter must see the reads: {long:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn ten_times_the_finished_trades_read_no_more_rows() {
+    let mut chain = SupplyChain::new().await;
+    let lists = ["/v1/orders?most=5", "/v1/orders?awaited=true", "/v1/orders?unsent=true"];
+    let mut counts = Vec::new();
+    for trades in [3, 27] {
+        for _ in 0..trades {
+            let mut follows = Value::Null;
+            for (step, from, to) in
+                [("order", HOSPITAL, MAKER), ("despatch-advice", MAKER, HOSPITAL), ("delivery", HOSPITAL, MAKER)]
+            {
+                let step = json!({ "step": step, "counterparty": to.0, "follows": follows, "document": {} });
+                follows = chain.ok(from, "/v1/orders", &step).await["trade"].clone();
+            }
+        }
+        counts.push([rows_read(&mut chain.0, HOSPITAL, &lists).await, rows_read(&mut chain.0, MAKER, &lists).await]);
+    }
+    counts[0].iter().zip(&counts[1]).for_each(|(short, long)| assert_no_growth(short, long));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn ten_times_the_closed_history_reads_no_more_rows() {
+    let mut node = TestNode::new(&unlimited()).await;
+    let code = receive(&node, "KEPT").await;
+    post(&node, ME, "/v1/packs/dispense-partly", json!([{ "code": code, "amount": 1 }])).await;
+    post(&node, ME, "/v1/stock/levels", json!({ "product": SALINE, "level": 20 })).await;
+    add_closed_history(&node, 0..8).await;
+    let short = rows_read(&mut node, ME, &LISTS).await;
+    add_closed_history(&node, 8..80).await;
+    let long = rows_read(&mut node, ME, &LISTS).await;
+    assert_no_growth(&short, &long);
+
+    assert_eq!(fields(&get(&node, ME, "/v1/packs/opened").await["opened"], &["serial", "left"]), json!([["KEPT", 23]]));
+    let rows = async |path| get(&node, ME, path).await["stock"].as_array().unwrap().len();
+    assert_eq!((rows("/v1/stock?current=true").await, rows("/v1/stock").await), (2, 82));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_puts_a_delivered_order_back_on_the_list_of_open_ones() {
+    let node = TestNode::new(&unlimited()).await;
+    let open = async || -> Value {
+        fields(&get(&node, ME, "/v1/purchase-orders?status=open,partly-delivered").await["orders"], &["number"])
+    };
+    let code = receive(&node, "PACK").await;
+    receive(&node, "BAGS").await;
+    assert_eq!(open().await, json!([]));
+    post(&node, ME, "/v1/packs/return-outside", json!([code])).await;
+    assert_eq!(open().await, json!([["PACK"]]));
+    let bag = json!([{ "product": SALINE, "lot": "BAGS", "quantity": 1 }]);
+    post(&node, ME, "/v1/stock/return", json!({ "order": "BAGS", "lines": bag })).await;
+    assert_eq!(open().await, json!([["BAGS"], ["PACK"]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn current_stock_has_packs_in_transit_until_they_are_used_up() {
+    let node = TestNode::stocked(1).await;
+    let current = async || fields(&get(&node, ME, "/v1/stock?current=true").await["stock"], &["standing", "packs"]);
+    let items = json!([format!("(01){GTIN}(17){}(10)L1(21)S00000", calendar::expiry_yymmdd())]);
+    for (action, expected) in
+        [("ship?consignee=1", json!([["in-transit", 1]])), ("receive", json!([["held", 1]])), ("dispense", json!([]))]
+    {
+        post(&node, ME, &format!("/v1/packs/{action}"), items.clone()).await;
+        assert_eq!(current().await, expected, "{action}");
+    }
+}
