@@ -65,7 +65,7 @@ pub(crate) mod alert_storage {
     impl Alert {
         /// Returns the rows that store the alert. Use [`Alert::save`].
         pub fn changes(&self) -> Result<Vec<RowChange>> {
-            // Saving the alert as open first makes the second write remove it from the lists of open alerts.
+            // Saving the alert as open first makes the second write remove it from the index of open alerts.
             Transaction::collect(&(), |tx| Self { outcome: None, ..self.clone() }.save(tx).and_then(|()| self.save(tx)))
         }
 
@@ -77,9 +77,7 @@ pub(crate) mod alert_storage {
 
     /// Returns the IDs of unresolved alerts, newest first.
     pub fn unresolved_ids(rows: &dyn RowStore) -> Result<Vec<Vec<u8>>> {
-        let mut ids = open_ids(rows)?;
-        ids.sort_unstable_by(|one, other| other.cmp(one));
-        Ok(ids.into_iter().map(String::into_bytes).collect())
+        Ok(open_ids(rows)?.into_iter().map(String::into_bytes).collect())
     }
 
     /// Runs [`Alert::submit`] in a transaction of its own.

@@ -26,11 +26,6 @@ pub trait Projection: Sync {
     /// Applies one entry. `index` includes the entry, and may be newer.
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result;
 
-    /// Writes the rows that exist before the first entry.
-    fn start(&self, _: &Transaction<'_>) -> Result {
-        Ok(())
-    }
-
     /// Does the work for these entries that needs transactions of its own. It is repeated after a crash.
     fn prepare(&self, _: &[u64]) -> Result {
         Ok(())
@@ -186,7 +181,6 @@ fn step(node: &Node, projection: &dyn Projection) -> Result<bool> {
         // Another caller may have applied a part of the batch meanwhile.
         let stored = cursor.get(tx)?;
         if stored.is_none() {
-            projection.start(tx)?;
             cursor.table.insert(tx, &cursor.key(), &0)?;
         }
         for position in batch.iter().filter(|position| Some(**position) >= stored) {

@@ -6,11 +6,10 @@
 pub use crate::alert::{Alert, AlertOutcomeKind};
 #[doc(hidden)]
 pub use crate::compat::alert_storage::*;
-
 use crate::{
     alert::AlertOutcome,
     code::Code,
-    db::{Database, IndexEntries, Json, Readable, Scope, Table, Transaction},
+    db::{Json, Readable, Scope, Table, Transaction},
     error::{NodeError, Result},
     keyring,
 };
@@ -132,43 +131,24 @@ pub struct AlertFilter<'a> {
 }
 
 /// Returns up to `limit` matching alerts, newest first.
-pub fn newest(db: &Database, filter: AlertFilter<'_>, limit: usize) -> Result<Vec<Alert>> {
-    if filter.cause.is_some_and(|cause| cause.is_empty() || cause.contains('\0')) {
-        return Ok(Vec::new());
-    }
-    ALERTS.backfill_indexes(db, SCOPE, 1)?;
-    let snapshot = db.read();
-    let mut ids = Vec::new();
-    for member in [Some(filter.member.0), None] {
-        let key = |id: &str| list_key(member, filter.only_open, filter.cause.unwrap_or_default(), id);
-        let rows = LISTS.under(&snapshot, &key("")).descending().after(filter.before.map(key).as_ref());
-        for key in rows.limit(limit).keys() {
-            ids.push(id_in(&key?.2)?);
-        }
-    }
-    ids.sort_unstable_by(|one, other| other.cmp(one));
-    ids.iter().take(limit).map(|id| ALERTS.require(&snapshot, id)).collect()
+pub fn newest(rows: &impl Readable, filter: AlertFilter<'_>, limit: usize) -> Result<Vec<Alert>> {
+    let before = filter.before.map(str::to_owned);
+    let alerts: Box<dyn Iterator<Item = Result<Alert>>> = if filter.only_open {
+        let ids = open_ids(rows)?.into_iter().filter(|id| before.as_ref().is_none_or(|before| id < before));
+        Box::new(ids.map(|id| ALERTS.require(rows, &id)))
+    } else {
+        Box::new(ALERTS.all(rows).descending().after(before.as_ref()).values())
+    };
+    let is_wanted =
+        |alert: &Alert| alert.is_visible_to(filter.member) && filter.cause.is_none_or(|cause| alert.cause == cause);
+    alerts.filter(|alert| alert.as_ref().map_or(true, is_wanted)).take(limit).collect()
 }
 
-/// Returns the IDs of all unresolved alerts, in no particular order.
+/// Returns the IDs of all unresolved alerts, newest first.
 pub(crate) fn open_ids(source: &(impl Readable + ?Sized)) -> Result<Vec<String>> {
-    OPEN.all(source).keys().map(|key| id_in(&key?)).collect()
-}
-
-fn index(alert: &Alert, entries: &mut IndexEntries) {
-    for cause in ["", &alert.cause] {
-        entries.add(LISTS, &list_key(alert.member, false, cause, &alert.id), &());
-        if alert.outcome.is_none() {
-            entries.add(LISTS, &list_key(alert.member, true, cause, &alert.id), &());
-        }
-    }
-    if alert.outcome.is_none() {
-        entries.add(OPEN, &cause_key(&alert.cause, &alert.id), &());
-    }
-}
-
-fn list_key(member: Option<u32>, only_open: bool, cause: &str, id: &str) -> (u64, u8, String) {
-    (member.map_or(u64::MAX, u64::from), only_open.into(), cause_key(cause, id))
+    let mut ids = OPEN.all(source).keys().map(|key| id_in(&key?)).collect::<Result<Vec<_>>>()?;
+    ids.sort_unstable_by(|one, other| other.cmp(one));
+    Ok(ids)
 }
 
 fn cause_key(cause: &str, id: &str) -> String {
@@ -183,14 +163,14 @@ fn id_in(cause_key: &str) -> Result<String> {
 pub const SCOPE: Scope = Scope::Named("alerts");
 
 /// Alerts by ID. IDs sort by time.
-pub(crate) const ALERTS: Table<String, Json<Alert>> =
-    Table::new("alert").with_indexes(|_, alert, entries| index(alert, entries));
+pub(crate) const ALERTS: Table<String, Json<Alert>> = Table::new("alert").with_indexes(|_, alert: &Alert, entries| {
+    if alert.outcome.is_none() {
+        entries.add(OPEN, &cause_key(&alert.cause, &alert.id), &());
+    }
+});
 
 /// The unresolved alerts, by [`cause_key`].
 const OPEN: Table<String, ()> = Table::new("alert-open");
-
-/// One list for each filter: member (`u64::MAX` for everybody), only open, and [`cause_key`] (no cause for all).
-const LISTS: Table<(u64, u8, String), ()> = Table::new("alert-list");
 
 /// The time and ID of the newest alert with each digest.
 const NEWEST_DUPLICATE: Table<[u8; 32], (UnixMillis, String)> = Table::new("alert-same");
@@ -210,8 +190,7 @@ const MAX_OPEN_SUBMISSIONS: usize = 5_000;
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::rows::InMemoryRowStore;
-    use crate::rows::RowStore;
+    use crate::rows::{InMemoryRowStore, RowStore};
     use serde_json::json;
 
     fn report(serial: usize, time_ms: u64) -> Alert {

@@ -79,6 +79,21 @@ impl Database {
         self.queue.run(&*self.rows, scope.into(), work)
     }
 
+    /// Runs `fill`, which derives rows from those of earlier releases, unless it has already completed under this name.
+    pub fn backfill(&self, name: &'static str, fill: impl FnOnce() -> Result) -> Result {
+        let name = name.to_owned();
+        if BACKFILLED.contains(&self.read(), &name)? {
+            return Ok(());
+        }
+        fill()?;
+        self.write(BACKFILLED.name(), |tx| BACKFILLED.insert(tx, &name, &()))
+    }
+
+    /// Makes every [`Self::backfill`] run again, because an earlier release has written rows since.
+    pub fn repeat_backfills(&self) -> Result {
+        self.write(BACKFILLED.name(), |tx| BACKFILLED.all(tx).keys().try_for_each(|name| BACKFILLED.remove(tx, &name?)))
+    }
+
     /// Returns the mutex for `key`, for work that spans several transactions or waits for the ledger.
     pub fn mutex(&self, name: &'static str, key: &impl Codec) -> AsyncMutex {
         self.queue.mutexes.get((name, key.encoded()))
@@ -106,3 +121,6 @@ pub fn write_to<T>(
 ) -> Result<T> {
     rows.commit_queue().run(rows, scope.into(), work)
 }
+
+/// The names of the backfills that are complete.
+const BACKFILLED: Table<String, ()> = Table::new("backfilled");

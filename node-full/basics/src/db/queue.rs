@@ -22,7 +22,7 @@ use std::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Scope {
-    /// A member's books: stock, orders, receipts, stocktakes and settings.
+    /// A member's books: stock, bookings on orders, receipts and settings.
     Member(MemberId),
     /// Rows of the whole node that one module owns, such as the accounts.
     Named(&'static str),

@@ -84,20 +84,16 @@ impl<K: Codec, V: Value> Table<K, V> {
         Ok(())
     }
 
-    /// Writes the index entries of all existing rows, once for each `version`. After adding an index to a released
-    /// table, raise the version and call this before reading the index. `scope` is the one in which rows are changed.
-    pub fn backfill_indexes(self, db: &Database, scope: impl Into<Scope> + Copy, version: u32) -> Result {
-        let name = self.name.to_owned();
-        if INDEX_VERSIONS.get(&db.read(), &name)?.is_some_and(|stored| stored >= version) {
-            return Ok(());
-        }
-        let mut last = None;
-        loop {
-            last = db.write(scope, |tx| self.backfill_batch(tx, last.as_ref()))?;
-            if last.is_none() {
-                return db.write(scope, |tx| INDEX_VERSIONS.insert(tx, &name, &version));
+    /// Writes the index entries of all existing rows, unless that has been done. Call this before reading an index that
+    /// earlier releases did not maintain. `scope` is the one in which rows are changed.
+    pub fn backfill_indexes(self, db: &Database, scope: impl Into<Scope> + Copy) -> Result {
+        db.backfill(self.name, || {
+            let mut last = None;
+            while let Some(key) = db.write(scope, |tx| self.backfill_batch(tx, last.as_ref()))? {
+                last = Some(key);
             }
-        }
+            Ok(())
+        })
     }
 
     /// Returns the error for a row that is missing or makes no sense.
@@ -175,8 +171,5 @@ impl IndexEntries {
         }
     }
 }
-
-/// The version up to which each table's indexes are complete.
-const INDEX_VERSIONS: Table<String, u32> = Table::new("index-version");
 
 const BACKFILL_BATCH_LEN: usize = 5_000;

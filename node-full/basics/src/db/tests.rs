@@ -177,7 +177,7 @@ fn indexes_follow_their_rows_and_are_backfilled() {
     let index = || BY_NAME.all(&db.read()).collect::<Result<Vec<_>>>().unwrap();
     let unindexed = Table::<u32, Json<String>>::new(NAMES.name());
     db.write("test", |tx| unindexed.insert(tx, &1, &"old".into())).unwrap();
-    NAMES.backfill_indexes(&db, "test", 1).unwrap();
+    NAMES.backfill_indexes(&db, "test").unwrap();
     assert_eq!(index(), [("old".into(), 1)]);
     db.write("test", |tx| NAMES.insert(tx, &1, &"new".into()).and(NAMES.insert(tx, &2, &"other".into()))).unwrap();
     assert_eq!(index(), [("new".into(), 1), ("other".into(), 2)]);

@@ -15,7 +15,7 @@ use medproof_platform::{api::problem::Problem, audit::service as audit, submit::
 pub struct AlertQuery<'a> {
     /// Lists only alerts with this cause.
     pub cause: Option<&'a str>,
-    /// Page size, capped at [`MAX_PAGE_SIZE`].
+    /// Page size, capped at 500.
     pub limit: Option<usize>,
     /// Lists only alerts older than the one with this id.
     pub before: Option<&'a str>,
@@ -27,7 +27,7 @@ pub struct AlertQuery<'a> {
 pub fn list(node: &Node, member: MemberId, query: &AlertQuery<'_>) -> Result<AlertList, Problem> {
     let limit = query.limit.unwrap_or(MAX_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
     let filter = AlertFilter { member, cause: query.cause, only_open: query.only_open, before: query.before };
-    let mut alerts = alert::newest(node.db(), filter, limit + 1)?;
+    let mut alerts = alert::newest(&node.view(), filter, limit + 1)?;
     let has_more = alerts.len() > limit;
     alerts.truncate(limit);
     let next = alerts.last().filter(|_| has_more).map(|alert| alert.id.clone());

@@ -62,7 +62,7 @@ pub fn page(
 /// Returns a snapshot for [`candidates`]. The first search by date indexes the entries of earlier releases.
 fn indexed_snapshot(db: &Database, time_ms: &Range<u64>) -> Result<Snapshot> {
     if *time_ms != ALL_TIME {
-        ENTRIES.backfill_indexes(db, SCOPE, 1)?;
+        ENTRIES.backfill_indexes(db, SCOPE)?;
     }
     Ok(db.read())
 }

@@ -76,7 +76,14 @@ impl AuditLog {
     /// Opens the log stored in `rows`.
     pub fn open(rows: Arc<dyn RowStore>) -> Result<Self> {
         let db = Database::new(rows);
-        let head = Mutex::new(read_head(&db.read())?);
+        let snapshot = db.read();
+        // Every request that changes something adds an entry. So if the newest is not indexed, an earlier release has run.
+        if let Some((number, newest)) = ENTRIES.all(&snapshot).descending().first()?
+            && !BY_TIME.contains(&snapshot, &(newest.entry.time_ms, number))?
+        {
+            db.repeat_backfills()?;
+        }
+        let head = Mutex::new(read_head(&snapshot)?);
         Ok(Self { db, head, pending: GroupCommit::default(), refused: Mutex::default() })
     }
 

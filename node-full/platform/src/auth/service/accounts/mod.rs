@@ -334,7 +334,7 @@ impl AccountStore {
 
     /// Returns a snapshot in which the indexes also cover the accounts of earlier releases.
     fn indexed_snapshot(&self) -> Result<Snapshot> {
-        ACCOUNTS.backfill_indexes(&self.db, SCOPE, 1)?;
+        ACCOUNTS.backfill_indexes(&self.db, SCOPE)?;
         Ok(self.db.read())
     }
 

@@ -77,6 +77,7 @@ struct_codec!(StoredHead { buyer, seller, time_ms, day, commitment, cancelled_at
 impl Orders {
     /// Brings the index up to date.
     pub(crate) fn read(node: &Node) -> Result<Self> {
+        node.db().backfill(HEADS.name(), || node.db().write(SCOPE, backfill))?;
         Ok(Self { rows: Projected::read(node, &[&OrderIndex])? })
     }
 
@@ -177,10 +178,6 @@ impl Projection for OrderIndex {
         events_of(index, &kinds, first, limit)
     }
 
-    fn start(&self, tx: &Transaction<'_>) -> Result {
-        OUTSIDE_ORDERS.all(tx).try_for_each(|row| row.and_then(|(id, order)| add_outside(tx, id, &order)))
-    }
-
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
         let position = LeafIndex(position);
         let event = history::event_at(index, position)?;
@@ -228,6 +225,12 @@ pub(super) fn document_arrived(tx: &Transaction<'_>, parties: [MemberId; 2], pos
         head.document(tx)?.map_or(Ok(()), |document| add_number(tx, &head, &document))?;
     }
     Ok(())
+}
+
+/// Adds what an earlier release has stored: outside orders, and returns that may have reopened any order.
+fn backfill(tx: &Transaction<'_>) -> Result {
+    OUTSIDE_ORDERS.all(tx).try_for_each(|row| row.and_then(|(id, order)| add_outside(tx, id, &order)))?;
+    HEADS.all(tx).keys().try_for_each(|id| open::mark(tx, &head(tx, id?)?, Digest::ZERO))
 }
 
 fn order_of(rows: &impl Readable, step: TradeId) -> Result<Option<OrderHead>> {
