@@ -54,7 +54,6 @@ pub async fn run<J: Job>(db: &Database, job: &J, key: &J::Key) -> Result<bool, P
     let _guard = db.mutex(J::PENDING.name(), key).lock_owned().await;
     let Some(intent) = J::PENDING.get(&db.read(), key)? else { return Ok(true) };
     let Some(output) = job.advance(key, &intent).await? else { return Ok(false) };
-
     let is_complete = db.write(J::scope(key), |tx| {
         // A request may have replaced the intent meanwhile. The next run then works on the new one.
         let Some(newest) = J::PENDING.get(tx, key)? else { return Ok(true) };
@@ -68,13 +67,13 @@ pub async fn run<J: Job>(db: &Database, job: &J, key: &J::Key) -> Result<bool, P
     Ok(is_complete)
 }
 
-/// Runs up to [`MAX_CONCURRENT_JOBS`] of these jobs at once, and leaves the others to the background task.
+/// Runs the first few of these jobs at once, and leaves the others to the background task.
 pub async fn run_each<J: Job>(db: &Database, job: &J, keys: Vec<J::Key>) -> Result<(), Problem> {
     let runs: Vec<_> = keys.iter().take(MAX_CONCURRENT_JOBS).map(|key| run(db, job, key)).collect();
     join_all(runs).await.into_iter().try_for_each(|result| result.map(drop))
 }
 
-/// Runs the pending jobs of one kind, several at once so that their events can share a block.  A job that fails is
+/// Runs the pending jobs of one kind, several at once so that their events can share a block. A job that fails is
 /// logged, stays pending and does not hold up the others. Returns false if any failed.
 pub async fn resume_all<J: Job>(db: &Database, job: &J) -> bool {
     let resume = |key: error::Result<J::Key>| async move { run(db, job, &key?).await };

@@ -13,6 +13,7 @@ use medproof_ledger::{chain::Ledger, node::Node, pool::EventReceipt};
 use medproof_pharmacy::{
     automation::{contracts, contracts::service::alerts::ContractAlerts},
     domain::{
+        medicines::service::goods_events::GoodsEvents,
         restrictions::enforcement,
         stock::{
             counted as bulk,
@@ -21,7 +22,7 @@ use medproof_pharmacy::{
         suspects,
         trade::service::{orders::index::OrderIndex, parties::StepsByMember},
     },
-    queries::{explorer::service::hashes, items::service::goods_history::GoodsEvents},
+    queries::explorer::service::hashes,
     workflows::{
         dispensing::service::counted, goods_in::service::execution::Receiving,
         readings::service::lookup::ReadingEvents, recalls::service::restricted::RestrictedLots,
@@ -111,21 +112,31 @@ impl Services {
         &self.house
     }
 
-    /// Resumes interrupted capture jobs. Then, until the node stops, periodically flushes and anchors the audit log,
-    /// retries the outbox, resumes jobs, updates projections, anchors the stock journals and erases expired parts of reports.
+    /// Resumes interrupted jobs and does the node's periodic upkeep, until the node stops.
     pub async fn run_maintenance(self: Arc<Self>) {
         if let Err(error) = self.captures.resume() {
             tracing::error!(code = error.code().as_str(), "capture jobs were not taken up again");
         }
+        let jobs = async {
+            loop {
+                self.resume_jobs().await;
+                tokio::time::sleep(TICK).await;
+            }
+        };
+        tokio::join!(self.run_upkeep(), jobs);
+    }
+
+    /// Flushes and anchors the audit log, retries the outbox, updates projections, anchors the stock journals and erases
+    /// expired parts of reports.
+    async fn run_upkeep(&self) {
         let mut tick = tokio::time::interval(TICK);
         for round in 0_u64.. {
             tick.tick().await;
             let now = self.node.clock().now();
             let mut done = self.audit.flush(now).and(queued::retry_outbox(self.submitter()).await);
             done = done.and(block_in_place(|| self.refresh_projections()));
-            drop(timeout(JOB_TIMEOUT, self.resume_jobs()).await);
-            done = done.and(block_in_place(|| counted::catch_up(&self.node, &self.records)));
 
+            done = done.and(block_in_place(|| counted::catch_up(&self.node, &self.records)));
             if round % HOURLY_ROUNDS == 0 {
                 // Erasure is final, and a node with peers starts even with a doubtful clock.
                 let newest = self.node.ledger().tip().borrow().time();
@@ -236,9 +247,6 @@ impl Services {
 
 /// Timeout for anchoring the audit log or the stock journals.
 const ANCHOR_TIMEOUT: Duration = Duration::from_secs(30);
-
-/// Time that one round may spend on interrupted jobs. The next round continues.
-const JOB_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Interval of the background tasks.
 const TICK: Duration = Duration::from_secs(10);

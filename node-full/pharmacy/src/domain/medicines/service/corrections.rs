@@ -1,15 +1,20 @@
 //! Corrections of batches, takeovers of recorded products, and the history of both.
 
-use super::check_limits;
+use super::{
+    check_limits,
+    goods_events::{self, GoodsEvents},
+};
 use crate::domain::medicines::types::{
     MedicineInfo, NewMedicine,
     corrections::{ExpiryCorrection, MedicineChange, MedicineHistory},
 };
 use medproof_basics::{clock::format_day, code::Code};
-use medproof_core::{event::EventKind, identity::ProductCode, leaf::Leaf, log::LeafIndex};
+use medproof_core::{identity::ProductCode, leaf::Leaf};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::{names, names::parameter, problem::Problem},
+    history::{act_of, event_at},
+    projection::Projected,
     submit::{
         Submitter,
         call::{MemberRequest, event_with_receipt, recorded},
@@ -18,7 +23,7 @@ use medproof_platform::{
 };
 use medproof_rules::{
     Rule,
-    body::{Act, EventBody, HoldReason, LotCorrection, ProductRecord, number},
+    body::{Act, HoldReason, LotCorrection, ProductRecord},
     kind,
 };
 
@@ -69,31 +74,30 @@ pub async fn take_over(
 
 /// Lists the events that set a product's details or corrected one of its batches, oldest first.
 pub fn history(node: &Node, code: &str) -> Result<MedicineHistory, Problem> {
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
+    let rows = Projected::read(node, &[&GoodsEvents])?;
+    let index = rows.index();
     let (product, mut changes) = (canonical(&index, code)?, Vec::new());
-    for position in index.of_kinds_since(&KINDS, LeafIndex(0), usize::MAX)? {
-        let Some(event) = index.event(position)? else { continue };
-        let Ok(body) = EventBody::decode(event.head().kind, event.body()) else { continue };
-        let (of, info, correction) = match &body.act {
-            Act::ProductRegister(act) => (&act.product, Some(&act.info), None),
-            Act::ProductChange(act) => (&act.product, Some(&act.info), None),
-            Act::ProductRecord(act) | Act::ProductTakeOver(act) => (&act.product, Some(&act.info), None),
-            Act::LotCorrect(act) => (&act.product, None, Some(act)),
+    for position in goods_events::with_lots(&rows, &product)? {
+        let event = event_at(&index, position)?;
+        let act = act_of(&event)?;
+        let (info, correction) = match &act {
+            Act::ProductRegister(act) => (Some(&act.info), None),
+            Act::ProductChange(act) => (Some(&act.info), None),
+            Act::ProductRecord(act) | Act::ProductTakeOver(act) => (Some(&act.info), None),
+            Act::LotCorrect(act) => (None, Some(act)),
             _ => continue,
         };
-        if *of == product {
-            changes.push(MedicineChange {
-                kind: kind::find(body.kind()).map_or("", |kind| kind.name).to_owned(),
-                member: event.head().member.0,
-                recorded: recorded(&event_with_receipt(node, position)?.1),
-                info: info.map(MedicineInfo::from),
-                lot: correction.map(|act| act.lot.as_str().to_owned()),
-                previous_expiry: correction.map(|act| format_day(act.previous)),
-                expiry: correction.map(|act| format_day(act.expiry)),
-                reason: correction.map(|act| act.reason as u8),
-            });
-        }
+
+        changes.push(MedicineChange {
+            kind: kind::find(act.kind()).map_or("", |kind| kind.name).to_owned(),
+            member: event.head().member.0,
+            recorded: recorded(&event_with_receipt(node, position)?.1),
+            info: info.map(MedicineInfo::from),
+            lot: correction.map(|act| act.lot.as_str().to_owned()),
+            previous_expiry: correction.map(|act| format_day(act.previous)),
+            expiry: correction.map(|act| format_day(act.expiry)),
+            reason: correction.map(|act| act.reason as u8),
+        });
     }
     Ok(MedicineHistory { changes })
 }
@@ -102,11 +106,3 @@ pub fn history(node: &Node, code: &str) -> Result<MedicineHistory, Problem> {
 pub(crate) fn canonical(index: &LedgerIndex<'_>, code: &str) -> Result<ProductCode, Problem> {
     Ok(index.product(&names::product(code)?)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?.0)
 }
-
-const KINDS: [EventKind; 5] = [
-    number::PRODUCT_REGISTER,
-    number::PRODUCT_CHANGE,
-    number::PRODUCT_RECORD,
-    number::PRODUCT_TAKE_OVER,
-    number::LOT_CORRECT,
-];

@@ -1,6 +1,7 @@
 //! Medicine search and product changes.
 
 pub mod corrections;
+pub mod goods_events;
 mod mass;
 mod pack_size;
 pub mod plausibility;
@@ -41,7 +42,7 @@ pub struct MedicineQuery<'a> {
     pub text: &'a str,
     /// Number of matches to skip.
     pub offset: usize,
-    /// Page size, capped at [`MAX_RESULTS`].
+    /// Page size, capped at 200.
     pub limit: Option<usize>,
     /// Restricts the search to products that have this lot.
     pub lot: Option<Lot>,

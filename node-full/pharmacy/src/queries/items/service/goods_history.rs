@@ -1,24 +1,14 @@
 //! The history of a product or a lot.
-//!
-//! Their leaves have no custody chain, so the node indexes their events in its own rows.
 
 use super::Viewer;
-use crate::queries::items::types::HistoryEntry;
-use medproof_basics::{
-    clock::format_day,
-    db::{Codec, CodecError, Table, Transaction},
-    error::Result,
+use crate::{
+    domain::medicines::service::goods_events::{self, GoodsEvents},
+    queries::items::types::HistoryEntry,
 };
-use medproof_core::{
-    encoding::Reader,
-    identity::{Lot, ProductCode},
-    log::LeafIndex,
-};
-use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
-use medproof_platform::{
-    history::{act_at, goods_kinds, product_and_lot},
-    projection::{Cursor, Projected, Projection, events_of},
-};
+use medproof_basics::{clock::format_day, error::Result};
+use medproof_core::identity::{Lot, ProductCode};
+use medproof_ledger::genesis_file::Role;
+use medproof_platform::projection::Projected;
 use medproof_rules::body::Act;
 
 /// Returns the events of a lot, or of the product itself, oldest first.
@@ -27,11 +17,9 @@ pub(super) fn read(viewer: &Viewer<'_>, product: &ProductCode, lot: Option<&Lot>
     let index = viewer.index();
     let sees_all = viewer.oversees(product)?;
     let mut history = Vec::new();
-    let subject = (product.clone(), SubjectLot(lot.cloned()));
+    let events = goods_events::of_subject(&projected, product, lot)?;
     // The projection may have events that are newer than the viewer's ledger.
-    let end = (subject.0.clone(), subject.1.clone(), LeafIndex(viewer.view.log_size().0));
-    for key in EVENTS.under(&projected, &subject).before(&end).keys() {
-        let (_, _, position) = key?;
+    for position in events.into_iter().filter(|position| position.0 < viewer.view.log_size().0) {
         let (act, mut entry) = (viewer.act(position)?, viewer.entry(position)?);
         let sender = index.sender(act.kind(), position)?;
         // The name of a hospital that recorded goods would reveal what it stocks.
@@ -43,44 +31,6 @@ pub(super) fn read(viewer: &Viewer<'_>, product: &ProductCode, lot: Option<&Lot>
         history.push(entry);
     }
     Ok(history)
-}
-
-/// The projection of the events on products and lots.
-pub struct GoodsEvents;
-
-impl Projection for GoodsEvents {
-    fn cursor(&self) -> Cursor {
-        Cursor::new("goods-event-cursor", EVENTS.name())
-    }
-
-    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
-        events_of(index, &goods_kinds(), first, limit)
-    }
-
-    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
-        let act = act_at(index, LeafIndex(position))?;
-        let Some((product, lot)) = product_and_lot(&act) else { return Ok(()) };
-        EVENTS.insert(tx, &(product.clone(), SubjectLot(lot.cloned()), LeafIndex(position)), &())
-    }
-}
-
-/// A lot, or `None` for the product itself.
-#[derive(Clone)]
-struct SubjectLot(Option<Lot>);
-
-/// `None` is a zero byte. A lot's encoding starts with its length, which is never zero.
-impl Codec for SubjectLot {
-    fn encode(&self, out: &mut Vec<u8>) {
-        out.extend(self.0.as_ref().map_or_else(|| vec![0], Codec::encoded));
-    }
-
-    fn decode(reader: &mut Reader<'_>) -> std::result::Result<Self, CodecError> {
-        if reader.rest().first() == Some(&0) {
-            reader.u8()?;
-            return Ok(Self(None));
-        }
-        Ok(Self(Some(Codec::decode(reader)?)))
-    }
 }
 
 fn add_details(entry: &mut HistoryEntry, act: &Act) {
@@ -109,5 +59,3 @@ fn add_details(entry: &mut HistoryEntry, act: &Act) {
     // Zero means "not stated".
     (entry.reason, entry.severity) = ((reason != 0).then_some(reason), (severity != 0).then_some(severity));
 }
-
-const EVENTS: Table<(ProductCode, SubjectLot, LeafIndex), ()> = Table::new("goods-event");

@@ -3,7 +3,7 @@
 //! Allowed actions come from dry runs of the ledger's rules, so this module has no state table of its own.
 
 pub mod batch;
-pub mod goods_history;
+mod goods_history;
 pub mod item;
 mod journey;
 pub mod medicine;
