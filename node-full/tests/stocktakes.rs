@@ -215,3 +215,20 @@ fn commands_count_approve_and_report() {
     prints("stocktake list", "cli cli Annual");
     prints("stock balance --from 2000-01-01", "Total 0 12 0 0 0 1 0 -2 9");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lifting_a_notice_keeps_missing_and_damaged_packs_in_quarantine() {
+    let node = TestNode::stocked(3).await;
+    let notice = json!({ "product": GTIN, "lot": "L1", "severity": 2, "cause": 2, "issuer": "Example Pharma" });
+    let notice = post(&node, ME, "/v1/recalls/notices", notice).await;
+    post(&node, ME, "/v1/stocktakes", json!({})).await;
+    step(&node, "count", json!({ "scans": [scan(0), scan(1)] })).await;
+    step(&node, "approve", json!({ "reason": "Annual" })).await;
+    assert_ne!(refusal(&node, "/v1/packs/quarantine", json!([scan(1)])).await, "");
+    let lift = format!("/v1/recalls/notices/{}/lift", notice["id"].as_str().unwrap());
+    post(&node, ME, &lift, json!({ "reason": "Cleared" })).await;
+    let held = get(&node, ME, "/v1/stock/quarantine").await["packs"].clone();
+    assert_eq!(fields(&held, &["serial", "next"]), json!([["S00001", "decide"], ["S00002", "search"]]));
+    let written_off = step(&node, "write-off", json!({ "reason": "Searched" })).await;
+    assert_eq!(written_off["differences"][0]["outcome"], "written-off");
+}

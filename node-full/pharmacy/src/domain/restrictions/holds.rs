@@ -109,6 +109,18 @@ pub async fn release(
     }
 }
 
+/// Keeps these packs in quarantine when a notice is lifted, because they now have another reason to be there.
+pub(crate) fn keep_in_quarantine(node: &Node, member: MemberId, packs: impl IntoIterator<Item = PackId>) -> Result {
+    node.db().write(member, |tx| {
+        for key in packs.into_iter().map(|pack| (member, pack)) {
+            if NOTICE_HOLDS.contains(tx, &key)? {
+                NOTICE_HOLDS.remove(tx, &key)?;
+            }
+        }
+        Ok(())
+    })
+}
+
 /// Sends an event that no request is waiting for. Fails unless the ledger records it within a few seconds.
 pub async fn send(submitter: Submitter<'_>, member: MemberId, body: &EventBody) -> Result {
     let sender = (member, role_for(submitter.node, member, body)?);

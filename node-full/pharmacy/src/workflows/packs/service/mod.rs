@@ -13,7 +13,7 @@ pub(crate) mod undoable;
 pub(crate) mod units;
 pub mod verdicts;
 
-use crate::domain::{action, action::ActionParams, trade::service::orders::movement::OrderCheck};
+use crate::domain::{action, action::ActionParams, restrictions::holds, trade::service::orders::movement::OrderCheck};
 use entry::ParsedItem;
 pub use entry::RequestItem;
 use medproof_basics::{
@@ -84,6 +84,9 @@ pub async fn act<S: ActionParams<Error = Problem>>(
     }
     let action = PackAction { submitter, kind, call, capacity: capacity(kind, call.caller, named)?, params };
     let mut entries = action.entries(items);
+    if kind == number::QUARANTINE {
+        action.keep_in_quarantine(&entries)?;
+    }
     let acted = action.act(&mut entries).await?;
     Ok(ActionResult { acted, left_out: entries.into_iter().map(ParsedItem::into_problem).collect() })
 }
@@ -127,6 +130,19 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             block_in_place(|| self.raise_alerts(entries))?;
         }
         Ok(acted)
+    }
+
+    /// Keeps the scanned packs in quarantine after a recall notice. The ledger refuses a second quarantine, so it would
+    /// not show the new reason.
+    fn keep_in_quarantine(&self, entries: &[ParsedItem]) -> Result<(), Problem> {
+        let view = self.submitter.node.view();
+        let mut packs = Vec::new();
+        for entry in entries {
+            if let Ok((ItemReference::Pack(pack), _)) = &entry.read {
+                packs.extend(LedgerIndex::new(&view).canonical_pack(pack)?);
+            }
+        }
+        Ok(holds::keep_in_quarantine(self.submitter.node, self.call.caller.member, packs)?)
     }
 
     /// Marks the items that are missing from `event` as skipped.

@@ -6,16 +6,19 @@
 
 use super::{
     StocktakeId, journal_site,
-    storage::{self, LINES, Line, Record},
+    storage::{self, LINES, Line, Record, SCOPE},
 };
 use crate::{
-    domain::stock::{
-        counted as bulk,
-        counted::service::{Adjustment, Booking},
-        inventory::service::{
-            book::{BookedPack, Flow, Location, StockBook},
-            holds,
-            holds::{EffectiveState, MissingMark},
+    domain::{
+        restrictions::holds::keep_in_quarantine,
+        stock::{
+            counted as bulk,
+            counted::service::{Adjustment, Booking},
+            inventory::service::{
+                book::{BookedPack, Flow, Location, StockBook},
+                holds,
+                holds::{EffectiveState, MissingMark},
+            },
         },
     },
     workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, SignOff, StocktakeStatus},
@@ -93,8 +96,8 @@ impl Job for StocktakeBooking<'_> {
 
     const PENDING: Table<StocktakeId, ()> = storage::BEING_BOOKED;
 
-    fn scope(id: &StocktakeId) -> Scope {
-        id.member.into()
+    fn scope(_: &StocktakeId) -> Scope {
+        SCOPE
     }
 
     async fn advance(&self, id: &StocktakeId, (): &()) -> Result<Option<()>, Problem> {
@@ -224,6 +227,7 @@ impl BookingRun<'_> {
                 Err(problem) => finished.extend(of_item.into_iter().map(|line| (line, Err(problem.clone())))),
             }
         }
+        keep_in_quarantine(self.submitter.node, self.id.member, missing.iter().map(|(pack, _)| pack.clone()))?;
         self.save_outcomes(finished, &missing)?;
         Ok((lines, items))
     }
@@ -309,7 +313,7 @@ impl BookingRun<'_> {
         finished: Vec<(KeyedLine, Result<Outcome, Problem>)>,
         missing: &[(PackId, MissingMark)],
     ) -> Result<(), Problem> {
-        self.submitter.node.db().write(self.id.member, |tx| {
+        self.submitter.node.db().write(SCOPE, |tx| {
             for ((number, mut line), result) in finished {
                 line.difference.outcome = Some(*result.as_ref().unwrap_or(&Outcome::Refused));
                 line.problem = result.err();

@@ -2,7 +2,7 @@
 
 use super::{
     StocktakeId, journal_site, require_open,
-    storage::{BATCHES, Count, SCANS, Scan},
+    storage::{BATCHES, Count, SCANS, SCOPE, Scan},
 };
 use crate::{
     domain::{
@@ -54,7 +54,7 @@ pub fn add(
             Ok(()) => {}
         }
     }
-    node.db().write(id.member, |tx| {
+    node.db().write(SCOPE, |tx| {
         let mut record = id.load(tx)?;
         require_open(&record)?;
         count_batches(node, tx, &book, id, &mut record.stocktake, &request.batches)?;

@@ -13,6 +13,7 @@ pub mod counting;
 pub mod differences;
 mod storage;
 
+use self::storage::SCOPE;
 use crate::{
     domain::stock::{
         counted as bulk,
@@ -42,7 +43,7 @@ pub fn start(node: &Node, call: &MemberRequest<'_>, ward: Option<&str>) -> Resul
     let member = call.caller.member;
     let book = StockBook::open(node, member)?;
     let place = find_location(node, &book, member, ward)?;
-    node.db().write(member, |tx| create(node, tx, call, place, book.position()))
+    node.db().write(SCOPE, |tx| create(node, tx, call, place, book.position()))
 }
 
 fn create(
@@ -91,7 +92,7 @@ pub fn list(node: &Node, member: MemberId, page: Page) -> Result<StocktakeList, 
 /// Cancels an open stocktake.
 pub fn cancel(node: &Node, id: StocktakeId, caller: &Caller, reason: &str) -> Result<Stocktake, Problem> {
     let cancelled = sign_off(node, caller, Some(reason))?;
-    node.db().write(id.member, |tx| {
+    node.db().write(SCOPE, |tx| {
         let mut record = id.load(tx)?;
         if !is_repeat(record.stocktake.cancelled.as_ref(), &cancelled) {
             require_open(&record)?;
@@ -111,7 +112,7 @@ pub fn approve(
 ) -> Result<(), Problem> {
     let approved = sign_off(submitter.node, caller, Some(&request.reason))?;
     let book = StockBook::open(submitter.node, id.member)?;
-    submitter.node.db().write(id.member, |tx| {
+    submitter.node.db().write(SCOPE, |tx| {
         let mut record = id.load(tx)?;
         if is_repeat(record.stocktake.approved.as_ref(), &approved) {
             return Ok(());
@@ -144,7 +145,7 @@ pub fn approve(
 /// those that have not turned up.
 pub fn write_off(node: &Node, id: StocktakeId, caller: &Caller, reason: &str) -> Result<(), Problem> {
     let written_off = sign_off(node, caller, Some(reason))?;
-    node.db().write(id.member, |tx| {
+    node.db().write(SCOPE, |tx| {
         let mut record = id.load(tx)?;
         if is_repeat(record.stocktake.written_off.as_ref(), &written_off) {
             return Ok(());

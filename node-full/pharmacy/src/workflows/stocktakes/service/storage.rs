@@ -6,7 +6,7 @@ use crate::{
 };
 use medproof_basics::{
     code::Code,
-    db::{IndexEntries, Json, Prefix, Readable, Table, Transaction},
+    db::{IndexEntries, Json, Prefix, Readable, Scope, Table, Transaction},
     error::Result,
     struct_codec,
 };
@@ -98,6 +98,9 @@ fn index(id: &StocktakeId, record: &Record, entries: &mut IndexEntries) {
         entries.add(UNFINISHED, &(id.member, Location::of(*ward)), &id.number);
     }
 }
+
+/// A scope apart from the member's, so that comparing a large count with the books does not hold up dispensing.
+pub(super) const SCOPE: Scope = Scope::Named("stocktakes");
 
 const RECORDS: Table<StocktakeId, Json<Record>> = Table::new("stocktake").with_indexes(index);
 const UNFINISHED: Table<(MemberId, Location), u64> = Table::new("stocktake-open");
