@@ -3,11 +3,14 @@
 use crate::{
     goods_in::{AMOXICILLIN, SALINE, batch, pack},
     jobs::unlimited,
-    stock_balance::{fields, get, post},
+    stock_balance::{fields, get, post, scan, token},
     supply_chain::{HOSPITAL, MAKER, SupplyChain},
     test_node::{GTIN, ME, TestNode},
 };
-use medproof_basics::caller::{PurposeOfUse, StaffRole};
+use medproof_basics::{
+    caller::{PurposeOfUse, StaffRole},
+    rows::RowChange,
+};
 use medproof_core::identity::MemberId;
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -141,6 +144,9 @@ async fn a_return_puts_a_delivered_order_back_on_the_list_of_open_ones() {
     let bag = json!([{ "product": SALINE, "lot": "BAGS", "quantity": 1 }]);
     post(&node, ME, "/v1/stock/return", json!({ "order": "BAGS", "lines": bag })).await;
     assert_eq!(open().await, json!([["BAGS"], ["PACK"]]));
+    let too_many = json!({ "order": "BAGS", "lines": [{ "product": SALINE, "lot": "PACK", "quantity": 10 }] });
+    let refused = node.call("POST", "/v1/stock/return", Some(&token(&node, ME)), &too_many.to_string()).await.json();
+    assert!(refused["detail"].as_str().unwrap().starts_with("Order BAGS has only 9 received packs"), "{refused}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -153,5 +159,31 @@ async fn current_stock_has_packs_in_transit_until_they_are_used_up() {
     {
         post(&node, ME, &format!("/v1/packs/{action}"), items.clone()).await;
         assert_eq!(current().await, expected, "{action}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_that_an_earlier_release_placed_meanwhile_is_listed() {
+    let node = TestNode::new(&unlimited()).await;
+    let numbers = async |node: &TestNode| fields(&get(node, ME, "/v1/purchase-orders").await["orders"], &["number"]);
+    receive(&node, "FIRST").await;
+    receive(&node, "SECOND").await;
+    // An earlier release stores an order and its audit entry, but none of the indexes.
+    for table in ["order-by-member", "audit-time"] {
+        let (key, _) = node.app.rows.last(table, None, 1).unwrap().remove(0);
+        node.app.rows.put(vec![RowChange { table, key, value: None }]).unwrap();
+    }
+    assert_eq!(numbers(&node).await, json!([["FIRST"]]));
+    assert_eq!(numbers(&node.restarted().await).await, json!([["SECOND"], ["FIRST"]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_alert_that_does_not_decode_is_an_error_and_not_left_out() {
+    let node = TestNode::stocked(1).await;
+    let alert = post(&node, ME, "/v1/alerts", json!({ "code": scan(0), "signs": ["seal-broken"] })).await;
+    let key = alert["id"].as_str().unwrap().into();
+    node.app.rows.put(vec![RowChange { table: "alert", key, value: Some(b"{".into()) }]).unwrap();
+    for list in ["/v1/alerts", "/v1/alerts?open=true"] {
+        assert_eq!(node.call("GET", list, Some(&token(&node, ME)), "").await.code(), "node.store", "{list}");
     }
 }

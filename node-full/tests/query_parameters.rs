@@ -1,6 +1,6 @@
 //! Tests that endpoints read the query parameters that they document, and document those that they read.
 
-use crate::test_node::{GTIN, TestNode};
+use crate::test_node::TestNode;
 use axum::http::StatusCode;
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},

@@ -31,7 +31,7 @@ pub async fn receive(node: &Node, origin: Booking<'_>, request: &StockDeliveryRe
         }
         if let Some((item, problem)) = check.problems.into_iter().enumerate().find_map(|(at, found)| Some((at, found?)))
         {
-            return Err(problem.extra("item", item));
+            return Err(problem.advise("advice.order-goods-in").extra("item", item));
         }
         booking::append_receipt(node, journal, &delivery, &lines)?;
         purchase.book_receipt(journal.tx, &origin.request, &goods, None)
@@ -59,7 +59,10 @@ pub fn return_to_supplier(node: &Node, origin: Booking<'_>, request: &StockDeliv
     let purchase = delivery.order.as_ref().map(|order| Purchase::find(node, origin.member, order)).transpose()?;
     let entries = writer::commit(node, origin, EntryKind::SupplierReturn, |journal| {
         booking::append_return(node, journal, &delivery, request.reason.as_deref(), &lines)?;
-        purchase.as_ref().map_or(Ok(()), |purchase| purchase.book_return(journal.tx, &origin.request, &goods))
+        purchase.as_ref().map_or(Ok(()), |purchase| {
+            purchase.check_return(journal.tx, &goods)?;
+            purchase.book_return(journal.tx, &origin.request, &goods)
+        })
     })?;
     if purchase.is_some() {
         node.local_changes().note(origin.member, LocalChange::Orders);

@@ -10,7 +10,7 @@ use super::{
     index::Orders,
     open,
     store::{BOOKINGS, Booking, RecordedPacks},
-    tally::Tally,
+    tally::{Tally, canonical},
 };
 use crate::domain::trade::types::orders::Supplier;
 use medproof_basics::{
@@ -23,7 +23,8 @@ use medproof_core::{
     identity::{Day, MemberId, ProductCode},
 };
 use medproof_ledger::{local_changes::LocalChange, node::Node};
-use medproof_platform::api::{names::product_text, problem::Problem};
+use medproof_platform::api::{invalid, names::product_text, problem::Problem};
+use std::collections::BTreeMap;
 
 /// The result of comparing received goods with an order.
 #[derive(Clone, Debug)]
@@ -112,6 +113,27 @@ impl Purchase {
             goods.iter().map(|(product, quantity)| allowance.take(&[(product.clone(), u64::from(*quantity))]));
         let problems = problems.collect::<Result<_, _>>()?;
         Ok(ReceiptCheck { supplier: self.order.supplier.clone(), is_compared: self.order.lines().is_some(), problems })
+    }
+
+    /// Fails if the order has received fewer of these goods, so that they cannot be returned under it.
+    pub(crate) fn check_return(&self, rows: &impl Readable, goods: Goods<'_>) -> Result<(), Problem> {
+        let index = self.orders.index();
+        let mut tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
+        tally.bookings.retain(|(_, booking)| !booking.is_reserved);
+        let progress = tally.progress(&index, &|_| false)?;
+        let mut returned = BTreeMap::<ProductCode, u64>::new();
+        for (item, (code, quantity)) in goods.iter().enumerate() {
+            let product = canonical(&index, code)?;
+            let received = progress.get(&product).map_or(0, |progress| progress.received);
+            let total = returned.entry(product).or_default();
+            *total += u64::from(*quantity);
+            if *total > received {
+                let problem =
+                    invalid::parameter("order").because("invalid.order-return").with("number", self.order.label());
+                return Err(problem.with("product", code.code()).with("found", received).extra("item", item));
+            }
+        }
+        Ok(())
     }
 
     /// Keeps other receipts from using up these quantities, until `request` books or releases them.
