@@ -14397,11 +14397,11 @@ export interface operations {
             query?: {
                 /** @description The member role in which to act. */
                 as?: string;
-                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
+                /** @description Has no effect. */
                 capacity?: string;
-                /** @description A GLN as a number; defaults to the node's site. */
+                /** @description Has no effect. */
                 site?: string;
-                /** @description A reason number from events.md. */
+                /** @description Has no effect. */
                 reason?: string;
             };
             header?: never;

@@ -4,7 +4,6 @@ use crate::{
     access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
     http::{handler::on, params::RoleParams, query::describe, route::Route},
     inventory::{handlers, handlers::stats},
-    packs::handlers::action_params::PackParams,
 };
 use medproof_pharmacy::domain::stock::inventory::types::{
     MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
@@ -44,7 +43,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/packs/opened", |method| on(method, stats::opened))
         .summary("Lists partly dispensed packs and the quantity left in each")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Machine])
-        .extra_params(&[describe::<RoleParams>, describe::<PackParams>])
+        .extra_params(&[describe::<RoleParams>, describe::<stats::UnusedParams>])
         .returns::<OpenedPacks>(),
     Route::get("/v1/wards", |method| on(method, handlers::wards))
         .summary("Lists the member's wards")

@@ -55,7 +55,9 @@ export const VIEWS = {
 export const onHandQuery = queryOptions({
   queryKey: ["stock", "on-hand"],
   queryFn: async () =>
-    (await body(api.GET("/v1/stock", { params: { query: { current: "true" } } }))).stock.filter(({ standing, packs }) => standing === "held" && packs > 0),
+    (await body(api.GET("/v1/stock", { params: { query: { current: "true" } } }))).stock.filter(
+      ({ standing, packs }) => standing === "held" && packs > 0,
+    ),
 });
 
 /** The query for the reorder levels. */

@@ -74,6 +74,18 @@ pub(crate) async fn quarantine(
     Ok(response::json(&block_in_place(|| quarantine::list(&app.node, member, page))?))
 }
 
+/// The parameters that a released OpenAPI document lists for opened packs.
+#[derive(Deserialize, JsonSchema)]
+#[expect(dead_code, reason = "the fields only appear in the document")]
+pub(crate) struct UnusedParams {
+    /// Has no effect.
+    capacity: Option<String>,
+    /// Has no effect.
+    site: Option<u64>,
+    /// Has no effect.
+    reason: Option<String>,
+}
+
 /// Lists the partly dispensed packs of the caller's member.
 pub(crate) async fn opened(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(response::json(&overview::opened_packs(&app.node, context.caller()?.member)?))

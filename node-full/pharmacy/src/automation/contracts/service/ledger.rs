@@ -143,7 +143,7 @@ pub(super) async fn call(
     call.submit(submitter, Act::ContractCall(ContractCall { contract, argument })).await
 }
 
-/// Like [`call`], with an argument in JSON.
+/// Calls a contract with an argument in JSON.
 pub async fn call_with_json(
     submitter: Submitter<'_>,
     request: &MemberRequest<'_>,

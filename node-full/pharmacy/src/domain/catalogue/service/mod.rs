@@ -39,7 +39,7 @@ pub struct CatalogueQuery<'a> {
     pub catalogue: Option<&'a str>,
     /// Number of matches to skip.
     pub offset: usize,
-    /// Page size, capped at [`MAX_RESULTS`].
+    /// Page size, capped at 200.
     pub limit: Option<usize>,
 }
 
