@@ -11,6 +11,7 @@ use crate::{
     options::ListReadOptions,
     quantity,
     sample::{ColumnValues, is_date, is_gtin, is_number, is_pack_code, is_word},
+    stock,
     tidy::tidy,
 };
 
@@ -28,6 +29,8 @@ pub(crate) struct ColumnLayout {
     /// The questions that the user must answer, each with the field that it concerns.
     pub(crate) questions: Vec<(ColumnKind, ListError)>,
     pub(crate) notes: Vec<ListError>,
+    /// False if the quantity column counts something other than packs.
+    pub(crate) counts_packs: bool,
     /// The user's choices, restated for later files.
     pub(crate) mapping: ColumnMapping,
 }
@@ -56,10 +59,15 @@ impl ColumnLayout {
         let values: Vec<_> = (0..names.len()).map(|index| ColumnValues::of(&table.records, index)).collect();
         let mut assignment = Assignment::new(&names, &values, &chosen);
         let mut notes = Vec::new();
+        let mut counts_packs = true;
         if heading_row > 0 {
             assign::by_headings(&mut assignment, &headings, options);
-            notes.extend(quantity::assign(&mut assignment));
+            counts_packs = quantity::assign(&mut assignment, &mut notes);
             assign::ask_about_unused(&mut assignment, &headings, options);
+            // This comes last, so that a location such as "Quarantine" is still a question about the status.
+            if purpose == Purpose::Import {
+                stock::assign(&mut assignment);
+            }
         } else {
             content::assign(&mut assignment, &table.records, options, purpose);
         }
@@ -75,7 +83,7 @@ impl ColumnLayout {
             }
         }
         let mapping = mapping.restated(&chosen, &headings);
-        Ok(Self { fields, names, heading_row, columns, questions, notes, mapping })
+        Ok(Self { fields, names, heading_row, columns, questions, notes, counts_packs, mapping })
     }
 
     /// Returns the index of the column for `field`.

@@ -50,6 +50,10 @@ pub enum ColumnKind {
     Status,
     /// A column that is not imported, such as a row number or price.
     Other,
+    /// The unit that the row's quantity counts, such as boxes or tablets.
+    Unit,
+    /// The store, shelf or ward that has the row's stock.
+    Location,
 }
 
 impl ColumnKind {
@@ -102,7 +106,7 @@ impl ColumnKind {
     }
 }
 
-const NAMES: [(ColumnKind, &str); 23] = [
+const NAMES: [(ColumnKind, &str); 25] = [
     (ColumnKind::Code, "code"),
     (ColumnKind::Product, "gtin"),
     (ColumnKind::Pzn, "pzn"),
@@ -124,6 +128,8 @@ const NAMES: [(ColumnKind, &str); 23] = [
     (ColumnKind::Expiry, "expiry"),
     (ColumnKind::Serial, "serial"),
     (ColumnKind::Quantity, "quantity"),
+    (ColumnKind::Unit, "unit"),
+    (ColumnKind::Location, "location"),
     (ColumnKind::Status, "status"),
     (ColumnKind::Other, "ignore"),
 ];

@@ -47,6 +47,8 @@ mod scan;
 mod separated;
 mod several;
 mod status;
+mod stock;
+mod strength;
 mod tidy;
 mod units;
 mod value;
@@ -71,6 +73,7 @@ pub use mapping::{ColumnChoice, ColumnMapping, ListColumn, MappedList};
 pub use options::ListReadOptions;
 pub use packing::{ListedCase, MAX_CASE_CONTENTS, printed_code};
 pub use quantity::MAX_QUANTITY;
+pub use stock::ListedQuantity;
 pub use value::{product_code, product_text};
 pub use write::{CellValue, ListFileFormat, write};
 

@@ -14,12 +14,13 @@ use crate::{
     quantity::{MAX_QUANTITY, QuantityColumn},
     row::{ParsedRow, RowParser},
     several, status,
+    stock::{self, ListedQuantity},
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
     info::ProductInfo,
 };
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// The contents of a parsed list.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -34,7 +35,13 @@ pub struct ParsedList {
     /// The cases with their contents, lowest packing level first.
     pub cases: Vec<crate::ListedCase>,
     /// The total number of packs without serials, by the index of their lot. No such lot has a listed pack.
+    ///
+    /// It ignores locations, and is empty if the list counts in units such as tablets. Prefer [`Self::stock`].
     pub quantities: BTreeMap<usize, u64>,
+    /// The stock without serials: one entry for each lot, unit and location, in row order. No such lot has a listed pack.
+    pub stock: Vec<ListedQuantity>,
+    /// The location of each pack that has one, by the index of the pack.
+    pub pack_locations: BTreeMap<usize, String>,
     /// One error for each invalid row, up to a thousand.
     pub faults: Vec<ListError>,
     /// Total number of invalid rows.
@@ -83,11 +90,13 @@ pub struct ListedPack {
     pub serial: Serial,
 }
 
-/// Lookup tables that give the list position of each product and lot added so far.
+/// Lookup tables that give the list position of each product, lot and quantity added so far.
 #[derive(Default)]
 struct ListIndex {
     products: HashMap<ProductCode, usize>,
     lots: HashMap<(usize, Lot), usize>,
+    /// By lot, unit and location.
+    stock: HashMap<(usize, Option<String>, Option<String>), usize>,
 }
 
 /// A reader that adds the rows of one table to a list.
@@ -99,6 +108,8 @@ struct ListBuilder<'a> {
     unused: UnusedValues,
     /// The number of packs found in cells that list several.
     split_packs: usize,
+    /// The locations of packs by row, because removing duplicates changes the indexes of packs.
+    locations: HashMap<u32, String>,
 }
 
 impl ListBuilder<'_> {
@@ -165,7 +176,33 @@ impl ListBuilder<'_> {
             self.list.note(report(Code::NoteStatus));
         }
         self.unused.add(self.parser.columns, record, &row);
-        self.list.add(record.number, row, packs, &mut self.indexes)
+        let columns = self.parser.columns;
+        let (has_serial, location) = (row.serial.is_some(), stock::text(columns, record, ColumnKind::Location)?);
+        let unit = stock::text(columns, record, ColumnKind::Unit)?;
+        let lot = self.list.add(record.number, row, if columns.counts_packs { packs } else { 0 }, &mut self.indexes)?;
+        if has_serial {
+            self.locations.extend(location.map(|location| (record.number, location)));
+        } else if let Some(lot) = lot.filter(|_| packs > 0) {
+            let unit = unit.or_else(|| Some(self.quantities.as_ref()?.unit()?.to_owned()));
+            self.add_stock(ListedQuantity { row: record.number, lot, quantity: packs, unit, location })?;
+        }
+        Ok(())
+    }
+
+    /// Adds a quantity to that of an earlier row with the same lot, unit and location, or else as a new entry.
+    fn add_stock(&mut self, new: ListedQuantity) -> Result {
+        let key = (new.lot, new.unit.clone(), new.location.clone());
+        let index = *self.indexes.stock.entry(key).or_insert(self.list.stock.len());
+        let Some(known) = self.list.stock.get_mut(index) else {
+            self.list.stock.push(new);
+            return Ok(());
+        };
+        let total = known.quantity + new.quantity;
+        if total > MAX_QUANTITY {
+            return Err(ListError::new(Code::Quantity).with("found", total));
+        }
+        known.quantity = total;
+        Ok(())
     }
 }
 
@@ -184,10 +221,13 @@ impl ParsedList {
             quantities: QuantityColumn::find(columns),
             unused: UnusedValues::default(),
             split_packs: 0,
+            locations: HashMap::new(),
         };
         rows.iter().try_for_each(|record| builder.add_record(record))?;
         let mut list = builder.list;
         list.remove_duplicates();
+        let located = |(index, pack): (usize, &ListedPack)| Some((index, builder.locations.get(&pack.row)?.clone()));
+        list.pack_locations = list.packs.iter().enumerate().filter_map(located).collect();
         list.notes.splice(..0, notes::of_list(table, columns, options, &builder.unused).into_iter().chain(zeros));
         if let Some(column) = builder.quantities {
             list.drop_quantities_of_serials(column);
@@ -197,11 +237,11 @@ impl ParsedList {
 
     /// Drops the quantity of each lot that also has packs with serials, because it would count them twice.
     fn drop_quantities_of_serials(&mut self, mut column: QuantityColumn<'_>) {
-        for place in self.packs.iter().filter_map(|pack| pack.lot) {
-            if let Some((_, lot)) = self.quantities.remove(&place).zip(self.lots.get(place)) {
-                column.skip(lot.row);
-            }
-        }
+        let with_serials: HashSet<usize> = self.packs.iter().filter_map(|pack| pack.lot).collect();
+        let dropped = self.stock.iter().filter(|entry| with_serials.contains(&entry.lot));
+        dropped.filter_map(|entry| self.lots.get(entry.lot)).for_each(|lot| column.skip(lot.row));
+        self.stock.retain(|entry| !with_serials.contains(&entry.lot));
+        self.quantities.retain(|lot, _| !with_serials.contains(lot));
         self.notes.extend(column.note());
     }
 
@@ -212,7 +252,8 @@ impl ParsedList {
         }
     }
 
-    fn add(&mut self, number: u32, row: ParsedRow, packs: u64, indexes: &mut ListIndex) -> Result {
+    /// Adds a row, and returns the index of its lot.
+    fn add(&mut self, number: u32, row: ParsedRow, packs: u64, indexes: &mut ListIndex) -> Result<Option<usize>> {
         let product = *indexes.products.entry(row.product).or_insert_with_key(|code| {
             self.products.push(ListedProduct { row: number, code: code.clone(), info: None });
             self.products.len() - 1
@@ -240,7 +281,7 @@ impl ParsedList {
         if let Some(serial) = row.serial {
             self.packs.push(ListedPack { row: number, product, lot, serial });
         }
-        Ok(())
+        Ok(lot)
     }
 
     fn add_lot(&mut self, row: u32, key: (usize, Lot), expiry: Option<Day>, indexes: &mut ListIndex) -> Result<usize> {

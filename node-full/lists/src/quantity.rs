@@ -1,4 +1,4 @@
-//! The quantity column: the number of packs of a lot that has no serials.
+//! The quantity column: the stock of a lot that has no serials.
 //!
 //! Beside a serial, a quantity may mean tablets in the pack or packs in the lot, so it is never used. A note says so.
 
@@ -9,28 +9,38 @@ use crate::{
     error::{Code, ListError, Result},
     heading::{ColumnKind, before_brackets, bracketed, normalize},
     row::ParsedRow,
+    stock::UNIT_HEADINGS,
+    units::amount_unit,
 };
 
-/// Assigns the quantity column. Returns a note instead if there are several, or if one may not count packs.
-pub(crate) fn assign(assignment: &mut Assignment<'_>) -> Option<ListError> {
+/// Assigns the quantity column, or adds a note if there are several or if its unit is unclear.
+///
+/// Returns false if the column that it assigned counts something other than packs, such as tablets.
+pub(crate) fn assign(assignment: &mut Assignment<'_>, notes: &mut Vec<ListError>) -> bool {
     if assignment.has(|field| field == ColumnKind::Quantity) {
-        return None;
+        return true;
     }
     let named = |headings: &'static [&'static str]| {
         assignment.free().filter(move |(_, column)| has_heading(column.name, headings))
     };
-    let has_other_units = named(&UNIT_HEADINGS).any(|(_, column)| column.values.any(|unit| !is_pack_unit(unit)));
+    let chosen = assignment.columns.iter().filter(|column| column.answer == Some(Ok(ColumnKind::Unit)));
+    let has_other_units = UNIT_HEADINGS
+        .into_iter()
+        .flat_map(named)
+        .map(|(_, column)| column)
+        .chain(chosen)
+        .any(|column| column.values.any(|unit| !is_pack_unit(unit)));
     let found: Vec<(usize, &str)> = named(&HEADINGS).map(|(index, column)| (index, column.name)).collect();
     if let [(index, name)] = found[..]
-        && !has_other_units
-        && counts_packs(name)
+        && (counts_packs(name) || amount_unit(name).is_some())
     {
         assignment.set(index, ColumnKind::Quantity);
-        return None;
+        return counts_packs(name) && !has_other_units;
     }
     let unclear = named(&UNCLEAR_HEADINGS).map(|(_, column)| column.name);
     let names: Vec<&str> = found.into_iter().map(|(_, name)| name).chain(unclear).collect();
-    (!names.is_empty()).then(|| ListError::new(Code::NoteQuantityColumn).with("found", names.join(", ")))
+    notes.extend((!names.is_empty()).then(|| ListError::new(Code::NoteQuantityColumn).with("found", names.join(", "))));
+    true
 }
 
 /// The quantity column of a table.
@@ -48,12 +58,17 @@ impl<'a> QuantityColumn<'a> {
         Some(Self { index, name: columns.name(ColumnKind::Quantity), unused: None })
     }
 
+    /// Returns the unit in the heading's brackets, as in `Qty (vials)`.
+    pub(crate) fn unit(&self) -> Option<&'a str> {
+        amount_unit(self.name).or_else(|| bracketed(self.name).filter(|unit| is_pack_unit(unit)))
+    }
+
     /// Returns a row's quantity, if it is a whole number.
     pub(crate) fn stated(&self, record: &RawRow) -> Option<u64> {
         record.cells.get(self.index).and_then(whole_number)
     }
 
-    /// Returns the packs to receive for a row: 0 if it has no quantity, a serial or no lot.
+    /// Returns the quantity to receive for a row: 0 if it has no quantity, a serial or no lot.
     pub(crate) fn read(&mut self, record: &RawRow, row: &ParsedRow) -> Result<u64> {
         let Some(cell) = record.cells.get(self.index).filter(|cell| !cell.is_empty()) else { return Ok(0) };
         let packs = whole_number(cell);
@@ -80,7 +95,7 @@ impl<'a> QuantityColumn<'a> {
 }
 
 /// Returns true if a heading is one of `headings`, apart from a unit in brackets or a translation.
-fn has_heading(heading: &str, headings: &[&str]) -> bool {
+pub(crate) fn has_heading(heading: &str, headings: &[&str]) -> bool {
     let name = normalize(before_brackets(heading));
     let (chinese, latin): (String, String) = name.chars().partition(|c| !c.is_ascii());
     headings.contains(&if chinese.is_empty() { latin.as_str() } else { chinese.as_str() })
@@ -112,9 +127,6 @@ const HEADINGS: [&str; 8] = ["qty", "quantity", "stock", "stockquantity", "数�
 
 /// Headings that may hold something else. The stock export uses the first two, also for dispensed packs.
 const UNCLEAR_HEADINGS: [&str; 5] = ["packs", "盒数", "count", "amount", "units"];
-
-/// Headings of a column that gives the unit of each row's quantity.
-const UNIT_HEADINGS: [&str; 6] = ["unit", "uom", "unitofmeasure", "单位", "计量单位", "库存单位"];
 
 const PACK_UNITS: &str =
     "pack pk package box boxes bottle bag vial tube ampoule ea each pc piece 盒 瓶 袋 支 包 罐 最小包装";

@@ -10,6 +10,7 @@ use crate::{
     options::ListReadOptions,
     sample::{has_chinese, is_number},
     scan::{self, ScannedCode},
+    strength,
     units::{self, TemperatureScale, decicelsius},
     value::{self, product_text},
 };
@@ -96,17 +97,28 @@ impl RowParser<'_> {
         let text = |field| self.value(record, field, text).map(Option::unwrap_or_default);
         let names = both_names(text(ColumnKind::Name)?, text(ColumnKind::NameZh)?, text(ColumnKind::NameEn)?);
         let Some((name_zh, name_en)) = names else { return Ok(None) };
+        let (strength, pack_size) = self.strength_and_pack_size(record)?;
         Ok(Some(ProductInfo {
             name_zh,
             name_en,
             holder: text(ColumnKind::Holder)?,
             form: text(ColumnKind::Form)?,
-            strength: self.amount(record, ColumnKind::Strength)?,
-            pack_size: self.amount(record, ColumnKind::PackSize)?,
+            strength,
+            pack_size,
             approval_number: text(ColumnKind::ApprovalNumber)?,
             atc: text(ColumnKind::Atc)?,
             limits: self.limits(record)?,
         }))
+    }
+
+    /// Parses the strength and the pack size. A row without a pack size may have it in its strength.
+    fn strength_and_pack_size(&self, record: &RawRow) -> Result<(String, String)> {
+        let strength = self.amount(record, ColumnKind::Strength)?;
+        let pack_size = self.amount(record, ColumnKind::PackSize)?;
+        if let Some((strength, pack_size)) = strength::split(&strength).filter(|_| pack_size.is_empty()) {
+            return Ok((strength.to_owned(), pack_size.to_owned()));
+        }
+        Ok((strength, pack_size))
     }
 
     /// Parses a strength or pack size. A bare number gets the unit that its heading names.
@@ -176,7 +188,8 @@ fn reconcile<T: PartialEq>(
     }
 }
 
-fn text(cell: &Cell) -> Result<String> {
+/// Returns a cell's text on one line. Fails for an error value or a long text.
+pub(crate) fn text(cell: &Cell) -> Result<String> {
     let text = cell.display_text();
     if matches!(cell, Cell::Invalid(_)) {
         return Err(ListError::new(Code::Broken).with("found", text));

@@ -78,8 +78,12 @@ fn values_decide_between_headings_or_raise_a_question() {
         ("GTIN,Serial,Remarks\n@,K1,DO NOT USE", "gtin serial ?column-unused"),
         ("GTIN,Serial,备注\n@,K1,已过期，勿用", "gtin serial ?column-unused"),
         ("GTIN,Serial,Remarks\n@,K1,Soldered lid undamaged", "gtin serial ignore"),
-        ("GTIN,Lot,Qty,Unit\n@,B1,6,box", "gtin lot quantity ignore"),
-        ("GTIN,Lot,Qty,Unit\n@,B1,6,tablet", "gtin lot ignore ignore"),
+        ("GTIN,Lot,Qty,Unit\n@,B1,6,box", "gtin lot quantity unit"),
+        ("GTIN,Lot,Qty,Unit\n@,B1,6,tablet", "gtin lot quantity unit"),
+        ("GTIN,Name,Unit,Location\n@,Examplol,box,A1", "gtin name ignore ignore"),
+        ("条形码,批号,数量,货位,科室\n@,B1,6,A-1,急诊科", "gtin lot quantity ignore location"),
+        ("条形码,批号,数量,货位,库位\n@,B1,6,A-1,B-2", "gtin lot quantity ?heading-twice ?heading-twice"),
+        ("GTIN,Lot,Qty,Location\n@,B1,6,Quarantine", "gtin lot quantity ?column-unused"),
         ("GTIN,Lot,Qty (x1000)\n@,B1,6", "gtin lot ignore"),
         ("@,B1,2035-05-31", "gtin ?columns expiry"),
     ] {
@@ -198,4 +202,58 @@ fn only_usable_stock_is_imported() {
 fn october_without_its_zero_is_refused() {
     let list = list("GTIN,Lot,Expiry\n@,B0,2035.1\n@,B1,2035.05\n@,B2,2035.11", &[]);
     assert_eq!((codes_of(&list.faults), list.lots.len()), (vec!["list.date-month"], 2));
+}
+
+/// Describes each entry of the stock as `row lot quantity unit location`.
+fn stock(list: &ParsedList) -> Vec<String> {
+    let text = |text: &Option<String>| text.clone().unwrap_or_else(|| "-".to_owned());
+    let entries = list.stock.iter();
+    entries
+        .map(|it| format!("{} {} {} {} {}", it.row, it.lot, it.quantity, text(&it.unit), text(&it.location)))
+        .collect()
+}
+
+#[test]
+fn quantities_keep_their_units_and_locations() {
+    let wards = list("GTIN,Lot,Qty,UoM,Ward\n@,B1,100,bag,\n@,B1,20,bag, ICU \n@,B2,3,,ICU\n@,B1,5,bag,ICU", &[]);
+    assert_eq!(stock(&wards), ["2 0 100 bag -", "3 0 25 bag ICU", "4 1 3 - ICU"]);
+    assert_eq!(wards.quantities, [(0, 125), (1, 3)].into());
+    for (text, choices, expected) in [
+        ("条形码,批号,数量,单位\n@,B1,48,片", &[][..], "2 0 48 片 -"),
+        ("条形码,批号,数量（片）\n@,B1,48", &[], "2 0 48 片 -"),
+        ("GTIN,Lot,Qty,Per,Where\n@,B1,48,tablet,ICU", &["unit=Per", "location=E"], "2 0 48 tablet ICU"),
+    ] {
+        let tablets = list(text, choices);
+        assert_eq!(stock(&tablets), [expected], "{text}");
+        assert!(tablets.quantities.is_empty(), "tablets are not packs: {text}");
+    }
+    assert_eq!(stock(&list("GTIN,Lot,Qty (vials)\n@,B1,250", &[])), ["2 0 250 vials -"]);
+    let packs = list("GTIN,Lot,Serial,Qty,Location\n@,B1,K1,,\n@,B1,K1,,\n@,B1,K2,,ICU\n@,B1,,7,ICU", &[]);
+    assert_eq!((serials(&packs), &packs.pack_locations), (vec!["K1", "K2"], &[(1, "ICU".to_owned())].into()));
+    assert!(packs.stock.is_empty() && codes_of(&packs.notes).iter().any(|code| code.contains("quantity")));
+}
+
+#[test]
+fn a_count_in_the_strength_becomes_the_pack_size() {
+    let read = |strength: &str, pack_size: &str| {
+        let list = list(&format!("条形码,药品名称,规格,包装规格\n@,示例片,\"{strength}\",{pack_size}"), &[]);
+        let info = list.products[0].info.clone().unwrap();
+        format!("{}|{}", info.strength, info.pack_size)
+    };
+    for (text, expected) in [
+        ("0.25g*24片/盒", "0.25g|24片/盒"),
+        ("10mg×7片×2板", "10mg|7片×2板"),
+        ("500 mg x 20 tablets", "500 mg|20 tablets"),
+        ("2ml:10mg*10支", "2ml:10mg|10支"),
+        ("0.25g*24", "0.25g|24"),
+        ("0.25g，24粒/盒", "0.25g|24粒/盒"),
+    ] {
+        assert_eq!(read(text, ""), expected);
+    }
+    for whole in
+        ["2ml:10mg", "5%", "250mg/5ml", "0,5 g", "5 mg x 2 ml", "12片×2板", "100ml×40瓶/箱", "5mg 10", "1ml×10^6IU"]
+    {
+        assert_eq!(read(whole, ""), format!("{whole}|"));
+    }
+    assert_eq!(read("0.25g*24片", "12片"), "0.25g*24片|12片");
 }
