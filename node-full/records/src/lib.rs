@@ -19,6 +19,7 @@
 
 mod access_log;
 mod bundle;
+mod coding;
 mod commitment;
 mod compat;
 mod condition;
@@ -38,6 +39,7 @@ mod lot;
 mod merge;
 mod order;
 mod plausibility;
+mod record_filter;
 mod record_index;
 mod reference;
 mod report_store;
@@ -89,6 +91,7 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{disclosure::Disclosure, header::UnixMillis};
+use record_filter::RecordFilter;
 use serde::{Deserialize, Serialize};
 use std::{
     cmp::Reverse,
@@ -252,13 +255,25 @@ impl PatientRecordStore {
         kind: FhirResourceType,
         paging: &PagingOptions,
     ) -> Result<SearchResults> {
+        self.about_filtered(context, patient, kind, RecordFilter::default(), paging)
+    }
+
+    /// Like [`Self::about`], with only the records that pass `filter`.
+    fn about_filtered(
+        &self,
+        context: AccessContext<'_>,
+        patient: ResourceId,
+        kind: FhirResourceType,
+        filter: RecordFilter<'_>,
+        paging: &PagingOptions,
+    ) -> Result<SearchResults> {
         self.transaction(|storage| {
             let mut found = Vec::new();
             for patient in storage.visible_group(context, patient)? {
                 found.extend(storage.all_about(patient)?);
             }
             found.retain(|(_, meta)| meta.kind == kind);
-            storage.page_of_records(context, found, paging)
+            storage.page_of_records(context, storage.filtered(found, filter)?, paging)
         })
     }
 

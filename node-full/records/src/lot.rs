@@ -5,7 +5,11 @@
 
 use crate::{
     AccessAction, AccessContext, FhirResource, FhirResourceType, MAX_RESPONSE_BYTES, PatientRecordStore, ResourceId,
-    SearchParameter, SearchResults, SearchValue, damaged, tables::LockedStore,
+    SearchParameter, SearchResults, SearchValue,
+    coding::{is_pack_system, is_same_code},
+    damaged,
+    record_filter::RecordFilter,
+    tables::LockedStore,
 };
 use medproof_basics::{
     code::Code,
@@ -45,27 +49,48 @@ impl PatientRecordStore {
         from: Option<ResourceId>,
         limit: usize,
     ) -> Result<SearchResults> {
+        let filter = RecordFilter { lot: Some(batch.lot), product_codes: batch.codes, ..RecordFilter::default() };
+        self.across_patients(context, kind, filter, from, limit)
+    }
+
+    /// Like [`Self::with_lot`], for any filter. A search by lot finds only what was given, unless it asks for a status.
+    pub(crate) fn across_patients(
+        &self,
+        context: AccessContext<'_>,
+        kind: FhirResourceType,
+        filter: RecordFilter<'_>,
+        from: Option<ResourceId>,
+        limit: usize,
+    ) -> Result<SearchResults> {
         if context.caller.own_patient().is_some() {
             // Patients may not run this search, because it covers all patients' records.
             return Err(NodeError::new(Code::AccessStaffRole));
         }
+        let member = context.caller.member;
         self.transaction(|storage| {
-            let matcher = LotMatcher::new(batch, storage.medicines(context.caller.member, batch)?);
+            let batch = filter.lot.map(|lot| LotQuery { codes: filter.product_codes, lot });
+            let matcher = batch.map(|batch| storage.medicines(member, batch).map(|ids| LotMatcher::new(batch, ids)));
+            let matcher = matcher.transpose()?;
+            let is_match = |record: &FhirResource| match &matcher {
+                Some(matcher) if filter.has_status() => matcher.is_about_lot(record),
+                Some(matcher) => matcher.matches(record),
+                None => filter.is_medicine(record),
+            };
+            let (candidates, mut last) = match &matcher {
+                Some(matcher) => storage.candidates_of_lot(matcher, from),
+                None => storage.candidates_of_kind(member, kind, from)?,
+            };
             let (mut resources, mut seen, mut len_bytes) = (Vec::new(), Vec::new(), 0);
-            let candidates = storage.lot_candidates(from, MAX_CANDIDATES, |lots| matcher.may_match(lots));
-            let mut last = candidates.last().copied().filter(|_| candidates.len() == MAX_CANDIDATES);
             for id in candidates {
                 let meta = storage.metadata(id)?;
-                let Some(meta) = meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member)) else {
-                    continue;
-                };
+                let Some(meta) = meta.filter(|meta| (meta.kind, meta.member) == (kind, member)) else { continue };
                 let (found, _) = storage.version(id, &meta, meta.version)?;
-                if !matcher.matches(&found.resource) {
+                if !(is_match(&found.resource) && filter.meets_criteria(&found.resource)) {
                     continue;
                 }
                 len_bytes += found.resource.text().len();
                 seen.push((id, meta));
-                resources.push(storage.under_kept_patient(context.caller.member, found)?);
+                resources.push(storage.under_kept_patient(member, found)?);
                 if resources.len() >= limit || len_bytes > MAX_RESPONSE_BYTES {
                     last = Some(id);
                     break;
@@ -119,7 +144,41 @@ impl PatientRecordStore {
     }
 }
 
+/// The records to examine in one request, and the cursor for the next if more remain.
+type Candidates = (Vec<ResourceId>, Option<ResourceId>);
+
 impl LockedStore<'_> {
+    /// Returns the next records whose Bloom filter may have the lot.
+    fn candidates_of_lot(&self, matcher: &LotMatcher<'_>, from: Option<ResourceId>) -> Candidates {
+        let candidates = self.lot_candidates(from, MAX_CANDIDATES, |lots| matcher.may_match(lots));
+        let last = candidates.last().copied().filter(|_| candidates.len() == MAX_CANDIDATES);
+        (candidates, last)
+    }
+
+    /// Returns the member's next records of `kind`. A record without a lot has no filter, so this reads the key rows.
+    fn candidates_of_kind(
+        &self,
+        member: MemberId,
+        kind: FhirResourceType,
+        mut last: Option<ResourceId>,
+    ) -> Result<Candidates> {
+        let mut candidates = Vec::new();
+        for _ in 0..MAX_SCANNED_PAGES {
+            let page = self.page(last)?;
+            if page.is_empty() {
+                return Ok((candidates, None));
+            }
+            for (id, meta) in page {
+                last = Some(id);
+                candidates.extend(((meta.kind, meta.member) == (kind, member)).then_some(id));
+                if candidates.len() == MAX_CANDIDATES {
+                    return Ok((candidates, last));
+                }
+            }
+        }
+        Ok((candidates, last))
+    }
+
     /// Returns the standalone medications of a lot. Records may reference these instead of stating the lot.
     fn medicines(&self, member: MemberId, batch: LotQuery<'_>) -> Result<BTreeSet<ResourceId>> {
         let criteria = [vec![SearchValue::whole(SearchParameter::LotNumber, batch.lot.trim())]];
@@ -147,8 +206,13 @@ impl<'a> LotMatcher<'a> {
 
     /// Returns true if the record says that the patient received medicine from the lot.
     fn matches(&self, record: &FhirResource) -> bool {
+        record.was_given() && self.is_about_lot(record)
+    }
+
+    /// Returns true if the record is about the lot, whatever its status.
+    fn is_about_lot(&self, record: &FhirResource) -> bool {
         let has_medicine = record.medicine().is_some_and(|medicine| self.medicines.contains(&medicine));
-        record.was_given() && (has_medicine || record.mentions_lot(self.batch))
+        has_medicine || record.mentions_lot(self.batch)
     }
 }
 
@@ -161,27 +225,24 @@ impl FhirResource {
             .fold(0, |masks, mark| masks | mark)
     }
 
+    /// Returns true if the resource states this lot number.
+    pub(crate) fn has_lot(&self, lot: &str) -> bool {
+        self.elements().any(|element| is_lot(&element.path) && same(&element.value, lot))
+    }
+
     /// Returns true if the resource refers to the lot. A resource without a pack code, such as a vaccine given by name
     /// or national code, matches any product: contacting one patient too many is safer than missing one.
     fn mentions_lot(&self, batch: LotQuery<'_>) -> bool {
-        let has_lot = self.elements().any(|element| is_lot(&element.path) && same(&element.value, batch.lot));
-        // Ignore leading zeros, because the same GTIN can be written with 13 or 14 digits.
-        let is_known = |code: &str| {
-            batch.codes.iter().any(|known| same(code.trim_start_matches('0'), known.trim_start_matches('0')))
-        };
+        let is_known = |code: &str| batch.codes.iter().any(|known| is_same_code(code, known));
         let codings = || self.elements().filter(|element| element.path.contains("oding["));
         let has_code = codings().any(|element| element.path.ends_with("].code") && is_known(&element.value));
-        let is_system = |value: &str| PACK_CODES.iter().any(|start| value.starts_with(start));
-        let has_other = codings().any(|element| element.path.ends_with("].system") && is_system(&element.value));
-        has_lot && (batch.codes.is_empty() || has_code || !has_other)
+        let has_other = codings().any(|element| element.path.ends_with("].system") && is_pack_system(&element.value));
+        self.has_lot(batch.lot) && (batch.codes.is_empty() || has_code || !has_other)
     }
 }
 
 /// The kinds of record that say a patient received a medicine.
 const GIVEN: [FhirResourceType; 2] = [FhirResourceType::MedicationDispense, FhirResourceType::Immunization];
-
-/// URI prefixes of the FHIR code systems for product codes that are printed on packs.
-const PACK_CODES: [&str; 2] = ["https://id.gs1.org/01", "urn:medproof:product:"];
 
 fn is_lot(path: &str) -> bool {
     matches!(path, "lotNumber" | "batch.lotNumber") || path.ends_with("].batch.lotNumber")
@@ -200,6 +261,9 @@ fn filter_bits(lot: &str) -> u64 {
 
 /// Maximum number of records to decrypt while holding the lock. This many take about 100 ms.
 const MAX_CANDIDATES: usize = 1_000;
+
+/// Maximum number of pages of key rows that a search without a lot reads while holding the lock.
+const MAX_SCANNED_PAGES: usize = 10;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
@@ -236,6 +300,7 @@ mod tests {
         assert_ne!(given.lot_filter(), 0);
         let other = LotQuery { codes: &["09504000059118".to_owned()], lot: "L1" };
         assert!(is_of(&record("completed", "http://hl7.org/fhir/sid/cvx"), other), "no code of a pack");
+        assert!(!is_of(&record("completed", "https://www.gs1.org/gtin"), other), "the GTIN of another product");
         assert!(!is_of(&record("entered-in-error", "https://id.gs1.org/01"), LotQuery { codes: &[], lot: "L1" }));
     }
 }

@@ -4,7 +4,8 @@
 //! this part of the index, instead of the startup. Writes keep it up to date, also while it is being built.
 
 use crate::{
-    AccessContext, FhirResourceType, FhirSearch, PagingOptions, PatientRecordStore, SearchResults, tables::LockedStore,
+    AccessContext, FhirResourceType, FhirSearch, PagingOptions, PatientRecordStore, SearchResults,
+    record_filter::RecordFilter, tables::LockedStore,
 };
 use medproof_basics::error::Result;
 
@@ -36,6 +37,7 @@ impl PatientRecordStore {
         context: AccessContext<'_>,
         kind: FhirResourceType,
         search: &FhirSearch,
+        filter: RecordFilter<'_>,
         paging: &PagingOptions,
     ) -> Result<SearchResults> {
         self.search_transaction(true, |storage| {
@@ -45,7 +47,7 @@ impl PatientRecordStore {
                     found.push((id, storage.visible_metadata(context, kind, id)?));
                 }
             }
-            storage.page_of_records(context, found, paging)
+            storage.page_of_records(context, storage.filtered(found, filter)?, paging)
         })
     }
 }

@@ -1,8 +1,11 @@
 //! Parses and runs FHIR R4 searches (<https://hl7.org/fhir/R4/search.html>).
 
 use crate::{
-    AccessContext, FhirResourceType, LotQuery, PagingOptions, PatientRecordStore, ResourceId, SearchParameter,
-    SearchResults, SearchValue, SortOrder, reference,
+    AccessContext, FhirResourceType, PagingOptions, PatientRecordStore, ResourceId, SearchParameter, SearchResults,
+    SearchValue, SortOrder,
+    coding::Token,
+    record_filter::{RecordCriterion, RecordFilter},
+    reference,
 };
 use medproof_basics::{
     code::Code,
@@ -18,11 +21,12 @@ pub struct FhirSearch {
     /// The resource type, or `None` for the access log.
     kind: Option<FhirResourceType>,
     criteria: Vec<Vec<SearchValue>>,
+    record_criteria: Vec<RecordCriterion>,
     patient: Option<ResourceId>,
-    /// The product code that restricts a search by lot.
+    /// The code of the medicine or vaccine.
     code: Option<String>,
     lot: Option<String>,
-    /// The ID after which a search by lot resumes.
+    /// The ID after which a search across patients resumes.
     after: Option<ResourceId>,
     paging: PagingOptions,
     /// Whether only the count is requested.
@@ -37,8 +41,18 @@ impl FhirSearch {
     pub fn read(kind: Option<FhirResourceType>, pairs: &[(String, String)], is_strict: bool) -> Result<Self> {
         let paging = PagingOptions { from: 0, most: max_page_size(kind), order: Vec::new() };
         let (criteria, used) = (Vec::new(), BTreeSet::new());
-        let mut search =
-            Self { kind, criteria, patient: None, code: None, lot: None, after: None, paging, is_count: false, used };
+        let mut search = Self {
+            kind,
+            criteria,
+            record_criteria: Vec::new(),
+            patient: None,
+            code: None,
+            lot: None,
+            after: None,
+            paging,
+            is_count: false,
+            used,
+        };
         for (name, value) in pairs {
             if search.apply_parameter(name, value)? {
                 search.used.insert(name.clone());
@@ -46,7 +60,7 @@ impl FhirSearch {
                 return Err(invalid_parameter(name));
             }
             // Limit the number of criteria, because each needs its own index lookup.
-            if search.criteria.len() > MAX_CRITERIA {
+            if search.criteria.len() + search.record_criteria.len() > MAX_CRITERIA {
                 return Err(invalid_parameter("name"));
             }
         }
@@ -65,6 +79,9 @@ impl FhirSearch {
         }
         if search.lot.is_some() || search.code.is_some() {
             return Err(invalid_parameter(if search.lot.is_some() { "lot-number" } else { "code" }));
+        }
+        if let Some(name) = search.used.iter().find(|name| RecordCriterion::is_known(kind, split_modifier(name).0)) {
+            return Err(invalid_parameter(name));
         }
         search.criteria.iter_mut().flatten().try_for_each(SearchValue::for_condition)?;
         let is_enough = match kind {
@@ -123,6 +140,13 @@ impl FhirSearch {
             }
             _ if self.kind.is_none() => return Ok(false),
             "_after" if is_record => self.after = Some(value.parse().map_err(|_| invalid_parameter(name))?),
+            // Ignoring a modifier or an empty value would return records of other medicines.
+            _ if is_record
+                && MEDICINE_PARAMETERS.contains(&split_modifier(name).0)
+                && (name.contains(':') || value.trim().is_empty()) =>
+            {
+                return Err(invalid_parameter(name));
+            }
             "medication.code" | "vaccine-code" if is_record => self.code = Some(value.to_owned()),
             "medication.lot-number" | "lot-number" if is_record => self.lot = Some(value.to_owned()),
             _ => return self.add_criterion(name, value),
@@ -132,8 +156,13 @@ impl FhirSearch {
 
     /// Adds a search criterion. Returns false if the resource type has no such parameter.
     fn add_criterion(&mut self, name: &str, value: &str) -> Result<bool> {
-        let (name, modifier) = name.split_once(':').map_or((name, None), |(name, rest)| (name, Some(rest)));
+        let (name, modifier) = split_modifier(name);
         let Some(kind) = self.kind else { return Ok(false) };
+        if RecordCriterion::is_known(kind, name) {
+            let criterion = RecordCriterion::read(kind, name, modifier, value);
+            self.record_criteria.push(criterion.ok_or_else(|| invalid_parameter(name))?);
+            return Ok(true);
+        }
         let mut known = SearchParameter::of(kind).iter();
         let Some(parameter) = known.find(|parameter| parameter.name() == name) else { return Ok(false) };
         let mut criteria = SearchValue::read(*parameter, modifier, value)?;
@@ -171,7 +200,7 @@ impl FhirSearch {
         self.patient.map(|patient| (patient, &self.paging)).ok_or_else(|| invalid_parameter("patient"))
     }
 
-    /// Runs the search. For a search by lot, `codes` lists all codes of the lot's product.
+    /// Runs the search. For a search by code, `codes` lists all codes of its products.
     pub fn perform(
         &self,
         records: &PatientRecordStore,
@@ -179,21 +208,24 @@ impl FhirSearch {
         codes: &[String],
     ) -> Result<SearchResults> {
         let kind = self.kind.ok_or_else(|| invalid_parameter("patient"))?;
-        let mut found = match (&self.lot, self.patient) {
-            (Some(lot), _) => self.of_lot(records, context, kind, LotQuery { codes, lot })?,
-            _ if self.code.is_some() || self.after.is_some() => return Err(invalid_parameter("lot-number")),
-            (None, _) if kind.is_record() && !self.criteria.is_empty() => {
-                records.by_identifier(context, kind, self, &self.paging)?
+        let filter =
+            RecordFilter { criteria: &self.record_criteria, code: self.code(), product_codes: codes, lot: self.lot() };
+        let has_medicine = self.lot.is_some() || self.code.is_some();
+        let mut found = match self.patient {
+            None if has_medicine && self.criteria.is_empty() => self.across_patients(records, context, kind, filter)?,
+            _ if self.after.is_some() => return Err(invalid_parameter("lot-number")),
+            _ if kind.is_record() && !self.criteria.is_empty() => {
+                records.by_identifier(context, kind, self, filter, &self.paging)?
             }
-            (None, Some(patient)) => records.about(context, patient, kind, &self.paging)?,
+            Some(patient) => records.about_filtered(context, patient, kind, filter, &self.paging)?,
             // Listing all patients is not allowed.
-            (None, None) if self.criteria.is_empty() => return Err(invalid_parameter(required_parameter(kind))),
+            None if self.criteria.is_empty() => return Err(invalid_parameter(required_parameter(kind))),
             // A patient may read a medication by ID but may not search for medications. A search would reveal other
             // patients' medications.
-            (None, None) if kind == FhirResourceType::Medication && context.caller.own_patient().is_some() => {
+            None if kind == FhirResourceType::Medication && context.caller.own_patient().is_some() => {
                 return Err(NodeError::new(Code::AccessStaffRole));
             }
-            (None, None) => records.find(context, kind, &self.criteria, &self.paging)?,
+            None => records.find(context, kind, &self.criteria, &self.paging)?,
         };
         if self.is_count {
             found.kept.clear();
@@ -201,37 +233,53 @@ impl FhirSearch {
         Ok(found)
     }
 
-    fn of_lot(
+    /// Searches the records of all patients by lot, or the vaccinations by code.
+    fn across_patients(
         &self,
         records: &PatientRecordStore,
         context: AccessContext<'_>,
         kind: FhirResourceType,
-        batch: LotQuery<'_>,
+        filter: RecordFilter<'_>,
     ) -> Result<SearchResults> {
-        // Reject a count-only request. A search by lot scans the records page by page, so it never knows the total.
+        // Reject a count-only request. This search scans the records page by page, so it never knows the total.
         if self.is_count {
             return Err(invalid_parameter("_count"));
         }
-        if self.patient.is_some() || !self.criteria.is_empty() || batch.lot.trim().is_empty() {
+        if self.lot.is_none() && kind != FhirResourceType::Immunization {
             return Err(invalid_parameter("lot-number"));
         }
-        records.with_lot(context, kind, batch, self.after, self.paging.most)
+        records.across_patients(context, kind, filter, self.after, self.paging.most)
     }
 }
 
 /// Returns the product code `searched` and all other codes of the same product, since a pack may be scanned by any of
-/// them. `searched` may also be the scan of a pack.
+/// them. `searched` may also be the scan of a pack, an ATC code, or several of these with commas between them.
 pub fn codes(index: &LedgerIndex<'_>, searched: &str) -> Result<Vec<String>> {
-    // A FHIR token has the form `system|code`; keep only the code.
-    let code = searched.rsplit('|').next().unwrap_or_default().trim();
-    let mut codes = vec![code.rsplit(':').next().unwrap_or_default().to_owned()];
-    for named in identifiers::named_products(code) {
+    let (mut codes, mut products, mut atc_codes) = (Vec::new(), Vec::new(), Vec::new());
+    for token in Token::all(searched) {
+        codes.push(token.code.rsplit(':').next().unwrap_or_default().to_owned());
+        products.extend(identifiers::named_products(token.code));
+        atc_codes.extend(token.is_atc().then_some(token.code));
+    }
+    // Older records and those of other systems name only the product.
+    if !atc_codes.is_empty() {
+        let is_searched = |atc: &str| !atc.is_empty() && atc_codes.iter().any(|code| code.eq_ignore_ascii_case(atc));
+        products.extend(
+            index.products()?.into_iter().filter(|(_, info)| is_searched(info.atc.trim())).map(|(code, _)| code),
+        );
+    }
+    for named in products {
         codes.push(named.code().to_owned());
         if let Some((product, _)) = index.product(&named)? {
             codes.extend(index.aliases(&product)?.iter().chain([&product]).map(|known| known.code().to_owned()));
         }
     }
     Ok(codes)
+}
+
+/// Splits `name:modifier`.
+fn split_modifier(name: &str) -> (&str, Option<&str>) {
+    name.split_once(':').map_or((name, None), |(name, modifier)| (name, Some(modifier)))
 }
 
 /// Parses a patient ID from a parameter value, either `Patient/ID` or the bare ID.
@@ -262,6 +310,8 @@ fn invalid_parameter(name: &str) -> NodeError {
 const fn max_page_size(kind: Option<FhirResourceType>) -> usize {
     if kind.is_some() { 50 } else { 1_000 }
 }
+
+const MEDICINE_PARAMETERS: [&str; 4] = ["medication.code", "vaccine-code", "medication.lot-number", "lot-number"];
 
 /// Maximum number of criteria per search. Each parameter is one criterion, except that each word of a name counts
 /// separately.

@@ -1,6 +1,7 @@
 //! FHIR search values (<https://hl7.org/fhir/R4/search.html>) and how they match indexed terms.
 
 use crate::{
+    coding::in_each_system,
     datatype::is_date,
     kind::FhirResourceType,
     search::MAX_CRITERIA,
@@ -68,6 +69,9 @@ impl SearchValue {
         let mut values = values(value);
         if parameter == SearchParameter::Phone {
             values = values.iter().map(|number| phone_digits(number)).collect();
+        }
+        if parameter == SearchParameter::Code {
+            values = values.iter().map(String::as_str).flat_map(in_each_system).collect();
         }
         if values.iter().any(String::is_empty) {
             return Err(invalid());
@@ -141,7 +145,7 @@ impl SearchValue {
     }
 
     /// Parses a day, month or year with an optional comparison prefix.
-    fn day(text: &str) -> Option<Self> {
+    pub(crate) fn day(text: &str) -> Option<Self> {
         let (comparison, day) = match text.split_at_checked(2)? {
             ("eq", day) => (MatchMode::StartsWith, day),
             (word, day) => DateComparator::find(word)

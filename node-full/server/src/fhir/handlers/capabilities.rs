@@ -15,7 +15,7 @@ pub(super) fn statement() -> Value {
     json!({
         "resourceType": "CapabilityStatement",
         "status": "active",
-        "date": "2026-12-21",
+        "date": "2026-12-29",
         "kind": "instance",
         "software": { "name": "MedProof", "version": env!("CARGO_PKG_VERSION") },
         "implementation": { "description": "Patients and their records; the ledger holds commitments alone" },
@@ -36,15 +36,22 @@ fn resource(kind: FhirResourceType) -> Value {
     })
 }
 
-/// Returns a resource type's search parameters. Records are also searched by patient, or by product code and lot number.
+/// Returns a resource type's search parameters. Records are also searched by patient, status, date, code and lot number.
 fn parameters(kind: FhirResourceType) -> Vec<Value> {
     const PATIENT: (&str, &str) = ("patient", "reference");
+    const STATUS: (&str, &str) = ("status", "token");
     let unindexed: &[(&str, &str)] = match kind {
-        FhirResourceType::MedicationDispense => {
-            &[PATIENT, ("medication.code", "token"), ("medication.lot-number", "string")]
+        FhirResourceType::MedicationDispense => &[
+            PATIENT,
+            ("medication.code", "token"),
+            ("medication.lot-number", "string"),
+            STATUS,
+            ("whenhandedover", "date"),
+        ],
+        FhirResourceType::Immunization => {
+            &[PATIENT, ("vaccine-code", "token"), ("lot-number", "string"), STATUS, ("date", "date")]
         }
-        FhirResourceType::Immunization => &[PATIENT, ("vaccine-code", "token"), ("lot-number", "string")],
-        FhirResourceType::Communication => &[PATIENT],
+        FhirResourceType::Communication => &[PATIENT, STATUS, ("sent", "date")],
         FhirResourceType::Patient | FhirResourceType::Medication => &[],
     };
     let indexed = SearchParameter::of(kind).iter().map(|parameter| (parameter.name(), parameter_type(*parameter)));
