@@ -216,6 +216,19 @@ async fn a_proposal_has_the_last_price_and_is_accepted_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_overdue_order_does_not_count_as_on_order() {
+    let market = Market::new().await;
+    market.set_level(12).await;
+    market.order("N2", 20).await;
+    market.enable(json!({ "code": "reorder" })).await;
+    for (days, expected) in [(14, vec![]), (1, vec![14])] {
+        (0..days).for_each(|_| market.next_day());
+        market.run().await;
+        assert_eq!(market.proposed_packs().await, expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_proposal_that_no_longer_applies_is_not_sent() {
     let market = Market::new().await;
     market.next_day();

@@ -32,6 +32,9 @@ pub(crate) struct NewOrderArgs {
     /// The currency of the prices, such as CNY.
     #[arg(long)]
     currency: Option<String>,
+    /// The last day on which the goods should arrive, as YYYY-MM-DD; defaults to 14 days from today.
+    #[arg(long, value_name = "DATE")]
+    delivery_date: Option<String>,
     /// A line, as CODE=QUANTITY or CODE=QUANTITY@PRICE; add =NAME for a product that is not on the ledger. Repeatable.
     #[arg(long = "line", value_name = "LINE", required = true)]
     lines: Vec<String>,
@@ -88,6 +91,7 @@ impl NewOrderArgs {
             number: self.number,
             supplier: Supplier { member: self.with, name: self.supplier },
             currency: self.currency,
+            delivery_date: self.delivery_date,
         };
         order_output(context, node.post(ORDERS_PATH, &[], &new)?)
     }
@@ -129,7 +133,7 @@ impl SearchOrdersArgs {
                 order.number.as_ref().unwrap_or(&order.id).clone(),
                 labels.member(order.buyer),
                 supplier_label(&labels, &order.supplier),
-                status_label(output, order.status),
+                status_label(output, order),
                 match_label(output, order.comparison),
             ]
         };
@@ -182,12 +186,16 @@ fn comparison_text(output: &Printer, number: &str, comparison: OrderMatch) -> St
 fn order_output(context: &CommandContext, response: Value) -> Result<CommandOutput> {
     let (output, labels) = (&context.output, DisplayNameResolver::new(context));
     let order: PurchaseOrder = typed(&response)?;
-    let (number, status) = (order.number.as_ref().unwrap_or(&order.id), status_label(output, order.status));
+    let (number, status) = (order.number.as_ref().unwrap_or(&order.id), status_label(output, &order));
     let (buyer, supplier) = (labels.member(order.buyer), supplier_label(&labels, &order.supplier));
     let mut lines = vec![
         output.phrase("order.heading", &[("number", number), ("day", &order.day), ("status", &status)]),
         output.phrase("order.parties", &[("buyer", &buyer), ("supplier", &supplier)]),
     ];
+    lines.extend(order.delivery_date.iter().map(|day| output.phrase("order.delivery-date", &[("day", day)])));
+    if order.supplier.member.is_none() && order.status == OrderStatus::Open {
+        lines.push(output.phrase("order.not-sent", &[]));
+    }
     lines.extend(table(output, "columns.order-lines", order.lines.iter().map(|line| line_cells(&labels, line))));
     lines.extend(total_line(output, order.total.as_deref(), order.currency.as_deref()));
     if order.comparison != OrderMatch::Matches {
@@ -239,8 +247,9 @@ pub(super) fn supplier_label(labels: &DisplayNameResolver<'_>, supplier: &Suppli
     supplier.member.map(|member| labels.member(member)).or_else(|| supplier.name.clone()).unwrap_or_default()
 }
 
-fn status_label(output: &Printer, status: OrderStatus) -> String {
-    output.phrase(&format!("order-status.{}", wire_name(&status)), &[])
+fn status_label(output: &Printer, order: &PurchaseOrder) -> String {
+    let status = output.phrase(&format!("order-status.{}", wire_name(&order.status)), &[]);
+    if order.is_overdue { output.phrase("order.overdue", &[("status", &status)]) } else { status }
 }
 
 fn match_label(output: &Printer, comparison: OrderMatch) -> String {

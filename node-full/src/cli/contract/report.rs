@@ -78,7 +78,11 @@ pub(super) fn state(output: &Printer, values: &[ContractValue]) -> Vec<String> {
 pub(super) fn activity(context: &CommandContext, entries: &[ActivityEntry]) -> Vec<String> {
     let (output, labels) = (&context.output, DisplayNameResolver::new(context));
     let row = |entry: &ActivityEntry| {
-        let kind = word(output, "contract-activity", entry.kind);
+        let kind = if is_unsent_order(entry) {
+            output.phrase("contract-activity.saved", &[])
+        } else {
+            word(output, "contract-activity", entry.kind)
+        };
         [local_time_ms(entry.time_ms), labels.member(entry.member), kind, activity_text(output, entry)]
     };
     table(output, "columns.contract-activity", entries.iter().map(row))
@@ -88,8 +92,14 @@ pub(super) fn activity(context: &CommandContext, entries: &[ActivityEntry]) -> V
 pub(crate) fn activity_text(output: &Printer, entry: &ActivityEntry) -> String {
     let mut parts = vec![entry.text.get(output.language()).to_owned()];
     parts.extend(entry.order.iter().map(|number| output.phrase("contract.order", &[("number", number)])));
+    parts.extend(is_unsent_order(entry).then(|| output.phrase("order.not-sent", &[])));
     parts.extend(entry.reason.iter().map(|reason| output.phrase("contract.reason", &[("reason", reason)])));
     parts.join(" ")
+}
+
+/// Returns true for an order to an outside supplier. It has no event, because it never leaves the node.
+const fn is_unsent_order(entry: &ActivityEntry) -> bool {
+    entry.order.is_some() && entry.event_index.is_none()
 }
 
 /// Formats a text as itself, and any other value as JSON.

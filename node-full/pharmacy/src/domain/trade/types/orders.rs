@@ -16,6 +16,9 @@ pub struct NewOrder {
     pub supplier: Supplier,
     /// The ISO 4217 code of the prices' currency, such as `CNY`. Required if a line has a price.
     pub currency: Option<String>,
+    /// The last day on which the goods should arrive, `YYYY-MM-DD`. Without it, they are due within 14 days.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub delivery_date: Option<String>,
     /// The lines, one for each product.
     pub lines: Vec<NewOrderLine>,
 }
@@ -71,6 +74,15 @@ pub struct PurchaseOrder {
     pub supplier: Supplier,
     /// Its status.
     pub status: OrderStatus,
+    /// False for an order to an outside supplier. It stays on this node, so staff must send it themselves.
+    #[serde(default)]
+    pub is_sent: bool,
+    /// The last day on which the goods should arrive, `YYYY-MM-DD`, if the buyer gave one.
+    #[serde(default)]
+    pub delivery_date: Option<String>,
+    /// True if goods are outstanding after the delivery date or, without one, more than 14 days after the order.
+    #[serde(default)]
+    pub is_overdue: bool,
     /// The comparison of all goods shipped or received so far with its lines.
     pub comparison: OrderMatch,
     /// The currency of the prices.
@@ -96,7 +108,7 @@ pub struct OrderLine {
     pub ordered: Option<u64>,
     /// The price of one pack.
     pub price: Option<String>,
-    /// The price multiplied by the ordered quantity.
+    /// The price multiplied by the ordered quantity, rounded to the currency's minor unit.
     pub amount: Option<String>,
     /// The quantity that was shipped and has not been received.
     pub in_transit: u64,
@@ -178,7 +190,7 @@ pub struct OrderInvoice {
     pub day: String,
     /// The currency of the prices.
     pub currency: Option<String>,
-    /// The sum of the lines' amounts, if every line has a price.
+    /// The sum of the lines' amounts, if every line has a price. Each is rounded to the currency's minor unit.
     pub total: Option<String>,
     /// The lines.
     #[schemars(with = "Vec<InvoiceLine>")]

@@ -65,7 +65,7 @@ impl PreparedAction {
     ) -> Result<Self, Problem> {
         Ok(match kind {
             ActionKind::Order(order) => {
-                let order = priced(node, data, order)?;
+                let order = priced(node, contract.member(), data, order)?;
                 orders::check(node, contract.member(), &order)?;
                 Self::Order(order)
             }
@@ -148,13 +148,19 @@ impl PreparedAction {
 }
 
 /// Converts an order, and takes each line's price from the last order of its product to the same supplier.
-fn priced(node: &Node, data: &MemberData, order: &sdk::NewOrder) -> Result<NewOrder, Problem> {
-    let mut new = NewOrder { number: None, supplier: supplier(&order.supplier), currency: None, lines: Vec::new() };
+fn priced(node: &Node, buyer: MemberId, data: &MemberData, order: &sdk::NewOrder) -> Result<NewOrder, Problem> {
+    let mut new = NewOrder {
+        number: None,
+        supplier: supplier(&order.supplier),
+        currency: None,
+        delivery_date: None,
+        lines: Vec::new(),
+    };
     let view = node.view();
     for line in &order.lines {
         let quantity = u32::try_from(line.packs).ok().and_then(NonZeroU32::new);
         let quantity = quantity.ok_or_else(|| invalid::value("packs", &line.packs.to_string(), "invalid.value"))?;
-        let purchases = data.purchases.get(&orders::invoices::canonical_text(&LedgerIndex::new(&view), &line.product)?);
+        let purchases = data.purchases.get(&orders::product_key_text(&LedgerIndex::new(&view), buyer, &line.product)?);
         let last = purchases.into_iter().flatten().find(|last| last.supplier == new.supplier);
         let mut price = None;
         if let Some(last) = last.filter(|last| last.price.is_some() && last.currency.is_some()) {

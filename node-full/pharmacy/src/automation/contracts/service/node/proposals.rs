@@ -238,7 +238,7 @@ fn describe_order(order: &NewOrder, has_prices: bool) -> ProposedOrder {
         ordered: Some(line.quantity.get().into()),
         outstanding: Some(line.quantity.get().into()),
         price: line.price.clone().filter(|_| has_prices),
-        amount: amount(line).filter(|_| has_prices).map(|amount| amount.to_string()),
+        amount: amount(line, order.currency.as_deref()).filter(|_| has_prices).map(|amount| amount.to_string()),
         ..OrderLine::default()
     };
     ProposedOrder {

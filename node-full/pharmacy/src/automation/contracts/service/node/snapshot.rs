@@ -81,7 +81,9 @@ impl MemberData {
         orders: &[OrderSummary],
     ) -> Vec<Stock> {
         let mut on_order = HashMap::<&str, u64>::new();
-        for line in orders.iter().filter(|order| order.buyer == self.member).flat_map(|order| &order.lines) {
+        // An overdue order may never arrive, and must not keep an empty shelf from being refilled.
+        let expected = orders.iter().filter(|order| order.buyer == self.member && !order.is_overdue);
+        for line in expected.flat_map(|order| &order.lines) {
             *on_order.entry(&line.product).or_default() += line.outstanding.unwrap_or(0);
         }
         for product in levels.keys() {

@@ -1,9 +1,6 @@
 //! Compares products and quantities with the outstanding part of an order.
 
-use super::{
-    Order,
-    tally::{Tally, canonical},
-};
+use super::{Order, product_key, tally::Tally};
 use medproof_basics::code::Code;
 use medproof_core::identity::{PackId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
@@ -37,7 +34,7 @@ impl<'a> Allowance<'a> {
         direction: Direction,
         is_compared: &dyn Fn(&PackId) -> bool,
     ) -> Result<Self, Problem> {
-        let used = tally.progress(index, is_compared)?.into_iter().map(|(product, progress)| {
+        let used = tally.progress(index, order.head.buyer, is_compared)?.into_iter().map(|(product, progress)| {
             (product, progress.received + if direction == Direction::Shipping { progress.in_transit } else { 0 })
         });
         Ok(Self { index, order, ordered: order.quantities(index)?, used: used.collect(), accepted: HashSet::new() })
@@ -56,24 +53,24 @@ impl<'a> Allowance<'a> {
         Ok(problem)
     }
 
-    /// Accepts quantities of different products as a whole, or returns the reason why they do not fit.
+    /// Accepts quantities of products as a whole, or returns the reason why they do not fit.
     pub(super) fn take(&mut self, goods: &[(ProductCode, u64)]) -> Result<Option<Problem>, Problem> {
         if self.order.cancellation.is_some() {
             return Ok(Some(self.order.problem(Code::RequestOrderCancelled)));
         }
         let Some(ordered) = &self.ordered else { return Ok(None) };
-        let mut totals = Vec::new();
+        let mut totals = BTreeMap::new();
         for (code, quantity) in goods {
-            let product = canonical(self.index, code)?;
+            let product = product_key(self.index, self.order.head.buyer, code)?;
             let problem = |code: Code| self.order.problem(code).with("product", product.code());
             let Some(limit) = ordered.get(&product) else {
                 return Ok(Some(problem(Code::RequestOrderProduct)));
             };
-            let total = self.used.get(&product).copied().unwrap_or(0) + quantity;
+            let total = totals.get(&product).or(self.used.get(&product)).copied().unwrap_or(0) + quantity;
             if total > *limit {
                 return Ok(Some(problem(Code::RequestOrderQuantity).with("ordered", limit).with("total", total)));
             }
-            totals.push((product, total));
+            totals.insert(product, total);
         }
         self.used.extend(totals);
         Ok(None)

@@ -1,7 +1,9 @@
-//! The document of an order: validation of new ones, parsing of free-form ones, and exact prices.
+//! The document of an order: validation of new ones, parsing of free-form ones, exact prices and payable amounts.
 
+use super::product_key;
 use crate::domain::trade::types::orders::{NewOrder, NewOrderLine};
-use medproof_basics::text;
+use medproof_basics::{clock, text};
+use medproof_core::identity::MemberId;
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::{invalid, names, names::product_text, problem::Problem};
 use medproof_rules::Rule;
@@ -17,6 +19,9 @@ pub(super) struct OrderDocument {
     pub(super) number: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) currency: Option<String>,
+    /// The agreed day of delivery, `YYYY-MM-DD`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) delivery_date: Option<String>,
     /// The lines. Empty if a free-form document has none that the node can read.
     pub(super) lines: Vec<NewOrderLine>,
 }
@@ -32,13 +37,14 @@ pub(crate) struct Money {
 
 impl OrderDocument {
     /// Validates a new order.
-    pub(super) fn new(index: &LedgerIndex<'_>, new: &NewOrder) -> Result<Self, Problem> {
+    pub(super) fn new(index: &LedgerIndex<'_>, buyer: MemberId, new: &NewOrder) -> Result<Self, Problem> {
         if !(1..=MAX_LINES).contains(&new.lines.len()) {
             return Err(invalid::parameter("lines").because("invalid.order-lines").with("most", MAX_LINES));
         }
         let (mut lines, mut products) = (Vec::new(), BTreeSet::new());
         for line in &new.lines {
             let code = names::product(line.product.trim())?;
+            // The supplier reads the document, so it has the ledger's code.
             let product = match index.product(&code)? {
                 Some((canonical, _)) => canonical,
                 None if new.supplier.member.is_none() => code,
@@ -47,7 +53,7 @@ impl OrderDocument {
                     return Err(problem.with("value", code.code()));
                 }
             };
-            if !products.insert(product.clone()) {
+            if !products.insert(product_key(index, buyer, &product)?) {
                 return Err(invalid::value("lines", &line.product, "invalid.order-duplicate"));
             }
             let price = line.price.as_deref().map(str::trim);
@@ -62,7 +68,8 @@ impl OrderDocument {
         if currency.is_none() && lines.iter().any(|line| line.price.is_some()) {
             return Err(invalid::parameter("currency").because("invalid.no-currency"));
         }
-        Ok(Self { number: new.number.as_deref().map(number).transpose()?, currency, lines })
+        let delivery_date = new.delivery_date.as_deref().map(date).transpose()?;
+        Ok(Self { number: new.number.as_deref().map(number).transpose()?, currency, delivery_date, lines })
     }
 
     /// Reads the document of an `order` step: either one with `lines`, or a single line such as `{product, packs}`.
@@ -77,6 +84,7 @@ impl OrderDocument {
         Self {
             number: text_field(document, "number").and_then(|text| number(text).ok()),
             currency: text_field(document, "currency").and_then(|text| currency(text).ok()),
+            delivery_date: text_field(document, "delivery_date").and_then(|text| date(text).ok()),
             lines: lines.unwrap_or_default(),
         }
     }
@@ -103,6 +111,12 @@ impl Money {
         Self { units: self.units * u128::from(quantity.get()), ..self }
     }
 
+    /// Rounds half up to `decimals` places.
+    fn rounded(self, decimals: usize) -> Self {
+        let step: u128 = (decimals..MAX_DECIMALS).map(|_| 10).product();
+        Self { units: (self.units + step / 2) / step * step, decimals }
+    }
+
     fn plus(self, other: Self) -> Self {
         Self { units: self.units + other.units, decimals: self.decimals.max(other.decimals) }
     }
@@ -119,15 +133,15 @@ impl fmt::Display for Money {
     }
 }
 
-/// Returns a line's price multiplied by its quantity.
-pub(crate) fn amount(line: &NewOrderLine) -> Option<Money> {
-    Some(Money::parse(line.price.as_deref()?)?.times(line.quantity))
+/// Returns a line's price multiplied by its quantity, rounded to the currency's minor unit.
+pub(crate) fn amount(line: &NewOrderLine, currency: Option<&str>) -> Option<Money> {
+    Some(Money::parse(line.price.as_deref()?)?.times(line.quantity).rounded(minor_digits(currency)))
 }
 
 /// Returns the sum of the lines' amounts, if there are lines and each has a price.
-pub(super) fn total(lines: &[NewOrderLine]) -> Option<Money> {
+pub(super) fn total(lines: &[NewOrderLine], currency: Option<&str>) -> Option<Money> {
     lines.first()?;
-    lines.iter().try_fold(Money::default(), |sum, line| Some(sum.plus(amount(line)?)))
+    lines.iter().try_fold(Money::default(), |sum, line| Some(sum.plus(amount(line, currency)?)))
 }
 
 /// Trims a name or reason, and rejects it if it is empty, too long or has control characters.
@@ -158,6 +172,16 @@ fn currency(text: &str) -> Result<String, Problem> {
     if is_valid { Ok(code) } else { Err(invalid::value("currency", text, "invalid.currency")) }
 }
 
+/// Returns the number of decimal places of a currency's minor unit.
+fn minor_digits(currency: Option<&str>) -> usize {
+    let is_listed = |codes: &str| codes.split(' ').any(|code| Some(code) == currency);
+    MINOR_DIGITS.iter().find(|(_, codes)| is_listed(codes)).map_or(2, |(digits, _)| *digits)
+}
+
+fn date(text: &str) -> Result<String, Problem> {
+    names::day(text.trim()).map(clock::format_day)
+}
+
 fn read_line(line: &Value) -> Option<NewOrderLine> {
     let quantity = line.get("packs").or_else(|| line.get("quantity"))?.as_u64()?;
     Some(NewOrderLine {
@@ -167,6 +191,13 @@ fn read_line(line: &Value) -> Option<NewOrderLine> {
         price: text_field(line, "price").filter(|price| Money::parse(price).is_some()).map(str::to_owned),
     })
 }
+
+/// The ISO 4217 currencies whose minor unit does not have two decimal places.
+const MINOR_DIGITS: [(usize, &str); 3] = [
+    (0, "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XOF XPF"),
+    (3, "BHD IQD JOD KWD LYD OMR TND"),
+    (4, "CLF UYW"),
+];
 
 const MAX_LINES: usize = 1_000;
 const MAX_DECIMALS: usize = 4;

@@ -30,6 +30,7 @@ use medproof_rules::body::{TradeId, TradeStep, number};
 /// The orders and the ledger at one moment.
 pub(crate) struct Orders {
     pub(super) rows: Projected,
+    pub(super) today: Day,
 }
 
 /// The projection of trade steps and returns into the index.
@@ -78,7 +79,7 @@ impl Orders {
     /// Brings the index up to date.
     pub(crate) fn read(node: &Node) -> Result<Self> {
         node.db().backfill(HEADS.name(), || node.db().write(SCOPE, backfill))?;
-        Ok(Self { rows: Projected::read(node, &[&OrderIndex])? })
+        Ok(Self { rows: Projected::read(node, &[&OrderIndex])?, today: clock::day_of(node.clock().now()) })
     }
 
     pub(super) fn index(&self) -> LedgerIndex<'_> {

@@ -7,7 +7,7 @@ use super::{
     index::{OrderHead, Orders},
     lock,
     movement::wrong_supplier,
-    short_id, step_id, view,
+    product_key_text, short_id, step_id, view,
 };
 use crate::domain::trade::{
     service::submit_step,
@@ -15,9 +15,9 @@ use crate::domain::trade::{
 };
 use medproof_basics::{clock::format_day, code::Code, keyring::to_hex};
 use medproof_core::identity::{Day, MemberId};
-use medproof_ledger::{documents, index::LedgerIndex, node::Node};
+use medproof_ledger::{documents, node::Node};
 use medproof_platform::{
-    api::{invalid, names, problem::Problem},
+    api::{invalid, problem::Problem},
     submit::{Submitter, call::MemberRequest},
 };
 use medproof_rules::body::{Act, TradeId, TradeStep};
@@ -80,11 +80,11 @@ pub(super) fn of_order(orders: &Orders, head: &OrderHead) -> Result<Vec<Invoice>
             continue;
         }
         let (number, currency, mut lines) = match stored.as_ref().map(OrderDocument::read) {
-            Some(OrderDocument { number, currency, lines }) => (number, currency, Some(lines)),
+            Some(OrderDocument { number, currency, lines, .. }) => (number, currency, Some(lines)),
             None => (None, None, None),
         };
         for line in lines.iter_mut().flatten() {
-            line.product = canonical_text(&orders.index(), &line.product)?;
+            line.product = product_key_text(&orders.index(), head.buyer, &line.product)?;
         }
         let number = number.unwrap_or_else(|| short_id(sale.id));
         invoices.push(Invoice { id: sale.id, number, day: sale.day, currency, lines });
@@ -92,15 +92,10 @@ pub(super) fn of_order(orders: &Orders, head: &OrderHead) -> Result<Vec<Invoice>
     Ok(invoices)
 }
 
-/// Returns a product's canonical code as text.
-pub(crate) fn canonical_text(index: &LedgerIndex<'_>, code: &str) -> Result<String, Problem> {
-    Ok(names::product_text(&super::tally::canonical(index, &names::product(code)?)?))
-}
-
 fn describe(invoice: Invoice) -> Option<OrderInvoice> {
     let Invoice { id, number, day, currency, lines } = invoice;
     let lines = lines?;
-    let total = total(&lines).map(|total| total.to_string());
+    let total = total(&lines, currency.as_deref()).map(|total| total.to_string());
     Some(OrderInvoice { id: to_hex(&id.0), number, day: format_day(day), currency, total, lines })
 }
 
@@ -119,15 +114,16 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<OrderDoc
         return Err(order.problem(Code::RequestOrderStep).because("invalid.invoice-nothing"));
     }
     let (number, currency) = (Some(new.number.clone()), progress.currency);
-    let fields = NewOrder { number, supplier: order.supplier.clone(), currency, lines };
-    let mut document = OrderDocument::new(&orders.index(), &fields)?;
+    let fields = NewOrder { number, supplier: order.supplier.clone(), currency, delivery_date: None, lines };
+    let mut document = OrderDocument::new(&orders.index(), order.head.buyer, &fields)?;
     let number = new.number.trim().to_uppercase();
     if earlier.iter().any(|invoice| invoice.number.to_uppercase() == number) {
         return Err(invalid::value("number", new.number.trim(), "invalid.invoice-number"));
     }
     let prices: HashMap<_, _> = progress.lines.into_iter().map(|line| (line.product, line.price)).collect();
     for line in document.lines.iter_mut().filter(|line| line.price.is_none()) {
-        line.price = prices.get(&line.product).cloned().flatten();
+        let product = product_key_text(&orders.index(), order.head.buyer, &line.product)?;
+        line.price = prices.get(&product).cloned().flatten();
     }
     Ok(document)
 }

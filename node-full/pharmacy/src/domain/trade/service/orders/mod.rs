@@ -6,10 +6,12 @@
 mod compare;
 mod document;
 pub(crate) mod exchange;
+mod expected;
 pub mod index;
 pub mod invoices;
 pub mod movement;
 mod open;
+mod product;
 pub mod receipts;
 pub(crate) mod sequence;
 mod store;
@@ -21,11 +23,14 @@ use self::store::OUTSIDE_ORDERS;
 use super::{parties, submit_step};
 use crate::domain::trade::{
     service::orders::index::Orders,
-    types::orders::{CancelOrderRequest, NewOrder, NewOrderLine, OrderNote, OrderStatus, PurchaseOrder, Supplier},
+    types::orders::{
+        CancelOrderRequest, NewOrder, NewOrderLine, OrderLine, OrderNote, OrderStatus, PurchaseOrder, Supplier,
+    },
 };
 pub use document::checked_text;
 pub(crate) use document::{Money, amount};
 use document::{OrderDocument, text_field};
+pub use expected::{overdue, suggest};
 use index::{OrderHead, cancellation_id};
 use medproof_basics::{
     clock,
@@ -35,7 +40,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     hash::{Digest, sha256},
-    identity::{MemberId, ProductCode},
+    identity::{Day, MemberId, ProductCode},
     log::LeafIndex,
 };
 use medproof_ledger::{documents, genesis_file::Role, index::LedgerIndex, local_changes::LocalChange, node::Node};
@@ -51,6 +56,7 @@ use medproof_rules::{
     Rule,
     body::{Act, TradeId, TradeStep},
 };
+pub(crate) use product::{product_key, product_key_text};
 use serde_json::json;
 use std::collections::BTreeMap;
 use store::OutsideOrder;
@@ -90,7 +96,7 @@ pub fn check(node: &Node, buyer: MemberId, new: &NewOrder) -> Result<(), Problem
     if let Some(seller) = checked_supplier(node, buyer, &new.supplier)?.member {
         node.roles(MemberId(seller))?;
     }
-    OrderDocument::new(&LedgerIndex::new(&node.view()), new).map(drop)
+    OrderDocument::new(&LedgerIndex::new(&node.view()), buyer, new).map(drop)
 }
 
 /// Like [`create`], but does not trigger node contracts.
@@ -105,7 +111,7 @@ pub(crate) async fn place(
     let id = step_id(b"medproof order", call)?;
     let orders = block_in_place(|| Orders::read(submitter.node))?;
     if orders.id_of(id)?.is_none() {
-        let document = OrderDocument::new(&orders.index(), new)?;
+        let document = OrderDocument::new(&orders.index(), buyer, new)?;
         if let Some(number) = &document.number
             && orders.with_number(buyer, number)?.iter().any(|head| head.buyer == buyer)
         {
@@ -203,19 +209,34 @@ impl Order {
         self.document.as_ref().map(|document| document.lines.as_slice()).filter(|lines| !lines.is_empty())
     }
 
-    /// Returns the ordered quantities by canonical product code, if this node has the lines.
+    /// Returns the ordered quantities by [`product_key`], if this node has the lines.
     fn quantities(&self, index: &LedgerIndex<'_>) -> Result<Option<BTreeMap<ProductCode, u64>>, Problem> {
         let Some(lines) = self.lines() else { return Ok(None) };
         let mut quantities: BTreeMap<ProductCode, u64> = BTreeMap::new();
         for line in lines {
-            let product = tally::canonical(index, &names::product(&line.product)?)?;
+            let product = product_key(index, self.head.buyer, &names::product(&line.product)?)?;
             *quantities.entry(product).or_default() += u64::from(line.quantity.get());
         }
         Ok(Some(quantities))
     }
 
+    /// Returns the last day on which the goods arrive in time.
+    fn due_day(&self) -> Day {
+        let agreed = self.document.as_ref().and_then(|document| names::day(document.delivery_date.as_deref()?).ok());
+        agreed.unwrap_or(Day(self.head.day.0.saturating_add(DEFAULT_DELIVERY_DAYS)))
+    }
+
+    /// Returns true if `lines` still expect goods on `day`, although they were due before.
+    fn is_overdue(&self, lines: &[OrderLine], day: Day) -> bool {
+        self.due_day() < day && lines.iter().any(|line| line.outstanding > Some(0))
+    }
+
     fn id_text(&self) -> String {
         to_hex(&self.head.id.0)
+    }
+
+    fn currency(&self) -> Option<&str> {
+        self.document.as_ref()?.currency.as_deref()
     }
 
     fn number(&self) -> Option<String> {
@@ -307,3 +328,6 @@ fn short_id(id: TradeId) -> String {
 }
 
 const MAX_QUOTED_CHARS: usize = 64;
+
+/// The days that a supplier has to deliver an order without a delivery date.
+const DEFAULT_DELIVERY_DAYS: u32 = 14;

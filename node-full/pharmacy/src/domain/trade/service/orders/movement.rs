@@ -215,6 +215,23 @@ pub(crate) fn compare_delivery(
     Ok(Some((OrderComparison { id: order.id_text(), number: order.number(), comparison }, differences)))
 }
 
+/// Returns the items of a return that were not delivered under the purchase that `trade` belongs to. Each item comes
+/// with its position and its packs.
+pub(crate) fn undelivered(
+    node: &Node,
+    member: MemberId,
+    trade: TradeId,
+    items: &[(usize, Vec<PackId>)],
+) -> Result<Differences, Problem> {
+    let orders = &Orders::read(node)?;
+    let Some(head) = purchase_of(orders, member, Some(trade))? else { return Ok(Vec::new()) };
+    let order = Order::load(orders, head)?;
+    let delivered: HashSet<PackId> = Tally::of(orders, &order)?.counted_packs().into_iter().collect();
+    let problem = invalid::parameter("trade").because("invalid.order-return-pack").with("number", order.label());
+    let others = items.iter().filter(|(_, packs)| packs.iter().any(|pack| !delivered.contains(pack)));
+    Ok(others.map(|(position, _)| (*position, problem.clone())).collect())
+}
+
 fn compare(orders: &Orders, order: &Order, direction: Direction, items: &[OrderItem]) -> Result<Differences, Problem> {
     let compared: HashSet<&PackId> = items.iter().flat_map(|item| &item.packs).collect();
     let tally = Tally::with_reserved(orders, &orders.rows, order)?;

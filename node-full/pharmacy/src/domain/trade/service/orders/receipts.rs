@@ -8,9 +8,9 @@ use super::{
     document::checked_text,
     find,
     index::Orders,
-    open,
-    store::{BOOKINGS, Booking, RecordedPacks},
-    tally::{Tally, canonical},
+    open, product_key,
+    store::{self, BOOKINGS, Booking, RecordedPacks},
+    tally::Tally,
 };
 use crate::domain::trade::types::orders::Supplier;
 use medproof_basics::{
@@ -20,10 +20,10 @@ use medproof_basics::{
 };
 use medproof_core::{
     hash::Digest,
-    identity::{Day, MemberId, ProductCode},
+    identity::{MemberId, ProductCode},
 };
 use medproof_ledger::{local_changes::LocalChange, node::Node};
-use medproof_platform::api::{invalid, names::product_text, problem::Problem};
+use medproof_platform::api::{invalid, names, names::product_text, problem::Problem};
 use std::collections::BTreeMap;
 
 /// The result of comparing received goods with an order.
@@ -68,6 +68,8 @@ pub fn book_receipt(
 }
 
 /// Books a return of goods that were booked with [`book_receipt`], once per `request`. They are outstanding again.
+///
+/// Fails if the order has not received that many.
 pub fn book_return(
     node: &Node,
     member: MemberId,
@@ -76,7 +78,13 @@ pub fn book_return(
     lines: &[(ProductCode, u32)],
 ) -> Result<(), Problem> {
     let purchase = Purchase::find(node, member, number)?;
-    commit(node, member, |tx| purchase.book_return(tx, request, lines))
+    commit(node, member, |tx| {
+        if BOOKINGS.contains(tx, &(purchase.order.head.id, *request))? {
+            return Ok(());
+        }
+        purchase.check_return(tx, lines)?;
+        purchase.book_return(tx, request, lines)
+    })
 }
 
 /// An order that a member placed, read before a transaction that checks and books goods on it. That transaction must
@@ -84,7 +92,6 @@ pub fn book_return(
 pub(crate) struct Purchase {
     orders: Orders,
     order: Order,
-    today: Day,
 }
 
 /// Products with their quantities.
@@ -95,7 +102,7 @@ impl Purchase {
     pub(crate) fn find(node: &Node, member: MemberId, number: &str) -> Result<Self, Problem> {
         let orders = Orders::read(node)?;
         let order = Order::load(&orders, find(&orders, member, number, OrderRole::Buyer)?)?;
-        Ok(Self { orders, order, today: clock::day_of(node.clock().now()) })
+        Ok(Self { orders, order })
     }
 
     /// Compares goods with what the order still allows after the bookings in `rows`, except that of `request`.
@@ -115,18 +122,16 @@ impl Purchase {
         Ok(ReceiptCheck { supplier: self.order.supplier.clone(), is_compared: self.order.lines().is_some(), problems })
     }
 
-    /// Fails if the order has received fewer of these goods, so that they cannot be returned under it.
+    /// Fails if the order has received fewer of these goods without serials, so that they cannot be returned under it.
+    /// Packs with serials are returned on the ledger, and would otherwise count twice.
     pub(crate) fn check_return(&self, rows: &impl Readable, goods: Goods<'_>) -> Result<(), Problem> {
-        let index = self.orders.index();
-        let mut tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
-        tally.bookings.retain(|(_, booking)| !booking.is_reserved);
-        let progress = tally.progress(&index, &|_| false)?;
-        let mut returned = BTreeMap::<ProductCode, u64>::new();
+        let returnable = self.returnable(rows)?;
+        let mut returned = BTreeMap::<ProductCode, i64>::new();
         for (item, (code, quantity)) in goods.iter().enumerate() {
-            let product = canonical(&index, code)?;
-            let received = progress.get(&product).map_or(0, |progress| progress.received);
+            let product = product_key(&self.orders.index(), self.order.head.buyer, code)?;
+            let received = returnable.get(&product).copied().unwrap_or(0).max(0);
             let total = returned.entry(product).or_default();
-            *total += u64::from(*quantity);
+            *total += i64::from(*quantity);
             if *total > received {
                 let problem =
                     invalid::parameter("order").because("invalid.order-return").with("number", self.order.label());
@@ -134,6 +139,28 @@ impl Purchase {
             }
         }
         Ok(())
+    }
+
+    /// Returns the packs without serials that were received and not returned, by product.
+    fn returnable(&self, rows: &impl Readable) -> Result<BTreeMap<ProductCode, i64>, Problem> {
+        let bookings = store::bookings(rows, self.order.head.id)?;
+        let mut by_code = BTreeMap::<&str, i64>::new();
+        for (_, booking) in bookings.iter().filter(|(_, booking)| !booking.is_reserved) {
+            let sign = if booking.is_return { -1 } else { 1 };
+            for (code, quantity) in &booking.lines {
+                *by_code.entry(code).or_default() += sign * i64::from(*quantity);
+            }
+            // A receipt's lines include the packs that it recorded with serials.
+            for (code, _) in booking.recorded.iter().flat_map(|recorded| &recorded.packs) {
+                *by_code.entry(code).or_default() -= 1;
+            }
+        }
+        let mut returnable = BTreeMap::new();
+        for (code, packs) in by_code {
+            let product = product_key(&self.orders.index(), self.order.head.buyer, &names::product(code)?)?;
+            *returnable.entry(product).or_default() += packs;
+        }
+        Ok(returnable)
     }
 
     /// Keeps other receipts from using up these quantities, until `request` books or releases them.
@@ -183,7 +210,7 @@ impl Purchase {
 
     fn booking(&self, goods: Goods<'_>) -> Booking {
         Booking {
-            day: clock::format_day(self.today),
+            day: clock::format_day(self.orders.today),
             lines: goods.iter().map(|(product, quantity)| (product_text(product), *quantity)).collect(),
             is_return: false,
             override_reason: None,

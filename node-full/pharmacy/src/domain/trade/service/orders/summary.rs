@@ -1,14 +1,6 @@
 //! Reads many orders at once, as they are now or as they were at the end of an earlier day.
 
-use super::{
-    Order,
-    index::Orders,
-    invoices,
-    invoices::{Invoice, canonical_text},
-    tally,
-    tally::Tally,
-    view,
-};
+use super::{Order, index::Orders, invoices, invoices::Invoice, product_key_text, tally, tally::Tally, view};
 use crate::domain::trade::types::orders::{OrderLine, Supplier};
 use medproof_basics::{
     clock::format_day,
@@ -28,6 +20,7 @@ pub struct OrderSummary {
     pub(crate) buyer: MemberId,
     pub(crate) supplier: Supplier,
     pub(crate) currency: Option<String>,
+    pub(crate) is_overdue: bool,
     pub(crate) lines: Vec<OrderLine>,
     pub(crate) invoices: Vec<Invoice>,
 }
@@ -77,8 +70,10 @@ pub fn list(node: &Node, query: SummaryQuery) -> Result<Vec<OrderSummary>, Probl
         let Some(number) = order.number() else { continue };
         let mut invoices = invoices::of_order(orders, &order.head)?;
         invoices.retain(|invoice| is_known(invoice.day));
+        let lines = lines(orders, &mut order, last_day, &mut to_cache)?;
         summaries.push(OrderSummary {
-            lines: lines(orders, &mut order, last_day, &mut to_cache)?,
+            is_overdue: order.is_overdue(&lines, last_day.unwrap_or(orders.today)),
+            lines,
             id: order.id_text(),
             number,
             buyer: order.head.buyer,
@@ -106,7 +101,7 @@ pub(crate) fn last_purchases(
     for Order { supplier, document, .. } in placed {
         let Some(document) = document else { continue };
         for line in document.lines {
-            let known = purchases.entry(canonical_text(&orders.index(), &line.product)?).or_default();
+            let known = purchases.entry(product_key_text(&orders.index(), member, &line.product)?).or_default();
             if known.iter().all(|purchase| purchase.supplier != supplier) {
                 let (supplier, currency) = (supplier.clone(), document.currency.clone());
                 known.push(LastPurchase { supplier, name: line.name, price: line.price, currency });

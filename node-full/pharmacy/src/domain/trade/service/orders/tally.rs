@@ -7,7 +7,7 @@ use super::{
     Order,
     document::text_field,
     index::{Orders, RETURNS},
-    store,
+    product_key, store,
     store::Booking,
 };
 use crate::domain::trade::types::orders::OrderNote;
@@ -25,7 +25,7 @@ use medproof_ledger::{
 use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::{Act, EventBody, TradeId};
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry},
     rc::Rc,
 };
 
@@ -141,26 +141,35 @@ impl Tally {
         Ok(tally)
     }
 
-    /// Returns the counts by canonical product code, leaving out the packs for which `is_excluded` is true.
+    /// Returns the counts by [`product_key`], leaving out the packs for which `is_excluded` is true.
     pub(super) fn progress(
         &self,
         index: &LedgerIndex<'_>,
+        buyer: MemberId,
         is_excluded: &dyn Fn(&PackId) -> bool,
     ) -> Result<BTreeMap<ProductCode, Progress>, Problem> {
+        // Thousands of packs share a few codes.
+        let mut keys = HashMap::<ProductCode, ProductCode>::new();
+        let mut key_of = |code: &ProductCode| -> Result<ProductCode, Problem> {
+            Ok(match keys.entry(code.clone()) {
+                Entry::Occupied(known) => known.get().clone(),
+                Entry::Vacant(new) => new.insert(product_key(index, buyer, code)?).clone(),
+            })
+        };
         let mut counts: BTreeMap<ProductCode, Progress> = BTreeMap::new();
         for (pack, is_received) in self.packs.iter().filter(|(pack, _)| !is_excluded(pack)) {
-            let progress = counts.entry(pack.product.clone()).or_default();
+            let progress = counts.entry(key_of(&pack.product)?).or_default();
             progress.received += u64::from(*is_received);
             progress.in_transit += u64::from(!*is_received);
         }
         for pack in &self.returned {
-            counts.entry(pack.product.clone()).or_default().returned += 1;
+            counts.entry(key_of(&pack.product)?).or_default().returned += 1;
         }
         // Bookings are not stored in time order, so add all receipts before subtracting returns.
         for is_return in [false, true] {
             let bookings = self.bookings.iter().filter(|(_, booking)| booking.is_return == is_return);
             for (product, quantity) in bookings.flat_map(|(_, booking)| &booking.lines) {
-                let progress = counts.entry(canonical(index, &names::product(product)?)?).or_default();
+                let progress = counts.entry(key_of(&names::product(product)?)?).or_default();
                 let quantity = u64::from(*quantity);
                 if is_return {
                     progress.received = progress.received.saturating_sub(quantity);
@@ -171,7 +180,7 @@ impl Tally {
             }
         }
         for product in &self.removed {
-            let progress = counts.entry(product.clone()).or_default();
+            let progress = counts.entry(key_of(product)?).or_default();
             progress.received = progress.received.saturating_sub(1);
         }
         Ok(counts)
@@ -381,11 +390,6 @@ impl<'a> MovementReader<'a> {
         self.events.insert(position, Rc::clone(&event));
         Ok(event)
     }
-}
-
-/// Returns a product's canonical code, or `code` itself if the product is not on the ledger.
-pub(super) fn canonical(index: &LedgerIndex<'_>, code: &ProductCode) -> Result<ProductCode, Problem> {
-    Ok(index.product(code)?.map_or_else(|| code.clone(), |(canonical, _)| canonical))
 }
 
 /// Returns a number that grows with each event or booking that can change a delivered or cancelled order.

@@ -4,8 +4,8 @@ use super::{
     Order,
     document::{amount, total},
     index::Orders,
-    open,
-    tally::{Progress, Tally, canonical},
+    open, product_key,
+    tally::{Progress, Tally},
 };
 use crate::domain::trade::{
     service as trade,
@@ -56,7 +56,7 @@ pub fn list(node: &Node, member: MemberId, query: &OrderQuery<'_>) -> Result<Pur
             continue;
         }
         let tally = Tally::of(orders, &order)?;
-        let described = describe_tally(&orders.index(), &order, &tally)?;
+        let described = describe_tally(orders, &order, &tally)?;
         if query.statuses.is_empty() || query.statuses.contains(&described.status) {
             page.orders.push(described);
         } else if is_only_open && !is_open(described.status) {
@@ -81,18 +81,18 @@ pub fn search(node: &Node, member: MemberId, part: &str, limit: usize) -> Result
 
 /// Derives an order's progress and status.
 pub(super) fn describe(orders: &Orders, order: &Order) -> Result<PurchaseOrder, Problem> {
-    describe_tally(&orders.index(), order, &Tally::of(orders, order)?)
+    describe_tally(orders, order, &Tally::of(orders, order)?)
 }
 
-fn describe_tally(index: &LedgerIndex<'_>, order: &Order, tally: &Tally) -> Result<PurchaseOrder, Problem> {
-    let lines = lines(index, order, tally)?;
+pub(super) fn describe_tally(orders: &Orders, order: &Order, tally: &Tally) -> Result<PurchaseOrder, Problem> {
+    let lines = lines(&orders.index(), order, tally)?;
     let is_exceeded = |line: &OrderLine| line.ordered.is_some_and(|ordered| line.received + line.in_transit > ordered);
     let comparison = match order.lines() {
         None => OrderMatch::NotCompared,
         Some(_) if lines.iter().any(is_exceeded) => OrderMatch::Differs,
         Some(_) => OrderMatch::Matches,
     };
-    let total = order.lines().and_then(total);
+    let total = order.lines().and_then(|lines| total(lines, order.currency()));
     Ok(PurchaseOrder {
         id: order.id_text(),
         number: order.number(),
@@ -100,8 +100,11 @@ fn describe_tally(index: &LedgerIndex<'_>, order: &Order, tally: &Tally) -> Resu
         buyer: order.head.buyer.0,
         supplier: order.supplier.clone(),
         status: status(order, &lines),
+        is_sent: order.head.seller.is_some(),
+        delivery_date: order.document.as_ref().and_then(|document| document.delivery_date.clone()),
+        is_overdue: order.is_overdue(&lines, orders.today),
         comparison,
-        currency: order.document.as_ref().and_then(|document| document.currency.clone()),
+        currency: order.currency().map(str::to_owned),
         total: total.map(|total| total.to_string()),
         lines,
         cancellation: order.cancellation.clone(),
@@ -120,13 +123,13 @@ impl OrderQuery<'_> {
             return Ok(false);
         }
         let Some(product) = &self.product else { return Ok(true) };
-        let product = canonical(index, product)?;
+        let product = product_key(index, order.head.buyer, product)?;
         Ok(order.quantities(index)?.is_some_and(|quantities| quantities.contains_key(&product)))
     }
 }
 
 pub(super) fn lines(index: &LedgerIndex<'_>, order: &Order, tally: &Tally) -> Result<Vec<OrderLine>, Problem> {
-    let mut progress = tally.progress(index, &|_| false)?;
+    let mut progress = tally.progress(index, order.head.buyer, &|_| false)?;
     let mut quantities = order.quantities(index)?.unwrap_or_default();
     let line = |product: &ProductCode, ordered: Option<u64>, Progress { in_transit, received, returned }: Progress| {
         let outstanding =
@@ -136,14 +139,14 @@ pub(super) fn lines(index: &LedgerIndex<'_>, order: &Order, tally: &Tally) -> Re
     };
     let mut lines = Vec::new();
     for given in order.lines().unwrap_or_default() {
-        let product = canonical(index, &names::product(&given.product)?)?;
+        let product = product_key(index, order.head.buyer, &names::product(&given.product)?)?;
         // A free-form document can repeat a product. Its first line then shows the sum, without a price.
         let Some(ordered) = quantities.remove(&product) else { continue };
         let priced = Some(given).filter(|given| u64::from(given.quantity.get()) == ordered);
         lines.push(OrderLine {
             name: given.name.clone(),
             price: priced.and_then(|given| given.price.clone()),
-            amount: priced.and_then(amount).map(|amount| amount.to_string()),
+            amount: priced.and_then(|given| amount(given, order.currency())).map(|amount| amount.to_string()),
             ..line(&product, Some(ordered), progress.remove(&product).unwrap_or_default())
         });
     }
@@ -163,7 +166,7 @@ fn status(order: &Order, lines: &[OrderLine]) -> OrderStatus {
     }
 }
 
-const fn is_open(status: OrderStatus) -> bool {
+pub(super) const fn is_open(status: OrderStatus) -> bool {
     matches!(status, OrderStatus::Open | OrderStatus::PartlyDelivered)
 }
 

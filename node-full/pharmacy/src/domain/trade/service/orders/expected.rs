@@ -1,0 +1,82 @@
+//! The purchases from which a member still expects goods.
+
+use super::{Order, index::Orders, open, product_key, tally::Tally, view};
+use crate::domain::trade::types::orders::{OrderLine, PurchaseOrder, Supplier};
+use medproof_basics::search::spelling::spellings;
+use medproof_core::identity::{MemberId, ProductCode};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::api::{names::product_text, problem::Problem};
+use std::collections::BTreeSet;
+
+/// Returns the numbers of the member's overdue purchases, oldest first. Must not be called inside a transaction.
+pub fn overdue(node: &Node, member: MemberId) -> Result<Vec<String>, Problem> {
+    let orders = &Orders::read(node)?;
+    let late = open_purchases(node, orders, member, |order| Ok(order.due_day() < orders.today))?;
+    Ok(late.into_iter().filter(|order| order.is_overdue).filter_map(|order| order.number).collect())
+}
+
+/// Returns the numbers of the member's open purchases that still expect one of `products`, oldest first. With
+/// `supplier`, returns only the orders to a supplier of that name. Must not be called inside a transaction.
+pub fn suggest(
+    node: &Node,
+    member: MemberId,
+    supplier: Option<&str>,
+    products: &[ProductCode],
+) -> Result<Vec<String>, Problem> {
+    let orders = &Orders::read(node)?;
+    let index = &orders.index();
+    let keys = products.iter().map(|code| product_key(index, member, code)).collect::<Result<BTreeSet<_>, _>>()?;
+    let supplier = supplier.filter(|name| !name.trim().is_empty());
+    let is_candidate = |order: &Order| -> Result<bool, Problem> {
+        let has_product = order.quantities(index)?.is_some_and(|ordered| ordered.keys().any(|key| keys.contains(key)));
+        Ok(has_product && supplier.map_or(Ok(true), |name| has_name(index, &order.supplier, name))?)
+    };
+    let candidates = open_purchases(node, orders, member, is_candidate)?;
+    let texts: BTreeSet<String> = keys.iter().map(product_text).collect();
+    let is_expected = |line: &OrderLine| line.outstanding > Some(0) && texts.contains(&line.product);
+    let expecting = candidates.into_iter().filter(|order| order.lines.iter().any(is_expected));
+    Ok(expecting.filter_map(|order| order.number).collect())
+}
+
+/// Describes the member's open purchases that pass `selects`, oldest first. Only these have their goods counted.
+fn open_purchases(
+    node: &Node,
+    orders: &Orders,
+    member: MemberId,
+    selects: impl Fn(&Order) -> Result<bool, Problem>,
+) -> Result<Vec<PurchaseOrder>, Problem> {
+    let (mut found, mut closed) = (Vec::new(), Vec::new());
+    for head in open::newest(orders, member, None) {
+        let head = head?;
+        if head.buyer != member {
+            continue;
+        }
+        let order = Order::load(orders, head)?;
+        if order.lines().is_none() || !selects(&order)? {
+            continue;
+        }
+        let tally = Tally::of(orders, &order)?;
+        let described = view::describe_tally(orders, &order, &tally)?;
+        if view::is_open(described.status) {
+            found.push(described);
+        } else {
+            closed.extend(open::ClosedOrder::new(orders, order.head, &tally)?);
+        }
+    }
+    open::close(node, orders, member, closed)?;
+    found.reverse();
+    Ok(found)
+}
+
+/// Returns true if the supplier has this name. A member has a Chinese and an English one.
+fn has_name(index: &LedgerIndex<'_>, supplier: &Supplier, name: &str) -> Result<bool, Problem> {
+    let info = supplier.member.map(|member| index.member(MemberId(member))).transpose()?.flatten();
+    let mut names = info.iter().flat_map(|info| [&info.name_zh, &info.name_en]).chain(&supplier.name);
+    let wanted = normalized(name);
+    Ok(names.any(|own| !normalized(own).is_disjoint(&wanted)))
+}
+
+/// Returns a name's spellings in lower case, without spaces and full-width forms.
+fn normalized(name: &str) -> BTreeSet<String> {
+    spellings(name).iter().map(|spelling| spelling.split_whitespace().collect()).collect()
+}

@@ -1,0 +1,20 @@
+//! The code under which goods are compared with the lines of an order.
+
+use medproof_core::identity::{MemberId, ProductCode};
+use medproof_ledger::index::LedgerIndex;
+use medproof_platform::api::{names, problem::Problem};
+
+/// Returns the code that all codes of one product share in the orders of a buyer: the canonical one, or `code` itself if
+/// the product is not on the ledger. Every comparison of goods, invoices or filters with order lines uses it.
+pub(crate) fn product_key(
+    index: &LedgerIndex<'_>,
+    _buyer: MemberId,
+    code: &ProductCode,
+) -> Result<ProductCode, Problem> {
+    Ok(index.product(code)?.map_or_else(|| code.clone(), |(canonical, _)| canonical))
+}
+
+/// Like [`product_key`], for a code as text.
+pub(crate) fn product_key_text(index: &LedgerIndex<'_>, buyer: MemberId, code: &str) -> Result<String, Problem> {
+    Ok(names::product_text(&product_key(index, buyer, &names::product(code)?)?))
+}
