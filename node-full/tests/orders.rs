@@ -1,28 +1,45 @@
 //! Tests of purchase orders: their lines and status, and the comparison of shipments and receipts with them.
 
 use crate::{
+    capture::{document, object},
     cli_fixture::CliFixture,
     goods::amoxicillin,
+    supply_chain::eventually,
     test_node::{TestNode, TestResponse},
     testnet::{Testnet, wait_until},
 };
 use medproof_core::{
+    encoding::Message,
     hash::Digest,
-    identity::{MemberId, ProductCode},
+    header::UnixMillis,
+    identity::{MemberId, PackId, ProductCode, Serial},
 };
-use medproof_ledger::{documents, genesis_file::Role};
-use medproof_rules::body::{self, Act, EventBody, ProductRegister, TradeId, TradeStep};
+use medproof_ledger::{
+    documents,
+    genesis_file::Role,
+    index::LedgerIndex,
+    items::{self, ItemReference},
+};
+use medproof_rules::body::{
+    self, Act, Capacity, EventBody, ProductRegister, Return, ReturnReason, SiteId, TradeId, TradeStep,
+};
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
     http::limits::RateLimits,
-    trade::service::{book_receipt, book_return, check_receipt},
+    trade::service::{
+        book_receipt, book_return, check_receipt,
+        orders::{overdue, suggest},
+    },
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
+use std::sync::Arc;
 
+const AUTHORITY: u32 = 1;
 const MAKER: u32 = 2;
 const WHOLESALER: u32 = 7;
 const HOSPITAL: u32 = 13;
+const OTHER_HOSPITAL: u32 = 14;
 const ANTIBIOTIC: &str = "09504000059101";
 const VACCINE: &str = "09504000059118";
 const OUTSIDE_PRODUCT: &str = "09504000059125";
@@ -83,6 +100,39 @@ impl Market {
     async fn step(&self, member: u32, step: &str, counterparty: u32, follows: Option<&str>) -> TestResponse {
         let body = json!({ "step": step, "counterparty": counterparty, "follows": follows, "document": {} });
         self.post(member, "/v1/orders", body).await
+    }
+
+    async fn send_back(&self, from: u32, to: u32, items: Value) -> TestResponse {
+        self.post(from, &format!("/v1/packs/return?consignee={to}"), items).await
+    }
+
+    /// Builds the manufacturer's return of a pack to the hospital, as a node without the check would.
+    fn false_return(&self, serial: &str) -> Act {
+        let pack = ItemReference::Pack(PackId { product: code(ANTIBIOTIC), serial: Serial::new(serial).unwrap() });
+        let view = self.0.node.view();
+        let items = items::resolve(&LedgerIndex::new(&view), Capacity::Holder, &[pack]).unwrap().items;
+        let consignee = MemberId(HOSPITAL);
+        Act::Return(Return { reason: ReturnReason::Surplus, consignee, site: SiteId(1), trade: None, items })
+    }
+
+    /// Returns the details of a member's alerts about returns.
+    async fn return_alerts(&self, member: u32) -> Vec<Value> {
+        let staff = if member == AUTHORITY { StaffRole::Regulator } else { StaffRole::Qa };
+        let token = self.0.token_of(MemberId(member), &[staff], PurposeOfUse::Hoperat);
+        let list = self.0.call("GET", "/v1/alerts?cause=return", Some(&token), "").await.json();
+        list["alerts"].as_array().unwrap().iter().map(|alert| alert["details"].clone()).collect()
+    }
+
+    /// Waits for the regulator's alerts about returns, and returns the serials in them.
+    async fn alerted_serials(&self) -> Vec<String> {
+        let task = tokio::spawn(Arc::clone(&self.0.app.services).run_contract_alerts());
+        eventually(async || !self.return_alerts(AUTHORITY).await.is_empty()).await;
+        task.abort();
+        self.return_alerts(AUTHORITY).await.iter().map(|alert| text(&alert["packs"][0]["serial"])).collect()
+    }
+
+    fn wait_days(&self, days: u64) {
+        self.0.node.clock().set(UnixMillis(self.0.now_ms() + days * 86_400_000));
     }
 
     /// Asserts the status, and the first line's packs in transit, received and returned, as both parties see them.
@@ -295,6 +345,7 @@ async fn invalid_orders_are_refused_with_their_cause() {
         (json!({ "lines": [line(ANTIBIOTIC, json!("1,50"))], "currency": "EUR" }), "is not a price"),
         (json!({ "lines": [line(ANTIBIOTIC, json!("0.00001"))], "currency": "EUR" }), "is not a price"),
         (json!({ "currency": "元" }), "is not a currency code"),
+        (json!({ "delivery_date": "31.01.2030" }), "YYYY-MM-DD"),
     ] {
         let mut order = json!({ "supplier": { "member": MAKER }, "lines": [plain] });
         order.as_object_mut().unwrap().extend(change.as_object().unwrap().clone());
@@ -329,6 +380,7 @@ async fn receipts_from_an_outside_supplier_count_once_and_orders_are_paged() {
     }
     let mixed = [bags(150), (code(VACCINE), 1), bags(51)];
     assert_eq!(problems(2, &mixed), ["", "request.order.product", "request.order.quantity"]);
+    assert!(book_return(services, buyer, "B1", &Digest([3; 32]), &[bags(400), bags(1)]).is_err());
     book_return(services, buyer, "B1", &Digest([3; 32]), &[bags(1)]).unwrap();
     assert_eq!(problems(2, &[bags(201)]), [""]);
     assert!(check_receipt(services, MemberId(MAKER), "B1", &Digest::ZERO, &[bags(1)]).is_err());
@@ -354,6 +406,133 @@ async fn receipts_from_an_outside_supplier_count_once_and_orders_are_paged() {
     assert_eq!(market.get(HOSPITAL, "?status=done").await.status, 400);
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn amounts_are_rounded_to_the_minor_unit_and_add_up() {
+    let market = Market::new().await;
+    for (currency, prices, expected) in [
+        ("CNY", ["1.144", "0.3333"], ["114.40", "1.00", "115.40"]),
+        ("EUR", ["2", "0.005"], ["200.00", "0.02", "200.02"]),
+        ("JPY", ["1.144", "0.5"], ["114", "2", "116"]),
+        ("KWD", ["1.144", "0.3331"], ["114.400", "0.999", "115.399"]),
+    ] {
+        let lines = json!([
+            { "product": ANTIBIOTIC, "quantity": 100, "price": prices[0] },
+            { "product": VACCINE, "quantity": 3, "price": prices[1] },
+        ]);
+        let new = json!({ "number": currency, "supplier": { "member": MAKER }, "currency": currency, "lines": lines });
+        let order = market.ok(HOSPITAL, "/v1/purchase-orders", new).await;
+        assert_eq!([&order["lines"][0]["amount"], &order["lines"][1]["amount"], &order["total"]], expected);
+        assert_eq!(order["lines"][1]["price"], prices[1]);
+        let invoice = json!({ "number": "I1", "lines": lines });
+        assert_eq!(market.ok(MAKER, &format!("/v1/orders/{currency}/invoices"), invoice).await["total"], expected[2]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn open_orders_are_suggested_and_become_overdue() {
+    let market = Market::new().await;
+    let (node, buyer) = (&*market.0.node, MemberId(HOSPITAL));
+    market.order("A1", 2).await;
+    market.order("A2", 1).await;
+    market.ship("order=A2", packs(ANTIBIOTIC, 0..1)).await;
+    market.ok(HOSPITAL, "/v1/packs/receive", packs(ANTIBIOTIC, 0..1)).await;
+    let lines = json!([{ "product": ANTIBIOTIC, "quantity": 5 }, { "product": VACCINE, "quantity": 1 }]);
+    let supplier = json!({ "name": "North（示例）Ltd" });
+    let order = json!({ "number": "B1", "supplier": supplier, "delivery_date": "2100-01-01", "lines": lines });
+    assert_eq!(market.ok(HOSPITAL, "/v1/purchase-orders", order).await["is_sent"], false);
+    book_receipt(&market.0.app.services, buyer, "B1", &Digest::ZERO, &[(code(VACCINE), 1)], None).unwrap();
+    let maker = LedgerIndex::new(&node.view()).member(MemberId(MAKER)).unwrap().unwrap();
+    for (supplier, product, expected) in [
+        (None, ANTIBIOTIC, "A1 B1"),
+        (Some("ＮＯＲＴＨ (示例) ltd"), ANTIBIOTIC, "B1"),
+        (Some("North"), ANTIBIOTIC, ""),
+        (Some(maker.name_zh.as_str()), ANTIBIOTIC, "A1"),
+        (Some(maker.name_en.as_str()), ANTIBIOTIC, "A1"),
+        (None, VACCINE, ""),
+    ] {
+        assert_eq!(suggest(node, buyer, supplier, &[code(product)]).unwrap().join(" "), expected, "{supplier:?}");
+    }
+    for (days, expected) in [(14, ""), (1, "A1")] {
+        market.wait_days(days);
+        assert_eq!(overdue(node, buyer).unwrap().join(" "), expected);
+        let order = market.get(HOSPITAL, "/A1").await.json();
+        assert_eq!([&order["is_sent"], &order["is_overdue"]], [true, !expected.is_empty()]);
+    }
+    assert!(overdue(node, MemberId(MAKER)).unwrap().is_empty(), "a sale is not a purchase");
+    market.ok(HOSPITAL, "/v1/purchase-orders/A1/cancel", json!({})).await;
+    assert!(overdue(node, buyer).unwrap().is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_goods_that_an_order_delivered_are_returned_under_it() {
+    let market = Market::new().await;
+    let id = market.order("A1", 2).await;
+    market.ship("order=A1", packs(ANTIBIOTIC, 0..2)).await;
+    market.ship("", packs(ANTIBIOTIC, 2..3)).await;
+    market.ok(HOSPITAL, "/v1/packs/receive", packs(ANTIBIOTIC, 0..3)).await;
+    let counted = [(code(ANTIBIOTIC), 1)];
+    assert!(book_return(&market.0.app.services, MemberId(HOSPITAL), "A1", &Digest::ZERO, &counted).is_err());
+    let path = format!("/v1/packs/return?consignee={MAKER}&trade={id}");
+    assert_eq!(item_codes(&market.post(HOSPITAL, &path, packs(ANTIBIOTIC, 1..3)).await), ["", "request.parameter"]);
+    market.assert_progress("A1", "partly-delivered", [0, 1, 1]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn returns_go_only_to_earlier_holders_and_issuers() {
+    const REFUSED: &str = "request.return-recipient";
+    let market = Market::new().await;
+    market.ok(MAKER, "/v1/units/pack", json!({ "sscc": CASE, "items": packs(ANTIBIOTIC, 0..4) })).await;
+    market.ok(MAKER, "/v1/units/pack", json!({ "sscc": PALLET, "items": unit(CASE) })).await;
+    for (from, to) in [(MAKER, WHOLESALER), (WHOLESALER, HOSPITAL)] {
+        assert_eq!(market.send_back(from, to, unit(PALLET)).await.code(), REFUSED);
+        market.ok(from, &format!("/v1/packs/ship?consignee={to}"), unit(PALLET)).await;
+        market.ok(to, "/v1/packs/receive", unit(PALLET)).await;
+    }
+    market.ok(HOSPITAL, "/v1/units/unpack", json!({ "sscc": PALLET })).await;
+    assert_eq!(market.send_back(HOSPITAL, OTHER_HOSPITAL, unit(CASE)).await.code(), REFUSED);
+    assert_eq!(market.send_back(HOSPITAL, WHOLESALER, packs(ANTIBIOTIC, 0..1)).await.status, 200);
+    assert_eq!(market.send_back(HOSPITAL, MAKER, packs(ANTIBIOTIC, 1..2)).await.status, 200);
+
+    // The wholesaler once held the case, but not the pack that is added to it.
+    market.ship("", packs(ANTIBIOTIC, 4..5)).await;
+    market.ok(HOSPITAL, "/v1/packs/receive", packs(ANTIBIOTIC, 4..5)).await;
+    market.ok(HOSPITAL, "/v1/units/pack", json!({ "sscc": CASE, "items": packs(ANTIBIOTIC, 4..5) })).await;
+    assert_eq!(market.send_back(HOSPITAL, WHOLESALER, unit(CASE)).await.code(), REFUSED);
+    market.ok(HOSPITAL, "/v1/units/unpack", json!({ "sscc": CASE })).await;
+    assert_eq!(item_codes(&market.send_back(HOSPITAL, WHOLESALER, packs(ANTIBIOTIC, 2..5)).await), ["", "", REFUSED]);
+    market.0.node.submit_act(MemberId(MAKER), Role::Manufacturer, market.false_return("S8")).await.unwrap();
+    assert_eq!(market.alerted_serials().await, ["S8"], "the proper returns raise no alert");
+
+    let (node, token) = (&market.0.node, market.token(MAKER));
+    let body = EventBody::new(Digest::ZERO, market.false_return("S9"));
+    let signed = node.sign(MemberId(MAKER), Role::Manufacturer, &body).unwrap().to_bytes();
+    let headers = [("authorization", token.as_str()), ("content-type", "application/vnd.medproof.event")];
+    assert_eq!(market.0.call_bytes("POST", "/v1/events", &headers, signed).await.code(), REFUSED);
+
+    let gln = LedgerIndex::new(&node.view()).member(MemberId(HOSPITAL)).unwrap().unwrap().gln;
+    let mut event = object("OBSERVE", "shipping", "returned", &[format!("https://id.gs1.org/01/{ANTIBIOTIC}/21/S9")]);
+    event["destinationList"] =
+        json!([{ "type": "owning_party", "destination": format!("https://id.gs1.org/417/{gln}") }]);
+    let job = market.0.capture_with_token(&token, &document(&[event]), "rollback").await;
+    assert!(job.to_string().contains(REFUSED), "{job}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_regulator_hears_of_a_false_return_unless_it_is_old() {
+    let market = Market::new().await;
+    for serial in ["S0", "S1"] {
+        market.wait_days(31);
+        market.0.node.submit_act(MemberId(MAKER), Role::Manufacturer, market.false_return(serial)).await.unwrap();
+    }
+    // Passing the pack on afterwards does not make the hospital an earlier holder.
+    market.ok(HOSPITAL, "/v1/packs/receive", packs(ANTIBIOTIC, 1..2)).await;
+    assert_eq!(market.send_back(HOSPITAL, MAKER, packs(ANTIBIOTIC, 1..2)).await.status, 200);
+    assert_eq!(market.alerted_serials().await, ["S1"]);
+    let alerts = market.return_alerts(AUTHORITY).await;
+    assert_eq!([&alerts[0]["sender"], &alerts[0]["consignee"], &alerts[0]["count"]], [MAKER, HOSPITAL, 1]);
+    assert!(market.return_alerts(MAKER).await.is_empty());
+}
+
 #[test]
 fn commands_keep_an_outside_order_with_exact_prices_across_a_restart() {
     let cli = CliFixture::new();
@@ -361,15 +540,19 @@ fn commands_keep_an_outside_order_with_exact_prices_across_a_restart() {
     let create =
         ["order", "create", "--supplier", "示例医药", "--number", "采购/2027 1", "--currency", "cny", "--line"];
     let lines = [format!("{OUTSIDE_PRODUCT}=3@0.10=氯化钠注射液"), format!("{VACCINE}=1000@19.999")];
-    let order = cli.json(&[&create[..], &[&lines[0], "--line", &lines[1]]].concat());
-    assert_eq!((&order["lines"][0]["amount"], &order["total"]), (&json!("0.30"), &json!("19999.300")));
+    let order = cli.json(&[&create[..], &[&lines[0], "--line", &lines[1], "--delivery-date", "2020-01-31"]].concat());
+    let shown = String::from_utf8(cli.call(&["order", "show", "采购/2027 1"]).stdout).unwrap();
+    for expected in [": Open, overdue", "Deliver by: 2020-01-31", "Send this one yourself"] {
+        assert!(shown.contains(expected), "{shown}");
+    }
+    assert_eq!((&order["lines"][0]["amount"], &order["total"]), (&json!("0.30"), &json!("19999.30")));
     let refused = cli.call(&[&create[..], &[&format!("{VACCINE}=1,000")]].concat());
     assert!(String::from_utf8_lossy(&refused.stderr).contains("is not an order line"), "{refused:?}");
     cli.json(&["order", "cancel", "采购/2027 1", "--reason", "duplicate"]);
     node.stop();
     let _node = cli.run();
     let shown = String::from_utf8(cli.call(&["order", "show", "采购/2027 1"]).stdout).unwrap();
-    for expected in [": Cancelled", "氯化钠注射液", "Total: 19999.300 CNY", "Reason: duplicate"] {
+    for expected in [": Cancelled", "氯化钠注射液", "Total: 19999.30 CNY", "Reason: duplicate"] {
         assert!(shown.contains(expected), "{shown}");
     }
     assert_eq!(cli.json(&["order", "search", "--status", "cancelled"])["orders"][0]["id"], order["id"]);

@@ -20,7 +20,7 @@ use medproof_pharmacy::{
             inventory::service::{book, holds::HoldNotes, opened::OpenedPackList},
         },
         suspects,
-        trade::service::{orders::index::OrderIndex, parties::StepsByMember},
+        trade::service::{orders::index::OrderIndex, parties::StepsByMember, returns::ReturnAlerts},
     },
     queries::explorer::service::hashes,
     workflows::{
@@ -179,9 +179,14 @@ impl Services {
         suspects::service::run(self.submitter()).await;
     }
 
-    /// Raises contracts' alerts after each block, until the node stops.
+    /// Raises contracts' alerts after each block, and alerts for returns that evade contracts, until the node stops.
     pub async fn run_contract_alerts(self: Arc<Self>) {
-        projection::follow(&self.node, &ContractAlerts(&self.node), Duration::ZERO).await;
+        let contracts = ContractAlerts(&self.node);
+        let returns = ReturnAlerts(&self.node);
+        tokio::join!(
+            projection::follow(&self.node, &contracts, Duration::ZERO),
+            projection::follow(&self.node, &returns, Duration::from_secs(1)),
+        );
     }
 
     /// Runs the members' node contracts on their triggers and timers, until the node stops.

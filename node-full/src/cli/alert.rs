@@ -82,6 +82,15 @@ struct ContractAlert {
     activity: ActivityEntry,
 }
 
+/// The details of an alert with the cause `return`.
+#[derive(Deserialize)]
+struct ReturnAlert {
+    sender: u32,
+    consignee: u32,
+    index: u64,
+    count: u64,
+}
+
 impl AlertCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
@@ -134,6 +143,14 @@ fn show(context: &CommandContext, found: Value) -> Result<CommandOutput> {
     if let Ok(ContractAlert { contract, title, activity }) = typed(&alert.details) {
         let (title, member) = (title.get(output.language()), DisplayNameResolver::new(context).member(activity.member));
         lines.push(output.phrase("note.alert-contract", &[("id", &contract), ("title", &title), ("member", &member)]));
+    }
+    if let Ok(ReturnAlert { sender, consignee, index, count }) = typed(&alert.details) {
+        let labels = DisplayNameResolver::new(context);
+        let (sender, consignee) = (labels.member(sender), labels.member(consignee));
+        lines.push(output.phrase(
+            "note.alert-return",
+            &[("sender", &sender), ("consignee", &consignee), ("index", &index), ("count", &count)],
+        ));
     }
     if !packs.is_empty() {
         lines.push(String::new());

@@ -13,8 +13,8 @@ pub struct Alert {
     pub id: String,
     /// The time of the alert, in Unix ms.
     pub time_ms: u64,
-    /// The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock`, `emergency` or
-    /// `contract`.
+    /// The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock`, `emergency`,
+    /// `contract` or `return`.
     pub cause: String,
     /// The alert's code in the message catalogue.
     pub code: String,

@@ -6,7 +6,7 @@ use medproof_basics::{code::Code, error::NodeError, text};
 use medproof_core::{encoding::Message, event::Event, header::Height, identity::MemberId, log::LeafIndex};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_pharmacy::{
-    domain::restrictions::blocking,
+    domain::{restrictions::blocking, trade::service::returns},
     queries::public::{service::timeline::entry_view, types::proof::StreamedEvent},
     workflows::packs::types::Outbox,
 };
@@ -33,6 +33,7 @@ pub async fn submit(node: &Node, member: MemberId, event: Event) -> Result<Ledge
         let index = LedgerIndex::new(&view);
         if index.event_index(&id)?.is_none() {
             blocking::check_act(&index, member, &body.act)?;
+            returns::check_act(&index, member, &body.act)?;
         }
     }
     let receipt = match node.submit(event).await {

@@ -223,12 +223,13 @@ impl<'a> LedgerIndex<'a> {
         Ok(keys.iter().filter_map(|key| key.last_chunk().copied().map(Path::new)).collect())
     }
 
-    /// Returns the packs in a unit, at any depth.
+    /// Returns the packs in a unit, at any depth. It includes the overlay.
     pub fn packs_in(&self, unit: ParentUnitId) -> Result<Vec<PackId>> {
         let (mut packs, mut units) = (Vec::new(), vec![unit]);
         while let Some(unit) = units.pop() {
-            for child in self.children(unit)? {
-                match child.name {
+            for path in self.child_paths(unit)? {
+                let child = self.item(&path)?;
+                match child.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::INSIDE))?.name {
                     ItemId::Pack(pack) => packs.push(pack),
                     ItemId::Unit(unit) => units.push(unit),
                 }

@@ -27,7 +27,7 @@ use medproof_ledger::{
     node::Node,
     pool::EventBundle,
 };
-use medproof_pharmacy::domain::restrictions::blocking;
+use medproof_pharmacy::domain::{restrictions::blocking, trade::service::returns};
 use medproof_platform::submit::role;
 use medproof_rules::body::{self, Act, DocumentStore, EventBody};
 use medproof_store::StoreView;
@@ -304,6 +304,7 @@ impl CapturePlanner<'_> {
         permission::check(intent.kind, &self.caller, &self.roles).map_err(PlanError::Refused)?;
         let act = action::act(&self.draft.index(), intent, site)?;
         blocking::check_act(&self.draft.index(), self.request.member(), &act)?;
+        returns::check_act(&self.draft.index(), self.request.member(), &act)?;
         let body = EventBody::new(call, act).with_documents(vec![commitment]);
         let capacity = body.act.items().map(|items| items.capacity);
         let role = role::default_role(self.node, &self.caller, body.kind(), capacity)?;

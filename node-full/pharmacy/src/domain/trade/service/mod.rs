@@ -3,6 +3,7 @@
 pub mod delivery;
 pub mod orders;
 pub mod parties;
+pub mod returns;
 
 use crate::domain::trade::types::{NewTradeStep, RecordedTradeStep, TradeDocument, TradeStep, TradeStepKind};
 use medproof_basics::{

@@ -4,7 +4,7 @@
 use super::{PackAction, entry::ParsedItem, uses_outbox};
 use crate::domain::{
     action::ActionParams, pack_history::HistoryReader, restrictions::blocking::is_blocked,
-    scanned::printed_data_mismatch,
+    scanned::printed_data_mismatch, trade::service::returns,
 };
 use medproof_basics::code::Code;
 use medproof_core::event::EventKind;
@@ -26,6 +26,13 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             let code = self.mismatch(index, &mut histories, item, entry)?;
             found.extend(code.map(|code| (*position, Problem::new(code).of_kind(self.kind))));
         }
+        found.extend(returns::refusals(
+            self.submitter.node,
+            self.call.caller.member,
+            self.kind,
+            &self.params,
+            resolved,
+        )?);
         Ok(found)
     }
 
