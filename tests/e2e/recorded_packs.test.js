@@ -16,10 +16,17 @@ const json = (path) =>
 
 const { assess } = await source("demo-web/src/shared/answer/assess.ts");
 const { english } = await source("demo-web/src/shared/answer/words/en.ts");
-const { judge, scanIn } = await source("demo-web/src/my/judged.ts");
+const { isUrgent, judge, scanIn } = await source("demo-web/src/my/judged.ts");
 const { explain } = await source("wasm/npm/src/explain.ts");
 
-const catalogue = json("core/messages/en.json");
+const REPORTED = "state.recall-reported";
+const CAUSE = "recall.reason.2";
+const DISPUTES = ["agreement.expiry-differs", "issuer.details-disputed"];
+const PURPOSES = ["holder", "buyer", "dispenser", "receiver"];
+
+// A catalogue that is older than these reasons gets stand-ins.
+const standIn = (code) => [code, { title: `Title of ${code}`, detail: "Detail.", next: "Next.", severity: "warn" }];
+const catalogue = { ...Object.fromEntries([REPORTED, ...DISPUTES].map(standIn)), ...json("core/messages/en.json") };
 const cases = json("tests/vectors/verify.json").cases;
 const verdictOf = (name) => cases.find((known) => known.name === name).expect;
 
@@ -91,4 +98,63 @@ test("My medicines names the source of a good pack", () => {
     new Map([[scanIn(entry), { verdict: verdictOf("recorded/dispensed-holder") }]]),
   );
   assert.deepEqual([answer.severity, reasons.map(({ code }) => code)], ["ok", [RECORDED]]);
+});
+
+/** Returns the verdict of a vector with further reasons. They turn a good verdict into a warning. */
+function withReasons(name, ...more) {
+  const verdict = verdictOf(name);
+  const overall = verdict.overall === "ok" ? "warn" : verdict.overall;
+  return { ...verdict, overall, reasons: [...verdict.reasons, ...more] };
+}
+
+function judged(verdict) {
+  const entry = { contained: [{ identifier: [{ value: "(01)09504000000026(21)DISPENSED" }] }] };
+  return judge(catalogue, "en", entry, new Map([[scanIn(entry), { verdict }]]));
+}
+
+test("a good recorded pack says that its manufacturer does not report here", () => {
+  for (const { name, policy, expect } of cases.filter((known) => known.expect.reasons.includes(RECORDED))) {
+    const { tone, lines } = firstScreen(expect, { purpose: policy.purpose, confirmedDay: expect.axes.since_day });
+    assert.ok(!lines.includes(english.noRecall), name);
+    if (tone === "ok") assert.deepEqual(lines.slice(0, 2), [english.noRecallRecorded, english.manufacturerAbsent]);
+  }
+});
+
+test("a pack that its hospital recalled is red, with the cause", () => {
+  const reasons = ["state.recalled-pack", REPORTED, CAUSE, RECORDED];
+  const verdict = { ...verdictOf("recorded/dispensed-holder"), overall: "do-not-use", reasons };
+  const { tone, lines } = firstScreen(verdict, { purpose: "holder" });
+  assert.deepEqual([tone, lines[0]], ["bad", "Recalled. Do not take this pack."]);
+  assert.ok(lines.includes(catalogue[CAUSE].title));
+  assert.ok(isUrgent(judged(verdict)));
+});
+
+test("a reported recall is the amber headline for every purpose, and before one is chosen", () => {
+  for (const kind of ["active", "none", "dispensed"]) {
+    const verdictFor = (purpose) => withReasons(`recorded/${kind}-${purpose}`, REPORTED, CAUSE);
+    const answers = Object.fromEntries(PURPOSES.map((purpose) => [purpose, { verdict: verdictFor(purpose) }]));
+    for (const purpose of [null, ...PURPOSES]) {
+      const { tone, lines } = firstScreen(verdictFor(purpose ?? "holder"), { purpose, answers });
+      const isResold = kind === "dispensed" && purpose !== null && purpose !== "holder";
+      const headline = isResold ? `${english.causeDispensed}.` : catalogue[REPORTED].title;
+      assert.deepEqual([tone, lines[0].startsWith(headline)], [isResold ? "bad" : "warn", true], `${kind} ${purpose}`);
+      for (const code of [REPORTED, CAUSE]) assert.ok(lines.includes(catalogue[code].title));
+      assert.doesNotMatch(lines.join(" "), /no recall/i);
+    }
+    const mine = judged(verdictFor("holder"));
+    assert.deepEqual([mine.answer.severity, mine.reasons[0].code, mine.reasons[1].code], ["warn", REPORTED, CAUSE]);
+  }
+});
+
+test("disputed details are a visible warning, and the question about the purpose stays", () => {
+  for (const code of DISPUTES) {
+    const [holder, buyer] = ["holder", "buyer"].map((purpose) => ({
+      verdict: withReasons(`recorded/dispensed-${purpose}`, code),
+    }));
+    for (const purpose of [null, "holder"]) {
+      const { tone, question, lines } = firstScreen(holder.verdict, { purpose, answers: { holder, buyer } });
+      assert.deepEqual([tone, question], ["warn", purpose ? undefined : "purpose"]);
+      assert.ok(lines.includes(catalogue[code].title));
+    }
+  }
 });

@@ -6,7 +6,7 @@ import { type Entry, whatIn } from "../shared/hospital/fhir.js";
 import { filled } from "../shared/language.js";
 import { printable } from "../shared/printable.js";
 import type { App } from "./app.js";
-import { type Judged, scanIn } from "./judged.js";
+import { isRecorded, type Judged, scanIn } from "./judged.js";
 import { whenOf } from "./records.js";
 import type { MyWords } from "./words/en.js";
 
@@ -27,9 +27,11 @@ export function medicineItem(app: App, judged: Judged): HTMLElement {
 }
 
 /** What is known, why, and what to do: as much as matters to whoever has the medicine at home. */
-function told(text: MyWords, { answer, reasons }: Judged): (string | null)[] {
+function told(text: MyWords, judged: Judged): (string | null)[] {
+  const { answer, reasons } = judged;
   const { title, detail, next, severity } = answer;
   const why = reasons.map((reason) => reason.title);
+  if (severity === "ok" && isRecorded(judged)) return [text.noRecallRecorded, text.manufacturerAbsent, ...why];
   if (severity === "ok") return [text.good, ...why];
   if (severity === "cannot-tell") return [title, ...why, text.uncheckedWhat, text.uncheckedNext];
   // What to do about a recall is not what to do about a medicine that has expired.

@@ -1,6 +1,7 @@
 import type { Verdict } from "@medproof/verify";
 import { type Catalogue, type Explanation, type Sentence, explain, sentence } from "@medproof/verify/explain";
 import { coversDay, isPartlyDispensed } from "../patient/hospital_record.js";
+import { hospitalSentences, isRecallCause, RECALL_REPORTED } from "../shared/answer/hospital_warnings.js";
 import { RECORDED } from "../shared/answer/recorded.js";
 import { dayCount } from "../shared/hospital/days.js";
 import type { Entry } from "../shared/hospital/fhir.js";
@@ -36,18 +37,29 @@ export function judge(catalogue: Catalogue, language: string, entry: Entry, pack
   if (!today) return { entry, answer: sentence(catalogue, "overall.cannot-tell.holder"), reasons: [], explanation: null, verdict: null };
   const { verdict, reading } = today;
   const explanation = explain(catalogue, verdict, { purpose: "holder", language, reading });
-  const { overall, reasons, question } = explanation;
+  const { reasons, question } = explanation;
+  const isReportedOnly = verdict.overall === "unknown" && verdict.reasons.includes(RECALL_REPORTED);
+  const overall = isReportedOnly ? sentence(catalogue, "overall.warn.holder") : explanation.overall;
   const isOther = question !== null && !isSameDay(entry, verdict);
   const answer: Sentence = isOther ? { ...question, severity: "warn" } : overall;
   // What the page has compared by itself it does not ask.
-  const why = reasons.filter(({ code, severity }) => code === RECORDED || (!isOther && severity === overall.severity && severity !== "ok"));
+  const deciding = reasons.filter(({ severity }) => !isOther && severity === explanation.overall.severity && severity !== "ok");
+  const warnings = hospitalSentences(reasons);
+  const source = reasons.filter(({ code }) => code === RECORDED);
+  // The first reason of a red answer gives its advice.
+  const ordered = overall.severity === "bad" ? [...deciding, ...warnings] : [...warnings, ...deciding];
+  const why = [...new Set([...ordered, ...source])];
   return { entry, answer, reasons: why, explanation: { ...explanation, overall: answer, question: null }, verdict };
 }
 
 /** What must not be taken although it has not expired: a recall, a theft, a block. */
 export function isUrgent({ answer, reasons }: Judged): boolean {
-  return answer.severity === "bad" && reasons.some(({ code, severity }) => severity === "bad" && code !== "expiry.expired");
+  const isBlock = ({ code, severity }: Sentence) => severity === "bad" && code !== "expiry.expired" && !isRecallCause(code);
+  return answer.severity === "bad" && reasons.some(isBlock);
 }
+
+/** Returns true if a hospital recorded the pack, so that its manufacturer's recalls may not reach the register. */
+export const isRecorded = ({ reasons }: Judged): boolean => reasons.some(({ code }) => code === RECORDED);
 
 /** Recalls before everything else that is urgent. */
 export const recallsFirst = (left: Judged, right: Judged): number => Number(isRecalled(right)) - Number(isRecalled(left));

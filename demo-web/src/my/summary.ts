@@ -1,14 +1,15 @@
 import { element, shape } from "../shared/dom.js";
 import { filled } from "../shared/language.js";
-import { type Judged, isUrgent } from "./judged.js";
+import { type Judged, isRecorded, isUrgent } from "./judged.js";
 import type { MyWords } from "./words/en.js";
 
 /** How many medicines there are of each kind, the worst news first and as the heading. */
 export function summary(text: MyWords, all: Judged[]): HTMLElement {
   const counts = KINDS.map(({ look, label, fits }) => ({ look, label, count: all.filter(fits).length })).filter(({ count }) => count > 0);
+  const allGood = all.some(isRecorded) ? "allGoodRecorded" : "allGood";
   const [first, ...others] = counts.map(({ look, label, count }) => {
     const isAll = look === "ok" && count === all.length;
-    return { look, line: filled(text[isAll ? "allGood" : label], { count }) };
+    return { look, line: filled(text[isAll ? allGood : label], { count }) };
   });
   const look = first?.look ?? "cannot-tell";
   return element("div", { class: `head ${look}`, id: "summary" }, shape(look), element("div", {},

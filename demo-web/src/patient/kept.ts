@@ -1,7 +1,7 @@
 import type { Purpose, Verdict } from "@medproof/verify";
 import type { Answer } from "@medproof/verify/flow";
 import { coversDay, withReasons } from "./hospital_record.js";
-import { type Pack, type Packs, daysLeft, dispensedDayOf, isRecalled, isUnusable } from "./packs.js";
+import { type Pack, type Packs, daysLeft, dispensedDayOf, isRecalled, isRecallReported, isUnusable } from "./packs.js";
 
 /** What became of a kept pack while nobody looked. */
 export type News = "recalled" | "bad" | "ended";
@@ -16,6 +16,7 @@ export function statusOf(pack: Pack, nowMs: number): string {
   const { overall, purpose, timeMs, expiryDay } = pack;
   const isOver = expiryDay !== null && daysLeft(expiryDay, nowMs) < 0;
   if (isOver || isUnusable(pack)) return `overall.do-not-use.${purpose}`;
+  if (isRecallReported(pack)) return `overall.warn.${purpose}`;
   const isOld = timeMs === null || nowMs - timeMs > LONGEST_MS[purpose];
   return isOld ? "freshness.stale" : `overall.${overall}.${purpose}`;
 }
@@ -123,6 +124,7 @@ function newsOf(before: Pack, now: Pack): News | null {
   const [wasBad, isBad] = [before, now].map(({ overall }) => overall === "do-not-use");
   if (isRecalled(now) && !isRecalled(before)) return "recalled";
   if (isBad && !wasBad) return "bad";
+  if (isRecallReported(now)) return null;
   // For a buyer more is bad than for whoever has the pack: then nothing has ended.
   return wasBad && !isUnusable(now) && before.purpose === now.purpose ? "ended" : null;
 }

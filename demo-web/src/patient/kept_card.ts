@@ -2,6 +2,7 @@ import { type Catalogue, type Sentence, age, day, sentence } from "@medproof/ver
 import { element } from "../shared/dom.js";
 import { button, form, pairs, textField } from "../shared/fields.js";
 import { filled } from "../shared/language.js";
+import { hospitalWarnings, isRecallCause } from "../shared/answer/hospital_warnings.js";
 import { toneShape } from "../shared/answer/panel.js";
 import { sourceLines } from "../shared/answer/recorded.js";
 import { type App, NO_PACK } from "./app.js";
@@ -113,15 +114,17 @@ function shownStatus(
   return { title: filled(text.cabinetAskDay, { day: day(app.language, dispensedDay) }), severity: "note" };
 }
 
-/** Builds the reasons for a warning, and names a hospital as the source. A recall needs no reason, because it has a badge. */
+/** Builds the reasons for a warning, and names a hospital as the source. A recall has a badge, so only its cause is named. */
 export function reasonLines(catalogue: Catalogue, pack: Pack, severity: Sentence["severity"]): HTMLElement[] {
   const codes = (severity !== "warn" && severity !== "bad") || isRecalled(pack) ? [] : pack.reasons;
   const titles = codes
+    .filter((code) => !isRecallCause(code))
     .map((code) => sentence(catalogue, code))
     // Some titles need values that are not stored.
     .filter((reason) => reason.severity === severity && !reason.title.includes("{"))
     .map(({ title }) => title);
-  return [...new Set([...titles, ...sourceLines(catalogue, pack.reasons)])].map((title) =>
+  const warnings = hospitalWarnings(pack.reasons).map((code) => sentence(catalogue, code).title);
+  return [...new Set([...warnings, ...titles, ...sourceLines(catalogue, pack.reasons)])].map((title) =>
     element("p", { class: "reason" }, title),
   );
 }

@@ -1,4 +1,5 @@
 import type { Overall, Purpose, Reading, Recalled, ScanInfo } from "@medproof/verify";
+import { RECALL_REPORTED } from "../shared/answer/hospital_warnings.js";
 import { idOf, packId } from "../shared/pack.js";
 import { gtinOfPzn } from "../shared/product.js";
 import { finished, objectStore } from "./database.js";
@@ -125,6 +126,9 @@ export function namesPack(reading: Reading, id: string): boolean {
 export const isUnusable = ({ overall, isDenied }: Pack) => overall === "do-not-use" || isDenied === true;
 
 export const isRecalled = ({ reasons }: Pack) => reasons.some((code) => /^state\.(recalled|withdrawn)/.test(code));
+
+/** Returns true if a hospital has reported a recall of the pack's batch. */
+export const isRecallReported = ({ reasons }: Pack) => reasons.includes(RECALL_REPORTED);
 
 /** Forgets everything that this origin stored: packs, what is trusted, the saved page. */
 export async function forgetAll(): Promise<void> {

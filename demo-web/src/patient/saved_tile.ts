@@ -11,7 +11,7 @@ import { AGAIN_MS, byUrgency, isConfirmed, openDay, statusOf } from "./kept.js";
 import { openPack, stopLine } from "./kept_card.js";
 import { announceLeaflets } from "./leaflet/announcements.js";
 import { nameOf } from "./news.js";
-import type { Pack } from "./packs.js";
+import { isRecallReported, type Pack } from "./packs.js";
 import { refresh } from "./watch.js";
 import { keptWords } from "./words/kept/index.js";
 
@@ -106,7 +106,7 @@ function statusLine(app: App, pack: Pack, isChecking: boolean): [Severity, strin
   const text = keptWords(app);
   const status = statusOf(pack, Date.now());
   if (status.startsWith("overall.do-not-use")) return ["bad", stopLine(app, pack)];
-  if (status.startsWith("overall.warn")) return ["warn", text.savedAsk];
+  if (status.startsWith("overall.warn")) return ["warn", isRecallReported(pack) ? text.savedReported : text.savedAsk];
   if (status.startsWith("overall.unknown")) return ["unknown", text.savedUnknown];
   if (!status.startsWith("overall.ok") || !navigator.onLine || !isConfirmed(pack, Date.now() - MAX_CONFIRMED_AGE_MS)) {
     return ["cannot-tell", isChecking ? text.cabinetPending : text.cabinetUnchecked];

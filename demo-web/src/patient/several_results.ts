@@ -5,7 +5,7 @@ import { element } from "../shared/dom.js";
 import { button } from "../shared/fields.js";
 import { filled } from "../shared/language.js";
 import { panel, toneShape } from "../shared/answer/panel.js";
-import { outcomeOf, sourceLines } from "../shared/answer/recorded.js";
+import { outcomeOf, RECORDED, sourceLines } from "../shared/answer/recorded.js";
 import type { RecalledLots } from "../shared/recalled_lots.js";
 import {
   type Summary,
@@ -239,8 +239,10 @@ function summaryOf(
     };
   const isUndecided = outcomeOf(verdict) !== outcomeOf(buyer);
   const dispensedDay = dispensedDayOf(verdict, purpose);
-  if (verdict.overall === "ok" && !isUndecided && dispensedDay === null)
-    return { ...base, tone: "ok", headline: "", lines: sourceLines(catalogue, verdict.reasons) };
+  if (verdict.overall === "ok" && !isUndecided && dispensedDay === null) {
+    const caveat = verdict.reasons.includes(RECORDED) ? [app.text.manufacturerAbsent] : [];
+    return { ...base, tone: "ok", headline: "", lines: [...sourceLines(catalogue, verdict.reasons), ...caveat] };
+  }
   const explanation = explain(catalogue, buyer, { purpose, language: app.language, reading });
   if (isUndecided) return summarizeUndecided(app, buyer, explanation);
   if (dispensedDay !== null) return summarizeUnconfirmed(app, dispensedDay, explanation);

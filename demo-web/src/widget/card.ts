@@ -11,12 +11,13 @@ import {
   PATIENT_PURPOSES,
   soleReading,
 } from "../shared/answer/assess.js";
+import { hospitalWarnings, isRecallCause } from "../shared/answer/hospital_warnings.js";
 import { leafletButton, mayHaveLeaflet } from "../shared/answer/leaflet_button.js";
 import { packValues } from "../shared/answer/medicine.js";
 import { nextStepTile, purposeButtons, questionTile, type ReplyHandlers } from "../shared/answer/next_step.js";
 import { panel, proofLines, showRecall } from "../shared/answer/panel.js";
 import { insertRecall, isRecalled } from "../shared/answer/recall.js";
-import { sourceLines } from "../shared/answer/recorded.js";
+import { RECORDED, sourceLines } from "../shared/answer/recorded.js";
 import { hasJourney, howChecked, row } from "../shared/answer/rows.js";
 import { type Summary, summarizeFailure, withDenial, withPrintedExpiry } from "../shared/answer/summary.js";
 import { historyContent } from "../shared/card/history.js";
@@ -93,9 +94,11 @@ export class Cards {
     const seal = listing
       ? { color: summary.tone, text: listing.short }
       : this.#packSeal(mismatch ?? assessed, reading, state);
+    const warnings = hospitalWarnings(verdict.reasons).filter((code) => !isRecallCause(code));
     const sealParts = new Set([
       ...(isDemo ? [text.shortDemo] : []),
       seal.text,
+      ...warnings.map((code) => sentence(catalogue, code).title),
       ...sourceLines(catalogue, verdict.reasons),
     ]);
     return card(
@@ -132,15 +135,17 @@ export class Cards {
   }
 
   /** Returns a pack's seal. While the purpose is open, it warns of a pack that must not be bought, since a buyer may never open the card. */
-  #packSeal({ summary, question }: Assessment, reading: Reading | undefined, state: AnswerState): Seal {
+  #packSeal({ summary, explanation, question }: Assessment, reading: Reading | undefined, state: AnswerState): Seal {
     const { setting } = this.#checked;
     const verdict = question?.kind === "purpose" ? state.answers?.buyer.verdict : null;
     const forBuyer =
       verdict && assess(setting, setting.catalogue, verdict, reading, { ...state, purpose: "buyer" }).summary;
     if (forBuyer?.tone === "bad" || forBuyer?.tone === "warn") return { color: "warn", text: forBuyer.headline };
+    const isRecorded = explanation.reasons.some(({ code }) => code === RECORDED);
+    const good = isRecorded ? setting.text.shortOkRecorded : setting.text.shortOk;
     return {
       color: summary.tone === "note" ? "question" : summary.tone,
-      text: summary.tone === "ok" ? setting.text.shortOk : summary.headline,
+      text: summary.tone === "ok" ? good : summary.headline,
     };
   }
 

@@ -1,7 +1,8 @@
 // The answer on a page that lists a product rather than one pack.
 
-import { explainRecall } from "@medproof/verify/explain";
+import { explainRecall, type Explanation } from "@medproof/verify/explain";
 import type { Assessment } from "../shared/answer/assess.js";
+import { hospitalSentences } from "../shared/answer/hospital_warnings.js";
 import { RECORDED } from "../shared/answer/recorded.js";
 import { drawn, element } from "../shared/dom.js";
 import { filled } from "../shared/language.js";
@@ -11,8 +12,8 @@ import type { Words } from "./words.js";
 
 /** Returns true if the answer is about a product that is in order. A recorded product keeps its warning, unless a lot is recalled. */
 export function isListing({ summary, explanation }: Assessment, { proved }: RecalledLots): boolean {
-  const isRecorded = summary.tone === "warn" && explanation.reasons.some(({ code }) => code === RECORDED);
-  return isRecorded ? proved.some(({ expired }) => !expired) : summary.code === "overall.product-only";
+  const isWarned = summary.tone === "warn" && caveats(explanation).length > 0;
+  return isWarned ? proved.some(({ expired }) => !expired) : summary.code === "overall.product-only";
 }
 
 /**
@@ -45,7 +46,7 @@ export function summarizeListing(
   const lines = [
     filled(current.length === 1 ? text.lotRecalledDetail : text.lotsRecalledDetail, { lots: lotList(current, text) }),
   ];
-  lines.push(...explanation.reasons.filter(({ code }) => code === RECORDED).map(({ title }) => title));
+  lines.push(...caveats(explanation));
   return {
     ...base,
     summary: { tone: "warn", code: null, headline, lines, next: { title: text.next, text: text.lotsRecalledNext } },
@@ -94,6 +95,11 @@ export function markAsListed(panel: HTMLElement): void {
   panel
     .querySelector("svg")
     ?.replaceChildren(drawn("path", { class: "body", d: SHIELD }), drawn("path", { class: "mark", d: ENTRIES }));
+}
+
+/** Returns the hospitals' warnings, and the line that names a hospital as the source. */
+function caveats({ reasons }: Explanation): string[] {
+  return [...hospitalSentences(reasons), ...reasons.filter(({ code }) => code === RECORDED)].map(({ title }) => title);
 }
 
 function recallTitle(lots: RecalledLot[], text: Words): string {

@@ -44,7 +44,10 @@ export function compareWithSold(
       code: null,
       headline: other === undefined ? text.unclearProduct : text.otherProduct,
       // The mismatch must not hide a recall or any other finding.
-      lines: [...detail, ...(summary.headline === text.noRecall ? [] : [summary.headline])],
+      lines: [
+        ...detail,
+        ...([text.noRecall, text.noRecallRecorded].includes(summary.headline) ? [] : [summary.headline]),
+      ],
       next: { title: text.next, text: text.otherProductNext },
     },
     explanation: { ...explanation, checks, reasons: summary.tone === "ok" ? [] : explanation.reasons },

@@ -6,7 +6,7 @@ import { element, folded } from "../../shared/dom.js";
 import { pairs } from "../../shared/fields.js";
 import type { About, App, Shown } from "../app.js";
 import { given, lotIn, nameIn } from "../items.js";
-import { judge, scanIn } from "../judged.js";
+import { isRecorded, judge, scanIn } from "../judged.js";
 import { leafletRow } from "../leaflet.js";
 import { type Today, today } from "../register.js";
 
@@ -18,7 +18,9 @@ export async function medicine(app: App, { entry }: About): Promise<Shown> {
   const judged = judge(catalogue, language, entry, packs);
   const { explanation, answer, reasons } = judged;
   const footnotes = { lookup: text.exact, node: location.host, fingerprint: null, notes: [], proof: null };
-  const lines = [...(answer.detail ? [answer.detail] : []), ...reasons.map(({ title }) => title)];
+  const detail = answer.detail ? [answer.detail] : [];
+  const isCaveated = answer.severity === "ok" && isRecorded(judged);
+  const lines = [...(isCaveated ? [text.noRecallRecorded, text.manufacturerAbsent] : detail), ...reasons.map(({ title }) => title)];
   const summary = { tone: answer.severity, code: answer.code, headline: answer.title, lines, next: answer.next ? { title: text.next, text: answer.next } : null };
   const drawn = element("div", {}, panel(summary), nextStepTile(summary));
   return {

@@ -18,7 +18,7 @@ export interface Actions {
 export function actions(app: App, { tone }: Summary, pack: Pack | null): Actions {
   const { text, session } = app;
   const status = element("p", { role: "status", class: "told" }, pack?.isKept === true ? text.kept : "");
-  const asksPurpose = tone === "note" && isUndecided(session);
+  const asksPurpose = (tone === "note" || tone === "warn") && isUndecided(session);
   const canKeep =
     pack !== null && pack.proof !== null && !pack.isKept && pack.overall !== "cannot-tell" && !asksPurpose;
   const keep = canKeep ? keepButton(app, pack, status) : null;
@@ -124,4 +124,4 @@ function keepButton(app: App, pack: Pack, status: HTMLElement): HTMLElement {
 }
 
 /** Reasons that suggest a falsified or diverted pack. */
-const SUSPECT = /^(identifier\.absent|agreement\.|state\.(stolen|destroyed|exported|sample))/;
+const SUSPECT = /^(identifier\.absent|agreement\.(?!expiry-differs)|state\.(stolen|destroyed|exported|sample))/;

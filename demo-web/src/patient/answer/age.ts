@@ -1,4 +1,5 @@
 import type { Answer } from "@medproof/verify/flow";
+import { RECORDED } from "../../shared/answer/recorded.js";
 import type { Summary } from "../../shared/answer/summary.js";
 import type { PageWords } from "../words/index.js";
 
@@ -17,7 +18,7 @@ export function withAge(text: PageWords, summary: Summary, { lookup, verdict }: 
     ...summary,
     tone: "cannot-tell",
     code: null,
-    headline: text.noRecallThen,
+    headline: verdict?.reasons.includes(RECORDED) ? text.noRecallRecordedThen : text.noRecallThen,
     next: { title: text.next, text: text.noRecallThenNext },
   };
 }

@@ -81,6 +81,7 @@ export const english = {
   hospitalGave: "Your hospital gave you this pack",
   hospitalGaveNext: "Its record agrees with the register. Use it as your doctor or pharmacist told you.",
   noRecallThen: "No recall when last checked",
+  noRecallRecordedThen: "No recall was recorded here when last checked",
   noRecallThenNext: "Connect to the internet and check again. If you cannot, ask your pharmacist. Do not stop your treatment on your own.",
   codeRead: "The code",
   codeHost: "The code is a link to {host}. It was read as data. Nothing was opened there.",

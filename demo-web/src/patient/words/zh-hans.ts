@@ -82,6 +82,7 @@ export const chinese: PageWords = {
   hospitalGave: "这是医院发给您的药品",
   hospitalGaveNext: "医院的发药记录与登记信息一致。请遵医嘱用药。",
   noRecallThen: "上次核验时未发现召回",
+  noRecallRecordedThen: "上次核验时本登记系统暂无召回记录",
   noRecallThenNext: "请联网后重新核验。如无法联网，请咨询药师，不要自行停药。",
   codeRead: "码的内容",
   codeHost: "这个码是指向 {host} 的链接。只当作数据读取，没有打开它。",

@@ -52,7 +52,7 @@ export function assess(
     withDenial(locale.text, withPrintedExpiry(locale, summary, reading), state.isDenied);
   if (isUndecided(state)) {
     const summary = finish(summarizeUndecided(locale, facts, explanation));
-    return { summary, explanation, question: summary.tone === "note" ? { kind: "purpose" } : null };
+    return { summary, explanation, question: summary.tone === "bad" ? null : { kind: "purpose" } };
   }
   const dispensedDay = dispensedDayOf(verdict, purpose);
   const isSettled = dispensedDay === null || dispensedDay === state.confirmedDay;

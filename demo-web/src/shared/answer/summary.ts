@@ -4,11 +4,13 @@ import type { Purpose, Reading, Verdict } from "@medproof/verify";
 import { day, type Explanation, type Sentence, type Severity } from "@medproof/verify/explain";
 import { filled } from "../language.js";
 import { daysLeft } from "../pack.js";
+import { hospitalSentences, hospitalWarningsFirst, isRecallCause, RECALL_REPORTED } from "./hospital_warnings.js";
+import { RECORDED } from "./recorded.js";
 import type { AnswerWords } from "./words/en.js";
 
 /** The verdict panel and the next step. */
 export interface Summary {
-  /** `note` while the verdict depends on a question that is still open. */
+  /** `note` while the verdict depends on a question that is still open, unless a hospital has warned. */
   tone: Severity;
   /** The catalogue's code of the verdict, if the panel shows one. */
   code: string | null;
@@ -36,12 +38,17 @@ export function summarize(locale: Locale, verdict: Verdict, explanation: Explana
   if (verdict.overall === "ok") {
     const { expiry_day: expiry } = verdict.axes;
     const inDate = expiry === null ? [] : [filled(text.inDate, { day: day(language, expiry) })];
-    return { ...base, headline: text.noRecall, lines: [...inDate, ...warnings(reasons)] };
+    return { ...base, ...noRecall(text, verdict, [...inDate, ...warnings(reasons)]) };
+  }
+  const reported = reasons.find(({ code }) => code === RECALL_REPORTED);
+  if (reported && verdict.overall !== "cannot-tell") {
+    return { ...base, ...reportedRecall(reported, reasons), next: nextStep(text, reported.next ?? overall.next) };
   }
   const cause =
     reasons.find(({ severity }) => severity === overall.severity) ?? reasons.find(({ code }) => !BACKGROUND.test(code));
   if (!cause || cause.code === "identifier.unknown-product" || overall.code === "overall.product-only") {
-    return { ...base, headline: overall.title, lines: present(overall.detail) };
+    const lines = [...present(overall.detail), ...warnings(hospitalSentences(reasons))];
+    return { ...base, headline: overall.title, lines };
   }
   const isPatient = purpose === "holder" || purpose === "buyer";
   if (
@@ -62,9 +69,10 @@ export function summarize(locale: Locale, verdict: Verdict, explanation: Explana
 
 /** Summarizes what holds for a holder and a buyer alike. `buyer` is the buyer's verdict. */
 export function summarizeUndecided({ text, language }: Locale, buyer: Verdict, { reasons }: Explanation): Summary {
-  const base = { tone: "note", code: null, next: null } as const;
-  if (buyer.overall === "ok")
-    return { ...base, headline: text.noRecall, lines: [text.notDispensed, ...warnings(reasons)] };
+  const base = { tone: hospitalSentences(reasons).length > 0 ? "warn" : "note", code: null, next: null } as const;
+  const reported = reasons.find(({ code }) => code === RECALL_REPORTED);
+  if (reported) return { ...base, ...reportedRecall(reported, reasons) };
+  if (buyer.overall === "ok") return { ...base, ...noRecall(text, buyer, [text.notDispensed, ...warnings(reasons)]) };
   const { since_day: since, states } = buyer.axes;
   const cause = reasons.find(({ code }) => !BACKGROUND.test(code));
   const isDated = states.effective === "dispensed" && since !== null;
@@ -124,6 +132,19 @@ export function withPrintedExpiry({ text, language }: Locale, summary: Summary, 
   };
 }
 
+/** Words a good verdict. The register may never hear of the recall of a product that a hospital recorded. */
+function noRecall(text: AnswerWords, { reasons }: Verdict, lines: string[]): Pick<Summary, "headline" | "lines"> {
+  return reasons.includes(RECORDED)
+    ? { headline: text.noRecallRecorded, lines: [text.manufacturerAbsent, ...lines] }
+    : { headline: text.noRecall, lines };
+}
+
+/** Words a recall that a hospital has reported. It is a warning also for a pack that nobody recorded. */
+function reportedRecall(reported: Sentence, reasons: Sentence[]): Pick<Summary, "tone" | "headline" | "lines"> {
+  const lines = [...present(reported.detail), ...warnings(reasons, reported)];
+  return { tone: "warn", headline: reported.title, lines };
+}
+
 /** Returns the reason that best explains a `do-not-use`, and its short name. */
 function mainCause(text: AnswerWords, reasons: Sentence[]): { reason: Sentence; name: string } | null {
   const find = (pattern: RegExp) => reasons.find(({ code }) => pattern.test(code));
@@ -131,7 +152,7 @@ function mainCause(text: AnswerWords, reasons: Sentence[]): { reason: Sentence; 
     const reason = find(pattern);
     if (reason) return { reason, name: text[label] };
   }
-  const bad = reasons.find(({ severity }) => severity === "bad");
+  const bad = reasons.find(({ code, severity }) => severity === "bad" && !isRecallCause(code));
   if (bad) return { reason: bad, name: bad.title };
   const dispensed = find(/^state\.(partly-)?dispensed/);
   return dispensed ? { reason: dispensed, name: text.causeDispensed } : null;
@@ -160,7 +181,7 @@ function doNotUse(
 
 /** Returns the titles of the reasons that must not be hidden in the details. */
 function warnings(reasons: Sentence[], shown?: Sentence): string[] {
-  return reasons
+  return hospitalWarningsFirst(reasons)
     .filter((reason) => reason !== shown && reason.severity !== "note" && reason.severity !== "ok")
     .map(({ title }) => title);
 }

@@ -1,4 +1,6 @@
 import type { Check, Explanation, Sentence } from "@medproof/verify/explain";
+import { RECALL_REPORTED } from "../answer/hospital_warnings.js";
+import { RECORDED } from "../answer/recorded.js";
 import { element, shape } from "../dom.js";
 import { saveButton } from "./save.js";
 import type { CardWords } from "./words/en.js";
@@ -19,10 +21,16 @@ export function answerDetails(words: CardWords, { reasons, asOf, checks, notProv
   const section = (name: string, title: string, ...content: (HTMLElement | null)[]) => element("div", { class: name, part: name === "checks" ? "checked" : name }, element("h3", {}, title), ...content);
   return element("div", { class: "details" },
     asOf && element("p", { class: "quiet as-of" }, footnotes.recordOf ?? asOf.title),
-    reasons.length > 0 && section("reasons", words.reasons, list(reasons)),
+    reasons.length > 0 && section("reasons", words.reasons, list(withoutAllClear(reasons))),
     section("checks", words.checked, table(checks)),
     section("not-proved", words.notProved, list(notProved)),
     ...how(words, footnotes));
+}
+
+/** Drops "No recall or block was found" where it would contradict a reported recall, or claim too much for a recorded pack. */
+function withoutAllClear(reasons: Sentence[]): Sentence[] {
+  const isQualified = reasons.some(({ code }) => code === RECALL_REPORTED || code === RECORDED);
+  return isQualified ? reasons.filter(({ code }) => code !== "state.active") : reasons;
 }
 
 function list(sentences: Sentence[]): HTMLElement {

@@ -13,6 +13,8 @@ export const english = {
   receiver: "I am taking delivery of it",
   answerTitle: "The answer",
   noRecall: "Registered. No recall.",
+  noRecallRecorded: "No recall is recorded here.",
+  manufacturerAbsent: "Its manufacturer does not report to this register.",
   inDate: "In date until {day}.",
   notDispensed: "Not yet recorded as sold or dispensed.",
   saysNothing: "This says nothing about the medicine.",

@@ -13,6 +13,8 @@ export const chinese: AnswerLabels = {
   receiver: "我正在收货",
   answerTitle: "核验结果",
   noRecall: "已登记，未发现召回",
+  noRecallRecorded: "本登记系统暂无召回记录",
+  manufacturerAbsent: "该药品的生产企业不向本登记系统报送信息。",
   inDate: "有效期至{day}。",
   notDispensed: "尚无售出或发药记录。",
   saysNothing: "这不说明药品本身有无问题。",
