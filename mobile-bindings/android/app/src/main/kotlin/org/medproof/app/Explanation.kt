@@ -13,7 +13,9 @@ fun explain(words: Words, verdict: Verdict, reading: Reading?, purpose: Purpose)
     val values = values(words, verdict, reading)
     val code = if (isProductOnly(verdict)) "overall.product-only" else "overall.${verdict.overall}.${purpose.label}"
     val overall = words.say(code, values)
-    return Explanation(overall, verdict.reasons.map { words.say(it, values) }.sortedByDescending { it.severity == overall.severity })
+    // "No recall or block was found" must not appear beside a reported recall.
+    val reasons = verdict.reasons.filter { it != "state.active" || RECALL_REPORTED !in verdict.reasons }
+    return Explanation(overall, reasons.map { words.say(it, values) }.sortedByDescending { it.severity == overall.severity })
 }
 
 /** The purpose's name in labels and message codes. */
@@ -42,5 +44,8 @@ private fun values(words: Words, verdict: Verdict, reading: Reading?): Map<Strin
 
 /** The reason that names a hospital, not the manufacturer, as the source. Every answer that has it must show it. */
 const val RECORDED = "issuer.recorded-by-hospital"
+
+/** The reason that a hospital has reported a recall of the batch. It is a warning, and the headline of any answer that is not red. */
+const val RECALL_REPORTED = "state.recall-reported"
 
 const val DAY_MS = 86_400_000L

@@ -5,6 +5,8 @@ import org.medproof.Purpose
 import org.medproof.Verdict
 import org.medproof.app.DAY_MS
 import org.medproof.app.Explanation
+import org.medproof.app.RECALL_REPORTED
+import org.medproof.app.RECORDED
 import org.medproof.app.Words
 import org.medproof.app.explain
 import org.medproof.app.label
@@ -60,6 +62,8 @@ private class Summarizer(private val words: Words, private val facts: Facts) {
 
     /** Summarizes what holds for a holder and a buyer alike. */
     private fun undecided(buyer: Verdict, reasons: List<Message>): Summary {
+        val reported = reasons.find { it.code == RECALL_REPORTED }
+        if (reported != null) return Summary("note", reported.title, present(reported.detail) + warnings(reasons, reported))
         if (buyer.overall == "ok") return Summary("note", words["noRecall"], listOf(words["notDispensed"]) + warnings(reasons))
         val day = buyer.axes.sinceDay?.takeIf { buyer.axes.states.effective == "dispensed" }
         if (day != null) return Summary("note", givenOut(day), warnings(reasons))
@@ -71,7 +75,10 @@ private class Summarizer(private val words: Words, private val facts: Facts) {
         val inDate = listOfNotNull(verdict.axes.expiryDay?.let { words["inDate", "day" to words.day(it)] })
         // Green needs a node's answer: the pack may have been recalled since the proof was saved.
         val tone = if (facts.isCurrent) "ok" else "cannot-tell"
-        return Summary(tone, words["noRecall"], inDate + warnings(explanation.reasons), next(explanation.overall.next))
+        val isRecorded = RECORDED in verdict.reasons
+        val headline = if (isRecorded) words["noRecallRecorded"] else words["noRecall"]
+        val caveat = if (isRecorded) listOf(words["manufacturerAbsent"]) else emptyList<String>()
+        return Summary(tone, headline, caveat + inDate + warnings(explanation.reasons), next(explanation.overall.next))
     }
 
     private fun doNotUse(explanation: Explanation): Summary {
@@ -88,7 +95,8 @@ private class Summarizer(private val words: Words, private val facts: Facts) {
 
     private fun inconclusive(verdict: Verdict, explanation: Explanation): Summary {
         val (overall, reasons) = explanation.overall to explanation.reasons
-        val cause = reasons.find { it.severity == overall.severity } ?: reasons.find { it.code !in BACKGROUND }
+        val reported = reasons.find { it.code == RECALL_REPORTED && verdict.overall != "cannot-tell" }
+        val cause = reported ?: reasons.find { it.severity == overall.severity } ?: reasons.find { it.code !in BACKGROUND }
         if (cause == null || cause.code == "identifier.unknown-product" || overall.code == "overall.product-only") {
             return Summary(overall.severity, overall.title, present(overall.detail), next(overall.next))
         }
@@ -107,7 +115,7 @@ private class Summarizer(private val words: Words, private val facts: Facts) {
     /** Returns the reason that best explains a `do-not-use`, and its short name. */
     private fun mainCause(reasons: List<Message>): Pair<Message, String>? =
         CAUSES.firstNotNullOfOrNull { (prefix, label) -> reasons.find { it.code.startsWith(prefix) }?.let { it to words[label] } }
-            ?: reasons.find { it.severity == "bad" }?.let { it to it.title }
+            ?: reasons.find { it.severity == "bad" && !it.code.startsWith("recall.reason.") }?.let { it to it.title }
             ?: reasons.find { DISPENSED.containsMatchIn(it.code) }?.let { it to words["causeDispensed"] }
 
     /** Returns the titles of the reasons that must not be hidden in the details. */

@@ -4,6 +4,7 @@ import android.graphics.Typeface
 import org.medproof.app.App
 import org.medproof.app.KeptPack
 import org.medproof.app.Page
+import org.medproof.app.RECALL_REPORTED
 import org.medproof.app.RECORDED
 import org.medproof.app.Renewal
 import org.medproof.app.Screen
@@ -50,6 +51,7 @@ class MyMedicines : Screen() {
             pack.isDenied && !pack.isBad -> words["holderStop", "cause" to words["causeCopied"]]
             code == "freshness.stale" && renewal != null -> words["checking"]
             code == "question.got-it-then" -> words["cabinetAskDay", "day" to pack.dispensedDay?.let { words.day(it.toUInt()) }.orEmpty()]
+            status.severity == "ok" && RECORDED in pack.reasons -> words["noRecallRecorded"]
             status.severity == "ok" -> words["noRecall"]
             else -> status.title
         }
@@ -57,6 +59,9 @@ class MyMedicines : Screen() {
             headed(status.severity) {
                 heading(pack.name(words), 21f, 0)
                 text(title, colour = colours.tone(status.severity)).typeface = Typeface.DEFAULT_BOLD
+                if (RECALL_REPORTED in pack.reasons) text(words.say(RECALL_REPORTED).title)
+                for (reason in pack.reasons) if (reason.startsWith("recall.reason.")) text(words.say(reason).title)
+                if (status.severity == "ok" && RECORDED in pack.reasons) text(words["manufacturerAbsent"])
                 if (RECORDED in pack.reasons) text(words.say(RECORDED).title)
                 pack.news?.let { text(words[it.label, "medicine" to pack.name(words)]) }
             }
