@@ -6,6 +6,7 @@ import { withDemo } from "../demo.js";
 import { asked, newLot, newMedicine, newWearer } from "../staff.js";
 import { answers, askForPart, checkRound, planRound, recorded, scanFor, wristband } from "./bedside.js";
 import { checkScreen, click, goTo, openConsole, scan, shows } from "./driver.js";
+import { addCounted } from "./stock_setup.js";
 
 const patients = [
   { name: "Curie", number: "20001" },
@@ -140,4 +141,26 @@ test("after a pause, a scan that a dialog ignored, or a visit to another page, t
   await shows(page, "Are you still dispensing to Curie?");
   await scanFor(page, second, "error", "The patient is not confirmed");
   assert.deepEqual([await recorded(node, first), await recorded(node, second)], [[[curie.id, 1]], []]);
+});
+
+test("a recall that another hospital has reported needs a confirmation, also for stock without serials", async (t) => {
+  const gtin = await newMedicine(node, { digits: "0950400005400" });
+  const [pack] = await newLot(node, gtin, "TOLD1", 1);
+  await addCounted(node, gtin, "TOLD2", 5);
+  const page = await openRound(t);
+  await page.route("**/v1/packs/verify?*", async (route) => {
+    const json = await (await route.fetch()).json();
+    for (const verdict of json.verdicts) {
+      verdict.overall = "warn";
+      verdict.reasons.push("state.recall-reported", "recall.reason.2");
+    }
+    await route.fulfill({ json });
+  });
+  for (const code of [pack, `]d201${gtin}10TOLD2`]) {
+    await scan(page, code);
+    const question = page.locator(".dispense-alert.ant-alert-warning", { hasText: "Dispense anyway" });
+    assert.match(await question.innerText(), /(reported a recall|recall-reported).*Contaminated/);
+    await click(page, "Dispense anyway");
+    await answers(page, "success", `Dispensed to ${curie.name}`);
+  }
 });

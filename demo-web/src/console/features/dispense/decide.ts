@@ -1,5 +1,6 @@
 // Decides what a scan is, and whether it can be dispensed without a question. The node checks every dispensing again.
 
+import { hospitalWarnings } from "../../../shared/answer/hospital_warnings.js";
 import type { Schema } from "../../api/client.js";
 import { parseCode } from "../../scanner/codes.js";
 import { findByWristband, isPackScan, type Patient, patientNumber } from "../patients/api.js";
@@ -67,7 +68,8 @@ export async function decideBatch(
   { isRepeat, site }: BatchContext,
 ): Promise<Outcome | Schema<"CountedBalance">> {
   if (check.reading?.level === "unit") return refused({ refusal: "caseCode" });
-  if (check.overall === "unknown") return refused({ refusal: "unknownBarcode" });
+  const isWarned = hospitalWarnings(check.reasons).length > 0;
+  if (check.overall === "unknown" && !isWarned) return refused({ refusal: "unknownBarcode" });
   if (!["ok", "warn"].includes(check.overall) || !line.medicine) return refused({ verdict: check });
   const lot = check.reading?.lot;
   const { store, balances: all } = await loadBalances(line.medicine.product);
@@ -76,7 +78,7 @@ export async function decideBatch(
   if (balances.length === 0) return refused({ refusal: "noSerial" });
   const balance =
     site === undefined && balances.length === 1 ? balances[0] : balances.find((candidate) => candidate.site === site);
-  const isClear = lot && !isRepeat && balance && balance.quantity >= (line.amount ?? 1);
+  const isClear = lot && !isRepeat && !isWarned && balance && balance.quantity >= (line.amount ?? 1);
   return isClear ? balance : ask({ about: "batch", stock: { store, balances } });
 }
 

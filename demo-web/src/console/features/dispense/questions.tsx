@@ -47,7 +47,9 @@ function QuestionForm({ line, question }: { line: Line; question: Question }): R
     question.about === "batch"
       ? { quantity: String(line.amount ?? 1), ...(balances.length === 1 && line.check?.reading?.lot && { balance: 0 }) }
       : {};
-  const warnings = question.about !== "batch" && line.check ? words.objections(line.check) : [];
+  const { check } = line;
+  const reported = check ? words.hospitalWarnings(check) : [];
+  const warnings = question.about !== "batch" && check ? words.objections(check) : reported;
   const form = (
     <Form<Answer>
       name={`question-${line.id}`}
@@ -68,7 +70,7 @@ function QuestionForm({ line, question }: { line: Line; question: Question }): R
       </Flex>
       <Flex gap="small">
         <Button type="primary" htmlType="submit">
-          {t(question.about === "warning" ? "dispenseAnyway" : "dispense")}
+          {t(question.about === "warning" || reported.length > 0 ? "dispenseAnyway" : "dispense")}
         </Button>
         <Button onClick={() => desk.cancel(line.id)}>{common("cancel")}</Button>
       </Flex>

@@ -1,6 +1,7 @@
 // Puts a line into words and a colour.
 
-import { type Catalogue, sentence } from "@medproof/verify/explain";
+import { type Catalogue, type Sentence, sentence } from "@medproof/verify/explain";
+import { hospitalWarnings, isRecallCause } from "../../../shared/answer/hospital_warnings.js";
 import { printable } from "../../../shared/printable.js";
 import { useCatalogue } from "../../api/catalogue.js";
 import { Refusal } from "../../api/client.js";
@@ -70,9 +71,14 @@ export class LineWords {
   objections(check: Check): string[] {
     const catalogue = this.#catalogue;
     const sentences = catalogue ? objections(check).map((reason) => sentence(catalogue, reason)) : [];
-    return sentences
-      .toSorted((a, b) => Number(b.severity === "bad") - Number(a.severity === "bad"))
-      .map(({ title }) => title);
+    const weight = ({ code, severity }: Sentence): number => Number(severity === "bad" && !isRecallCause(code));
+    return sentences.toSorted((a, b) => weight(b) - weight(a)).map(({ title }) => title);
+  }
+
+  /** Returns the hospitals' warnings about a batch or medicine. */
+  hospitalWarnings({ reasons }: Check): string[] {
+    const catalogue = this.#catalogue;
+    return hospitalWarnings(reasons).map((reason) => (catalogue ? sentence(catalogue, reason).title : reason));
   }
 
   /** Describes the outcome. Only a dispensing that is on the ledger or in the stock journal is green. */
@@ -154,7 +160,7 @@ export class LineWords {
 export function adviceFor(reasons: readonly string[], language: Language): string | undefined {
   if (
     reasons.some((reason) =>
-      /^(agreement\.|identifier\.absent|state\.(dispensed|stolen|destroyed|exported))/.test(reason),
+      /^(agreement\.(?!expiry-differs)|identifier\.absent|state\.(dispensed|stolen|destroyed|exported))/.test(reason),
     )
   )
     return undefined;

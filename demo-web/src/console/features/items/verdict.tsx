@@ -1,7 +1,8 @@
-import { type Catalogue, explain } from "@medproof/verify/explain";
+import { type Catalogue, explain, sentence } from "@medproof/verify/explain";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { Alert } from "antd";
 import { type ReactNode, useEffect, useRef } from "react";
+import { hospitalSentences, hospitalWarnings, leadReason } from "../../../shared/answer/hospital_warnings.js";
 import { useCatalogue } from "../../api/catalogue.js";
 import { useUser } from "../../auth/user.js";
 import { LinkButton } from "../../components/display.js";
@@ -36,8 +37,10 @@ export function VerdictAlert({
 }): ReactNode {
   const [t, language, catalogue, user] = [useMessages(MESSAGES), useLanguage(), useCatalogue(), useUser()];
   const proved = proof.isSuccess && catalogue ? fromProof(found, proof.data, catalogue, language) : undefined;
+  const reasons = proof.isSuccess ? proof.data.verdict.reasons : [];
+  const warnings = catalogue ? hospitalWarnings(reasons).map((code) => sentence(catalogue, code).title) : [];
   const finding =
-    fromNode(found, user.member, language) ??
+    withWarnings(fromNode(found, user.member, language), warnings) ??
     proved ??
     (found.refusal && !proof.isFetching
       ? { type: "error" as const, ...describeError(found.refusal, language) }
@@ -67,6 +70,16 @@ export function VerdictAlert({
       action={recall}
     />
   );
+}
+
+/** Adds the titles of the hospitals' warnings, which the node's own findings must not hide. */
+function withWarnings(finding: Finding | undefined, warnings: string[]): Finding | undefined {
+  if (!finding || warnings.length === 0) return finding;
+  return {
+    type: finding.type === "error" ? "error" : "warning",
+    title: finding.title,
+    detail: [...warnings, finding.detail].join(" · "),
+  };
 }
 
 /** Returns the findings that a proof cannot show. */
@@ -99,10 +112,9 @@ function fromProof(
   language: Language,
 ): Finding | undefined {
   const t = translator(MESSAGES, language);
-  const {
-    overall,
-    reasons: [reason = overall],
-  } = explain(catalogue, verdict, { purpose, language, reading });
+  const explanation = explain(catalogue, verdict, { purpose, language, reading });
+  const { overall } = explanation;
+  const reason = leadReason(explanation);
   const isDispensable =
     timeline &&
     item &&
@@ -121,14 +133,11 @@ function fromProof(
     return { type: "info", title: t("openedHere", { count: item.units_left ?? 0 }), detail: t("openedDetail") };
   const type = overall.severity === "bad" ? "error" : "warning";
   // The catalogue's advice addresses patients, so staff get the overall instruction in its place.
-  return {
-    type,
-    title: reason.title,
-    detail: [
-      reason.detail,
-      purpose === "dispenser" && reason !== overall && (adviceFor(verdict.reasons, language) ?? overall.next),
-    ]
-      .filter(Boolean)
-      .join(" "),
-  };
+  const advice =
+    purpose === "dispenser" && reason !== overall && (adviceFor(verdict.reasons, language) ?? overall.next);
+  const others = hospitalSentences(explanation.reasons).filter((other) => other !== reason);
+  return withWarnings(
+    { type, title: reason.title, detail: [reason.detail, advice].filter(Boolean).join(" ") },
+    others.map(({ title }) => title),
+  );
 }
