@@ -178,3 +178,20 @@ test("a dispensed pack is written off only after a question", async (t) => {
   await shows(page, "Confirm this, or remove the packs");
   assert.equal((await asked(node, `/v1/items?code=${encodeURIComponent(packs[0])}`)).state, "dispensed");
 });
+
+test("a scanned pack is checked again when the user comes back, and after a refusal", async (t) => {
+  const { packs } = await addPacks(node, "0950400005304", "STALE1", 2);
+  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock/move" });
+  const fine = page.getByText("No problem found");
+  await scanAll(page, packs);
+  await fine.nth(1).waitFor();
+  await asPharmacist(node, "/v1/packs/dispense", [packs[0]]);
+  await page.evaluate(() => dispatchEvent(new Event("focus")));
+  await fine.nth(1).waitFor({ state: "detached" });
+  await asPharmacist(node, "/v1/packs/dispense", [packs[1]]);
+  await click(page, "Choose the destination");
+  await choose(page, "Move to", "Ward 3");
+  await click(page, "Move");
+  await shows(page, "2 refused");
+  await fine.waitFor({ state: "detached" });
+});

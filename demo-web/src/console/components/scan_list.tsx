@@ -9,7 +9,8 @@
 import type { Purpose } from "@medproof/verify";
 import { explain } from "@medproof/verify/explain";
 import { Alert, Button, Flex } from "antd";
-import { type ReactNode, useSyncExternalStore } from "react";
+import { type ReactNode, useEffect, useSyncExternalStore } from "react";
+import { leadReason } from "../../shared/answer/hospital_warnings.js";
 import { printable } from "../../shared/printable.js";
 import { useCatalogue } from "../api/catalogue.js";
 import { useMedicineNames } from "../api/queries.js";
@@ -61,6 +62,18 @@ export function useScanList(
   const state = useSyncExternalStore(store.subscribe, store.state);
   const add = (code: string): void => void store.add(code, options);
   useScanner(isPaused ? undefined : add);
+  const purpose = options.purpose ?? "receiver";
+  useEffect(() => {
+    const refresh = (): void => void store.refresh({ purpose });
+    refresh();
+    addEventListener("focus", refresh);
+    return () => removeEventListener("focus", refresh);
+  }, [store, purpose]);
+  const remove = (codes: readonly string[]): void => {
+    store.remove(codes);
+    // After an action, the items that stay are those that the node refused.
+    void store.refresh({ purpose });
+  };
   const ordered = state.items
     .toReversed()
     .toSorted((a, b) => Number(a.reading.sscc === null) - Number(b.reading.sscc === null));
@@ -68,10 +81,10 @@ export function useScanList(
     ...state,
     ordered,
     codes: ordered.map(({ code }) => code),
-    purpose: options.purpose ?? "receiver",
+    purpose,
     add,
     check: (item) => void store.check(item, options),
-    remove: (codes) => store.remove(codes),
+    remove,
     clear: () => store.clear(),
   };
 }
@@ -178,7 +191,8 @@ function ItemVerdict({ item, list }: { item: ScannedItem; list: ScanListHandle }
         {t("checking")}
       </span>
     );
-  const { overall, reasons } = explain(catalogue, verdict, { purpose: list.purpose, language, reading });
+  const explanation = explain(catalogue, verdict, { purpose: list.purpose, language, reading });
+  const { overall } = explanation;
   if (overall.severity === "ok") {
     if (verdict.waiting !== null) return <StatusTag tone="warning">{t("waiting")}</StatusTag>;
     // The verdict on a case says nothing about the packs in it, which may be recalled.
@@ -189,7 +203,7 @@ function ItemVerdict({ item, list }: { item: ScannedItem; list: ScanListHandle }
     );
   }
   const tone: Tone = overall.severity === "bad" || overall.severity === "unknown" ? "error" : "warning";
-  return <StatusTag tone={tone}>{(reasons[0] ?? overall).title}</StatusTag>;
+  return <StatusTag tone={tone}>{leadReason(explanation).title}</StatusTag>;
 }
 
 const PAGE_SIZE = 10;

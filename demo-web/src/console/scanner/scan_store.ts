@@ -43,6 +43,7 @@ export interface ScanState {
 /** Holds each item once. An item stays in the list if its check fails, so scanning needs no connection. */
 export class ScanStore {
   #state: ScanState = { items: [] };
+  #latestRefresh = 0;
   readonly #listeners = new Set<() => void>();
 
   readonly state = (): ScanState => this.#state;
@@ -76,14 +77,25 @@ export class ScanStore {
 
   /** Asks the node for an item's verdict. */
   async check({ key, code, reading }: ScannedItem, options: ScanOptions): Promise<void> {
-    const result = await fetchVerdict(code, options).then(
-      (verdict) => ({ verdict }),
-      (error: unknown) => ({ error }),
-    );
+    const result = (await fetchResults([code], options))[0];
     const item: ScannedItem = { key, code, reading, ...result };
     this.#set({ ...this.#state, items: this.#state.items.map((known) => (known.key === key ? item : known)) });
     const overall = item.verdict?.waiting === null ? item.verdict.overall : "warn";
     playSound(overall === "ok" ? "success" : overall === "warn" ? "warning" : "refusal");
+  }
+
+  /** Checks the items again, without sounds or alerts. Their packs may have been moved or dispensed since the scan. */
+  async refresh(options: ScanOptions): Promise<void> {
+    const checked = this.#state.items.filter(({ verdict }) => verdict !== undefined);
+    if (checked.length === 0) return;
+    const turn = ++this.#latestRefresh;
+    const codes = checked.map(({ code }) => code);
+    const results = await fetchResults(codes, { ...options, isLookup: true });
+    if (turn !== this.#latestRefresh) return;
+    const fresh = new Map(
+      checked.map(({ key, code, reading }, index) => [key, { key, code, reading, ...results[index] }]),
+    );
+    this.#set({ ...this.#state, items: this.#state.items.map((item) => fresh.get(item.key) ?? item) });
   }
 
   /** Removes the items with these codes. */
@@ -106,14 +118,22 @@ export class ScanStore {
   }
 }
 
-async function fetchVerdict(
-  code: string,
+/** Returns a verdict or an error for each code. */
+async function fetchResults(
+  codes: string[],
   { purpose = "receiver", isLookup = false }: ScanOptions,
-): Promise<CheckedVerdict> {
-  const { verdicts } = await body(
-    api.POST("/v1/packs/verify", { params: { query: { purpose, ...(isLookup && { lookup: "true" }) } }, body: [code] }),
-  );
-  const verdict = verdicts[0] as unknown as CheckedVerdict | undefined;
+): Promise<Pick<ScannedItem, "verdict" | "error">[]> {
+  try {
+    const query = { purpose, ...(isLookup && { lookup: "true" }) };
+    const { verdicts } = await body(api.POST("/v1/packs/verify", { params: { query }, body: codes }));
+    return codes.map((_, index) => ({ verdict: toVerdict(verdicts[index]) }));
+  } catch (error) {
+    return codes.map(() => ({ error }));
+  }
+}
+
+function toVerdict(json: unknown): CheckedVerdict {
+  const verdict = json as CheckedVerdict | undefined;
   if (!verdict) throw new Silence("the response has no verdict", false);
   // JSON has plain numbers where the verifier's records have 64-bit integers.
   const big = (value: bigint | null): bigint | null => (value === null ? null : BigInt(value));
