@@ -16,6 +16,7 @@ export const MESSAGES = defineMessages({
   approvalNumber: ["Approval number", "批准文号"],
   atc: ["ATC code", "ATC 编码"],
   atcHint: ["Vaccines start with J07.", "疫苗以 J07 开头。"],
+  isVaccine: ["This is a vaccine", "该药品是疫苗"],
   batches: ["Batches", "批次数"],
   active: ["In use", "正常"],
   recalled: ["Recalled", "已召回"],

@@ -6,18 +6,15 @@ import { useUser } from "../../auth/user.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { useMessages } from "../../i18n/messages.js";
 import { parseCode } from "../../scanner/codes.js";
+import { fromLimits, LimitFields, type LimitValues, toLimits } from "./limit_fields.js";
 import { MESSAGES } from "./messages.js";
 
-interface Values extends Pick<
-  Schema<"NewMedicine">,
-  "product" | "name_zh" | "name_en" | "holder" | "form" | "strength"
-> {
+interface Values
+  extends LimitValues, Pick<Schema<"NewMedicine">, "product" | "name_zh" | "name_en" | "holder" | "form" | "strength"> {
   approval_number?: string;
   atc?: string;
   packSize: number;
   hasRandomSerials: boolean;
-  hasLimits: boolean;
-  limits?: { min: number; max: number; minutes: number };
 }
 
 const TEXT_FIELDS = [
@@ -39,7 +36,6 @@ export function NewMedicineDialog({
   const t = useMessages(MESSAGES);
   const [user, memberName] = [useUser(), useMemberNames()];
   const [form] = Form.useForm<Values>();
-  const hasLimits = Form.useWatch("hasLimits", form);
   const takeScan = async (scan: string): Promise<void> => {
     const product = (await parseCode(scan)).readings[0]?.products[0];
     form.setFields([
@@ -51,8 +47,7 @@ export function NewMedicineDialog({
   const initialValues = {
     holder: memberName(user.member),
     hasRandomSerials: true,
-    hasLimits: false,
-    limits: { min: 2, max: 8, minutes: 0 },
+    ...fromLimits(null),
   };
   return (
     <FormDialog<Values>
@@ -103,32 +98,7 @@ export function NewMedicineDialog({
       <Form.Item name="hasRandomSerials" valuePropName="checked">
         <Checkbox>{t("randomSerials")}</Checkbox>
       </Form.Item>
-      <Form.Item name="hasLimits" valuePropName="checked">
-        <Checkbox>{t("hasLimits")}</Checkbox>
-      </Form.Item>
-      {hasLimits && (
-        <Row gutter={16}>
-          <Col xs={24} sm={8}>
-            <Form.Item name={["limits", "min"]} label={t("minTemperature")} rules={[{ required: true }]}>
-              <InputNumber />
-            </Form.Item>
-          </Col>
-          <Col xs={24} sm={8}>
-            <Form.Item name={["limits", "max"]} label={t("maxTemperature")} rules={[{ required: true }]}>
-              <InputNumber />
-            </Form.Item>
-          </Col>
-          <Col xs={24} sm={8}>
-            <Form.Item
-              name={["limits", "minutes"]}
-              label={t("excursion")}
-              rules={[{ required: true, type: "integer", min: 0 }]}
-            >
-              <InputNumber />
-            </Form.Item>
-          </Col>
-        </Row>
-      )}
+      <LimitFields />
     </FormDialog>
   );
 }
@@ -144,14 +114,7 @@ async function register({
 }: Values): Promise<string> {
   const code = typed.normalize("NFKC").replace(/\s/g, "");
   const product = /^(\d{8}|\d{12,14})$/.test(code) ? `1:${code.padStart(14, "0")}` : code;
-  const storage =
-    hasLimits && limits
-      ? {
-          min_decicelsius: Math.round(limits.min * 10),
-          max_decicelsius: Math.round(limits.max * 10),
-          cumulative_minutes: limits.minutes,
-        }
-      : null;
+  const storage = toLimits({ hasLimits, limits });
   await body(
     api.POST("/v1/medicines", {
       body: { ...texts, product, pack_size: String(packSize), random_serials: hasRandomSerials, limits: storage },

@@ -76,7 +76,8 @@ export function OrderComparison({ order, check }: { order: Order; check: Check |
         empty={t("orderUnread")}
         hasCard={false}
         hasFilter={false}
-        pageSize={8}
+        pageSize={6}
+        tableProps={{ size: "small" }}
         columns={[
           { title: common("medicine"), render: lineName },
           {

@@ -8,12 +8,15 @@ import { FormDialog } from "../../components/form_dialog.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
+import { COLD_CHAIN, fromLimits, LimitFields, type LimitValues, toLimits } from "../medicines/limit_fields.js";
+import { MESSAGES as MEDICINES } from "../medicines/messages.js";
+import type { Order } from "../orders/api.js";
 import type { CheckedLine } from "./check.js";
 import { type Draft, isCounted, type Line, useDraft } from "./draft.js";
 import { MESSAGES } from "./messages.js";
 
-interface Values {
-  medicine?: Partial<Record<(typeof MEDICINE_FIELDS)[number], string>>;
+interface Values extends LimitValues {
+  medicine?: Partial<Record<(typeof MEDICINE_FIELDS)[number] | "atc", string>>;
   lot?: string;
   expiry?: string;
   quantity?: number | undefined;
@@ -38,10 +41,12 @@ export function hasDetails({ line, preview, isNewMedicine }: CheckedLine): boole
 export function DetailsDialog({
   checked,
   lines,
+  order,
   onClose,
 }: {
   checked: CheckedLine;
   lines: CheckedLine[];
+  order: Order | undefined;
   onClose: () => void;
 }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
@@ -70,7 +75,8 @@ export function DetailsDialog({
   const save = (values: Values): Promise<void> =>
     Promise.resolve(update((draft) => withDetails(draft, values.appliesToAll ? siblings : [line], values)));
   const initialValues = {
-    medicine: preview?.medicine ?? {},
+    medicine: withOrderedName(preview?.medicine, order?.lines.find((ordered) => ordered.product === product)?.name),
+    ...fromLimits(preview?.medicine?.limits),
     lot: line.lot ?? "",
     expiry: line.expiry ?? preview?.expiry ?? "",
     quantity: line.quantity,
@@ -147,6 +153,7 @@ export function DetailsDialog({
 
 function MedicineFields({ info }: { info: Schema<"MedicineInfo"> | null | undefined }): ReactNode {
   const t = useMessages(MESSAGES);
+  const medicines = useMessages(MEDICINES);
   const [form, language] = [Form.useFormInstance<Values>(), useLanguage()];
   const [ownName, otherName] =
     language === "en" ? (["name_en", "name_zh"] as const) : (["name_zh", "name_en"] as const);
@@ -178,17 +185,55 @@ function MedicineFields({ info }: { info: Schema<"MedicineInfo"> | null | undefi
             </Form.Item>
           </Col>
         ))}
+        <Col xs={24} sm={12}>
+          <Form.Item name={["medicine", "atc"]} label={medicines("atc")} extra={medicines("atcHint")}>
+            <Input maxLength={7} autoComplete="off" />
+          </Form.Item>
+        </Col>
       </Row>
+      <VaccineCheckbox />
+      <LimitFields />
     </>
   );
 }
 
-function withDetails(draft: Draft, targets: Line[], { medicine, lot, expiry, quantity, units }: Values): Draft {
+/** A shortcut for the ATC code and the usual storage limits of a vaccine. The ATC code alone makes a dose a vaccination. */
+function VaccineCheckbox(): ReactNode {
+  const t = useMessages(MEDICINES);
+  const form = Form.useFormInstance<Values>();
+  const atc = Form.useWatch(["medicine", "atc"], form) ?? "";
+  const change = (isVaccine: boolean): void => {
+    form.setFieldValue(["medicine", "atc"], isVaccine ? VACCINE_ATC : "");
+    if (isVaccine && !form.getFieldValue("hasLimits")) form.setFieldsValue({ hasLimits: true, limits: COLD_CHAIN });
+  };
+  return (
+    <Form.Item>
+      <Checkbox checked={normaliseAtc(atc).startsWith(VACCINE_ATC)} onChange={({ target }) => change(target.checked)}>
+        {t("isVaccine")}
+      </Checkbox>
+    </Form.Item>
+  );
+}
+
+/** Suggests the name on the order for a medicine that has no name yet. */
+function withOrderedName(info: Schema<"MedicineInfo"> | null | undefined, name: string | null | undefined): object {
+  if (!name || info?.name_zh || info?.name_en) return info ?? {};
+  return { ...info, [/\p{Script=Han}/u.test(name) ? "name_zh" : "name_en"]: name };
+}
+
+const normaliseAtc = (atc: string): string => atc.normalize("NFKC").trim().toUpperCase();
+
+function withDetails(draft: Draft, targets: Line[], values: Values): Draft {
+  const { medicine, lot, expiry, quantity, units } = values;
   const ids = new Set(targets.map(({ id }) => id));
   const lines = draft.lines.map((line) =>
     ids.has(line.id) ? { ...line, lot: lot?.trim(), expiry: expiry && parseExpiry(expiry), quantity, units } : line,
   );
-  const details = medicine && Object.fromEntries(MEDICINE_FIELDS.map((name) => [name, medicine[name]?.trim() ?? ""]));
+  const details = medicine && {
+    ...Object.fromEntries(MEDICINE_FIELDS.map((name) => [name, medicine[name]?.trim() ?? ""])),
+    atc: normaliseAtc(medicine.atc ?? ""),
+    limits: toLimits(values),
+  };
   return {
     ...draft,
     lines,
@@ -206,4 +251,5 @@ function parseExpiry(input: string): string | undefined {
   return date.month() + 1 === Number(month) ? (day ? date : date.endOf("month")).format("YYYY-MM-DD") : undefined;
 }
 
+const VACCINE_ATC = "J07";
 const MAX_PACKS = 1_000_000;

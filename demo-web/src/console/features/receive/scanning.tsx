@@ -44,6 +44,7 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
           <ScanField />
           <ErrorAlert error={error} onRetry={retry} />
           {isBegun && check && <DespatchComparison check={check} isCurrent={isCurrent} />}
+          {order && <OrderComparison order={order} check={check} />}
           <div aria-busy={isBegun && !isCurrent && !error}>
             {isBegun ? (
               <LineTable
@@ -56,7 +57,7 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
             )}
           </div>
           {isBegun && (
-            <Flex justify="end" align="center" gap="small" wrap>
+            <Flex className="sticky-actions" justify="end" align="center" gap="small" wrap>
               {blocked > 0 && <span className="secondary">{t("completeFirst", { count: blocked })}</span>}
               <Button size="large" onClick={() => setDiscarding(true)}>
                 {t("discard")}
@@ -73,9 +74,15 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
           )}
         </Flex>
       </Card>
-      {order && <OrderComparison order={order} check={check} />}
       {!isBegun && <IncomingList />}
-      {editing && <DetailsDialog checked={editing} lines={check?.lines ?? []} onClose={() => setEditing(undefined)} />}
+      {editing && (
+        <DetailsDialog
+          checked={editing}
+          lines={check?.lines ?? []}
+          order={order}
+          onClose={() => setEditing(undefined)}
+        />
+      )}
       {confirming && (
         <ConfirmDialog
           check={confirming}
