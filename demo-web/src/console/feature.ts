@@ -28,6 +28,8 @@ export interface MenuEntry {
   order: number;
   /** A further condition, for pages that a role may open but rarely needs. */
   requires?: Requirement;
+  /** True hides the entry from hospitals and pharmacies until they ask for the manufacturing pages. */
+  isManufacturing?: boolean;
 }
 
 /** A task on the dashboard. */

@@ -26,6 +26,12 @@ async function downloaded(page, button) {
 
 test("a manufacturer registers a medicine, prints its labels and packs a case", async (t) => {
   const page = await openConsole(t, browser, node, token);
+  const manufacturing = page.getByRole("navigation").getByRole("link", { name: /Production|Packing|Shipping/ });
+  assert.equal(await manufacturing.count(), 0, "a hospital has to ask for these pages");
+  await page.getByRole("button", { name: "staff-1" }).click();
+  await page.getByRole("menuitem", { name: "Show the manufacturing pages" }).click();
+  await page.reload();
+  await manufacturing.nth(2).waitFor();
   await openMenu(page, "Production");
   await click(page, "Register a medicine");
   await page.getByRole("dialog").waitFor();
@@ -47,7 +53,9 @@ test("a manufacturer registers a medicine, prints its labels and packs a case", 
   await fill(page, { "Expiry date": `${new Date().getFullYear() + 2}-06-30` });
   await click(page, "Save");
 
-  await row(page, "B7").getByRole("button", { name: "Generate serials" }).click();
+  await row(page, "B7").getByRole("button", { name: "Generate serials" }).waitFor();
+  const next = page.getByRole("alert").filter({ hasText: "Batch B7 is released" });
+  await next.getByRole("button", { name: "Generate serials" }).click();
   await fill(page, { "Number of packs": 3 });
   await page.getByRole("dialog").getByRole("button", { name: "Generate serials" }).dblclick();
   await shows(page, "3 packs of batch B7 registered");

@@ -15,6 +15,7 @@ import { FEATURES } from "../features/index.js";
 import { STAFF_ROLES } from "../i18n/common.js";
 import { setLanguage, useLanguage } from "../i18n/language.js";
 import { translate, useMessages } from "../i18n/messages.js";
+import { canToggleManufacturing, setShowsManufacturing, useShowsManufacturing } from "./manufacturing.js";
 import { MESSAGES } from "./messages.js";
 import { SearchField } from "./search_field.js";
 import { Brand, Sidebar } from "./sidebar.js";
@@ -115,11 +116,19 @@ function UserMenu(): ReactNode {
   const t = useMessages(MESSAGES);
   const [user, language, memberName] = [useUser(), useLanguage(), useMemberNames()];
   const [isChangingPassword, setChangingPassword] = useState(session.state().hasInitialPassword);
+  const showsManufacturing = useShowsManufacturing();
   const roles = user.roles.map((role) => translate(STAFF_ROLES[role] ?? [role, role], language)).join(" · ");
   const items: MenuProps["items"] = [
     { type: "group", label: roles },
     session.hasAccount
       ? { key: "password", label: t("changePassword"), onClick: () => setChangingPassword(true) }
+      : null,
+    canToggleManufacturing(user)
+      ? {
+          key: "manufacturing",
+          label: t(showsManufacturing ? "hideManufacturing" : "showManufacturing"),
+          onClick: () => setShowsManufacturing(!showsManufacturing),
+        }
       : null,
     { key: "logout", label: t("logout"), onClick: () => session.logout() },
   ];

@@ -8,6 +8,8 @@ export const MESSAGES = defineMessages({
   noQuorum: ["Ledger paused", "账本暂停同步"],
   unreachable: ["Node not reachable", "节点无法连接"],
   changePassword: ["Change password", "修改密码"],
+  showManufacturing: ["Show the manufacturing pages", "显示生产和发货功能"],
+  hideManufacturing: ["Hide the manufacturing pages", "隐藏生产和发货功能"],
   login: ["Log in", "登录"],
   logout: ["Log out", "退出登录"],
   demo: [

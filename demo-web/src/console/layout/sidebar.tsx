@@ -5,6 +5,7 @@ import { meets, useUser } from "../auth/user.js";
 import { FEATURES } from "../features/index.js";
 import { useLanguage } from "../i18n/language.js";
 import { translate, useMessages } from "../i18n/messages.js";
+import { useShowsManufacturing } from "./manufacturing.js";
 import { MESSAGES } from "./messages.js";
 import { useTodos } from "./todos.js";
 
@@ -23,11 +24,13 @@ export function Sidebar({ onNavigate }: { onNavigate?: () => void }): ReactNode 
   const t = useMessages(MESSAGES);
   const [user, language] = [useUser(), useLanguage()];
   const { todos } = useTodos();
+  const showsManufacturing = useShowsManufacturing();
   const allowed = FEATURES.flatMap(({ pages }) => pages)
     .filter(({ requires }) => meets(user, requires))
     .map(({ path }) => path);
   const entries = FEATURES.flatMap(({ menu = [] }) => menu).filter(
-    ({ path, requires }) => allowed.includes(path) && meets(user, requires),
+    ({ path, requires, isManufacturing }) =>
+      allowed.includes(path) && meets(user, requires) && (showsManufacturing || !isManufacturing),
   );
   return (
     <nav aria-label={t("menu")}>

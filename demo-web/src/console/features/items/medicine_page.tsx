@@ -14,6 +14,7 @@ import { COMMON } from "../../i18n/common.js";
 import { formatNumber } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
+import { useShowsManufacturing } from "../../layout/manufacturing.js";
 import { LeafletButton } from "../leaflets/leaflet_dialog.js";
 import { LeafletList } from "../leaflets/leaflet_list.js";
 import {
@@ -37,6 +38,7 @@ type Edit = { medicine: Medicine; isTakeOver: boolean };
 export function MedicinePage(): ReactNode {
   const [t, form, language] = [useMessages(MESSAGES), useMessages(FORM_MESSAGES), useLanguage()];
   const { product = "" } = useParams();
+  const showsManufacturing = useShowsManufacturing();
   const [edit, setEdit] = useState<Edit>();
   const query = useQuery({
     queryKey: ["medicine", product],
@@ -47,7 +49,7 @@ export function MedicinePage(): ReactNode {
   const title = medicine ? medicineName(medicine, language) : printable(productCode(product));
   const actions = medicine && (
     <>
-      {medicine.actions.includes("take-over") && (
+      {showsManufacturing && medicine.actions.includes("take-over") && (
         <Button type="primary" onClick={() => setEdit({ medicine, isTakeOver: true })}>
           {form("takeOver")}
         </Button>

@@ -22,10 +22,12 @@ export interface Batch {
 export function ReleaseDialog({
   medicines,
   product,
+  onReleased,
   onClose,
 }: {
   medicines: Schema<"Medicine">[];
   product: string | undefined;
+  onReleased: (batch: Batch) => void;
   onClose: () => void;
 }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
@@ -33,19 +35,16 @@ export function ReleaseDialog({
     value: medicine.product,
     label: `${medicineName(medicine, language)} · ${productCode(medicine.product)}`,
   }));
-  const release = (lot: Schema<"NewLot">, override?: Override): Promise<unknown> =>
-    api.POST("/v1/lots", {
+  const release = async (values: Schema<"NewLot">, override?: Override): Promise<void> => {
+    const batch = { product: values.product, lot: values.lot.trim() };
+    await api.POST("/v1/lots", {
       headers: overrideHeaders(override),
-      body: { ...lot, lot: lot.lot.trim(), expiry: lot.expiry.trim() },
+      body: { ...values, ...batch, expiry: values.expiry.trim() },
     });
+    onReleased(batch);
+  };
   return (
-    <FormDialog
-      title={t("release")}
-      initialValues={product ? { product } : {}}
-      success={t("released")}
-      onSubmit={release}
-      onClose={onClose}
-    >
+    <FormDialog title={t("release")} initialValues={product ? { product } : {}} onSubmit={release} onClose={onClose}>
       <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}>
         <Select showSearch={{ optionFilterProp: "label" }} options={options} />
       </Form.Item>

@@ -10,7 +10,12 @@ export const MESSAGES = defineMessages({
   noBatch: ["No batch yet", "暂无批次"],
   onHand: ["Packs on hand", "在库数量"],
   release: ["Release a batch", "放行批次"],
-  released: ["Batch released", "批次已放行"],
+  releasedNext: [
+    "Batch {lot} is released. Generate its serial numbers next.",
+    "批号 {lot} 已放行，下一步请生成序列号。",
+  ],
+  medicinesRegistered: ["Medicines registered", "已登记品种"],
+  batchesReleased: ["Batches released", "已放行批次"],
   expiryHint: ["As printed on the pack, for example 2029-06-30.", "与包装上印制的一致，如 2029-06-30。"],
   expiryInvalid: ["Enter the date as year, month and day, for example 2029-06-30", "请按年、月、日输入，如 2029-06-30"],
   generate: ["Generate serials", "生成序列号"],

@@ -1,4 +1,4 @@
-import { useQuery } from "@tanstack/react-query";
+import { queryOptions, useQuery } from "@tanstack/react-query";
 import { Alert, Button, Flex } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link } from "react-router";
@@ -31,14 +31,23 @@ interface Row {
   onHand: number;
 }
 
+/** Queries the batches of the medicines that `member` issued. */
+export const productionQuery = (member: number) =>
+  queryOptions({ queryKey: ["production"], queryFn: () => loadRows(member) });
+
 /** The organisation's own medicines and batches, with the steps from a new medicine to its labels. */
 export function Production(): ReactNode {
   const [t, medicines, user] = [useMessages(MESSAGES), useMessages(MEDICINES), useUser()];
-  const query = useQuery({ queryKey: ["production"], queryFn: () => loadRows(user.member) });
+  const query = useQuery(productionQuery(user.member));
   const [dialog, setDialog] = useState<Dialog>();
   const [generated, setGenerated] = useState<Batch & { serials: string[] }>();
+  const [released, setReleased] = useState<Batch>();
   const own = [...new Set(query.data?.map(({ medicine }) => medicine))];
   const close = (): void => setDialog(undefined);
+  const showGenerated = (batch: Batch, serials: string[]): void => {
+    setReleased(undefined);
+    setGenerated({ ...batch, serials });
+  };
   const loadOnHand = async ({ product, lot }: Batch): Promise<LabelItems> => {
     const { packs, total } = await body(
       api.GET("/v1/lots/packs", { params: { query: { product, lot, most: String(MAX_PACKS) } } }),
@@ -61,14 +70,17 @@ export function Production(): ReactNode {
   return (
     <Page title={t("production")} actions={actions}>
       <span className="secondary">{t("steps")}</span>
+      {released && <Released lot={released.lot} onGenerate={() => setDialog({ kind: "serials", batch: released })} />}
       {generated && <Generated {...generated} />}
       <Loaded query={query}>{(rows) => <BatchTable rows={rows} open={setDialog} />}</Loaded>
       {dialog?.kind === "medicine" && <NewMedicineDialog onRegistered={close} onClose={close} />}
-      {dialog?.kind === "release" && <ReleaseDialog medicines={own} product={dialog.product} onClose={close} />}
+      {dialog?.kind === "release" && (
+        <ReleaseDialog medicines={own} product={dialog.product} onReleased={setReleased} onClose={close} />
+      )}
       {dialog?.kind === "serials" && (
         <SerialsDialog
           batch={dialog.batch}
-          onGenerated={(serials) => setGenerated({ ...dialog.batch, serials })}
+          onGenerated={(serials) => showGenerated(dialog.batch, serials)}
           onClose={close}
         />
       )}
@@ -143,6 +155,17 @@ function BatchTable({ rows, open }: { rows: Row[]; open: (dialog: Dialog) => voi
       ]}
     />
   );
+}
+
+/** Offers the next step for a new batch, whose row may be on a later page of the table. */
+function Released({ lot, onGenerate }: { lot: string; onGenerate: () => void }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const button = (
+    <Button type="primary" onClick={onGenerate}>
+      {t("generate")}
+    </Button>
+  );
+  return <Alert type="success" showIcon title={t("releasedNext", { lot })} action={button} />;
 }
 
 function Generated({ product, lot, serials }: Batch & { serials: string[] }): ReactNode {

@@ -10,5 +10,14 @@ export const feature: Feature = {
     { path: "/ship", component: ShipPage, requires: "post /v1/packs/ship" },
     { path: "/ship/history", component: Shipments, requires: "post /v1/packs/ship" },
   ],
-  menu: [{ path: "/ship", label: MESSAGES.shipping, icon: <TruckOutlined />, order: 45, requires: isSupplier }],
+  menu: [
+    {
+      path: "/ship",
+      label: MESSAGES.shipping,
+      icon: <TruckOutlined />,
+      order: 45,
+      requires: isSupplier,
+      isManufacturing: true,
+    },
+  ],
 };
