@@ -71,6 +71,8 @@ test("a pharmacist places an order with two lines once, despite a lost response,
   await shows(page, "The node did not answer");
   await click(page, "Place order");
   await shows(page, "15030.00 CNY");
+  for (const money of ["12.50", "15000.00", "3.00", "30.00"])
+    await page.getByRole("cell", { name: money, exact: true }).waitFor();
   const { orders } = await get(`/v1/purchase-orders?product=${product}`);
   assert.deepEqual(
     orders.map(({ number, lines }) => [number, lines.map(({ ordered }) => ordered)]),
@@ -147,6 +149,7 @@ test("a manufacturer ships without an order, and the wholesaler receives", async
   const token = staffToken(node, { member: maker, roles: ["goods-in", "qa"] });
   const [made, unshipped] = await newPacks(node, 2, { token, digits: "0950400008000" });
   const page = await openConsole(t, browser, node, token);
+  assert.match(await page.getByRole("link", { name: "Batches released" }).innerText(), /[1-9]/);
   await openMenu(page, "Shipping");
   await shows(page, "shipped without an order");
   await scan(page, made);

@@ -4,7 +4,6 @@ import { useQuery } from "@tanstack/react-query";
 import { App, Button, Card, Flex, Form, Grid, Input } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link } from "react-router";
-import { printable } from "../../../shared/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import type { Operation } from "../../api/operations.js";
 import { type Override, overrideHeaders } from "../../api/override.js";
@@ -15,7 +14,7 @@ import { ErrorAlert } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import type { Todo } from "../../feature.js";
 import { COMMON } from "../../i18n/common.js";
-import { formatTime } from "../../i18n/format.js";
+import { formatAmount, formatPrice, formatTime, withCurrency } from "../../i18n/format.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
 import { translator, useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
@@ -152,7 +151,7 @@ function AcceptDialog({ proposal: { number, action, text, order }, onClose }: Di
 function ProposedOrder({ order: { supplier, lines, currency } }: { order: Schema<"ProposedOrder"> }): ReactNode {
   const [t, orders, common] = [useMessages(MESSAGES), useMessages(ORDERS), useMessages(COMMON)];
   const [lineName, memberName] = [useLineNames(lines), useMemberNames()];
-  const money = (amount: string | null): string => (amount === null ? "" : printable(`${amount} ${currency ?? ""}`));
+  const money = (formatted: string): string => withCurrency(formatted, currency);
   const [hasPrices, name] = [
     lines.some(({ price }) => price !== null),
     typeof supplier.member === "number" ? memberName(supplier.member) : (supplier.name ?? ""),
@@ -171,8 +170,16 @@ function ProposedOrder({ order: { supplier, lines, currency } }: { order: Schema
         columns={[
           { title: common("medicine"), render: lineName },
           { title: orders("packs"), align: "right", render: ({ ordered }) => ordered },
-          hasPrices && { title: orders("price"), align: "right", render: ({ price }) => money(price) },
-          hasPrices && { title: orders("amount"), align: "right", render: ({ amount }) => money(amount) },
+          hasPrices && {
+            title: orders("price"),
+            align: "right",
+            render: ({ price }) => money(formatPrice(price, currency)),
+          },
+          hasPrices && {
+            title: orders("amount"),
+            align: "right",
+            render: ({ amount }) => money(formatAmount(amount, currency)),
+          },
         ]}
       />
       {typeof supplier.member !== "number" && <p className="secondary">{orders("outsideHint")}</p>}

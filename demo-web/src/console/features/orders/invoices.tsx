@@ -11,6 +11,7 @@ import { DataTable } from "../../components/data_table.js";
 import { Code } from "../../components/display.js";
 import { InputError, Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
+import { formatAmount, formatPrice, withCurrency } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { type Order, orderNumber, PRICE_PATTERN, useLineNames } from "./api.js";
 import { findDifferences, InvoiceStatus } from "./invoice_status.js";
@@ -34,11 +35,11 @@ export function Invoices({ order }: { order: Order }): ReactNode {
   const mayEnter =
     order.supplier.member === user.member && user.may("post /v1/orders/{order}/invoices") && query.isSuccess && !isVoid;
   const differences = findDifferences(order, query.data ?? []);
-  const showLines = ({ lines }: Invoice): ReactNode =>
+  const showLines = ({ lines, currency }: Invoice): ReactNode =>
     lines.map((line, index) => (
       <div key={index}>
         {t("linePacks", { name: lineName(line), count: line.quantity })}
-        {line.price && ` × ${printable(line.price)}`}
+        {line.price && ` × ${formatPrice(line.price, currency)}`}
       </div>
     ));
   return (
@@ -75,7 +76,7 @@ export function Invoices({ order }: { order: Order }): ReactNode {
                 {
                   title: t("total"),
                   align: "right",
-                  render: ({ total, currency }) => total !== null && printable(`${total} ${currency ?? ""}`),
+                  render: ({ total, currency }) => withCurrency(formatAmount(total, currency), currency),
                 },
                 {
                   title: t("invoiceMatch"),
@@ -121,7 +122,7 @@ function InvoiceDialog({
   const initialValues = {
     lines: lines.map((line) => ({
       quantity: Math.max(0, shipped(line) - invoiced(line.product)),
-      price: line.price ?? "",
+      price: formatPrice(line.price, order.currency),
     })),
   };
   const submit = (values: Values, override?: Override): Promise<unknown> => {

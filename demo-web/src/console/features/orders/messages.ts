@@ -31,7 +31,7 @@ export const MESSAGES = defineMessages({
   purchaseFrom: ["Purchase from {name}", "采购：{name}"],
   andMore: ["{name} and {count} more", "{name}，另有 {count} 种"],
   buyer: ["Buyer", "采购方"],
-  outside: ["Outside", "网外"],
+  outside: ["Outside", "非成员"],
   total: ["Total", "合计金额"],
   lines: ["Order lines", "订单明细"],
   noLines: ["This node does not have the order's lines", "本节点没有该订单的明细"],
@@ -56,7 +56,7 @@ export const MESSAGES = defineMessages({
 
   supplierKind: ["Kind of supplier", "供应商类型"],
   memberSupplier: ["Member of the network", "网络成员"],
-  outsideSupplier: ["Outside supplier", "网外供应商"],
+  outsideSupplier: ["Outside supplier", "非成员供应商"],
   outsideHint: [
     "The order is saved only here. Print it and send it to the supplier yourself.",
     "订单仅保存在本节点，请打印后自行发给供应商。",

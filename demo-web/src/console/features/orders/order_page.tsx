@@ -10,6 +10,7 @@ import { Code, LinkButton, StatusTag } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
+import { formatAmount, formatPrice, withCurrency } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import {
@@ -149,7 +150,7 @@ function Summary({ order }: { order: Order }): ReactNode {
       ),
     },
     { label: t("date"), children: order.day },
-    ...(total === null ? [] : [{ label: t("total"), children: `${total} ${printable(currency ?? "")}` }]),
+    ...(total === null ? [] : [{ label: t("total"), children: withCurrency(formatAmount(total, currency), currency) }]),
   ];
   return (
     <>
@@ -184,7 +185,7 @@ function Summary({ order }: { order: Order }): ReactNode {
   );
 }
 
-function Lines({ order: { lines } }: { order: Order }): ReactNode {
+function Lines({ order: { lines, currency } }: { order: Order }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const lineName = useLineNames(lines);
   const hasPrices = lines.some(({ price }) => price !== null);
@@ -208,8 +209,8 @@ function Lines({ order: { lines } }: { order: Order }): ReactNode {
             ),
           },
           { title: t("productCode"), render: ({ product }) => <Code>{productCode(product)}</Code> },
-          hasPrices && { title: t("price"), align: "right", render: ({ price }) => price },
-          hasPrices && { title: t("amount"), align: "right", render: ({ amount }) => amount },
+          hasPrices && { title: t("price"), align: "right", render: ({ price }) => formatPrice(price, currency) },
+          hasPrices && { title: t("amount"), align: "right", render: ({ amount }) => formatAmount(amount, currency) },
           { title: t("ordered"), align: "right", value: ({ ordered }) => ordered },
           { title: t("inTransit"), align: "right", value: (line) => line.in_transit },
           lines.some(({ returned }) => returned > 0) && {
