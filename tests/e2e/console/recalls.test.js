@@ -89,6 +89,11 @@ test("a pharmacist quarantines and returns the recalled packs, and no others", a
   await page.getByRole("link", { name: `batch ${LOT}: quarantine 6 packs` }).waitFor();
   await page.getByRole("link", { name: "Open recall" }).waitFor();
   await shows(page, "Patients reached: 0 of 1");
+  const open = await page.getByRole("link", { name: /: quarantine \d+ pack|: contact \d+ patient/ }).all();
+  const addresses = await Promise.all(open.map((link) => link.getAttribute("href")));
+  const recalls = new Set(addresses.map((address) => address.split("?")[0]));
+  const badge = page.getByRole("navigation").getByRole("link", { name: "Recalls" }).locator(".count");
+  assert.equal(await badge.innerText(), String(recalls.size), "the badge counts recalls, not their steps");
   await checkScreen(page, "recall-dashboard");
   await openMenu(page, "Recalls");
   await row(page, LOT).getByText("Class I recall").waitFor();
@@ -157,10 +162,11 @@ test("the regulator follows the recall across holders, and lifts it in two steps
   await shows(page, "Recall progress");
   await checkScreen(page, "regulator-dashboard");
   await click(page, `Ibuprofen 200 mg, batch ${LOT}`);
-  await page
-    .getByRole("img", { name: /Flow diagram/ })
-    .getByText("Returned 2")
-    .waitFor();
+  await shows(page, "Returns so far: 2.");
+  const figures = await page.locator(".ant-statistic-content").allInnerTexts();
+  const total = figures.reduce((sum, figure) => sum + Number(figure), 0);
+  assert.equal(total, packs.length, "a returned pack counts once");
+  assert.doesNotMatch(await page.getByRole("img", { name: /Flow diagram/ }).textContent(), /Returned/);
   await row(page, "1 / 1").waitFor();
   assert.equal(await buttons(page, /Quarantine packs|Return packs/), 0);
   await checkScreen(page, "recall-regulator");

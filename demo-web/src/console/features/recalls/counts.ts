@@ -9,6 +9,10 @@ export const STAGES = ["on_hand", "in_transit", "dispensed", "quarantined", "ret
 
 export type Stage = (typeof STAGES)[number];
 
+/** Returns the stages that count each pack once. Across holders, a returned pack is counted at the member that got it back. */
+export const distinctStages = (isOverall: boolean): Stage[] =>
+  STAGES.filter((stage) => !isOverall || stage !== "returned");
+
 /** The progress of one holder, or of all of them. */
 export interface Summary {
   counts: Counts;

@@ -139,9 +139,13 @@ export async function loadRecallTodos(user: User, language: Language): Promise<T
     if (!progress) return todo("warning", "todoUnknown");
     const own = summariseOwn(progress, user.member);
     if (!isRecalled(state)) return own.open > 0 ? todo("warning", "todoRecent") : [];
-    return [
+    const urgent = [
       ...todo("error", "todoQuarantine", own.open),
       ...(user.may(READ_PATIENTS) ? todo("error", "todoCall", own.unreached, `${path}?tab=patients`) : []),
+    ];
+    return [
+      // The menu's badge counts recalls, not their steps.
+      ...urgent.map((step, index) => ({ ...step, count: index === 0 ? 1 : 0 })),
       ...todo("info", "todoReturn", own.counts.quarantined),
       ...todo("warning", "todoHolders", summarise(progress.holders).open - own.open),
     ];

@@ -5,7 +5,7 @@ import type { Schema } from "../../api/client.js";
 import { useMemberNames } from "../../api/queries.js";
 import { formatNumber } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
-import { addCounts, type Counts, type Stage, STAGES, sum } from "./counts.js";
+import { addCounts, type Counts, distinctStages, type Stage, STAGES, sum } from "./counts.js";
 import { MESSAGES } from "./messages.js";
 
 interface Source {
@@ -26,15 +26,20 @@ interface Band {
 export function FlowDiagram({ holders }: { holders: Schema<"HolderProgress">[] }): ReactNode {
   const t = useMessages(MESSAGES);
   const nameOf = useMemberNames();
-  const sorted = holders.toSorted((a, b) => total(addCounts([b])) - total(addCounts([a])));
+  const stages = distinctStages(holders.length > 1);
+  const countsOf = (some: Schema<"HolderProgress">[]): Counts => {
+    const counts = addCounts(some);
+    return Object.fromEntries(STAGES.map((stage) => [stage, stages.includes(stage) ? counts[stage] : 0])) as Counts;
+  };
+  const sorted = holders.toSorted((a, b) => total(countsOf([b])) - total(countsOf([a])));
   const rest = sorted.length > MAX_HOLDERS ? sorted.splice(MAX_HOLDERS - 1) : [];
   const sources = [
-    ...sorted.map((holder) => ({ name: nameOf(holder.member), counts: addCounts([holder]) })),
-    { name: t("otherHolders", { count: rest.length }), counts: addCounts(rest) },
+    ...sorted.map((holder) => ({ name: nameOf(holder.member), counts: countsOf([holder]) })),
+    { name: t("otherHolders", { count: rest.length }), counts: countsOf(rest) },
   ].filter(({ counts }) => total(counts) > 0);
   if (sources.length === 0) return null;
   const { bands, height } = layOut(sources);
-  const overall = addCounts(holders);
+  const overall = countsOf(holders);
   return (
     <svg
       role="img"

@@ -66,7 +66,14 @@ export const MESSAGES = defineMessages({
     "Flow diagram from each holder to the state of its packs. The table below has the same figures.",
     "各持有单位药品去向图，下表列出相同数据。",
   ],
-  returnsCountTwice: ["A returned pack also counts at the member that gets it back.", "已退回的药品同时计入接收单位。"],
+  returnsOverall: [
+    "Returns so far: {count}. A pack that went back to a member is counted where it is now.",
+    "累计退回 {count} 盒次。退回成员单位的药品按当前所在位置计数。",
+  ],
+  returnsInTable: [
+    "In the table, a returned pack also counts at the member that gets it back.",
+    "下表中，已退回的药品同时计入接收单位。",
+  ],
   untraced: [
     "Packs dispensed: {count}. Patients on record here: {patients}. Other patients may have this medicine.",
     "已发出 {count} 盒，本节点有记录的患者 {patients} 人，可能还有其他患者持有该药品。",

@@ -10,7 +10,7 @@ import { formatNumber } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import type { Recall } from "./api.js";
-import { isAffected, STAGES, summarise, summariseOwn, type Summary } from "./counts.js";
+import { distinctStages, isAffected, STAGES, summarise, summariseOwn, type Summary } from "./counts.js";
 import { FlowDiagram } from "./flow_diagram.js";
 import { MESSAGES } from "./messages.js";
 
@@ -84,13 +84,15 @@ export function ProgressCards({ recall, progress }: { recall: Recall; progress: 
 
 function Figures({ summary, isOverall = false }: { summary: Summary; isOverall?: boolean }): ReactNode {
   const t = useMessages(MESSAGES);
+  const { returned } = summary.counts;
   return (
     <Flex vertical gap="middle">
       <Flex gap="8px 40px" wrap>
-        {STAGES.map((stage) => (
+        {distinctStages(isOverall).map((stage) => (
           <Statistic key={stage} title={t(stage)} value={summary.counts[stage]} />
         ))}
       </Flex>
+      {isOverall && returned > 0 && <span className="secondary">{t("returnsOverall", { count: returned })}</span>}
       <ProgressBars summary={summary} isOverall={isOverall} />
     </Flex>
   );
@@ -110,7 +112,7 @@ function AllHolders({ holders }: { holders: Schema<"HolderProgress">[] }): React
       </Card>
       <Card size="small" title={<h2>{t("holders")}</h2>}>
         <FlowDiagram holders={holders} />
-        <p className="secondary">{t("returnsCountTwice")}</p>
+        <p className="secondary">{t("returnsInTable")}</p>
         <DataTable
           rows={rows}
           rowKey={({ member }) => member}
