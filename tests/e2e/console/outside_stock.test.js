@@ -4,7 +4,19 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
 import { asked, checked } from "../staff.js";
-import { checkScreen, choose, click, fill, openConsole, openMenu, row, scan, shows, staffToken } from "./driver.js";
+import {
+  checkScreen,
+  choose,
+  click,
+  fill,
+  goTo,
+  openConsole,
+  openMenu,
+  row,
+  scan,
+  shows,
+  staffToken,
+} from "./driver.js";
 import { startEmpty } from "./empty_node.js";
 
 let node, browser, token;
@@ -60,6 +72,7 @@ test("a pharmacist orders from an outside supplier, and records a case of packs 
 
   await scan(page, `]E0${SALINE.slice(1)}`);
   await enterDetails(page, "No serial number");
+  assert.equal(await page.getByLabel("English name").inputValue(), "Saline 500 ml", "the order's name");
   await fill(page, {
     "English name": "Saline",
     "Pack size": "500 ml",
@@ -186,4 +199,79 @@ test("a batch that looks mistyped is received only after a comparison, and a pac
     lines.map(({ lot, units_per_pack: units }) => [lot, units]),
     [["x1", 10]],
   );
+});
+
+test("an outside vaccine gets its ATC code and storage limits at goods-in, and is not offered for a takeover", async (t) => {
+  const gtin = checked("0950400007200");
+  const page = await openConsole(t, browser, node, token, { path: "/receive" });
+  await shows(page, "Scan each pack");
+  await scan(page, `]d201${gtin}17${YEAR % 100}123110V1\u001d21V1`);
+  await enterDetails(page, "Details needed");
+  await fill(page, { "English name": "Hepatitis B vaccine", "Pack size": "1" });
+  await page.getByLabel("This is a vaccine").check();
+  await page.getByLabel("Lowest (°C)").waitFor();
+  await click(page, "Save");
+  await row(page, "Outside stock, ready").waitFor();
+  await click(page, "Receive");
+  await fill(page, { Supplier: "Example Vaccines" });
+  await click(page, "Confirm receipt");
+  await shows(page, "Delivery received");
+  const { info } = await get(`/v1/medicines/details?product=${gtin}`);
+  assert.deepEqual([info.atc, info.limits.min_decicelsius, info.limits.max_decicelsius], ["J07", 20, 80]);
+
+  const qa = staffToken(node, { member: 1, roles: ["qa"] });
+  const medicine = await openConsole(t, browser, node, qa, { path: `/medicines/${gtin}` });
+  const takeOver = medicine.getByRole("button", { name: "Take over" });
+  await shows(medicine, "Recorded by a hospital");
+  assert.equal(await takeOver.count(), 0);
+  await medicine.getByRole("button", { name: "staff-1" }).click();
+  await medicine.getByRole("menuitem", { name: "Show the manufacturing pages" }).click();
+  await takeOver.waitFor();
+});
+
+test("the order and the Receive button stay on the first screen of a long delivery", async (t) => {
+  const order = { number: "PO-LONG", supplier: { name: "Example" }, lines: [{ product: AMOXICILLIN, quantity: 14 }] };
+  const { id } = await asked(node, "/v1/purchase-orders", order, token);
+  const page = await openConsole(t, browser, node, token, { path: `/orders/${id}` });
+  await click(page, "Receive goods");
+  await shows(page, "Scanned / expected");
+  for (let count = 0; count < 14; count += 1) await scan(page, pack(`LONG${count}`));
+  for (const part of [page.getByText("14 / 14"), page.getByRole("button", { name: "Receive", exact: true })]) {
+    const { y, height } = await part.boundingBox();
+    assert.ok(y >= 0 && y + height <= page.viewportSize().height, `at ${y} px`);
+  }
+});
+
+test("a return goes to an outside supplier where no member supplies", async (t) => {
+  const page = await openConsole(t, browser, node, token, { path: "/stock/return" });
+  await scan(page, pack("A1"));
+  await click(page, "Choose the supplier");
+  assert.ok(await page.getByRole("radio", { name: "Not on the ledger" }).isChecked());
+});
+
+test("a stocktake lists a trace code in full, with its medicine", async (t) => {
+  const page = await openConsole(t, browser, node, token, { path: "/stocktakes" });
+  await click(page, "Start a stocktake");
+  await choose(page, "Location", "Store");
+  await click(page, "Start");
+  await shows(page, "Scan packs and cases");
+  await scan(page, "81234560000000000017");
+  await row(page, "81234560000000000017").getByText("布洛芬缓释胶囊").first().waitFor();
+});
+
+test("the journal names a shortfall in Chinese", async (t) => {
+  const created = await fetch(`${node.url}/fhir/Patient`, {
+    method: "POST",
+    headers: {
+      authorization: `Bearer ${token}`,
+      "content-type": "application/fhir+json",
+      prefer: "return=representation",
+    },
+    body: JSON.stringify({ resourceType: "Patient", name: [{ family: "Curie" }] }),
+  });
+  const { id: patient } = await created.json();
+  await asked(node, "/v1/dispensings", { patient, code: `]d201${checked("0950400007000")}10G1`, amount: 41 }, token);
+  const page = await openConsole(t, browser, node, token, { locale: "zh-CN" });
+  await goTo(page, "/stock?tab=journal");
+  assert.doesNotMatch(await row(page, "发药时账面不足补记").innerText(), /shortfall|盘点/);
 });

@@ -92,27 +92,27 @@ const twoLines = (main: string, detail: string): ReactNode => (
   </>
 );
 
+/** Returns true for the adjustment that the node books when more is dispensed than the books have. */
+const isShortfall = ({ kind, dispensing }: Schema<"JournalEntry">): boolean =>
+  kind === "adjustment" && typeof dispensing === "string";
+
 function Entries({ entries, store }: { entries: Schema<"JournalEntry">[]; store: number }): ReactNode {
   const [t, common, kinds] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(JOURNAL_KINDS)];
   const [nameOf, locationOf] = [useMedicineNames(entries.map(({ product }) => product)), useLocationNames()];
   const siteName = (site: number): string => locationOf(site === store ? undefined : site);
-  const details = ({
-    other_site: other,
-    change,
-    supplier,
-    order,
-    delivery_note: note,
-    reason,
-  }: Schema<"JournalEntry">): string =>
-    [
+  const kindOf = (entry: Schema<"JournalEntry">): string => (isShortfall(entry) ? t("shortfall") : kinds(entry.kind));
+  const details = (entry: Schema<"JournalEntry">): string => {
+    const { other_site: other, change, supplier, order, delivery_note: note, reason } = entry;
+    return [
       typeof other === "number" && t(change < 0 ? "movedTo" : "movedFrom", { location: siteName(other) }),
       supplier,
       order,
       note,
-      reason,
+      !isShortfall(entry) && reason,
     ]
       .filter(Boolean)
       .join(" · ");
+  };
   return (
     <DataTable
       rows={entries}
@@ -128,8 +128,8 @@ function Entries({ entries, store }: { entries: Schema<"JournalEntry">[]; store:
         },
         {
           title: t("entryKind"),
-          value: (entry) => `${kinds(entry.kind)} ${details(entry)}`,
-          render: (entry) => twoLines(kinds(entry.kind), details(entry)),
+          value: (entry) => `${kindOf(entry)} ${details(entry)}`,
+          render: (entry) => twoLines(kindOf(entry), details(entry)),
         },
         { title: common("medicine"), value: ({ product }) => nameOf(product) },
         {

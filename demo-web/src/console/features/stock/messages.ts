@@ -66,6 +66,7 @@ export const MESSAGES = defineMessages({
   adjusted: ["Adjusted", "调整"],
   on_hand: ["Closing", "期末"],
 
+  shortfall: ["Shortfall at dispensing", "发药时账面不足补记"],
   journalIntro: [
     "Stock without serials. Each pack with a serial has its history on its own page.",
     "仅含无追溯码药品。有追溯码的药品请扫码查看流通记录。",

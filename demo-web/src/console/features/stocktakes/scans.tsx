@@ -1,11 +1,12 @@
 // Scans for a stocktake. Each goes to the node at once, so that several people can count together.
 
+import type { Reading } from "@medproof/verify";
 import { Alert, Button, Card, Flex } from "antd";
 import { type ReactNode, useRef, useState } from "react";
 import type { Answered } from "../../../shared/hospital/node.js";
 import { printable } from "../../../shared/printable.js";
 import { api, body, Refusal } from "../../api/client.js";
-import { queryClient } from "../../api/queries.js";
+import { queryClient, useMedicineNames } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, StatusTag } from "../../components/display.js";
 import { describeError } from "../../components/error_alert.js";
@@ -20,8 +21,9 @@ import { MESSAGES } from "./messages.js";
 interface Scan {
   id: number;
   code: string;
-  /** The serial number, once it is known. */
+  /** The number that is printed on the pack or case, once the code is read. */
   label?: string;
+  product?: string | undefined;
   status: keyof typeof TONES;
   problem?: string;
   error?: unknown;
@@ -73,7 +75,7 @@ async function send(number: string, { id, code }: Scan): Promise<Scan> {
   try {
     const scan = await normaliseCode(code);
     const [reading] = (await parseCode(scan)).readings;
-    const known = { id, code, label: reading?.sscc ?? reading?.serial ?? code };
+    const known = { id, code, label: (reading && printedNumber(reading)) ?? code, product: reading?.products[0] };
     const {
       rejected: [rejection],
       repeated,
@@ -88,9 +90,16 @@ async function send(number: string, { id, code }: Scan): Promise<Scan> {
   }
 }
 
+/** Returns the SSCC or the serial number. A Chinese trace code is printed as one number, with the product's code first. */
+function printedNumber({ sscc, serial, products: [product = ""] }: Reading): string | null {
+  const traceCode = `${product.replace(/^3:/, "")}${serial ?? ""}`;
+  return /^\d{20}$/.test(traceCode) ? traceCode : (sscc ?? serial);
+}
+
 /** The field for codes, and the result of each scan. The results stay when somebody closes the stocktake. */
 export function ScanCard({ scans: { scans, add, retry }, isOpen }: { scans: Scans; isOpen: boolean }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
+  const nameOf = useMedicineNames(scans.flatMap(({ product }) => product ?? []));
   const unsent = scans.filter(({ status }) => status === "unsent").length;
   const result = ({ status, problem = "", error }: Scan): ReactNode => (
     <>
@@ -121,6 +130,7 @@ export function ScanCard({ scans: { scans, add, retry }, isOpen }: { scans: Scan
               hasFilter={false}
               pageSize={5}
               columns={[
+                { title: common("medicine"), render: ({ product }) => product && nameOf(product) },
                 { title: t("code"), width: 280, render: ({ label, code }) => <Code>{label ?? code}</Code> },
                 { title: t("result"), value: ({ status }) => t(status), render: result },
               ]}

@@ -1,8 +1,9 @@
 import { Alert, Form, Input, Radio } from "antd";
 import type { ReactNode } from "react";
 import { api, body, type Schema } from "../../../api/client.js";
-import { useMemberNames } from "../../../api/queries.js";
+import { useMemberNames, useMembers } from "../../../api/queries.js";
 import { useUser } from "../../../auth/user.js";
+import { Loaded } from "../../../components/error_alert.js";
 import { MemberSelect } from "../../../components/fields.js";
 import { COMMON } from "../../../i18n/common.js";
 import { useMessages } from "../../../i18n/messages.js";
@@ -20,6 +21,7 @@ interface Values {
 /** Returns stock to a member or to an outside supplier. */
 export function ReturnPage(): ReactNode {
   const [memberName, reasonText] = [useMemberNames(), useReasonText(RETURN_REASONS)];
+  const members = useMembers();
   const sendCounted = (
     { member, name = "", reason, note }: Values,
     location: string,
@@ -42,14 +44,16 @@ export function ReturnPage(): ReactNode {
   return (
     <MovementPage<Values>
       kind="return"
-      fields={({ hasCounted }) => <Fields hasCounted={hasCounted} />}
+      fields={({ hasCounted }) => (
+        <Loaded query={members}>{(all) => <Fields hasCounted={hasCounted} members={all} />}</Loaded>
+      )}
       sendCounted={sendCounted}
       sendPacks={sendPacks}
     />
   );
 }
 
-function Fields({ hasCounted }: { hasCounted: boolean }): ReactNode {
+function Fields({ hasCounted, members }: { hasCounted: boolean; members: Schema<"Member">[] }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
   const isOutside = Form.useWatch("kind") === "outside";
@@ -57,7 +61,7 @@ function Fields({ hasCounted }: { hasCounted: boolean }): ReactNode {
     member !== user.member && roles.some((role) => role === "manufacturer" || role === "wholesaler");
   return (
     <>
-      <Form.Item name="kind" label={t("supplierKind")} initialValue="member">
+      <Form.Item name="kind" label={t("supplierKind")} initialValue={members.some(isSupplier) ? "member" : "outside"}>
         <Radio.Group
           options={[
             { value: "member", label: t("member") },
