@@ -126,6 +126,8 @@ pub struct LedgerDataForScan {
     pub(crate) recorded_products: Vec<leaf::RecordedProduct>,
     /// Whether a hospital recorded one of the lots.
     pub(crate) has_recorded_lot: bool,
+    /// The cause of the recall that a hospital has reported for one of the lots.
+    pub(crate) reported_reason: Option<u8>,
     /// The scanned packs' product codes that are not registered on the ledger.
     pub(crate) absent: Vec<ProductCode>,
     /// Whether the codes on one pack refer to different products.
@@ -399,6 +401,10 @@ impl<'d, 'a> LedgerDataBuilder<'d, 'a> {
         match leaf {
             None => Ok(None),
             Some(Leaf::Lot(lot)) => Ok(Some(lot)),
+            Some(Leaf::ReportedLot(leaf::ReportedLot { lot, is_recorded, reason })) => {
+                self.facts.reported_reason = Some(reason);
+                self.released_lot(Some(if is_recorded { Leaf::RecordedLot(lot) } else { Leaf::Lot(lot) }))
+            }
             Some(Leaf::RecordedLot(lot)) => {
                 self.facts.has_recorded_lot = true;
                 self.facts.lots.push(lot);

@@ -190,6 +190,8 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
     ("request.stocktake-", &["number", "count"]),
     ("request.scan-case", &["sscc"]),
     ("request.", &["cause", "most", "name"]),
+    ("request.same-medicine", &["product"]),
+    ("request.batch-needed", &["expected"]),
     ("request.stock-short", &["expected", "found", "lot"]),
     ("store.", &["cause", "fault", "found", "height", "index", "key", "known", "level", "name", "path"]),
     ("trust.before-anchor", &["expected", "found"]),

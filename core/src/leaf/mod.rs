@@ -14,6 +14,7 @@ mod member;
 pub mod path;
 mod record;
 mod recorded;
+mod reported;
 mod state_code;
 mod unit;
 
@@ -27,6 +28,7 @@ pub use member::{Member, MemberKeyLeaf, MemberState};
 pub use path::{LeafFamily, LeafPathBuilder, LotRef};
 pub use record::PatientRecordLeaf;
 pub use recorded::RecordedProduct;
+pub use reported::ReportedLot;
 pub use state_code::{State, StateCode};
 pub use unit::{
     ExcursionInterval, LogisticUnitLeaf, MAX_INTERVALS, MAX_UNIT_DEPTH, PackLocation, ParentUnitId,
@@ -109,6 +111,10 @@ pub enum Leaf {
     Leaflets(Digest),
     /// A marker for a leaflet's file in the event log: true for a picture. Only the rules and members' nodes read it.
     LeafletFile(bool),
+    /// An active lot for which a hospital or pharmacy has reported a recall.
+    ReportedLot(ReportedLot),
+    /// Bytes that only the rules and members' nodes read, such as the list of members that reported a recall.
+    RuleData(Vec<u8>),
 }
 
 /// An error in decoding a leaf.
@@ -169,7 +175,8 @@ impl Leaf {
             Self::LotMoved(flag) | Self::ContractFrozen(flag) | Self::LeafletFile(flag) => out.push(u8::from(*flag)),
             Self::Contract(contract) => contract.put(&mut out),
             Self::ContractValue(text) => put_bytes16(&mut out, text.as_bytes()),
-            Self::ContractData(data) => put_bytes16(&mut out, data),
+            Self::ContractData(data) | Self::RuleData(data) => put_bytes16(&mut out, data),
+            Self::ReportedLot(lot) => lot.put(&mut out),
         }
         out
     }
@@ -201,6 +208,8 @@ impl Leaf {
             Self::ContractData(_) => 23,
             Self::Leaflets(_) => LEAFLETS,
             Self::LeafletFile(_) => 25,
+            Self::ReportedLot(_) => 26,
+            Self::RuleData(_) => 27,
         }
     }
 
@@ -235,6 +244,8 @@ impl Leaf {
             23 => Self::ContractData(reader.vector(2, 32, 1_020).to_vec()),
             LEAFLETS => Self::Leaflets(Digest::read(reader)),
             25 => Self::LeafletFile(reader.bit()),
+            26 => Self::ReportedLot(ReportedLot::read(reader)),
+            27 => Self::RuleData(reader.vector(2, 0, 1_020).to_vec()),
             _ => return None,
         })
     }

@@ -15,7 +15,8 @@
 //! | | 1 lot | product code | product code ‖ lot |
 //! | | 2 pack or its alias | product code | product code ‖ serial |
 //! | | 3 exposure of a pack | product code | product code ‖ serial |
-//! | | 4 moved flag of a lot | | the lot's path with this kind |
+//! | | 4 moved flag, 5 recall reports, 6 shared flag of a lot | | the lot's path with this kind |
+//! | | 7 consent for a product | | the product's path with this kind |
 //! | 1 units | 0 head | SSCC u64 | SSCC u64 |
 //! | | 1 generation | SSCC | SSCC ‖ generation u32 |
 //! | | 2 exposure | SSCC | SSCC ‖ generation u32 |
@@ -145,9 +146,22 @@ impl<'a> LeafPathBuilder<'a> {
 
     /// Returns the path of the flag that says whether a pack of the lot at `lot` has moved.
     pub const fn lot_moved(lot: &Path) -> Path {
-        let mut path = *lot.as_bytes();
-        path[3] = path[3] & 0xf0 | 4;
-        Path::new(path)
+        with_kind(lot, 4)
+    }
+
+    /// Returns the path of the list of members that have reported a recall of the lot at `lot`.
+    pub const fn lot_reports(lot: &Path) -> Path {
+        with_kind(lot, 5)
+    }
+
+    /// Returns the path of the flag that says that several hospitals have recorded packs of the lot at `lot`.
+    pub const fn lot_shared(lot: &Path) -> Path {
+        with_kind(lot, 6)
+    }
+
+    /// Returns the path of a regulator's consent to a change of the owner of the product at `product`.
+    pub const fn product_consent(product: &Path) -> Path {
+        with_kind(product, 7)
     }
 
     /// Returns the path of a pack or pack alias.
@@ -267,6 +281,12 @@ impl<'a> LeafPathBuilder<'a> {
         }
         Path::new(path)
     }
+}
+
+const fn with_kind(path: &Path, kind: u8) -> Path {
+    let mut path = *path.as_bytes();
+    path[3] = path[3] & 0xf0 | kind;
+    Path::new(path)
 }
 
 #[cfg(test)]

@@ -22,13 +22,20 @@ pub struct RecordedProduct {
     /// The latest expiry date of any recorded lot, or day 0 if there is none.
     pub last_expiry: Day,
     /// The recorded lots that are not active, oldest restriction first. The proof for a serial that nobody recorded has
-    /// no lot leaf, so this list tells the client about a recall.
+    /// no lot leaf, so this list tells the client about a recall. Entries with [`Self::REPORTED`] or
+    /// [`Self::DISPUTED`] in place of a state come last.
     pub restricted: Vec<(StateCode, Lot)>,
 }
 
 impl RecordedProduct {
     /// Maximum length of [`Self::restricted`], which keeps the leaf below 1,024 bytes.
     pub const MAX_RESTRICTED: usize = 40;
+
+    /// The mark in [`Self::restricted`] for an active lot whose recall a hospital has reported.
+    pub const REPORTED: StateCode = StateCode(128);
+
+    /// The mark in [`Self::restricted`] for a product whose details a hospital disputes, with the lot that it received.
+    pub const DISPUTED: StateCode = StateCode(129);
 
     /// Returns the manufacturer that has taken the product over.
     pub fn owner(&self) -> Option<MemberId> {

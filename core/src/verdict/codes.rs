@@ -45,6 +45,8 @@ pub const TYPED: &str = "identifier.typed";
 pub const LOT_MISMATCH: &str = "agreement.lot-mismatch";
 /// The expiry date on the pack differs from the ledger.
 pub const EXPIRY_MISMATCH: &str = "agreement.expiry-mismatch";
+/// The expiry date on the pack differs from the one that a hospital recorded.
+pub const EXPIRY_DIFFERS: &str = "agreement.expiry-differs";
 /// Two codes on one pack identify different registered packs.
 pub const CODES_DIFFER: &str = "agreement.codes-differ";
 /// The pack was found by one of the secondary product codes in the scan, but the scan's main product code is proved not
@@ -60,9 +62,11 @@ pub const RETIRED_PACK: &str = "state.retired-pack";
 pub const DISSOLVED_UNIT: &str = "state.dissolved-unit";
 /// On hold because storage limits were exceeded.
 pub const EXCURSION: &str = "state.excursion";
+/// A hospital or pharmacy has reported a recall of the lot, which a regulator has not yet confirmed or dismissed.
+pub const RECALL_REPORTED: &str = "state.recall-reported";
 /// The lot has expired.
 pub const EXPIRED: &str = "expiry.expired";
-/// The ledger has no lot for the scan, and the expiry date printed on the pack has passed.
+/// The expiry date printed on the pack has passed, and no manufacturer has stated one on the ledger.
 pub const EXPIRED_ON_PACK: &str = "expiry.expired-on-pack";
 /// The issuer's key was compromised before release or registration.
 pub const KEY_COMPROMISED: &str = "issuer.key-compromised";
@@ -70,6 +74,20 @@ pub const KEY_COMPROMISED: &str = "issuer.key-compromised";
 pub const ISSUER_NOT_ADMITTED: &str = "issuer.not-admitted";
 /// A hospital recorded the item, not its manufacturer.
 pub const RECORDED: &str = "issuer.recorded-by-hospital";
+/// Hospitals disagree about the name or the strength of a recorded product.
+pub const DISPUTED: &str = "issuer.details-disputed";
+
+/// The causes of a reported recall, in the order of their numbers from 1.
+pub(super) const RECALL_REASONS: [&str; 8] = [
+    "recall.reason.1",
+    "recall.reason.2",
+    "recall.reason.3",
+    "recall.reason.4",
+    "recall.reason.5",
+    "recall.reason.6",
+    "recall.reason.7",
+    "recall.reason.8",
+];
 
 /// Returns the reason code for an item in `state`, or `None` if the state is active. `level` says whether the item is a
 /// pack, unit, lot or product.

@@ -10,7 +10,9 @@
 //!    Without a lot on the ledger, the expiry date printed on the pack counts, even for an unknown product.
 //! 6. An item that a hospital recorded is at best `warn` for a buyer. A serial or lot that nobody recorded is
 //!    `unknown` instead of the `do-not-use` of rule 3, unless another rule rejects it.
-//! 7. `ok` and `warn` become `cannot-tell` if the proof is not current or a leaf needs a newer client.
+//!    Its lot number matches in any case, and another printed expiry date is only a `warn`; the earlier date counts.
+//! 7. A recall that a hospital has reported, and details that a hospital disputes, are at best `warn`.
+//! 8. `ok` and `warn` become `cannot-tell` if the proof is not current or a leaf needs a newer client.
 
 use super::{
     BlockHeightAndTime, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, MatchOutcome,
@@ -95,6 +97,7 @@ pub(crate) fn judge(
     judged.agreement(agreement, reading, facts);
     let is_complete_pack = !is_newer && !is_unrecorded && identifier == IdentifierStatus::Registered(ItemLevel::Pack);
     judged.states(&levels, facts, policy, is_complete_pack);
+    judged.reports(reading, facts);
     judged.reject_if(expiry.is_some_and(|expiry| expiry.is_expired), codes::EXPIRED);
     judged.printed_expiry(reading, facts, checked.newest.max(now));
     if let Some(issuer) = issuer {
@@ -191,7 +194,10 @@ impl VerdictBuilder {
 
     fn agreement(&mut self, agreement: PrintedDataComparison, reading: &ScanInterpretation, facts: &LedgerDataForScan) {
         self.reject_if(agreement.lot == MatchOutcome::Mismatch, codes::LOT_MISMATCH);
-        self.reject_if(agreement.expiry == MatchOutcome::Mismatch, codes::EXPIRY_MISMATCH);
+        match (agreement.expiry, facts.has_recorded_lot) {
+            (MatchOutcome::Mismatch, true) => self.warn(codes::EXPIRY_DIFFERS),
+            (expiry, _) => self.reject_if(expiry == MatchOutcome::Mismatch, codes::EXPIRY_MISMATCH),
+        }
         // Count only the pack leaves that were decoded. An undecoded leaf might be an alias of the same pack, so it is
         // no evidence of a second pack.
         let read = facts.packs.iter().filter(|pack| pack.leaf != PackLeaf::Unread).count();
@@ -206,10 +212,23 @@ impl VerdictBuilder {
         }
     }
 
-    /// Rejects a pack whose printed expiry date has passed, if the ledger has no date for it. This overrides `unknown`:
-    /// an expired medicine must not be used, whether it is registered or not.
+    /// Adds the warnings that hospitals have raised.
+    fn reports(&mut self, reading: &ScanInterpretation, facts: &LedgerDataForScan) {
+        if facts.reported_reason.is_some() || recorded::is_listed_as_reported(reading, facts) {
+            self.warn(codes::RECALL_REPORTED);
+        }
+        let position = facts.reported_reason.and_then(|reason| usize::from(reason).checked_sub(1));
+        self.reasons.extend(position.and_then(|position| codes::RECALL_REASONS.get(position)));
+        if recorded::is_disputed(facts) {
+            self.warn(codes::DISPUTED);
+        }
+    }
+
+    /// Rejects a pack whose printed expiry date has passed, if the ledger has no date for it or only a hospital's later
+    /// one. This overrides `unknown`: an expired medicine must not be used, whether it is registered or not.
     fn printed_expiry(&mut self, reading: &ScanInterpretation, facts: &LedgerDataForScan, now: UnixMillis) {
-        if facts.lots.is_empty() && reading.expiry.is_some_and(|day| now.0 >= day.end_ms()) {
+        let is_decisive = facts.lots.iter().all(|lot| facts.has_recorded_lot && now.0 < lot.expiry.end_ms());
+        if is_decisive && reading.expiry.is_some_and(|day| now.0 >= day.end_ms()) {
             self.reasons.push(codes::EXPIRED_ON_PACK);
             self.overall = Overall::DoNotUse;
         }
@@ -315,8 +334,12 @@ fn agreement(reading: &ScanInterpretation, facts: &LedgerDataForScan) -> Printed
         return PrintedDataComparison::default();
     }
     let all = |is_same: bool| if is_same { MatchOutcome::Match } else { MatchOutcome::Mismatch };
+    let is_same = |known: &str, printed: &str| {
+        known == printed || (facts.has_recorded_lot && known.eq_ignore_ascii_case(printed))
+    };
+    let has_number = |printed: &str| facts.lots.iter().all(|leaf| is_same(leaf.lot.as_str(), printed));
     PrintedDataComparison {
-        lot: reading.lot.as_ref().map_or(MatchOutcome::NotOnPack, |lot| all(facts.lots.iter().all(|l| l.lot == *lot))),
+        lot: reading.lot.as_ref().map_or(MatchOutcome::NotOnPack, |lot| all(has_number(lot.as_str()))),
         expiry: reading.expiry.map_or(MatchOutcome::NotOnPack, |day| all(facts.lots.iter().all(|l| l.expiry == day))),
     }
 }

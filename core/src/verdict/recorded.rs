@@ -4,6 +4,7 @@
 //! absent from a manufacturer's list.
 
 use super::{IdentifierStatus, ItemLevel};
+use crate::identity::Lot;
 use crate::{
     facts::{LedgerDataForScan, PackLeaf},
     header::UnixMillis,
@@ -46,10 +47,29 @@ pub(super) fn is_cancelled(pack: &Pack, facts: &LedgerDataForScan) -> bool {
     facts.has_recorded_lot && (pack.is_taken_back() || pack.is_returned_outside())
 }
 
-/// Returns the state of the printed lot, if the proof has no lot leaf and the product's leaf lists it as restricted.
-/// Ignores letter case, because the ledger cannot settle how the code of an absent pack should have been typed.
+/// Returns the worst state that the product's leaf lists for the lot. Lot numbers match without regard to case, because
+/// hospitals type them.
 pub(super) fn listed_state(reading: &ScanInterpretation, facts: &LedgerDataForScan) -> Option<StateCode> {
-    let printed = reading.lot.as_ref().filter(|_| facts.lots.is_empty())?;
-    let mut listed = facts.recorded_products.iter().flat_map(|leaf| &leaf.restricted);
-    listed.find(|(_, lot)| lot.as_str().eq_ignore_ascii_case(printed.as_str())).map(|(state, _)| *state)
+    listed(reading, facts).filter(|state| ![RecordedProduct::REPORTED, RecordedProduct::DISPUTED].contains(state)).max()
+}
+
+/// Returns true if the product's leaf lists the lot as reported.
+pub(super) fn is_listed_as_reported(reading: &ScanInterpretation, facts: &LedgerDataForScan) -> bool {
+    listed(reading, facts).any(|state| state == RecordedProduct::REPORTED)
+}
+
+/// Returns true if a hospital disputes the product's details.
+pub(super) fn is_disputed(facts: &LedgerDataForScan) -> bool {
+    entries(facts).any(|(state, _)| *state == RecordedProduct::DISPUTED)
+}
+
+/// Iterates over the entries for the lot on the ledger or, without one, for the printed lot.
+fn listed<'a>(reading: &'a ScanInterpretation, facts: &'a LedgerDataForScan) -> impl Iterator<Item = StateCode> {
+    let lot = facts.lots.first().map(|leaf| &leaf.lot).or(reading.lot.as_ref());
+    let is_same = move |listed: &Lot| lot.is_some_and(|lot| lot.as_str().eq_ignore_ascii_case(listed.as_str()));
+    entries(facts).filter(move |(_, listed)| is_same(listed)).map(|(state, _)| *state)
+}
+
+fn entries(facts: &LedgerDataForScan) -> impl Iterator<Item = &(StateCode, Lot)> {
+    facts.recorded_products.iter().flat_map(|leaf| &leaf.restricted)
 }

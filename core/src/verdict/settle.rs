@@ -65,7 +65,8 @@ pub(crate) fn flag_possible_typo(reading: &ScanInterpretation, mut verdict: Verd
 
 /// Returns true if the scanned identifier is registered and its lot and expiry do not contradict the ledger.
 pub fn fits(verdict: &Verdict) -> bool {
-    is_registered(verdict) && ![verdict.agreement.lot, verdict.agreement.expiry].contains(&MatchOutcome::Mismatch)
+    let contradicts = |code: &&str| [codes::LOT_MISMATCH, codes::EXPIRY_MISMATCH].contains(code);
+    is_registered(verdict) && !verdict.reasons.iter().any(contradicts)
 }
 
 const fn is_registered(verdict: &Verdict) -> bool {

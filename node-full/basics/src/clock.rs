@@ -7,6 +7,7 @@ use crate::{
     code::Code,
     error::{NodeError, Result},
 };
+use jiff::tz::TimeZone;
 use medproof_core::{header::UnixMillis, identity::Day};
 use rustix::time::{ClockId, clock_gettime};
 use std::{
@@ -134,7 +135,7 @@ pub fn require_not_ahead(newest: UnixMillis, now: UnixMillis, tolerance_ms: u64)
 /// Formats a timestamp for operators: to the second, in the machine's time zone.
 pub fn format_second(time: UnixMillis) -> String {
     let time = jiff::Timestamp::from_millisecond(i64::try_from(time.0).unwrap_or(i64::MAX));
-    let zoned = jiff::ZonedDateTime::new(time.unwrap_or(jiff::Timestamp::MAX), jiff::tz::TimeZone::system());
+    let zoned = jiff::ZonedDateTime::new(time.unwrap_or(jiff::Timestamp::MAX), TimeZone::system());
     zoned.strftime("%F %T UTC%:z").to_string()
 }
 
@@ -147,6 +148,19 @@ pub fn format_time(time: UnixMillis) -> String {
 /// Returns the UTC day of a timestamp.
 pub const fn day_of(time: UnixMillis) -> Day {
     Day((time.0 / DAY_MS) as u32)
+}
+
+/// Returns the day that a timestamp has in `zone`.
+pub fn day_in(zone: &TimeZone, time: UnixMillis) -> Day {
+    let timestamp = i64::try_from(time.0).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
+    let offset_s = timestamp.map_or(0, |timestamp| zone.to_offset(timestamp).seconds());
+    day_of(UnixMillis(time.0.saturating_add_signed(i64::from(offset_s) * 1_000)))
+}
+
+/// Looks up a time zone by its name. Returns the system's for `None`.
+pub fn time_zone(name: Option<&str>) -> Result<TimeZone> {
+    let unknown = |cause| NodeError::new(Code::NodeTimeZone).with("cause", cause);
+    name.map_or_else(|| Ok(TimeZone::system()), |name| TimeZone::get(name).map_err(unknown))
 }
 
 /// Formats a day as `YYYY-MM-DD`.

@@ -9,11 +9,10 @@ use crate::{
 };
 use medproof_core::info::{MemberInfo, ProductInfo};
 use medproof_epcis::text::code_point;
+pub use medproof_epcis::text::{is_unsafe_in_name, is_unsafe_in_text};
 use medproof_rules::body::Act;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
-
-pub use medproof_epcis::text::{is_unsafe_in_name, is_unsafe_in_text};
 
 /// Fails if `name` contains a control or bidirectional character. The error mentions `field`.
 pub fn check_name(field: &str, name: &str) -> Result {
@@ -50,6 +49,7 @@ pub fn check_act(act: &Act) -> Result {
         Act::ProductRegister(act) => unsafe_in_product(&act.info),
         Act::ProductChange(act) => unsafe_in_product(&act.info),
         Act::ProductRecord(act) | Act::ProductTakeOver(act) => unsafe_in_product(&act.info),
+        Act::ProductDispute(act) => act.info.as_ref().and_then(unsafe_in_product),
         Act::MemberAdmit(act) => unsafe_in_member(&act.info),
         Act::MemberChange(act) => unsafe_in_member(&act.info),
         _ => None,

@@ -21,7 +21,9 @@ use crate::{
     postgres::PostgresDatabase,
     reindex,
 };
+use jiff::tz::TimeZone;
 use medproof_basics::{
+    clock,
     clock::{Clock, require_not_ahead},
     code::Code,
     config::{Config, ServerRole},
@@ -34,11 +36,11 @@ use medproof_consensus::{ConsensusHandle, ConsensusLink, NodeName, PeerAddress};
 use medproof_core::{
     anchor::Anchor,
     encoding::{Message, WireFormat},
-    event::Event,
+    event::{Event, EventKind},
     genesis::Genesis,
     hash::Digest,
-    header::Height,
-    identity::MemberId,
+    header::{Height, UnixMillis},
+    identity::{Day, MemberId},
     info::MemberInfo,
     keys::KeyNumber,
     leaf::Leaf,
@@ -67,6 +69,8 @@ pub struct Node {
     ledger: Arc<Ledger>,
     tables: Database,
     local_changes: LocalChanges,
+    time_zone: TimeZone,
+
     author: EventSigner,
     /// None until the node has had a peer.
     peers: Mutex<Option<Vec<PeerAddress>>>,
@@ -202,6 +206,7 @@ impl Node {
         let peers = peers(&folder, &config)?;
         ledger.peers().set_listed(&peers);
         Ok(Self {
+            time_zone: clock::time_zone(config.time_zone.as_deref())?,
             anchors: AnchorTracker::open(&folder, &anchor, &ledger.view()),
             folder,
             config,
@@ -273,6 +278,32 @@ impl Node {
     /// Returns the node's clock.
     pub const fn clock(&self) -> &Clock {
         &self.clock
+    }
+
+    /// Returns the time zone of reports and expiry dates. Consensus never reads it.
+    pub const fn time_zone(&self) -> &TimeZone {
+        &self.time_zone
+    }
+
+    /// Returns the day of a timestamp in the node's time zone.
+    pub fn local_day(&self, time: UnixMillis) -> Day {
+        clock::day_in(&self.time_zone, time)
+    }
+
+    /// Returns the current day in the node's time zone.
+    pub fn today(&self) -> Day {
+        self.local_day(self.clock.now())
+    }
+
+    /// Returns the earliest expiry date that has not passed, locally or by the ledger's UTC rule.
+    pub fn earliest_valid_expiry(&self) -> Day {
+        self.today().max(clock::day_of(self.clock.now()))
+    }
+
+    /// Returns true if the chain's rules version has this kind of event.
+    pub fn supports(&self, kind: EventKind) -> Result<bool> {
+        let version = self.ledger.rules_version(&self.view())?;
+        Ok(medproof_rules::kind::find(kind).is_some_and(|kind| kind.rules_version <= version))
     }
 
     /// Returns the ledger.

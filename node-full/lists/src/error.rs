@@ -104,6 +104,7 @@ codes! {
     NoteQuantityColumn = "list.note.quantity-column",
     NoteQuantityUnused = "list.note.quantity-unused",
     NoteOwnCodes = "list.note.own-codes",
+    NoteOwnGoods = "list.note.own-goods",
     NotePlaceholder = "list.note.placeholder",
     NoteSheet = "list.note.sheet",
     NoteShortened = "list.note.shortened",

@@ -5,6 +5,7 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{
+    custody::CustodyStep,
     event::{Event, EventKind},
     header::UnixMillis,
     identity::{Lot, PackId, ProductCode},
@@ -52,6 +53,10 @@ pub fn product_and_lot(act: &Act) -> Option<(&ProductCode, Option<&Lot>)> {
         Act::ProductAlias(fields) => (&fields.canonical, None),
         Act::ProductRecallReason(fields) => (&fields.measure.product, None),
         Act::ProductRecord(fields) | Act::ProductTakeOver(fields) => (&fields.product, None),
+        Act::ProductConsent(fields) => (&fields.product, None),
+        Act::ProductGiveUp(fields) => (&fields.product, fields.lot.as_ref()),
+        Act::ProductDispute(fields) => (&fields.product, fields.info.is_none().then_some(&fields.lot)),
+        Act::LotReport(fields) => (&fields.product, Some(&fields.lot)),
         Act::LeafletFile(fields) => (&fields.product, None),
         Act::LeafletPublish(fields) => (&fields.product, None),
         Act::LeafletWithdraw(fields) => (&fields.product, None),
@@ -60,6 +65,8 @@ pub fn product_and_lot(act: &Act) -> Option<(&ProductCode, Option<&Lot>)> {
         | Act::LotReleaseQuarantine(fields)
         | Act::LotLock(fields)
         | Act::LotUnlock(fields)
+        | Act::LotReportWithdraw(fields)
+        | Act::LotReportDismiss(fields)
         | Act::LotLift(fields) => (&fields.product, Some(&fields.lot)),
         Act::LotWithdraw(fields) | Act::LotRecall(fields) => (&fields.product, Some(&fields.lot)),
         Act::LotRecallReason(fields) => (&fields.measure.product, Some(&fields.measure.lot)),
@@ -96,7 +103,7 @@ pub fn block_time(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<UnixMi
 }
 
 /// Returns the packs that `items` stood for just before the event at `position`. A case or pallet stands for its
-/// contents at that time, without those that had been reported stolen.
+/// contents at that time, without those that had been reported stolen or lost.
 pub fn packs_at(index: &LedgerIndex<'_>, mut items: Vec<CanonicalItem>, position: LeafIndex) -> Result<Vec<PackId>> {
     let mut packs = Vec::new();
     while let Some(item) = items.pop() {
@@ -104,7 +111,7 @@ pub fn packs_at(index: &LedgerIndex<'_>, mut items: Vec<CanonicalItem>, position
             CanonicalItem::Pack(pack) => packs.push(pack),
             CanonicalItem::Unit(unit) => {
                 for child in children_at(index, unit, position)? {
-                    if !was_stolen(index, &child, position)? {
+                    if !was_lost(index, &child, position)? {
                         items.push(child);
                     }
                 }
@@ -123,7 +130,7 @@ pub fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, positi
     for (_, step) in index.custody(&path)?.into_iter().filter(|(at, _)| at.0 > position.0) {
         match step.entry().kind {
             number::LOCK | number::UNLOCK | number::QUARANTINE | number::RELEASE | number::READING => {}
-            number::RECEIVE | number::SHIP_CANCEL | number::RETURN | number::STOLEN => return Ok(false),
+            number::RECEIVE | number::SHIP_CANCEL | number::RETURN | number::STOLEN | number::LOST => return Ok(false),
             _ => return Ok(true),
         }
     }
@@ -172,15 +179,19 @@ fn children_at(index: &LedgerIndex<'_>, unit: ParentUnitId, position: LeafIndex)
     Ok(children.into_iter().map(canonical).collect())
 }
 
-/// Returns true if `item` was reported stolen before `position`. That state is final, so the report is its last event.
-fn was_stolen(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex) -> Result<bool> {
+/// Returns true if `item` was reported stolen or lost before `position`. That state is final, so the report is its last event.
+fn was_lost(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex) -> Result<bool> {
     let path = item.path(&index.paths());
     let state = match index.leaf(&path)? {
         Some(Leaf::Pack(pack)) => pack.state.known(),
         Some(Leaf::Unit(unit)) => unit.state.known(),
         _ => None,
     };
-    Ok(state == Some(State::Stolen) && index.custody(&path)?.last().is_some_and(|(at, _)| at.0 < position.0))
+    let is_earlier_report = |(at, step): &(LeafIndex, CustodyStep)| {
+        at.0 < position.0 && matches!(step.entry().kind, number::STOLEN | number::LOST)
+    };
+    Ok(matches!(state, Some(State::Stolen | State::Destroyed))
+        && index.custody(&path)?.last().is_some_and(is_earlier_report))
 }
 
 fn damaged() -> NodeError {

@@ -118,6 +118,15 @@ pub const CHANGE_PRODUCT: Permission = Permission::staff(&[Pharmacist, Qa, Admin
 /// Permission to take over a product that a hospital recorded.
 pub const TAKE_OVER_PRODUCT: Permission = Permission::staff(&[Qa, Admin, Machine]).members(&[Role::Manufacturer]);
 
+/// Permission to give up a product that was registered by mistake.
+pub const GIVE_UP_PRODUCT: Permission = Permission::staff(&[Pharmacist, Qa, Admin]).members(&[Role::Hospital]);
+
+/// Permission to decide whether two codes or batch numbers are the same, for the member's own stock.
+pub const LINK_CODES: Permission = Permission::staff(&[Pharmacist, Qa, Machine]).members(SUPPLY_CHAIN);
+
+/// Permission for a regulator's decisions on products and reported recalls.
+pub const REGULATE: Permission = Permission::staff(&[Regulator]).members(&[Role::Regulator]);
+
 /// Permission to correct a lot's expiry date.
 pub const CORRECT_LOT: Permission = Permission::staff(&[Pharmacist, Qa, Regulator, Machine]).members(ISSUERS);
 

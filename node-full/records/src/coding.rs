@@ -41,7 +41,7 @@ impl FhirResource {
     }
 
     /// Returns the system and code of each coding that names the medicine. The system may be empty.
-    fn medicine_codings(&self) -> impl Iterator<Item = (&str, &str)> {
+    pub(crate) fn medicine_codings(&self) -> impl Iterator<Item = (&str, &str)> {
         self.elements().filter_map(|element| {
             let coding = element.path.strip_suffix(".code")?;
             let (concept, _) = coding.rsplit_once(".coding[")?;
@@ -71,6 +71,7 @@ pub(crate) fn in_each_system(token: &str) -> Vec<String> {
 }
 
 /// The two names of the GTIN system: GS1's and HL7's.
-const GTIN_SYSTEMS: [&str; 2] = ["https://id.gs1.org/01", "https://www.gs1.org/gtin"];
+const GTIN_SYSTEMS: [&str; 2] = ["https://id.gs1.org/01", HL7_GTIN];
+pub(crate) const HL7_GTIN: &str = "https://www.gs1.org/gtin";
 
-const ATC: &str = "http://www.whocc.no/atc";
+pub(crate) const ATC: &str = "http://www.whocc.no/atc";

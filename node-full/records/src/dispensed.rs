@@ -1,6 +1,7 @@
 //! Builds the FHIR `MedicationDispense` for a dispensed pack. It contains a `Medication` with the pack's identity, lot
 //! and expiry date.
 
+use crate::coding::{ATC, HL7_GTIN};
 use medproof_basics::{clock, text::printable_name};
 use medproof_core::{
     header::UnixMillis,
@@ -88,6 +89,18 @@ impl DispensedBatch<'_> {
             "subject": { "reference": format!("Patient/{}", self.patient) },
             "whenHandedOver": clock::format_time(self.time),
         })
+    }
+}
+
+/// Adds the codings by which other systems know the medicine of a new record: its GTIN in HL7's system, and `atc`.
+pub fn add_codings(dispense: &mut Value, atc: &str) {
+    let Some(Value::Array(codings)) = dispense.pointer_mut("/contained/0/code/coding") else { return };
+    let is_gtin = |coding: &&Value| coding.get("system").is_some_and(|system| system == GS1_PRODUCT);
+    let gtin = codings.iter().find(is_gtin).and_then(|coding| coding.get("code")).cloned();
+    codings.extend(gtin.map(|code| json!({ "system": HL7_GTIN, "code": code })));
+    let atc = atc.trim().to_ascii_uppercase();
+    if !atc.is_empty() && atc.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+        codings.push(json!({ "system": ATC, "code": atc }));
     }
 }
 

@@ -104,6 +104,17 @@ impl PatientRecordStore {
         returned: u16,
         outstanding: Option<u16>,
     ) -> Result {
+        self.record_return_in(context, key, returned, (outstanding, None))
+    }
+
+    /// Like [`Self::record_return`], and also states the unit of `outstanding`. It changes if a part of a pack comes back.
+    pub fn record_return_in(
+        &self,
+        context: AccessContext<'_>,
+        key: &DispensingKey,
+        returned: u16,
+        (outstanding, unit): (Option<u16>, Option<&str>),
+    ) -> Result {
         self.transaction(|storage| {
             let Some(link) = storage.read_link(storage.tx, key)?.filter(|link| link.returned < returned) else {
                 return Ok(());
@@ -111,7 +122,7 @@ impl PatientRecordStore {
             let meta = storage.metadata(link.record)?.filter(|meta| meta.member == context.caller.member);
             let meta = meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
             let (newest, _) = storage.version(link.record, &meta, meta.version)?;
-            let resource = with_outstanding(&newest.resource, outstanding)?;
+            let resource = with_outstanding(&newest.resource, outstanding, unit)?;
             self.write(storage, context, (link.record, ResourceMeta { version: meta.version + 1, ..meta }), resource)?;
             storage.save_link(key, &DispensingRecordRef { returned, ..link })
         })
@@ -189,7 +200,7 @@ impl RecordStoreState {
 ///
 /// A record with quantity 0 still appears in recall searches, because the patient did have the medicine. A
 /// vaccine that came back in full was never administered, so its record is marked as entered in error.
-fn with_outstanding(record: &FhirResource, outstanding: Option<u16>) -> Result<FhirResource> {
+fn with_outstanding(record: &FhirResource, outstanding: Option<u16>, unit: Option<&str>) -> Result<FhirResource> {
     let Ok(Value::Object(mut members)) = serde_json::from_str(record.text()) else { return Err(damaged()) };
     let is_vaccine = record.kind() == FhirResourceType::Immunization;
     let element = if is_vaccine { "doseQuantity" } else { "quantity" };
@@ -197,6 +208,7 @@ fn with_outstanding(record: &FhirResource, outstanding: Option<u16>) -> Result<F
         members.insert("status".into(), "entered-in-error".into());
     } else if let Value::Object(quantity) = members.entry(element).or_insert_with(|| json!({})) {
         quantity.insert("value".into(), outstanding.into());
+        quantity.extend(unit.map(|unit| ("unit".into(), unit.into())));
     }
     FhirResource::stored(record.kind(), &Value::Object(members).to_string())
 }

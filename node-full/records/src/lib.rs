@@ -59,30 +59,19 @@ mod vaccine;
 mod write;
 
 pub use bundle::{FhirBundle, parse_etag};
+use commitment::CommitmentKey;
 pub use contact::{ContactCounts, recall_topic};
-pub use dispensed::{DispensedBatch, DispensedPack};
+pub use dispensed::{DispensedBatch, DispensedPack, add_codings};
 pub use dispensing::DispensingKey;
 pub use due::PendingCommitment;
 pub use epoch::{destroy as destroy_key_file, epoch_in_file_name};
 pub use id::ResourceId;
 pub use invitation::Invitation;
+use invitation::InvitationStore;
 pub use kind::FhirResourceType;
 pub use link::PAGE_PARAMETER;
-pub use lot::LotQuery;
-pub use order::SortOrder;
-pub use reference::rewrite_references;
-pub use report_store::{ReportId, ReportStore, ReportText};
-pub use resource::FhirResource;
-pub use search::{FhirSearch, codes};
-pub use search_terms::SearchParameter;
-pub use search_value::SearchValue;
-pub use stored::StoredResource;
-pub use vaccine::record_for_product;
-pub use write::WriteResult;
-
-use commitment::CommitmentKey;
-use invitation::InvitationStore;
 use link::PagingLinkKey;
+pub use lot::LotQuery;
 use medproof_basics::{
     caller::Caller,
     code::Code,
@@ -91,14 +80,25 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{disclosure::Disclosure, header::UnixMillis};
+pub use order::SortOrder;
+pub use plausibility::GivenBatch;
 use record_filter::RecordFilter;
+pub use reference::rewrite_references;
+pub use report_store::{ReportId, ReportStore, ReportText};
+pub use resource::FhirResource;
+pub use search::{FhirSearch, codes};
+pub use search_terms::SearchParameter;
+pub use search_value::SearchValue;
 use serde::{Deserialize, Serialize};
 use std::{
     cmp::Reverse,
     sync::{Mutex, MutexGuard},
 };
 use storage::{RecordStoreState, ResourceMeta};
+pub use stored::StoredResource;
 use tables::LockedStore;
+pub use vaccine::record_for_product;
+pub use write::WriteResult;
 
 /// The encrypted store of one node's patients and their records.
 pub struct PatientRecordStore {

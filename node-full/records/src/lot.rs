@@ -244,7 +244,7 @@ impl FhirResource {
 /// The kinds of record that say a patient received a medicine.
 const GIVEN: [FhirResourceType; 2] = [FhirResourceType::MedicationDispense, FhirResourceType::Immunization];
 
-fn is_lot(path: &str) -> bool {
+pub(crate) fn is_lot(path: &str) -> bool {
     matches!(path, "lotNumber" | "batch.lotNumber") || path.ends_with("].batch.lotNumber")
 }
 

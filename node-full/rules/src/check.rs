@@ -151,12 +151,13 @@ impl ExecutionContext<'_, '_> {
             }
         };
         let lot_path = leaf.lot.path(&path);
-        match self.leaves.leaf(&lot_path)? {
-            Some(Leaf::Lot(lot) | Leaf::RecordedLot(lot)) => {
-                Ok(ItemWorkingCopy::of_pack(pack.clone(), path, leaf, lot.lot.clone()))
-            }
-            _ => Err(ReadError::Tree(lot_path).into()),
+        let lot = self.lot_at(&lot_path)?.ok_or(ReadError::Tree(lot_path))?;
+        let mut item = ItemWorkingCopy::of_pack(pack.clone(), path, leaf, lot.lot);
+        // "Recalled" is only a mark on a dispensed pack, and ends with the pack's next event.
+        if item.state == State::Recalled.into() {
+            item.state = State::Dispensed.into();
         }
+        Ok(item)
     }
 
     /// Loads a unit, which must be the current generation and not dissolved.

@@ -107,14 +107,17 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     pub(crate) fn lot_at(&mut self, path: &Path) -> Result<Option<leaf::Lot>, ExecutionError> {
         match self.leaves.leaf(path)? {
             None => Ok(None),
-            Some(Leaf::Lot(lot) | Leaf::RecordedLot(lot)) => Ok(Some(lot.clone())),
+            Some(Leaf::Lot(lot) | Leaf::RecordedLot(lot) | Leaf::ReportedLot(leaf::ReportedLot { lot, .. })) => {
+                Ok(Some(lot.clone()))
+            }
             Some(_) => Err(ReadError::Tree(*path).into()),
         }
     }
 
     /// Returns true if a hospital recorded the lot at `path`.
     pub(crate) fn is_recorded_lot(&mut self, path: &Path) -> Result<bool, ExecutionError> {
-        Ok(matches!(self.leaves.leaf(path)?, Some(Leaf::RecordedLot(_))))
+        let leaf = self.leaves.leaf(path)?;
+        Ok(matches!(leaf, Some(Leaf::RecordedLot(_) | Leaf::ReportedLot(leaf::ReportedLot { is_recorded: true, .. }))))
     }
 
     pub(crate) fn put(&mut self, path: Path, leaf: Leaf) {
@@ -224,7 +227,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
 
     /// Returns the issuers of the lot at `path` and of its product. Recording a lot does not make a member its issuer.
     pub(crate) fn lot_issuers(&mut self, product: &ProductCode, path: &Path) -> Result<Vec<MemberId>, ExecutionError> {
-        let of_lot = if let Some(Leaf::Lot(lot)) = self.leaves.leaf(path)? { Some(lot.issuer) } else { None };
+        let of_lot = if self.is_recorded_lot(path)? { None } else { self.lot_at(path)?.map(|lot| lot.issuer) };
         Ok(of_lot.into_iter().chain(self.product_issuer(product)?).collect())
     }
 

@@ -131,6 +131,9 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(409, "leaflet-file", ANY_ISSUER_OR_REGULATOR).since(3),
     plain(410, "leaflet-publish", ANY_ISSUER_OR_REGULATOR).since(3),
     plain(411, "leaflet-withdraw", ANY_ISSUER_OR_REGULATOR).since(3),
+    plain(412, "product-dispute", ["", "", "", "•", ""]).since(4),
+    plain(413, "product-consent", REGULATOR).since(4),
+    plain(414, "product-give-up", ["", "", "", "i", ""]).since(4),
     plain(500, "lot-release", ISSUER),
     plain(501, "lot-quarantine", ISSUER),
     plain(502, "lot-release-quarantine", ISSUER_OR_REGULATOR),
@@ -142,6 +145,9 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(508, "lot-recall-reason", ISSUER_OR_REGULATOR).since(2),
     plain(509, "lot-record", ["•", "i", "", "•", ""]).since(3),
     plain(510, "lot-correct", ISSUER_OR_REGULATOR).since(3),
+    plain(511, "lot-report", CARE_PROVIDER).since(4),
+    plain(512, "lot-report-withdraw", CARE_PROVIDER).since(4),
+    plain(513, "lot-report-dismiss", REGULATOR).since(4),
     plain(600, "pack-register", ISSUER),
     plain(601, "pack-alias", ISSUER),
     plain(602, "pack-record", ["", "", "", "•", ""]).since(3),
@@ -170,12 +176,15 @@ pub const KINDS: &[EventKindDefinition] = &[
     packs(1007, "take-back", ["", "h", "h", "h", ""], AS_HOLDER).since(1),
     packs(1008, "dispense-return", DISPENSER, AS_HOLDER).since(3),
     packs(1009, "return-outside", HOLDER, AS_HOLDER).since(3),
+    packs(1010, "lost", HOLDER, AS_HOLDER).since(4),
     items(1100, "lock", ["r", "h i", "h i", "h i", "h"], AS_ALL_BUT_SHIPPER),
     items(1101, "unlock", ["r", "h i", "h i", "h i", "h"], AS_ALL_BUT_SHIPPER),
     items(1102, "quarantine", HOLDER, AS_HOLDER),
     items(1103, "release", REGULATOR_OR_HOLDER, AS_HOLDER_OR_REGULATOR),
+    packs(1104, "pack-recall", DISPENSER, AS_HOLDER).since(4),
+    packs(1105, "pack-recall-lift", DISPENSER, AS_HOLDER).since(4),
     items(1200, "reading", HOLDER, AS_HOLDER),
-    plain(1300, "record-commit", DISPENSER_OF_RECORDS),
+    plain(1300, "record-commit", CARE_PROVIDER),
     plain(1301, "document-store", ANYONE),
     plain(1302, "audit-anchor", ANYONE),
     plain(1303, "suspicion", ANYONE),
@@ -187,4 +196,4 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(32773, "contract-freeze", REGULATOR_OR_APPROVED).since(3),
 ];
 
-const DISPENSER_OF_RECORDS: [&str; 5] = ["", "", "", "•", "•"];
+const CARE_PROVIDER: [&str; 5] = ["", "", "", "•", "•"];

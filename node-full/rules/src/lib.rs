@@ -38,9 +38,12 @@ pub use compat::*;
 pub use effect::{ItemId, LeafEffect, NewHolder, PackEffect, UnitEffect};
 pub use envelope::VerifiedEvent;
 pub use executor::{AppliedEvent, BlockExecutor, StateChanges};
-pub use kinds::packs::was_taken_back;
+pub use kinds::{
+    packs::was_taken_back,
+    reports::{RecallReport, RecallReports},
+};
 pub use overlay::{ReadError, StateReader};
 pub use refusal::{CODES, ExecutionError, Refusal, RefusedObjectKind, Rule};
 
 /// The newest rules version that this crate implements. New chains start with it.
-pub const RULES_VERSION: u32 = 3;
+pub const RULES_VERSION: u32 = 4;

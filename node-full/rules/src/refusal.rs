@@ -255,6 +255,7 @@ rules! {
     QuantityOver = "rules.quantity.over",
     UndoChanged = "rules.undo.changed",
     ProductOwned = "rules.product.owned",
+    ProductConsent = "rules.product.consent",
     LotRecorded = "rules.lot.recorded",
     LotExpiry = "rules.lot.expiry",
     LotMoved = "rules.lot.moved",

@@ -14,7 +14,7 @@ use medproof_pharmacy::{
     automation::{contracts, contracts::service::alerts::ContractAlerts},
     domain::{
         medicines::service::goods_events::GoodsEvents,
-        restrictions::enforcement,
+        restrictions::{enforcement, restricted::RestrictedLots},
         stock::{
             counted as bulk,
             inventory::service::{book, holds::HoldNotes, opened::OpenedPackList},
@@ -24,8 +24,10 @@ use medproof_pharmacy::{
     },
     queries::explorer::service::hashes,
     workflows::{
-        dispensing::service::counted, goods_in::service::execution::Receiving,
-        readings::service::lookup::ReadingEvents, recalls::service::restricted::RestrictedLots,
+        dispensing::service::{counted, counted_box::Identification},
+        goods_in::service::execution::Receiving,
+        readings::service::lookup::ReadingEvents,
+        recalls::service::alerts::HospitalAlerts,
         stocktakes::service::booking,
     },
 };
@@ -199,9 +201,13 @@ impl Services {
         contracts::service::node::scheduler::run_all(self.submitter(), &self.audit).await
     }
 
-    /// Keeps the packs of recall notices in quarantine, until the node stops.
+    /// Enforces and publishes recall notices, and raises alerts for other hospitals' reports, until the node stops.
     pub async fn run_recall_notices(self: Arc<Self>) {
-        enforcement::run(self.submitter()).await;
+        let alerts = HospitalAlerts(&self.node);
+        tokio::join!(
+            enforcement::run(self.submitter()),
+            projection::follow(&self.node, &alerts, Duration::from_secs(1))
+        );
     }
 
     /// Submits record commitments to the ledger as they become due, until the node stops.
@@ -227,12 +233,13 @@ impl Services {
         Ok(())
     }
 
-    /// Completes the goods receipts and stocktakes that a crash or a missing quorum interrupted.
+    /// Completes the goods receipts, stocktakes and scanned boxes that a crash or a missing quorum interrupted.
     pub async fn resume_jobs(&self) {
         let db = self.node.db();
         let receiving = Receiving::new(self.submitter());
         let booking = booking::StocktakeBooking(self.submitter());
-        tokio::join!(job::resume_all(db, &receiving), job::resume_all(db, &booking));
+        let boxes = Identification(self.submitter());
+        tokio::join!(job::resume_all(db, &receiving), job::resume_all(db, &booking), job::resume_all(db, &boxes));
     }
 
     /// Reads new events into the projections that are in use, so that the next query has little to catch up on.

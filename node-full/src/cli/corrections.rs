@@ -105,7 +105,7 @@ pub(crate) fn history(context: &CommandContext, product: &str) -> Result<Command
     let view = NodeClient::new(context)?.get("/v1/medicines/history", &[("product", product)])?;
     let (output, labels) = (&context.output, DisplayNameResolver::new(context));
     let row = |change: MedicineChange| {
-        let day = clock::format_day(clock::day_of(UnixMillis(change.recorded.time_ms)));
+        let day = clock::format_day(clock::day_in(&jiff::tz::TimeZone::system(), UnixMillis(change.recorded.time_ms)));
         [day, labels.member(change.member), output.phrase(&format!("change.{}", change.kind), &[]), values(change)]
     };
     let rows = typed::<MedicineHistory>(&view)?.changes.into_iter().map(row);

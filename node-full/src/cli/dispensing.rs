@@ -12,7 +12,8 @@ use medproof_basics::{
     code::Code,
     identifiers::{named_products, product_text},
 };
-use medproof_server::dispensing::types::{DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest};
+use medproof_pharmacy::workflows::dispensing::types::DispenseRequest;
+use medproof_server::dispensing::types::{DispensingList, DispensingRecord, UndoDispensingRequest};
 use serde_json::json;
 
 /// Dispenses to a patient, and prints the reference of the resulting FHIR record.
@@ -22,15 +23,16 @@ pub(super) fn dispense(
     request: &DispenseRequest,
 ) -> Result<CommandOutput> {
     let (output, response) = (&context.output, node.post("/v1/dispensings", &[], request)?);
-    let DispensingRecord { record, record_type, ledger, amount, counted, .. } = typed(&response)?;
+    let DispensingRecord { record, record_type, ledger, quantity, counted, .. } = typed(&response)?;
     let kind = record_type.as_deref().unwrap_or("MedicationDispense");
     if !output.is_json() {
         let (code, patient) = (goods_label(context, request), &request.patient);
         let found = node.get(&format!("/fhir/Patient/{patient}"), &[]);
         let patient = found.map_or_else(|_| patient.clone(), |found| patient_label(&found));
-        output.note(
-            &output.phrase("done.patient-dispense", &[("count", &amount), ("code", &code), ("patient", &patient)]),
-        );
+        output.note(&output.phrase(
+            "done.patient-dispense",
+            &[("count", &quantity.text(output.language())), ("code", &code), ("patient", &patient)],
+        ));
     }
     let lines = record.iter().map(|record| format!("{kind}/{record}")).collect();
     let shortfall = counted.map(|counted| counted.shortfall).filter(|packs| *packs > 0);
@@ -55,7 +57,7 @@ pub(super) fn list(output: &Printer, node: &NodeClient, scan: &str) -> Result<Co
     let DispensingList { left, dispensings, .. } = typed(&response)?;
     let message = OutputMessage::new("cli.dispensings").with("count", dispensings.len()).with("left", left);
     Ok(CommandOutput {
-        lines: table(output, "columns.dispensings", dispensings.iter().map(cells)),
+        lines: table(output, "columns.dispensings", dispensings.iter().map(|dispensing| cells(output, dispensing))),
         ..CommandOutput::message(message, response)
     })
 }
@@ -64,7 +66,8 @@ pub(super) fn list(output: &Printer, node: &NodeClient, scan: &str) -> Result<Co
 pub(super) fn list_counted(output: &Printer, node: &NodeClient, query: &[(&str, &str)]) -> Result<CommandOutput> {
     let response = node.get("/v1/dispensings", query)?;
     let DispensingList { dispensings, next, .. } = typed(&response)?;
-    let mut lines = table(output, "columns.dispensings", dispensings.iter().map(cells));
+    let mut lines =
+        table(output, "columns.dispensings", dispensings.iter().map(|dispensing| cells(output, dispensing)));
     lines.extend(next.map(|number| output.phrase("label.older", &[("number", &number)])));
     Ok(CommandOutput::lines(lines, response))
 }
@@ -83,13 +86,13 @@ pub(super) fn undo(
     ))
 }
 
-fn cells(dispensing: &DispensingRecord) -> [String; 5] {
-    let DispensingRecord { id, time_ms, amount, returned, staff, .. } = dispensing;
+fn cells(output: &Printer, dispensing: &DispensingRecord) -> [String; 5] {
+    let DispensingRecord { id, time_ms, quantity, returned_quantity, staff, .. } = dispensing;
     [
         id.clone(),
         local_time_ms(*time_ms),
-        amount.to_string(),
-        returned.to_string(),
+        quantity.text(output.language()).to_owned(),
+        returned_quantity.text(output.language()).to_owned(),
         staff.as_deref().unwrap_or("-").to_owned(),
     ]
 }

@@ -12,9 +12,8 @@ use super::{
 use clap::{Args, Subcommand};
 use medproof_basics::{clock, code::Code, error::NodeError};
 use medproof_core::header::UnixMillis;
-use medproof_server::goods_in::types::{
-    DeliveryLine, DeliveryPreview, GoodsReceipt, GoodsReceiptPage, LinePreview, NewDelivery, ReceiptAction,
-};
+use medproof_pharmacy::workflows::goods_in::types::{DeliveryLine, NewDelivery};
+use medproof_server::goods_in::types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, LinePreview, ReceiptAction};
 use serde_json::{Value, json};
 use std::{
     collections::BTreeSet,
@@ -75,6 +74,21 @@ pub(crate) struct DeliveryArgs {
     /// The SSCC of the outside case that the packs arrived in.
     #[arg(long, value_name = "SSCC")]
     case: Option<String>,
+    /// The tablets or other units of opened packs, in addition to the quantity.
+    #[arg(long, value_name = "NUMBER")]
+    loose_units: Option<NonZeroU32>,
+    /// Count the packs by the scan of one of them, and ignore its serial.
+    #[arg(long)]
+    without_serials: bool,
+    /// A ward's name or site number; without it, the store.
+    #[arg(long, value_name = "WARD")]
+    location: Option<String>,
+    /// Link the code to this code of a medicine that you already have.
+    #[arg(long, value_name = "CODE")]
+    same_as: Option<String>,
+    /// Confirm that the code is not the medicine that it looks like.
+    #[arg(long, conflicts_with = "same_as")]
+    other_medicine: bool,
     #[command(flatten)]
     medicine: MedicineDetailArgs,
 }
@@ -107,7 +121,19 @@ impl DeliveryArgs {
         } = self;
         let medicine = self.medicine.given();
         let is_described = medicine.is_some() || lot.is_some() || expiry.is_some() || units_per_pack.is_some();
-        let template = DeliveryLine { code: String::new(), lot, expiry, quantity, units_per_pack, case, medicine };
+        let template = DeliveryLine {
+            lot,
+            expiry,
+            quantity,
+            units_per_pack,
+            case,
+            medicine,
+            loose_units: self.loose_units,
+            without_serials: self.without_serials,
+            same_as: self.same_as,
+            is_other_medicine: self.other_medicine,
+            ..DeliveryLine::default()
+        };
         let codes = if self.lines.is_some() { self.scans.read()? } else { self.scans.required()? };
         let lines = prefix_ssccs(codes).into_iter().map(|code| DeliveryLine { code, ..template.clone() }).collect();
         let mut delivery = NewDelivery { lines, ..NewDelivery::default() };
@@ -117,7 +143,15 @@ impl DeliveryArgs {
         if let Some(path) = &self.lines {
             delivery.lines.extend(read_json::<Vec<DeliveryLine>>(context, path)?);
         }
-        Ok(NewDelivery { supplier, delivery_note, order, override_reason, confirmed, ..delivery })
+        Ok(NewDelivery {
+            supplier,
+            delivery_note,
+            order,
+            override_reason,
+            confirmed,
+            location: self.location,
+            ..delivery
+        })
     }
 }
 
@@ -134,7 +168,14 @@ fn receive(context: &CommandContext, node: &NodeClient, delivery: &NewDelivery) 
     let (receipt, output, labels) = (typed::<GoodsReceipt>(&view)?, &context.output, DisplayNameResolver::new(context));
     let rows = receipt.lines.into_iter().map(|line| {
         let units = line.units_per_pack.map(|units| units.to_string()).unwrap_or_default();
-        [labels.product(&line.product), line.lot, line.packs.to_string(), units, action_text(output, line.action)]
+        [
+            labels.product(&line.product),
+            line.lot,
+            line.quantity
+                .map_or_else(|| line.packs.to_string(), |quantity| quantity.text(output.language()).to_owned()),
+            units,
+            action_text(output, line.action),
+        ]
     });
     let done = output.phrase("done.goods-in", &[("number", &receipt.number)]);
     Ok(CommandOutput::lines([vec![done], table(output, "columns.goods-receipt", rows)].concat(), view))
@@ -152,7 +193,8 @@ fn check(output: &Printer, node: &NodeClient, delivery: &NewDelivery) -> Result<
         [Some(given.code.replace('\u{1d}', " ")), names, line.lot, line.expiry, units, outcome]
             .map(Option::unwrap_or_default)
     };
-    let lines = table(output, "columns.goods-check", preview.lines.into_iter().zip(&delivery.lines).map(row));
+    let mut lines = table(output, "columns.goods-check", preview.lines.into_iter().zip(&delivery.lines).map(row));
+    lines.extend(preview.open_orders.iter().map(|number| output.phrase("goods-in.open-order", &[("number", number)])));
     Ok(CommandOutput { exit: u8::from(!preview.is_ready), ..CommandOutput::lines(lines, view) })
 }
 
@@ -163,7 +205,7 @@ fn list(output: &Printer, node: &NodeClient, before: Option<u64>) -> Result<Comm
         let new = receipt.lines.iter().filter(|line| line.action != ReceiptAction::InStock);
         [
             receipt.number.to_string(),
-            clock::format_day(clock::day_of(UnixMillis(receipt.time_ms))),
+            clock::format_day(clock::day_in(&jiff::tz::TimeZone::system(), UnixMillis(receipt.time_ms))),
             receipt.supplier.unwrap_or_default(),
             receipt.delivery_note.unwrap_or_default(),
             receipt.order.unwrap_or_default(),

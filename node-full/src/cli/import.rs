@@ -12,6 +12,7 @@ use super::{
 use clap::Args;
 use medproof_basics::{code::Code, error::NodeError};
 use medproof_lists::{DateOrder, ListReadOptions, ParsedList, day, product_code};
+use medproof_pharmacy::workflows::lists::types::import::GoodsOrigin;
 use medproof_server::{
     api::{names, problem::Problem},
     medicines::{
@@ -52,6 +53,9 @@ pub(crate) struct ImportCommand {
     /// Leave out the rows that cannot be registered.
     #[arg(long)]
     proceed: bool,
+    /// Whose goods the new medicines are; by default, a row that names another manufacturer is outside stock.
+    #[arg(long, value_enum)]
+    goods: Option<GoodsOrigin>,
 }
 
 /// Defaults for values that a list omits.
@@ -109,8 +113,11 @@ impl ImportCommand {
         let (node, parts) = (NodeClient::new(context)?, parts(&list));
         self.columns.save(&node, &layout, &context.output)?;
         let mut total = ImportTotals { layout: Some(layout), ..ImportTotals::from_list(&list, &context.output) };
+        let goods = self.goods.map(|goods| ("goods", if goods == GoodsOrigin::Own { "own" } else { "outside" }));
+        let most = MAX_LINES.to_string();
         for_each_part(&parts, |part| {
-            let answer = node.post("/v1/import/preview", &[("most", &MAX_LINES.to_string())], part)?;
+            let answer =
+                node.post("/v1/import/preview", &[&[("most", most.as_str())], goods.as_slice()].concat(), part)?;
             total.add(part, typed(&answer)?);
             Ok(())
         })?;
@@ -127,7 +134,7 @@ impl ImportCommand {
         let mut failed = Vec::new();
         (total.stock.packs, total.cases.new) = (0, 0);
         for_each_part(&import::parts_in_tree_order(&list, &approval::chain_id(&context.folder)?), |part| {
-            let answer = node.post("/v1/import", &[("proceed", "true")], part)?;
+            let answer = node.post("/v1/import", &[&[("proceed", "true")], goods.as_slice()].concat(), part)?;
             let answer: ImportResponse<ListImportResult> = typed(&answer)?;
             total.stock.packs += answer.stock.packs;
             total.cases.new += answer.cases.new;
@@ -214,6 +221,8 @@ impl ImportTotals {
     fn add_stock(&mut self, stock: ListedStock) {
         self.stock.batches += stock.batches;
         self.stock.packs += stock.packs;
+        self.stock.outside_products += stock.outside_products;
+        self.stock.own_products += stock.own_products;
         self.stock.rows.extend(stock.rows);
         self.stock.rows.truncate(MAX_LINES);
     }
@@ -234,11 +243,16 @@ impl ImportTotals {
                 row.row.to_string(),
                 row.product.trim_start_matches("1:").to_owned(),
                 row.lot.clone(),
-                row.quantity.to_string(),
+                [row.units.text(output.language()), row.location.as_deref().unwrap_or_default()]
+                    .join(" ")
+                    .trim()
+                    .to_owned(),
                 outcome,
             ]
         };
-        let mut lines = Vec::new();
+        let count = self.stock.outside_products;
+        let mut lines =
+            Vec::from_iter((count > 0).then(|| output.phrase("label.import-outside", &[("count", &count)])));
         if *batches != OutcomeCounts::default() {
             lines.push(output.phrase("label.import-stock", &[("count", packs), ("known", &batches.known)]));
         }

@@ -12,6 +12,7 @@ use clap::{Args, Subcommand};
 use medproof_basics::error::NodeError;
 use medproof_core::verdict::codes::RECORDED;
 use medproof_ledger::index::NO_ISSUER;
+use medproof_pharmacy::domain::medicines::types::links::{CodeLink, GiveUpRequest, LinkedCodes, NewConsent};
 use medproof_rules::Rule;
 use medproof_server::medicines::types::{
     Medicine as Found, MedicineInfo, MedicineSearchResults, NewMedicine, NewProductAlias, TemperatureLimits,
@@ -32,6 +33,33 @@ pub(crate) enum MedicineCommand {
         /// The other code.
         #[arg(long)]
         alias: String,
+    },
+    /// Treat two codes as one medicine in your own stock.
+    Link {
+        /// The medicine's code.
+        #[arg(long)]
+        product: String,
+        /// The other code.
+        #[arg(long)]
+        other: String,
+        /// Declare them different medicines, and remove their link.
+        #[arg(long)]
+        different: bool,
+    },
+    /// Stop being the manufacturer of a medicine that you registered by mistake.
+    GiveUp {
+        /// The medicine's code.
+        #[arg(long)]
+        product: String,
+    },
+    /// Allow a member to take a medicine over, or to give it up (regulator).
+    Consent {
+        /// The medicine's code.
+        #[arg(long)]
+        product: String,
+        /// The number of the member that takes it over or gives it up.
+        #[arg(long)]
+        member: u32,
     },
     /// Correct a medicine's details; the others stay as they are.
     Correct(Box<ChangeMedicineArgs>),
@@ -113,6 +141,27 @@ impl MedicineCommand {
                 let receipt = node.post("/v1/medicines/alias", &[], &new)?;
                 let product = labels.product(&new.product);
                 output.recorded("done.medicine-alias", &[("alias", &new.alias), ("product", &product)], receipt)
+            }
+            Self::Link { product, other, different } => {
+                let view = node.post("/v1/medicines/link", &[], &CodeLink { product, other, is_same: !different })?;
+                let codes = typed::<LinkedCodes>(&view)?.codes.join(", ");
+                Ok(CommandOutput::lines(vec![output.phrase("done.medicine-link", &[("codes", &codes)])], view))
+            }
+            Self::GiveUp { product } => {
+                let receipt = node.post("/v1/medicines/give-up", &[], &GiveUpRequest { product: product.clone() })?;
+                output.recorded("done.medicine-give-up", &[("product", &labels.product(&product))], receipt)
+            }
+            Self::Consent { product, member } => {
+                let receipt = NodeClient::as_regulator(context)?.post(
+                    "/v1/medicines/consent",
+                    &[],
+                    &NewConsent { product: product.clone(), member },
+                )?;
+                output.recorded(
+                    "done.medicine-consent",
+                    &[("product", &labels.product(&product)), ("member", &labels.member(member))],
+                    receipt,
+                )
             }
             Self::Correct(change) => change.correct(context),
             Self::TakeOver(change) => change.take_over(context),

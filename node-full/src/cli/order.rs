@@ -9,9 +9,10 @@ use super::{
 };
 use clap::{ArgGroup, Args};
 use medproof_basics::text::printable_name;
+use medproof_pharmacy::domain::trade::types::orders::{NewOrder, PurchaseOrder};
 use medproof_server::trade::types::orders::{
-    CancelOrderRequest, NewInvoice, NewOrder, NewOrderLine, OrderComparison, OrderInvoice, OrderInvoiceList, OrderLine,
-    OrderMatch, OrderNote, OrderStatus, PurchaseOrder, PurchaseOrderPage, Supplier,
+    CancelOrderRequest, NewInvoice, NewOrderLine, OrderComparison, OrderInvoice, OrderInvoiceList, OrderLine,
+    OrderMatch, OrderNote, OrderStatus, PurchaseOrderPage, Supplier,
 };
 use serde::Serialize;
 use serde_json::{Value, json};

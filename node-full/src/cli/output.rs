@@ -11,6 +11,7 @@ use medproof_basics::{
     phrases,
     text::{printable, printable_json},
 };
+use medproof_pharmacy::domain::medicines::types::links::ChangeResult;
 use medproof_server::events::types::LedgerReceipt;
 use serde_json::{Value, json};
 use std::{
@@ -166,8 +167,10 @@ impl Printer {
 
     /// Builds the output for a change to the ledger: the translated phrase `key`, then the block height from `receipt`.
     pub(crate) fn recorded(&self, key: &str, values: &[(&str, &dyn Display)], receipt: Value) -> Result<CommandOutput> {
-        let LedgerReceipt { height, .. } = typed(&receipt)?;
-        let block = self.phrase("done.block", &[("height", &height)]);
+        let block = match typed(&receipt)? {
+            ChangeResult::Ledger(LedgerReceipt { height, .. }) => self.phrase("done.block", &[("height", &height)]),
+            ChangeResult::Own { .. } => self.phrase("done.own-only", &[]),
+        };
         Ok(CommandOutput::lines(vec![self.phrase(key, values), block], receipt))
     }
 

@@ -9,7 +9,7 @@ use super::{
     patient_bundle,
     patient_edit::{self, EditPatientArgs, MergePatientsArgs},
     run_file::RunningNodeInfo,
-    stock::BatchArgs,
+    stock::{BatchArgs, QuantityArgs},
     table::table,
 };
 use clap::{Args, Subcommand};
@@ -21,10 +21,8 @@ use medproof_core::{
     plain::{Client, Problem},
 };
 use medproof_ledger::anchors;
-use medproof_server::{
-    dispensing::types::DispenseRequest,
-    fhir::types::{Invitation, RemovedRecords},
-};
+use medproof_pharmacy::workflows::dispensing::types::DispenseRequest;
+use medproof_server::fhir::types::{Invitation, RemovedRecords};
 use serde::Deserialize;
 use serde_json::{Value, json, value::RawValue};
 use std::{
@@ -72,6 +70,11 @@ pub(crate) enum PatientCommand {
         /// packs, by default 1.
         #[arg(long)]
         amount: Option<NonZeroU16>,
+        #[command(flatten)]
+        quantity: QuantityArgs,
+        /// Confirm a quantity that is more than the books have.
+        #[arg(long)]
+        allow_shortfall: bool,
     },
     /// Add a record for a patient, or import a FHIR Bundle.
     Record {
@@ -197,9 +200,29 @@ impl PatientCommand {
             Self::History { patient } => patient_edit::history(output, &node, &patient),
             Self::Merge(merge) => merge.perform(output, &node),
             Self::Unmerge { duplicate } => patient_edit::unmerge(output, &node, &duplicate),
-            Self::Dispense { patient, batch: BatchArgs { scan, product, lot }, location, amount } => {
+            Self::Dispense {
+                patient,
+                batch: BatchArgs { scan, product, lot },
+                location,
+                amount,
+                quantity,
+                allow_shortfall,
+            } => {
                 let code = scan.unwrap_or_default();
-                dispensing::dispense(context, &node, &DispenseRequest { code, product, lot, location, patient, amount })
+                dispensing::dispense(
+                    context,
+                    &node,
+                    &DispenseRequest {
+                        code,
+                        product,
+                        lot,
+                        location,
+                        patient,
+                        amount,
+                        quantity: quantity.given(),
+                        allow_shortfall,
+                    },
+                )
             }
             Self::Record { file, skip_unsupported } => record(output, &node, &file, skip_unsupported),
             Self::Disclose(disclose) => disclose.perform(context, &node),

@@ -94,6 +94,12 @@ fn import_lines(output: &Printer, result: &ReadingsImportResult) -> Vec<String> 
         lines.push(output.phrase("note.readings-gaps", &[("count", &result.gaps), ("minutes", &result.gap_minutes)]));
     }
     lines.extend(result.quarantined.iter().map(|item| quarantine_line(output, item)));
+    lines.extend(
+        result
+            .held_batches
+            .iter()
+            .map(|batch| output.phrase("note.readings-held", &[("product", &batch.product), ("lot", &batch.lot)])),
+    );
     lines
 }
 

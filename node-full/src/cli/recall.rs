@@ -12,6 +12,7 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand, ValueEnum};
+use medproof_pharmacy::domain::restrictions::types::BatchReference;
 use medproof_server::{
     inventory::types::stock::StockRow,
     medicines::types::BilingualNames,
@@ -41,6 +42,12 @@ pub(crate) enum RecallCommand {
     /// Enter, list and lift recall notices for your own stock.
     #[command(subcommand)]
     Notice(NoticeCommand),
+    /// List the recalls that hospitals have reported.
+    Reports,
+    /// Dismiss hospitals' reports of a recall (regulator).
+    Dismiss(BatchTargetArgs),
+    /// Declare that your batch is not the restricted one with a similar number.
+    Distinct(BatchTargetArgs),
     /// Order a recall, withdrawal or hold, and see who is affected.
     Add {
         /// The action to take.
@@ -80,6 +87,17 @@ pub(crate) struct RecallTargetArgs {
     pub(super) lot: Option<String>,
 }
 
+/// A batch.
+#[derive(Debug, Args)]
+pub(crate) struct BatchTargetArgs {
+    /// The medicine's code.
+    #[arg(long)]
+    product: String,
+    /// The lot's number.
+    #[arg(long)]
+    lot: String,
+}
+
 /// The cause of a recall, as numbered in `docs/events.md`.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum RecallCause {
@@ -111,6 +129,23 @@ impl RecallCommand {
             Self::Progress(target) => recall_progress::show(context, &node, &target),
             Self::Reached { patient, target, no_answer } => {
                 recall_progress::record_call(context, &node, &target, &patient, !no_answer)
+            }
+            Self::Reports => recall_progress::reports(context, &node),
+            Self::Dismiss(BatchTargetArgs { product, lot }) => {
+                let label = DisplayNameResolver::new(context).lot(&product, Some(&lot));
+                let receipt = NodeClient::as_regulator(context)?.post(
+                    "/v1/recalls/reports/dismiss",
+                    &[],
+                    &BatchReference { product, lot },
+                )?;
+                context.output.recorded("done.recall-dismiss", &[("target", &label)], receipt)
+            }
+            Self::Distinct(BatchTargetArgs { product, lot }) => {
+                let done = context.output.phrase("done.lot-distinct", &[("lot", &lot)]);
+                Ok(CommandOutput::lines(
+                    vec![done],
+                    node.post("/v1/lots/distinct", &[], &BatchReference { product, lot })?,
+                ))
             }
             Self::Notice(notice) => notice.perform(context, &node),
             Self::Add { measure, target, severity, depth, reason, cause, role, confirmation } => {

@@ -12,6 +12,7 @@ use super::{
     table::{local_time_ms, table},
 };
 use clap::Subcommand;
+use medproof_pharmacy::domain::restrictions::types::Publication;
 use medproof_server::{
     http::path_segment,
     recalls::types::notice::{LiftNoticeRequest, NewStockNotice, StockNotice, StockNoticeList, StockNoticeResult},
@@ -97,6 +98,7 @@ fn list(output: &Printer, found: Value) -> Result<CommandOutput> {
     let StockNoticeList { notices, next, .. } = typed(&found)?;
     let cells = |notice: StockNotice| {
         let state = match notice.lifted {
+            None if notice.publication == Publication::Unpublished => output.phrase("word.notice-unpublished", &[]),
             None => output.phrase("word.notice-in-force", &[]),
             Some(lifting) => output.phrase("word.notice-lifted", &[("reason", &lifting.reason)]),
         };

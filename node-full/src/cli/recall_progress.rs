@@ -1,4 +1,4 @@
-//! `medproof recall progress` and `medproof recall reached`.
+//! `medproof recall progress`, `medproof recall reports` and `medproof recall reached`.
 
 use super::{
     CommandContext,
@@ -6,9 +6,14 @@ use super::{
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
     recall::RecallTargetArgs,
-    table::table,
+    stock_views,
+    table::{local_time_ms, table},
 };
 use jiff::Timestamp;
+use medproof_pharmacy::workflows::recalls::types::{
+    progress::Collection,
+    reports::{ReportedRecall, ReportedRecalls},
+};
 use medproof_records::recall_topic;
 use medproof_server::recalls::types::progress::{RecallCounts, RecallProgress};
 use serde_json::json;
@@ -18,7 +23,15 @@ pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallT
     let found = target.get(node, PATH)?;
     let (progress, labels): (RecallProgress, _) = (typed(&found)?, DisplayNameResolver::new(context));
     let (output, mut rows) = (&context.output, Vec::new());
+    let mut notes = Vec::new();
     for holder in progress.holders {
+        notes.extend(holder.collection.map(|Collection { uncollected, collected, missing, .. }| {
+            let name = labels.member(holder.member);
+            output.phrase(
+                "note.recall-collection",
+                &[("name", &name), ("left", &uncollected), ("done", &collected), ("missing", &missing)],
+            )
+        }));
         let patients = holder.patients.map(|patients| format!("{}/{}", patients.reached, patients.affected));
         let patients = patients.unwrap_or_else(|| output.phrase("word.not-reported", &[]));
         rows.push(cells(labels.member(holder.member), holder.packs, patients));
@@ -28,7 +41,24 @@ pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallT
                 .map(|counts| cells(output.phrase("word.recall-without-serials", &[]), counts, String::new())),
         );
     }
-    Ok(CommandOutput::lines(table(output, "columns.recall-progress", rows), found))
+    Ok(CommandOutput::lines([table(output, "columns.recall-progress", rows), notes].concat(), found))
+}
+
+/// Lists the recalls that hospitals have reported.
+pub(super) fn reports(context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+    let (view, labels) = (node.get("/v1/recalls/reports", &[])?, DisplayNameResolver::new(context));
+    let row = |report: ReportedRecall| {
+        let reporters: Vec<_> = report.reporters.iter().map(|member| labels.member(*member)).collect();
+        [
+            local_time_ms(report.time_ms),
+            stock_views::name(&context.output, report.names),
+            report.product,
+            report.lot,
+            reporters.join(", "),
+        ]
+    };
+    let rows = typed::<ReportedRecalls>(&view)?.reports.into_iter().map(row);
+    Ok(CommandOutput::lines(table(&context.output, "columns.recall-reports", rows), view))
 }
 
 /// Records a call to a patient as a FHIR `Communication`, and prints the progress.

@@ -1,4 +1,4 @@
-//! `medproof stock`: stock without serials, counted by medicine, batch and location.
+//! `medproof stock`: books counted stock, and reports on all stock.
 
 use super::{
     CommandContext,
@@ -6,23 +6,28 @@ use super::{
     dispensing,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
+    stock_holds::HoldCommand,
     stock_reports::StockReportCommand,
     stock_tables::{self, Locations},
+    stock_views::StockViewCommand,
     table::table,
 };
 use clap::{Args, Subcommand};
+use medproof_pharmacy::domain::{
+    medicines::types::quantity::{BaseUnit, RequestedQuantity},
+    stock::counted::types::RequestLine,
+};
 use medproof_server::{
-    bulk::types::{
-        CountedLine, JournalAnchored, JournalPage, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest,
-    },
+    bulk::types::{JournalAnchored, JournalPage, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest},
     dispensing::types::UndoDispensingRequest,
     inventory::types::{NewWard, WardList},
 };
 use serde::Serialize;
 use serde_json::json;
-use std::num::NonZeroU16;
+use std::num::{NonZeroU16, NonZeroU32};
 
-/// Report on stock, and manage stock without serials, such as infusion bags.
+/// Report on stock, put it on hold, and book counted stock.
+
 #[derive(Debug, Subcommand)]
 pub(crate) enum StockCommand {
     /// Receive packs without serials.
@@ -106,6 +111,10 @@ pub(crate) enum StockCommand {
     Verify,
     #[command(flatten)]
     Report(StockReportCommand),
+    #[command(flatten)]
+    View(StockViewCommand),
+    #[command(flatten)]
+    Hold(HoldCommand),
 }
 
 /// A batch, scanned or typed.
@@ -128,8 +137,32 @@ pub(crate) struct LineArgs {
     #[command(flatten)]
     batch: BatchArgs,
     /// The number of packs, such as bags or bottles.
-    #[arg(long)]
-    quantity: u64,
+    #[arg(long, required_unless_present = "loose_units")]
+    quantity: Option<u64>,
+    /// The tablets or other units of opened packs, in addition to the quantity.
+    #[arg(long, value_name = "NUMBER")]
+    loose_units: Option<u32>,
+    /// The ID of the hold that these units are under.
+    #[arg(long, value_name = "ID")]
+    hold: Option<String>,
+}
+
+/// A quantity with its unit.
+#[derive(Debug, Args)]
+pub(crate) struct QuantityArgs {
+    /// The number of whole packs.
+    #[arg(long, value_name = "NUMBER", conflicts_with = "units")]
+    packs: Option<NonZeroU32>,
+    /// The number of tablets, ampoules or other base units.
+    #[arg(long, value_name = "NUMBER")]
+    units: Option<NonZeroU32>,
+}
+
+impl QuantityArgs {
+    pub(super) fn given(&self) -> Option<RequestedQuantity> {
+        let packs = self.packs.map(|value| RequestedQuantity { value, unit: BaseUnit::Pack });
+        packs.or_else(|| self.units.map(|value| RequestedQuantity { value, unit: BaseUnit::Unit }))
+    }
 }
 
 /// A receipt or a return.
@@ -172,7 +205,8 @@ impl StockCommand {
             }
             Self::WriteOff { line, location, reason, confirmation } => {
                 confirmation.require_for(output, "ask.stock-write-off", || {
-                    format!("{} × {}", line.quantity, line.batch.label())
+                    let loose = line.loose_units.map(|units| format!(" + {units}")).unwrap_or_default();
+                    format!("{}{loose} × {}", line.quantity.unwrap_or(0), line.batch.label())
                 })?;
                 book(
                     context,
@@ -213,6 +247,8 @@ impl StockCommand {
                 ))
             }
             Self::Report(report) => report.perform(context, node),
+            Self::View(view) => view.perform(context, node),
+            Self::Hold(hold) => hold.perform(context, node),
             Self::Verify => {
                 let response = node.get("/v1/stock/verify", &[])?;
                 Ok(stock_tables::check(output, &typed(&response)?, response))
@@ -229,14 +265,21 @@ impl BatchArgs {
 }
 
 impl LineArgs {
-    fn lines(self) -> Vec<CountedLine> {
+    fn lines(self) -> Vec<RequestLine> {
         let BatchArgs { scan, product, lot } = self.batch;
-        vec![CountedLine { code: scan, product, lot, quantity: self.quantity }]
+        vec![RequestLine {
+            code: scan,
+            product,
+            lot,
+            quantity: self.quantity.unwrap_or(0),
+            loose_units: self.loose_units,
+            hold: self.hold,
+        }]
     }
 }
 
 impl DeliveryArgs {
-    fn request(self, reason: Option<String>) -> StockDeliveryRequest {
+    fn request(self, reason: Option<String>) -> StockDeliveryRequest<RequestLine> {
         let Self { line, location, supplier, delivery_note, order } = self;
         StockDeliveryRequest { lines: line.lines(), location, supplier, delivery_note, order, reason }
     }
@@ -268,6 +311,6 @@ fn wards(output: &Printer, node: &NodeClient, add: Option<String>) -> Result<Com
 }
 
 /// Returns the query parameters that have a value.
-fn present<'a, const N: usize>(parameters: [(&'a str, &'a Option<String>); N]) -> Vec<(&'a str, &'a str)> {
+pub(super) fn present<'a, const N: usize>(parameters: [(&'a str, &'a Option<String>); N]) -> Vec<(&'a str, &'a str)> {
     parameters.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?))).collect()
 }

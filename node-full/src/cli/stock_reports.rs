@@ -6,9 +6,11 @@ use super::{
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
     stock_tables::Locations,
-    table::table,
+    stock_views,
+    table::{local_time_ms, table},
 };
 use clap::{Args, Subcommand};
+use medproof_pharmacy::domain::{medicines::types::BilingualNames, stock::inventory::types::quarantine::StockHold};
 use medproof_server::inventory::types::{
     NewReorderLevel, ReorderLevel, ReorderLevels,
     balance::{BalanceFigures, BalanceRow, StockBalance},
@@ -32,10 +34,13 @@ pub(crate) enum StockReportCommand {
         /// Show only this medicine, given by its code.
         #[arg(long)]
         product: Option<String>,
+        /// Count tablets and other base units instead of packs.
+        #[arg(long)]
+        units: bool,
         #[command(flatten)]
         page: PageArgs,
     },
-    /// List quarantined and locked packs, with the reason and the next step.
+    /// List the stock on hold, with the reason and the next step.
     Quarantine(PageArgs),
     /// List the reorder levels, or set one.
     Levels {
@@ -62,10 +67,10 @@ pub(crate) struct PageArgs {
 impl StockReportCommand {
     pub(crate) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
         match self {
-            Self::Balance { from, to, product, page } => {
+            Self::Balance { from, to, product, units, page } => {
                 let query = [("from", &from), ("to", &to), ("product", &product)];
                 let query: Vec<_> = query.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?))).collect();
-                balance(context, node, &query, &page)
+                balance(context, node, &query, &page, units)
             }
             Self::Quarantine(page) => quarantine(context, node, &page),
             Self::Levels { product, level } => {
@@ -105,19 +110,25 @@ fn balance(
     node: &NodeClient,
     query: &[(&str, &str)],
     page: &PageArgs,
+    is_in_units: bool,
 ) -> Result<CommandOutput> {
     let output = &context.output;
     let (view, locations) = (page.get(node, "/v1/stock/balance", query)?, Locations::read(context, node)?);
     let report: StockBalance = typed(&view)?;
     let row = |row: &BalanceRow| {
         let kind = output.phrase(if row.serialised { "word.yes" } else { "word.no" }, &[]);
+        let name = if is_in_units {
+            format!("{} ({})", row.name, row.contents.unit.name(2, output.language()))
+        } else {
+            row.name.clone()
+        };
         balance_cells(
-            [row.name.clone(), row.product.clone(), row.lot.clone(), locations.of(row.ward), kind],
-            row.figures,
+            [name, row.product.clone(), row.lot.clone(), locations.of(row.ward), kind],
+            if is_in_units { row.units } else { row.figures },
         )
     };
     let label = [output.phrase("stock-report.sum", &[]), String::new(), String::new(), String::new(), String::new()];
-    let sum = (report.total > 0).then(|| balance_cells(label, report.sum));
+    let sum = (report.total > 0 && !is_in_units).then(|| balance_cells(label, report.sum));
     let mut lines = vec![output.phrase("stock-report.period", &[("from", &report.from), ("to", &report.to)])];
     lines.extend(table(output, "stock-report.balance", report.rows.iter().map(row).chain(sum)));
     lines.extend(page.rest(output, report.total));
@@ -163,5 +174,23 @@ fn quarantine(context: &CommandContext, node: &NodeClient, page: &PageArgs) -> R
     };
     let mut lines = table(output, "stock-report.quarantine", list.packs.iter().map(row));
     lines.extend(page.rest(output, list.total));
+    let hold_row = |hold: &StockHold| {
+        let names = BilingualNames { name_zh: hold.name_zh.clone(), name_en: hold.name_en.clone() };
+        let all = || output.phrase("stock-report.all", &[]);
+        [
+            hold.id.clone(),
+            stock_views::name(output, Some(names)),
+            hold.lot.clone().unwrap_or_else(all),
+            hold.site.map_or_else(all, |site| locations.name(site)),
+            hold.quantity.as_ref().map_or_else(all, |quantity| quantity.text(output.language()).to_owned()),
+            word(output, "hold-reason", hold.reason),
+            local_time_ms(hold.time_ms),
+            hold.note.clone().unwrap_or_default(),
+        ]
+    };
+    if !list.holds.is_empty() {
+        lines.retain(|_| list.total > 0);
+        lines.extend(table(output, "stock-report.holds", list.holds.iter().map(hold_row)));
+    }
     Ok(CommandOutput::lines(lines, view))
 }

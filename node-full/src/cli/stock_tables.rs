@@ -40,7 +40,7 @@ impl Locations {
         }
     }
 
-    fn name(&self, site: u64) -> String {
+    pub(super) fn name(&self, site: u64) -> String {
         self.names.get(&site).cloned().unwrap_or_else(|| site.to_string())
     }
 }
@@ -55,7 +55,7 @@ pub(super) fn balances(output: &Printer, locations: &Locations, found: &CountedB
             balance.lot.clone(),
             balance.expiry.clone(),
             locations.name(balance.site),
-            balance.quantity.to_string(),
+            balance.on_hand.text(output.language()).to_owned(),
             output.title(&OutputMessage::new(format!("state-name.{}", balance.state))),
             output.phrase(if balance.is_usable { "word.yes" } else { "word.no" }, &[]),
         ]
@@ -73,8 +73,20 @@ pub(super) fn journal(output: &Printer, locations: &Locations, page: &JournalPag
             entry.product.trim_start_matches("1:").to_owned(),
             entry.lot.clone(),
             locations.name(entry.site),
-            format!("{:+}", entry.change),
-            entry.balance.to_string(),
+            entry.units.map_or_else(
+                || format!("{:+}", entry.change),
+                |units| {
+                    format!(
+                        "{}{}",
+                        if units.change > 0 { "+" } else { "" },
+                        units.contents.quantity(units.change).text(output.language())
+                    )
+                },
+            ),
+            entry.units.map_or_else(
+                || entry.balance.to_string(),
+                |units| units.contents.quantity(units.balance).text(output.language()).to_owned(),
+            ),
             entry.staff.clone(),
             remarks(output, entry),
         ]
@@ -106,6 +118,9 @@ fn remarks(output: &Printer, entry: &JournalEntry) -> String {
     let details = &entry.details;
     if entry.kind == EntryKind::Adjustment && details.dispensing.is_some() {
         return output.phrase("entry.shortfall", &[]);
+    }
+    if let Some(serial) = details.serial.as_ref().filter(|_| entry.kind == EntryKind::Receipt) {
+        return output.phrase("entry.identified", &[("serial", serial)]);
     }
     let texts = [&details.reason, &details.supplier, &details.delivery_note, &details.order];
     texts.into_iter().flatten().map(String::as_str).collect::<Vec<_>>().join(&output.phrase("word.comma", &[]))

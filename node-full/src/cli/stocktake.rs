@@ -12,9 +12,13 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError, text::printable_name};
+use medproof_pharmacy::{
+    domain::medicines::types::quantity::Quantity,
+    workflows::stocktakes::types::{BatchCount, CountRequest, NewStocktake, OpenedCount},
+};
 use medproof_server::stocktakes::types::{
-    ApprovalRequest, BatchCount, CountRequest, CountResult, Difference, DifferenceKind, NewStocktake, ReasonRequest,
-    SignOff, Stocktake, StocktakeList, StocktakeReport, StocktakeStatus,
+    ApprovalRequest, CountResult, Difference, DifferenceKind, ReasonRequest, SignOff, Stocktake, StocktakeList,
+    StocktakeReport, StocktakeStatus,
 };
 use serde_json::{Value, json};
 
@@ -26,6 +30,9 @@ pub(crate) enum StocktakeCommand {
         /// The ward to count, by name or site number; defaults to the store.
         #[arg(long)]
         location: Option<String>,
+        /// Count only the medicine with this code. Repeatable.
+        #[arg(long = "product", value_name = "PRODUCT")]
+        products: Vec<String>,
     },
     /// Add scanned packs and cases, or the quantity of a batch without serials.
     Count(CountArgs),
@@ -62,6 +69,15 @@ pub(crate) struct CountArgs {
     /// The batch's whole quantity at this location; replaces an earlier count.
     #[arg(long, requires = "product")]
     quantity: Option<u32>,
+    /// The tablets or other units of opened packs, in addition to the quantity.
+    #[arg(long, value_name = "NUMBER", requires = "product")]
+    loose_units: Option<u32>,
+    /// Add this count to the earlier ones, such as a colleague's of another shelf.
+    #[arg(long, requires = "product")]
+    add: bool,
+    /// The tablets or other units that are left in the scanned pack.
+    #[arg(long, value_name = "NUMBER", conflicts_with = "product")]
+    left: Option<u16>,
 }
 
 /// A decision about a stocktake.
@@ -80,7 +96,9 @@ impl StocktakeCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let (node, output) = (&NodeClient::new(context)?, &context.output);
         match self {
-            Self::Start { location } => record(output, node.post(PATH, &[], &NewStocktake { location })?),
+            Self::Start { location, products } => {
+                record(output, node.post(PATH, &[], &NewStocktake { location, products })?)
+            }
             Self::Count(count) => count.perform(output, node),
             Self::Show { number, page } => {
                 report(context, node, page.get(node, &format!("{PATH}/{number}"), &[])?, Some(&page))
@@ -99,9 +117,22 @@ impl CountArgs {
     fn perform(self, output: &Printer, node: &NodeClient) -> Result<CommandOutput> {
         let scans = serials::prefix_ssccs(self.scans.read()?);
         let batch = self.product.zip(self.lot).zip(self.quantity);
-        let batch = batch.map(|((product, lot), quantity)| BatchCount { product, lot, quantity });
-        let counts = batch.map(|batch| CountRequest { scans: Vec::new(), batches: vec![batch] });
-        let parts = scans.chunks(MAX_SCANS).map(|part| CountRequest { scans: part.to_vec(), batches: Vec::new() });
+        let batch = batch.map(|((product, lot), quantity)| BatchCount {
+            product,
+            lot,
+            quantity,
+            loose_units: self.loose_units,
+            add: self.add,
+        });
+        let counts = batch.map(|batch| CountRequest { scans: Vec::new(), batches: vec![batch], opened: Vec::new() });
+        let parts = scans.chunks(MAX_SCANS).map(|part| match self.left {
+            Some(left) => CountRequest {
+                scans: Vec::new(),
+                batches: Vec::new(),
+                opened: part.iter().map(|code| OpenedCount { code: code.clone(), left }).collect(),
+            },
+            None => CountRequest { scans: part.to_vec(), batches: Vec::new(), opened: Vec::new() },
+        });
         let (mut last, mut repeated, mut rejected, mut lines) = (None, 0, Vec::new(), Vec::new());
         for request in counts.into_iter().chain(parts) {
             let result: CountResult = typed(&node.post(&format!("{PATH}/{}/count", self.number), &[], &request)?)?;
@@ -168,6 +199,9 @@ fn record(output: &Printer, view: Value) -> Result<CommandOutput> {
 fn report(context: &CommandContext, node: &NodeClient, view: Value, page: Option<&PageArgs>) -> Result<CommandOutput> {
     let output = &context.output;
     let (report, locations) = (typed::<StocktakeReport>(&view)?, Locations::read(context, node)?);
+    let text = |quantity: Option<&Quantity>, packs: u64| {
+        quantity.map_or_else(|| packs.to_string(), |it| it.text(output.language()).to_owned())
+    };
     let row = |difference: &Difference| {
         let key = format!("stocktake-difference.{}", json!(difference.kind).as_str().unwrap_or_default());
         let outcome = difference.outcome.map(|outcome| word(output, "stocktake-outcome", outcome));
@@ -177,8 +211,12 @@ fn report(context: &CommandContext, node: &NodeClient, view: Value, page: Option
             difference.product.clone(),
             difference.lot.clone().unwrap_or_default(),
             difference.serial.clone().unwrap_or_default(),
-            difference.booked.to_string(),
-            if difference.kind == DifferenceKind::NotCounted { String::new() } else { difference.found.to_string() },
+            text(difference.booked_quantity.as_ref(), difference.booked),
+            if difference.kind == DifferenceKind::NotCounted {
+                String::new()
+            } else {
+                text(difference.found_quantity.as_ref(), difference.found)
+            },
             outcome.into_iter().chain(difference.problem.as_ref().map(item_text)).collect::<Vec<_>>().join(" "),
         ]
     };
@@ -192,6 +230,10 @@ fn report(context: &CommandContext, node: &NodeClient, view: Value, page: Option
         }
         None => {}
     }
+    lines.extend(report.opened.iter().map(|pack| {
+        output
+            .phrase("stocktake.opened", &[("product", &pack.product), ("serial", &pack.serial), ("count", &pack.left)])
+    }));
     lines.extend((report.refused > 0).then(|| output.phrase("stocktake.refused", &[("count", &report.refused)])));
     if report.stocktake.status == StocktakeStatus::Booking {
         lines.push(output.phrase("stocktake.pending", &[]));

@@ -3,9 +3,6 @@
 mod servers;
 mod timeouts;
 
-pub use servers::{ObjectStoreConfig, PostgresConfig, ServerRole};
-pub use timeouts::{TimeoutSeconds, Timeouts};
-
 use crate::{
     code::Code,
     error::{NodeError, Result},
@@ -13,12 +10,17 @@ use crate::{
 };
 use medproof_core::identity::MemberId;
 use serde::{Deserialize, Serialize};
+pub use servers::{ObjectStoreConfig, PostgresConfig, ServerRole};
 use std::{net::SocketAddr, path::PathBuf};
+pub use timeouts::{TimeoutSeconds, Timeouts};
 
 /// The configuration of one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
+    /// The time zone of reports and expiry dates, such as `Asia/Shanghai`. Defaults to the system's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
     /// The member organisation that the node signs events for.
     pub member: MemberConfig,
     /// The HTTP API and web pages.

@@ -240,7 +240,7 @@ macro_rules! tuple_codec {
     (@prefixes [$($part:ident),+]) => {};
 }
 
-integer_codec!(u8, u16, u32, u64);
+integer_codec!(u8, u16, u32, u64, i64);
 tuple_codec!(A 0, B 1; prefixes A);
 tuple_codec!(A 0, B 1, C 2; prefixes A, (A, B));
 tuple_codec!(A 0, B 1, C 2, D 3; prefixes A, (A, B), (A, B, C));

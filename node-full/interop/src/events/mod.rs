@@ -32,7 +32,7 @@ pub async fn submit(node: &Node, member: MemberId, event: Event) -> Result<Ledge
         let view = node.view();
         let index = LedgerIndex::new(&view);
         if index.event_index(&id)?.is_none() {
-            blocking::check_act(&index, member, &body.act)?;
+            blocking::check_act(node, &index, member, &body.act)?;
             returns::check_act(&index, member, &body.act)?;
         }
     }

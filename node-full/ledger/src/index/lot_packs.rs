@@ -50,7 +50,9 @@ impl LedgerIndex<'_> {
             let Some((end, _)) = page.last() else { return Ok(()) };
             last = Some(*end);
             for (path, value) in &page {
-                match Leaf::from_value(value).map_err(|_| NodeError::new(Code::NodeState).with("leaf", "unread"))? {
+                let leaf =
+                    Leaf::from_value(value).map_err(|_| NodeError::new(Code::NodeState).with("leaf", "unread"))?;
+                match super::as_ordinary(leaf) {
                     Leaf::Pack(pack) if wanted.contains(&pack.lot) => visit(path, &pack)?,
                     _ => {}
                 }

@@ -422,7 +422,9 @@ const fn has_undo(prior: Option<PriorState>) -> bool {
 
 /// Returns the stock status that a pack's own leaf records, ignoring any enclosing units.
 pub fn pack_stock_status(pack: &leaf::Pack) -> StockStatus {
-    StockStatus::of(pack.state, held_under(pack.prior))
+    // Only a dispensed pack is ever marked as recalled.
+    let is_marked = pack.state == leaf::State::Recalled.into();
+    if is_marked { StockStatus::Dispensed } else { StockStatus::of(pack.state, held_under(pack.prior)) }
 }
 
 /// Returns the stock status that a unit's own leaf records, ignoring any enclosing units.

@@ -13,11 +13,11 @@ use medproof_core::{
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode},
     info::{MemberInfo, ProductInfo},
-    leaf::{self, Leaf, LeafPathBuilder, PackLocation, ParentUnitId, UnitLocation},
+    leaf::{self, Leaf, LeafPathBuilder, PackLocation, ParentUnitId, State, UnitLocation},
     log::LeafIndex,
     state::Path,
 };
-use medproof_rules::{ItemId, body::EventSalt};
+use medproof_rules::{ItemId, RecallReports, body::EventSalt};
 use medproof_store::{KeyValue, RowRange, StoreView, TableRevision};
 use std::ops::{Bound, Range};
 
@@ -97,7 +97,10 @@ impl<'a> LedgerIndex<'a> {
 
     /// Returns true if a hospital recorded the product or lot at `path`, even if a manufacturer has taken it over since.
     pub fn is_recorded(&self, path: &Path) -> Result<bool> {
-        Ok(matches!(self.stored_leaf(path)?, Some(Leaf::RecordedProduct(_) | Leaf::RecordedLot(_))))
+        Ok(match self.stored_leaf(path)? {
+            Some(Leaf::ReportedLot(reported)) => reported.is_recorded,
+            leaf => matches!(leaf, Some(Leaf::RecordedProduct(_) | Leaf::RecordedLot(_))),
+        })
     }
 
     /// Returns the leaf at `path` with the type that it has in the state tree.
@@ -301,15 +304,25 @@ impl<'a> LedgerIndex<'a> {
 
     /// Returns the leaves of a product's lots.
     pub fn lots(&self, product: &ProductCode) -> Result<Vec<leaf::Lot>> {
+        self.lot_numbers_of(product)?.iter().filter_map(|lot| self.lot(product, lot).transpose()).collect()
+    }
+
+    /// Returns the numbers of a product's lots, without reading their leaves.
+    pub fn lot_numbers_of(&self, product: &ProductCode) -> Result<Vec<Lot>> {
         let prefix = product.to_wire();
-        let mut lots = Vec::new();
-        for (key, _) in self.rows(tables::LOT, &prefix)? {
-            let lot = super::decoded(tables::LOT, Lot::from_wire(key.get(prefix.len()..).unwrap_or_default()))?;
-            if let Some(Leaf::Lot(leaf)) = self.leaf(&self.paths.lot(product, &lot))? {
-                lots.push(leaf);
-            }
-        }
-        Ok(lots)
+        let number = |key: &[u8]| Lot::from_wire(key.get(prefix.len()..).unwrap_or_default());
+        self.rows(tables::LOT, &prefix)?.iter().map(|(key, _)| super::decoded(tables::LOT, number(key))).collect()
+    }
+
+    /// Returns the leaf of a lot. `product` must be the canonical code.
+    pub fn lot(&self, product: &ProductCode, lot: &Lot) -> Result<Option<leaf::Lot>> {
+        Ok(if let Some(Leaf::Lot(leaf)) = self.leaf(&self.paths.lot(product, lot))? { Some(leaf) } else { None })
+    }
+
+    /// Returns the members' reports of a recall of a lot.
+    pub fn recall_reports(&self, product: &ProductCode, lot: &Lot) -> Result<RecallReports> {
+        let leaf = self.stored_leaf(&LeafPathBuilder::lot_reports(&self.paths.lot(product, lot)))?;
+        RecallReports::from_leaf(leaf.as_ref()).ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "reports"))
     }
 
     /// Returns the product and number of every lot.
@@ -445,13 +458,19 @@ impl<'a> LedgerIndex<'a> {
     }
 }
 
-/// Converts a recorded product or lot to an ordinary one. The hospital that recorded it is not its issuer.
+/// Converts a recorded product or lot to an ordinary one, and removes the marks of reported recalls. The hospital that
+/// recorded something is not its issuer.
 pub(crate) fn as_ordinary(leaf: Leaf) -> Leaf {
     match leaf {
         Leaf::RecordedProduct(recorded) => {
             Leaf::Product(leaf::Product { issuer: recorded.owner().unwrap_or(NO_ISSUER), ..recorded.product })
         }
         Leaf::RecordedLot(lot) => Leaf::Lot(leaf::Lot { issuer: NO_ISSUER, ..lot }),
+        Leaf::ReportedLot(leaf::ReportedLot { lot, is_recorded: true, .. }) => as_ordinary(Leaf::RecordedLot(lot)),
+        Leaf::ReportedLot(reported) => Leaf::Lot(reported.lot),
+        Leaf::Pack(pack) if pack.state == State::Recalled.into() => {
+            Leaf::Pack(leaf::Pack { state: State::Dispensed.into(), ..pack })
+        }
         leaf => leaf,
     }
 }

@@ -3,7 +3,7 @@
 use medproof_basics::{
     caller::Caller,
     code::Code,
-    db::Readable,
+    db::{Readable, Table},
     error::{NodeError, Result},
 };
 use medproof_core::{
@@ -25,6 +25,8 @@ use std::{collections::HashMap, num::NonZeroU16, rc::Rc};
 #[derive(Debug)]
 pub(crate) struct DispensingHistory {
     pub(crate) leaf: leaf::Pack,
+    /// The number of units in the full pack.
+    pub(crate) full: u16,
     pub(crate) dispensings: Vec<DispensingEvent>,
     /// The dispensing that an `Undo` event would reverse, as an index into `dispensings`.
     undoable: Option<usize>,
@@ -39,6 +41,8 @@ pub(crate) struct DispensingEvent {
     pub(crate) head: EventHeader,
     pub(crate) site: Option<SiteId>,
     pub(crate) amount: u16,
+    /// The number of units in the full pack.
+    pub(crate) full: u16,
     pub(crate) returned: u16,
     /// The ID of the latest request that returned units from this dispensing to the pack.
     pub(crate) returned_by: Option<Digest>,
@@ -59,8 +63,8 @@ struct DecodedEvent {
 }
 
 impl DispensingEvent {
-    pub(crate) const fn new(id: Digest, head: EventHeader, amount: u16) -> Self {
-        Self { id, head, site: None, amount, returned: 0, returned_by: None }
+    pub(crate) const fn new(id: Digest, head: EventHeader, amount: u16, full: u16) -> Self {
+        Self { id, head, site: None, amount, full, returned: 0, returned_by: None }
     }
 
     /// Returns the number of units that the patient still has.
@@ -131,6 +135,21 @@ impl DispensingHistory {
         })
     }
 
+    /// Adds the units that patients brought back and that did not go into the pack again.
+    fn add_loose_returns(&mut self, rows: &impl Readable, pack: &PackId) -> Result {
+        for row in LOOSE_RETURNS.under(rows, pack) {
+            let ((_, id), (units, request)) = row?;
+            if let Some(position) = self.dispensings.iter().rposition(|dispensing| dispensing.id == id)
+                && let Some(dispensing) = self.dispensings.get_mut(position)
+            {
+                dispensing.returned = dispensing.returned.saturating_add(units).min(dispensing.amount);
+                dispensing.returned_by = Some(request);
+                self.undoable = self.undoable.filter(|undoable| *undoable != position);
+            }
+        }
+        Ok(())
+    }
+
     fn undo(&mut self, by: Digest) {
         if let Some(last) = self.undoable.take().and_then(|at| self.dispensings.get_mut(at)) {
             (last.returned, last.returned_by) = (last.amount, Some(by));
@@ -158,7 +177,7 @@ impl<'a> HistoryReader<'a> {
         let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Err(NodeError::new(Rule::PackAbsent)) };
         let steps = self.index.custody(&path)?;
         let before_last = if let Some(PriorState::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
-        let mut history = DispensingHistory { leaf, dispensings: Vec::new(), undoable: None };
+        let mut history = DispensingHistory { leaf, full: 0, dispensings: Vec::new(), undoable: None };
         // `taken` counts the units removed from the pack so far. The pack's original quantity is read from its
         // registration event only when needed, because that event is large and may be archived.
         let (mut taken, mut registration) = (0_i64, None);
@@ -172,7 +191,7 @@ impl<'a> HistoryReader<'a> {
                     let amount = known.map_or_else(|| self.left_after(registration, taken), Ok)?;
                     taken += i64::from(amount);
                     history.undoable = Some(history.dispensings.len());
-                    let dispensing = DispensingEvent::new(event.id, event.head.clone(), amount);
+                    let dispensing = DispensingEvent::new(event.id, event.head.clone(), amount, 0);
                     history.dispensings.push(DispensingEvent { site: event.act.site(), ..dispensing });
                 }
                 number::SAMPLE | number::EXPORT => history.undoable = None,
@@ -193,6 +212,9 @@ impl<'a> HistoryReader<'a> {
         }
         // The last dispensing can no longer be undone if the pack has since been put on hold or changed holder.
         history.undoable = history.undoable.filter(|_| before_last.is_some());
+        history.full = u16::try_from(i64::from(history.leaf.quantity_left) + taken).unwrap_or(u16::MAX);
+        history.dispensings.iter_mut().for_each(|dispensing| dispensing.full = history.full.max(dispensing.amount));
+        history.add_loose_returns(self.index.view(), pack)?;
         Ok(history)
     }
 
@@ -223,3 +245,6 @@ impl<'a> HistoryReader<'a> {
 fn index_error() -> NodeError {
     NodeError::new(Code::NodeIndex).with("table", "events")
 }
+
+/// The units that came back from each dispensing of a pack and are now counted stock, with the newest request's ID.
+pub(crate) const LOOSE_RETURNS: Table<(PackId, Digest), (u16, Digest)> = Table::new("loose-return");

@@ -3,14 +3,14 @@
 
 use medproof_basics::{code::Code, error::Result};
 use medproof_core::{
-    identity::{PackId, Sscc},
+    identity::{PackId, ProductCode, Sscc},
     prove::{judge_own, scan_keys},
     scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse},
     verdict::{self, Policy, Purpose, Verdict, codes, fits, settle},
 };
 use medproof_epcis::case_number;
 use medproof_ledger::{chain::tip, index::LedgerIndex, items::ItemReference, proofs};
-use medproof_platform::api::{names::product_text, problem::Problem};
+use medproof_platform::api::{invalid::parameter, names::product_text, problem::Problem};
 use medproof_rules::Rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -47,6 +47,24 @@ pub fn read(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<(ItemRef
     let reading =
         if readings.len() > 1 { select_reading(index, &readings)? } else { readings.pop().ok_or_else(none)? };
     Ok((subject_of(index, &reading)?.ok_or_else(none)?, reading))
+}
+
+/// Like [`read`], for a code that may be new. The ledger cannot settle such a code, so it must have a single reading.
+pub(crate) fn read_new(index: &LedgerIndex<'_>, code: &str) -> std::result::Result<ScanInterpretation, Problem> {
+    if let Ok((subject, reading)) = read(index, code) {
+        let is_known = match &subject {
+            ItemReference::Pack(pack) => index.canonical_pack(pack)?.is_some(),
+            ItemReference::Unit(sscc) => index.unit(*sscc)?.is_some(),
+        };
+        if is_known {
+            return Ok(reading);
+        }
+    }
+    match parse(code, ParseMode::Tolerant) {
+        Scan::Read(reading) => Ok(reading),
+        Scan::Unreadable(error) => Err(Problem::new(error)),
+        _ => Err(Problem::new(Code::IdentifierScanAmbiguous)),
+    }
 }
 
 /// Finds the case whose label has a product code and a serial number instead of an SSCC. Returns the case's substitute
@@ -153,4 +171,29 @@ pub struct ItemIdentifier {
     /// A unit's SSCC.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sscc: Option<String>,
+}
+
+/// Returns the pack's canonical identity if one of its codes is registered, and else its serial under the product.
+pub(crate) fn known_pack(index: &LedgerIndex<'_>, packs: &[PackId]) -> std::result::Result<PackId, Problem> {
+    for pack in packs {
+        if let Some(canonical) = index.canonical_pack(pack)? {
+            return Ok(canonical);
+        }
+    }
+    let products: Vec<_> = packs.iter().map(|pack| pack.product.clone()).collect();
+    let serial = packs.first().ok_or_else(|| parameter("code"))?.serial.clone();
+    Ok(PackId { product: known_product(index, &products)?, serial })
+}
+
+/// Returns the canonical code of the first product that is on the ledger, and else the first code.
+pub(crate) fn known_product(
+    index: &LedgerIndex<'_>,
+    codes: &[ProductCode],
+) -> std::result::Result<ProductCode, Problem> {
+    for code in codes {
+        if let Some((canonical, _)) = index.product(code)? {
+            return Ok(canonical);
+        }
+    }
+    codes.first().cloned().ok_or_else(|| parameter("code"))
 }

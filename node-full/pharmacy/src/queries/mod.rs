@@ -5,3 +5,4 @@ pub mod items;
 pub mod public;
 pub mod search;
 pub mod status;
+pub mod stock;

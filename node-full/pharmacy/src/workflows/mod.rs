@@ -2,6 +2,7 @@
 
 pub mod dispensing;
 pub mod goods_in;
+pub mod holds;
 pub mod labels;
 pub mod lists;
 pub mod packs;

@@ -9,6 +9,12 @@ use serde::{Deserialize, Serialize};
 #[schemars(rename = "RequestWarning")]
 #[non_exhaustive]
 pub enum Warning {
+    /// Somebody else had counted the batch. Their count was replaced.
+    CountReplaced,
+    /// The patient is recorded as deceased.
+    DeceasedPatient,
+    /// Another hospital has recorded other details or another expiry date. Yours apply to your stock, and it gets an alert.
+    DetailsDisputed,
     /// The medicine already has other details, so those in the request were not saved.
     DetailsNotSaved,
     /// The expiry date is more than ten years away.
@@ -17,10 +23,16 @@ pub enum Warning {
     DuplicateIdentifier,
     /// The date of birth is in the future.
     FutureBirthDate,
+    /// The supplier has an open order for these goods, which the delivery does not name.
+    OpenOrder,
+    /// A part of the batch is on hold. Make sure that these units are not from that part.
+    PartOnHold,
     /// A contract put some of the packs into quarantine. An alert has its reason.
     QuarantinedByContract,
     /// The patient got packs of the same batch a few minutes ago.
     RepeatedDispensing,
+    /// The validators did not answer, so the node could not check whether the serial was dispensed elsewhere.
+    SerialNotChecked,
     /// The product has another batch whose number differs only in case.
     SimilarLot,
     /// The ledger has no such batch of the product.
@@ -29,6 +41,8 @@ pub enum Warning {
     UnknownProduct,
     /// The site is not one of the member's wards.
     UnknownWard,
+    /// The record says that a patient got stock that is recalled, on hold or expired. An alert has the reason.
+    UnusableStock,
 }
 
 impl Warning {

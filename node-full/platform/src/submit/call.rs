@@ -6,7 +6,7 @@ use medproof_basics::{caller::Caller, code::Code, error::NodeError, keyring::to_
 use medproof_core::{
     encoding::Message,
     event::{Event, EventKind},
-    hash::Digest,
+    hash::{Digest, sha256},
     log::LeafIndex,
 };
 use medproof_ledger::{genesis_file::Role, index::LedgerIndex, node::Node, pool::EventReceipt};
@@ -28,6 +28,14 @@ impl MemberRequest<'_> {
     /// Chooses the member role for sending an event of `kind`.
     pub fn role(&self, node: &Node, kind: EventKind, capacity: Option<Capacity>) -> Result<Role, Problem> {
         Ok(role::requested_or_default_role(node, self.caller, self.role, kind, capacity)?)
+    }
+
+    /// Derives the request for one of several events that this request sends. A request without an ID has steps without
+    /// one.
+    #[must_use]
+    pub fn step(&self, content: &[u8]) -> Self {
+        let derived = || medproof_rules::body::idempotency(self.caller.member, &sha256(content).0, &self.id.0);
+        Self { id: if self.id == Digest::ZERO { Digest::ZERO } else { derived() }, ..*self }
     }
 
     /// Dry-runs an action against the newest state. Nothing is sent.

@@ -18,18 +18,6 @@ pub(crate) mod items;
 
 #[doc(hidden)]
 pub use crate::compat::in_body::*;
-use crate::{
-    contract::{ContractAttachment, TRIGGERS},
-    kind,
-};
-use field::BodyField;
-use medproof_core::{
-    encoding::{DecodeError, Reader},
-    event::EventKind,
-    hash::{Digest, DomainTag, tagged},
-    identity::MemberId,
-};
-
 pub use crate::kinds::{
     cold_chain::{Reading, TemperatureRangeOverTime},
     contracts::{
@@ -44,6 +32,7 @@ pub use crate::kinds::{
     members::{MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStatusChange},
     movement::{Receive, Return, ReturnReason, Ship},
     outcome::{CountryCode, Destroy, DestroyReason, DispensedPortion, Export, PartialDispenseBody, TakeBack, Undo},
+    ownership::{ProductConsent, ProductDispute, ProductGiveUp},
     packs::{AliasPair, PackAlias, PackRegister},
     products::{
         HoldReason, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction,
@@ -51,11 +40,23 @@ pub use crate::kinds::{
     },
     recorded::{ProductRecord, ReturnOutside},
     records::{AuditLogCommitment, DocumentStore, RecordCommit, Suspicion, SuspicionReason},
+    reports::{LotReport, PackRecall},
     returns::DispenseReturn,
     trade::{TradeId, TradeStep},
     units::{AggregationBody, DisaggregationBody, Dissolve},
 };
+use crate::{
+    contract::{ContractAttachment, TRIGGERS},
+    kind,
+};
+use field::BodyField;
 pub use items::{Capacity, EventItems, EventPackRef, EventSalt, EventUnitRef, PackIdList};
+use medproof_core::{
+    encoding::{DecodeError, Reader},
+    event::EventKind,
+    hash::{Digest, DomainTag, tagged},
+    identity::MemberId,
+};
 
 /// Maximum number of document commitments attached to an event body. Commitments in the event kind's own fields do not
 /// count towards this limit.
@@ -224,6 +225,9 @@ acts! {
     409 LEAFLET_FILE LeafletFile(LeafletFile),
     410 LEAFLET_PUBLISH LeafletPublish(Box<LeafletPublish>),
     411 LEAFLET_WITHDRAW LeafletWithdraw(LeafletWithdraw),
+    412 PRODUCT_DISPUTE ProductDispute(ProductDispute),
+    413 PRODUCT_CONSENT ProductConsent(ProductConsent),
+    414 PRODUCT_GIVE_UP ProductGiveUp(ProductGiveUp),
     500 LOT_RELEASE LotRelease(LotRelease),
     501 LOT_QUARANTINE LotQuarantine(LotHold),
     502 LOT_RELEASE_QUARANTINE LotReleaseQuarantine(LotHold),
@@ -235,6 +239,9 @@ acts! {
     508 LOT_RECALL_REASON LotRecallReason(LotRecallReason),
     509 LOT_RECORD LotRecord(LotRelease),
     510 LOT_CORRECT LotCorrect(LotCorrection),
+    511 LOT_REPORT LotReport(LotReport),
+    512 LOT_REPORT_WITHDRAW LotReportWithdraw(LotHold),
+    513 LOT_REPORT_DISMISS LotReportDismiss(LotHold),
     600 PACK_REGISTER PackRegister(PackRegister),
     601 PACK_ALIAS PackAlias(PackAlias),
     602 PACK_RECORD PackRecord(PackRegister),
@@ -263,10 +270,13 @@ acts! {
     1007 TAKE_BACK TakeBack(TakeBack),
     1008 DISPENSE_RETURN DispenseReturn(DispenseReturn),
     1009 RETURN_OUTSIDE ReturnOutside(ReturnOutside),
+    1010 LOST Lost(ItemsAtSite),
     1100 LOCK Lock(Lock),
     1101 UNLOCK Unlock(Unlock),
     1102 QUARANTINE Quarantine(Quarantine),
     1103 RELEASE Release(Release),
+    1104 PACK_RECALL PackRecall(PackRecall),
+    1105 PACK_RECALL_LIFT PackRecallLift(PackRecall),
     1200 READING Reading(Reading),
     1300 RECORD_COMMIT RecordCommit(RecordCommit),
     1301 DOCUMENT_STORE DocumentStore(DocumentStore),
@@ -305,6 +315,9 @@ impl Act {
             | Self::WardIssue(ItemsAtSite { items, .. })
             | Self::Dispense(ItemsAtSite { items, .. })
             | Self::Sample(ItemsAtSite { items, .. })
+            | Self::PackRecall(PackRecall { items })
+            | Self::PackRecallLift(PackRecall { items })
+            | Self::Lost(ItemsAtSite { items, .. })
             | Self::Stolen(ItemsAtSite { items, .. }) => items,
             _ => return None,
         })
@@ -327,6 +340,7 @@ impl Act {
             | Self::WardIssue(ItemsAtSite { site, .. })
             | Self::Dispense(ItemsAtSite { site, .. })
             | Self::Sample(ItemsAtSite { site, .. })
+            | Self::Lost(ItemsAtSite { site, .. })
             | Self::Stolen(ItemsAtSite { site, .. }) => *site,
             _ => return None,
         })

@@ -3,6 +3,7 @@
 use super::{
     products::{HoldReason, RecallDepth, RecallReason, Severity, check_state as check_product},
     recorded,
+    reports::RecallReports,
 };
 use crate::{
     body::field::fields,
@@ -13,7 +14,7 @@ use crate::{
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode},
-    leaf::{self, Leaf, LeafPathBuilder, State},
+    leaf::{self, Leaf, LeafPathBuilder, ReportedLot, State},
     state::Path,
 };
 
@@ -118,10 +119,11 @@ pub(crate) fn correct(context: &mut ExecutionContext<'_, '_>, fields: &LotCorrec
     if !context.is_regulator() {
         let is_issuer = context.lot_issuers(&fields.product, &path)?.contains(&context.sender());
         require(is_issuer || before.issuer == context.sender(), Rule::IssuerOther)?;
-        // The hospital that recorded a lot may not even shorten its date later, because that would block the stock of
-        // other hospitals.
+        // The hospital that recorded a lot may shorten its date only if that cannot block another hospital's packs.
+        let is_only_holder =
+            context.rules_version()? >= 4 && context.leaves.leaf(&LeafPathBuilder::lot_shared(&path))?.is_none();
         let is_unmoved = context.moved_at(&LeafPathBuilder::lot_moved(&path))? == Some(false);
-        require(is_unmoved || (is_issuer && fields.expiry < before.expiry), Rule::LotMoved)?;
+        require(is_unmoved || ((is_issuer || is_only_holder) && fields.expiry < before.expiry), Rule::LotMoved)?;
     }
     let after = leaf::Lot { expiry: fields.expiry, ..before.clone() };
     put(context, &fields.product, path, Some(before), after)
@@ -204,7 +206,8 @@ fn transition(
     put(context, product, path, Some(before), after)
 }
 
-/// Writes a lot's leaf. A recorded lot stays recorded.
+/// Writes a lot's leaf. A recorded lot stays recorded. A report shows only while the lot is active, so that clients
+/// that do not know reports still see a recall.
 pub(super) fn put(
     context: &mut ExecutionContext<'_, '_>,
     product: &ProductCode,
@@ -212,11 +215,18 @@ pub(super) fn put(
     before: Option<leaf::Lot>,
     after: leaf::Lot,
 ) -> Result<(), ExecutionError> {
-    if context.is_recorded_lot(&path)? {
-        context.put(path, Leaf::RecordedLot(after.clone()));
-        recorded::update_product(context, product, &after)?;
-    } else {
-        context.put(path, Leaf::Lot(after.clone()));
+    let is_recorded = context.is_recorded_lot(&path)?;
+    let reports = RecallReports::load(context, &path)?;
+    let reason = reports.open().next().map(|report| report.reason).filter(|_| after.state == State::Active.into());
+    let lot = after.clone();
+    let leaf = match reason {
+        Some(reason) => Leaf::ReportedLot(ReportedLot { lot, is_recorded, reason }),
+        None if is_recorded => Leaf::RecordedLot(lot),
+        None => Leaf::Lot(lot),
+    };
+    context.put(path, leaf);
+    if is_recorded {
+        recorded::update_product(context, product, &after, reason.is_some())?;
     }
     context.effects.push(LeafEffect::Lot { product: product.clone(), before, after });
     Ok(())

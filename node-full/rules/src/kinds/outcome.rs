@@ -17,7 +17,7 @@ use medproof_core::{
     encoding::{DecodeError, Reader},
     event::EventKind,
     identity::PackId,
-    leaf::PriorState,
+    leaf::{PriorState, State},
 };
 use std::num::NonZeroU16;
 
@@ -207,6 +207,19 @@ pub(crate) fn report_stolen(
     let check = ItemRequirements::new(ItemColumn::Stolen, fields.items.capacity).at(fields.site);
     context.update_items(&fields.items, check, |context, item| {
         finalize(context, item);
+        Ok(())
+    })
+}
+
+/// Writes off packs that cannot be found. They count as destroyed, so that whoever finds one does not use it.
+pub(crate) fn write_off_lost(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &ItemsAtSite,
+) -> Result<(), ExecutionError> {
+    let check = ItemRequirements::new(ItemColumn::Stolen, fields.items.capacity);
+    context.update_items(&fields.items, check, |context, item| {
+        item.prior = None;
+        item.set_state(State::Destroyed, context.today);
         Ok(())
     })
 }

@@ -272,9 +272,11 @@ pub(super) fn put_recorded(
     context: &mut ExecutionContext<'_, '_>,
     product: &ProductCode,
     before: Option<Product>,
-    leaf: RecordedProduct,
+    mut leaf: RecordedProduct,
     info: Option<ProductInfo>,
 ) {
+    // Stating the details again settles a dispute about them.
+    leaf.restricted.retain(|(state, _)| info.is_none() || *state != RecordedProduct::DISPUTED);
     let (path, after) = (context.product_path(product), leaf.product.clone());
     context.put(path, Leaf::RecordedProduct(leaf));
     context.effects.push(LeafEffect::Product { product: product.clone(), before, after, info });

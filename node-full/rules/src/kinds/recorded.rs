@@ -6,6 +6,7 @@
 use super::{
     lots::{self, LotRelease},
     movement::ReturnReason,
+    ownership,
     packs::{self, PackRegister},
     products,
 };
@@ -20,9 +21,9 @@ use crate::{
 };
 use medproof_core::{
     event::MemberRole,
-    identity::{Day, PackId, ProductCode},
+    identity::{Day, Lot, PackId, ProductCode},
     info::ProductInfo,
-    leaf::{self, Leaf, Product, RecordedProduct, State},
+    leaf::{self, Leaf, LeafPathBuilder, Product, RecordedProduct, State, StateCode},
 };
 use std::num::NonZeroU16;
 
@@ -64,6 +65,9 @@ pub(crate) fn take_over(context: &mut ExecutionContext<'_, '_>, fields: &Product
     let Some(recorded) = context.recorded_product(&fields.product)?.filter(|leaf| !leaf.is_taken_over) else {
         return refuse(Rule::ProductOwned);
     };
+    if context.rules_version()? >= 4 {
+        ownership::use_consent(context, &fields.product)?;
+    }
     let product = Product { state: before.state, ..described(context, &fields.info) };
     let leaf = RecordedProduct { product, is_taken_over: true, ..recorded };
     products::put_recorded(context, &fields.product, Some(before), leaf, Some(fields.info.clone()));
@@ -93,6 +97,9 @@ pub(crate) fn record_packs(
     if lot.issuer != context.sender() {
         // A second hospital has read the same date from its packs, so the first may no longer change it.
         lots::mark_moved(context, &path)?;
+        if context.rules_version()? >= 4 {
+            context.put(LeafPathBuilder::lot_shared(&path), Leaf::RuleData(Vec::new()));
+        }
     }
     let template = packs::new_pack(context, fields);
     for (index, serial) in fields.serials.iter().enumerate() {
@@ -148,20 +155,31 @@ pub(super) fn update_product(
     context: &mut ExecutionContext<'_, '_>,
     product: &ProductCode,
     lot: &leaf::Lot,
+    is_reported: bool,
 ) -> Result<(), ExecutionError> {
     let Some(mut leaf) = context.recorded_product(product)? else { return Ok(()) };
     leaf.last_expiry = leaf.last_expiry.max(lot.expiry);
-    leaf.restricted.retain(|(_, listed)| *listed != lot.lot);
+    leaf.restricted.retain(|(state, listed)| *listed != lot.lot || *state == RecordedProduct::DISPUTED);
     if lot.state != State::Active.into() {
         leaf.restricted.push((lot.state, lot.lot.clone()));
+    } else if is_reported {
+        leaf.restricted.push((RecordedProduct::REPORTED, lot.lot.clone()));
     }
-    // A recall is never refused for lack of room. The oldest entry goes; its lot's own leaf still has the state.
+    put_with_list(context, product, leaf);
+    Ok(())
+}
+
+/// Writes a product's leaf after one entry was added to its list.
+pub(super) fn put_with_list(context: &mut ExecutionContext<'_, '_>, product: &ProductCode, mut leaf: RecordedProduct) {
+    let is_mark = |(state, _): &(StateCode, Lot)| state.known().is_none();
+    leaf.restricted.sort_by_key(is_mark);
+    // A recall is never refused for lack of room. A mark goes first, and else the oldest entry; the lot's own leaf still
+    // has the state.
     if leaf.restricted.len() > RecordedProduct::MAX_RESTRICTED {
-        leaf.restricted.remove(0);
+        leaf.restricted.remove(leaf.restricted.iter().position(is_mark).unwrap_or(0));
     }
     let path = context.product_path(product);
     context.put(path, Leaf::RecordedProduct(leaf));
-    Ok(())
 }
 
 /// Builds the fields of an active product that the sender describes. Its serials count as guessable, because nobody on

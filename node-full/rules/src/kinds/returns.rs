@@ -8,6 +8,7 @@ use crate::{
     body::{EventItems, SiteId, field::fields},
     check::ItemRequirements,
     context::ExecutionContext,
+    hold,
     refusal::{ExecutionError, Rule, refuse, require},
     table::ItemColumn,
 };
@@ -41,6 +42,12 @@ pub(crate) fn return_units(
     fields: &DispenseReturn,
 ) -> Result<(), ExecutionError> {
     require(fields.items.len() == 1, Rule::EventBody)?;
+    if let [item] = fields.items.packs.as_slice()
+        && context.rules_version()? >= 4
+        && hold::bits(context.find_pack(&item.pack)?.prior) != 0
+    {
+        return return_under_hold(context, fields);
+    }
     context.update_items(
         &fields.items,
         ItemRequirements::new(ItemColumn::Undo, fields.items.capacity),
@@ -65,4 +72,16 @@ pub(crate) fn return_units(
             Ok(())
         },
     )
+}
+
+/// Returns units to an opened pack that is quarantined or locked, and keeps its holds.
+fn return_under_hold(context: &mut ExecutionContext<'_, '_>, fields: &DispenseReturn) -> Result<(), ExecutionError> {
+    let check = ItemRequirements::new(ItemColumn::PutAway, fields.items.capacity);
+    context.update_items(&fields.items, check, |_, item| {
+        require(hold::underlying_state(item.state, item.prior) == State::PartlyDispensed.into(), Rule::UndoNothing)?;
+        require((item.custody.events, item.quantity()) == (fields.events, fields.left), Rule::UndoChanged)?;
+        let Some(quantity) = fields.left.checked_add(fields.amount.get()) else { return refuse(Rule::QuantityOver) };
+        item.set_quantity(quantity);
+        Ok(())
+    })
 }

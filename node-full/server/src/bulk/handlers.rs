@@ -1,14 +1,22 @@
 //! Booking and reading stock without serials.
 
 use crate::http::{
-    app_state::SharedState, params::CursorParams, query::Query, request, request::RequestContext, response,
+    app_state::SharedState,
+    params::CursorParams,
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext},
+    response,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_ledger::node::Node;
-use medproof_pharmacy::domain::stock::counted::{
-    service,
-    service::{Booking, overview, requests},
-    types::{JournalAnchored, JournalEntry, JournalPage},
+use medproof_pharmacy::{
+    domain::stock::counted::{
+        service,
+        service::{Booking, overview, requests},
+        types::{JournalAnchored, JournalEntry, JournalPage},
+    },
+    workflows::goods_in::service::adapters,
 };
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
@@ -18,9 +26,13 @@ use tokio::task::block_in_place;
 type HandlerResult = Result<Response, Problem>;
 
 /// Books a receipt.
-pub(crate) async fn receive(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    let request = request::json(&context, &bytes)?;
-    Ok(created(requests::receive(&app.node, booking(&context)?, &request).await?))
+pub(crate) async fn receive(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (request, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
+    Ok(created(adapters::receive_counted(app.submitter(), call, &request, context.language).await?))
 }
 
 /// Books a move.

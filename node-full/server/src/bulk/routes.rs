@@ -6,7 +6,7 @@ use crate::{
     http::{handler::on, route::Route},
 };
 use medproof_pharmacy::domain::stock::counted::types::{
-    CountedBalances, JournalAnchored, JournalCheck, JournalPage, StockDeliveryRequest, StockMoveRequest,
+    CountedBalances, JournalAnchored, JournalCheck, JournalPage, RequestLine, StockDeliveryRequest, StockMoveRequest,
     StockWriteOffRequest,
 };
 use medproof_platform::permission::{STOCK_READERS, SUPPLY_CHAIN};
@@ -16,25 +16,25 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Receives stock without serials")
         .staff(&[Pharmacist, GoodsIn, Machine])
         .members(SUPPLY_CHAIN)
-        .body::<StockDeliveryRequest>()
+        .body::<StockDeliveryRequest<RequestLine>>()
         .returns::<JournalPage>(),
     Route::post("/v1/stock/move", |method| on(method, handlers::transfer))
         .summary("Moves stock without serials between the store and wards")
         .staff(&[Nurse, Pharmacist, GoodsIn, Machine])
         .members(SUPPLY_CHAIN)
-        .body::<StockMoveRequest>()
+        .body::<StockMoveRequest<RequestLine>>()
         .returns::<JournalPage>(),
     Route::post("/v1/stock/write-off", |method| on(method, handlers::write_off))
         .summary("Writes off stock without serials")
         .staff(&[Pharmacist, Qa, Machine])
         .members(SUPPLY_CHAIN)
-        .body::<StockWriteOffRequest>()
+        .body::<StockWriteOffRequest<RequestLine>>()
         .returns::<JournalPage>(),
     Route::post("/v1/stock/return", |method| on(method, handlers::return_to_supplier))
         .summary("Returns stock without serials to the supplier")
         .staff(&[Pharmacist, GoodsIn, Machine])
         .members(SUPPLY_CHAIN)
-        .body::<StockDeliveryRequest>()
+        .body::<StockDeliveryRequest<RequestLine>>()
         .returns::<JournalPage>(),
     Route::get("/v1/stock/counted", |method| on(method, handlers::balances))
         .summary("Lists stock without serials by batch and location")

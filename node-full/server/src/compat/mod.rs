@@ -1,6 +1,7 @@
 //! Deprecated names from earlier releases. New code must not use them.
 
 pub(crate) mod adapters;
+pub(crate) mod bodies;
 
 use crate::{
     http::{IdempotencyStore, android_app::AndroidApp, middleware::AuthMiddleware, pages::StaticPages},

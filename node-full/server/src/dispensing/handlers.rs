@@ -42,7 +42,8 @@ pub(crate) async fn create(
     let member = context.caller()?.member;
     // The dispensing is booked, so a failure to look for a repeat must not fail the request.
     let warning = block_in_place(|| counted::repeat_warning(&app.node, &app.records, member, &done)).ok().flatten();
-    let mut response = warnings::attach(response::with_status(status, &done), warning);
+    let mut response =
+        warnings::attach(response::with_status(status, &done), done.warnings.iter().copied().chain(warning));
     // Keep this response out of the idempotency cache. It links a patient to a pack, and a cached copy would survive
     // erasure of the patient's data.
     response.extensions_mut().insert(DoNotCache);
@@ -87,4 +88,14 @@ pub(crate) async fn undo(
     let request = request::json(&context, &bytes)?;
     let site = ActionQueryParams::new(&app, context.caller()?.member).at_site(query.site).site()?;
     Ok(response::json(&service::undo(app.submitter(), &app.records, member_request(&context)?, site, &request).await?))
+}
+
+/// Books medicine that a patient brings back, and puts it on hold.
+pub(crate) async fn patient_return(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (request, call) = (request::json(&context, &bytes)?, member_request(&context)?);
+    Ok(response::json(&block_in_place(|| service::returns::book(&app.node, &app.records, call, &request))?))
 }

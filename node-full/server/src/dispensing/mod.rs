@@ -16,4 +16,8 @@ pub mod service {
         pub use crate::compat::adapters::sync::{catch_up, run};
     }
 }
-pub use medproof_pharmacy::workflows::dispensing::types;
+/// Requests and responses.
+pub mod types {
+    pub use crate::compat::bodies::DispenseRequest;
+    pub use medproof_pharmacy::workflows::dispensing::types::*;
+}

@@ -6,7 +6,7 @@ use crate::{
     http::{handler::on, query::describe, route::Route},
 };
 use medproof_pharmacy::workflows::dispensing::types::{
-    DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest,
+    DispenseRequest, DispensingList, DispensingRecord, PatientReturn, UndoDispensingRequest,
 };
 use medproof_platform::permission::{CARE_PROVIDERS, TREATMENT, UNDO_DISPENSING};
 
@@ -27,5 +27,10 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Reverses all or part of a dispensing and updates the record")
         .allow(UNDO_DISPENSING)
         .body::<UndoDispensingRequest>()
+        .returns::<DispensingRecord>(),
+    Route::post("/v1/dispensings/return", |method| on(method, handlers::patient_return))
+        .summary("Books medicine that a patient brings back, and puts it on hold")
+        .allow(UNDO_DISPENSING)
+        .body::<PatientReturn>()
         .returns::<DispensingRecord>(),
 ];

@@ -3,4 +3,8 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use medproof_pharmacy::workflows::goods_in::types;
+/// Requests and responses.
+pub mod types {
+    pub use crate::compat::bodies::{DeliveryLine, NewDelivery};
+    pub use medproof_pharmacy::workflows::goods_in::types::*;
+}

@@ -8,15 +8,14 @@ use crate::{
         route::{MIB, Route},
     },
 };
-use medproof_ledger::genesis_file::Role;
 use medproof_pharmacy::workflows::goods_in::types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery};
-use medproof_platform::permission::STOCK_READERS;
+use medproof_platform::permission::{STOCK_READERS, SUPPLY_CHAIN};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/goods-in/preview", |method| on(method, handlers::preview))
         .summary("Shows what receiving a delivery would do, and which details are missing")
         .staff(&[Pharmacist, GoodsIn, Machine])
-        .members(&[Role::Hospital])
+        .members(SUPPLY_CHAIN)
         .read_only()
         .max_body(4 * MIB)
         .body::<NewDelivery>()
@@ -24,7 +23,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/goods-in", |method| on(method, handlers::receive))
         .summary("Receives a delivery of members' packs, outside packs and stock without serials")
         .staff(&[Pharmacist, GoodsIn, Machine])
-        .members(&[Role::Hospital])
+        .members(SUPPLY_CHAIN)
         .max_body(4 * MIB)
         .body::<NewDelivery>()
         .returns::<GoodsReceipt>(),

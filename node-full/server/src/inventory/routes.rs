@@ -3,15 +3,22 @@
 use crate::{
     access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
     http::{handler::on, params::RoleParams, query::describe, route::Route},
-    inventory::{handlers, handlers::stats},
+    inventory::{
+        handlers,
+        handlers::{stats, stock},
+    },
 };
-use medproof_pharmacy::domain::stock::inventory::types::{
-    MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
-    balance::StockBalance,
-    quarantine::QuarantineList,
-    stock::{OpenedPacks, OwnStock, Statistics},
+use medproof_pharmacy::{
+    domain::stock::inventory::types::{
+        MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
+        balance::StockBalance,
+        quarantine::{HoldRelease, HoldsPlaced, NewHolds, QuarantineList},
+        stock::{OpenedPacks, OwnStock, Statistics},
+    },
+    queries::stock::types::{StockCard, StockLines, StockTasks},
 };
 use medproof_platform::permission::{CARE_PROVIDERS, STOCK_READERS, SUPPLY_CHAIN};
+use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/stock", |method| on(method, stats::stock))
@@ -59,4 +66,27 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns statistics for the chain and the member")
         .staff(&[Pharmacist, Qa, Auditor, Admin, Regulator, Machine])
         .returns::<Statistics>(),
+    Route::get("/v1/stock/lines", |method| on(method, stock::lines))
+        .summary("Lists all stock on hand by batch and location, in base units")
+        .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine])
+        .returns::<StockLines>(),
+    Route::get("/v1/stock/card", |method| on(method, stock::card))
+        .summary("Returns a medicine's stock card, newest first")
+        .staff(STOCK_READERS)
+        .returns::<StockCard>(),
+    Route::get("/v1/stock/tasks", |method| on(method, stock::tasks))
+        .summary("Lists the questions that wait for a pharmacist")
+        .staff(STOCK_READERS)
+        .returns::<StockTasks>(),
+    Route::post("/v1/stock/holds", |method| on(method, stock::hold))
+        .summary("Puts packs, quantities, batches or medicines on hold")
+        .allow_event(number::QUARANTINE)
+        .body::<NewHolds>()
+        .returns::<HoldsPlaced>(),
+    Route::post("/v1/stock/holds/{id}/release", |method| on(method, stock::release))
+        .summary("Ends a hold on a quantity, a batch or a medicine")
+        .staff(&[Pharmacist, Qa])
+        .members(SUPPLY_CHAIN)
+        .body::<HoldRelease>()
+        .returns::<QuarantineList>(),
 ];

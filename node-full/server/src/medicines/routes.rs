@@ -17,6 +17,7 @@ use medproof_pharmacy::{
     domain::medicines::types::{
         MedicineSearchResults, NewMedicine, NewProductAlias, RegisteredMedicine,
         corrections::{ExpiryCorrection, MedicineHistory},
+        links::{ChangeResult, CodeLink, GiveUpRequest, LinkedCodes, NewConsent},
     },
     workflows::lists::{
         import::ImportChunk,
@@ -27,7 +28,10 @@ use medproof_pharmacy::{
     },
 };
 use medproof_platform::{
-    permission::{ALL_STAFF, CHANGE_PRODUCT, CORRECT_LOT, ISSUERS, STOCK_READERS, TAKE_OVER_PRODUCT},
+    permission::{
+        ALL_STAFF, CHANGE_PRODUCT, CORRECT_LOT, GIVE_UP_PRODUCT, ISSUERS, LINK_CODES, REGULATE, STOCK_READERS,
+        TAKE_OVER_PRODUCT,
+    },
     submit::types::LedgerReceipt,
 };
 
@@ -48,12 +52,12 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Qa, Admin, Machine])
         .members(ISSUERS)
         .body::<NewProductAlias>()
-        .returns::<LedgerReceipt>(),
+        .returns::<ChangeResult>(),
     Route::post("/v1/medicines/change", |method| on(method, handlers::change))
         .summary("Changes a product's information, as its issuer or the regulator")
         .allow(CHANGE_PRODUCT)
         .body::<NewMedicine>()
-        .returns::<LedgerReceipt>(),
+        .returns::<ChangeResult>(),
     Route::post("/v1/medicines/take-over", |method| on(method, corrections::take_over))
         .summary("Takes over a product that a hospital recorded, as its manufacturer")
         .allow(TAKE_OVER_PRODUCT)
@@ -67,7 +71,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Corrects a lot's expiry date")
         .allow(CORRECT_LOT)
         .body::<ExpiryCorrection>()
-        .returns::<LedgerReceipt>(),
+        .returns::<ChangeResult>(),
     Route::post("/v1/import/preview", |method| on(method, import::preview))
         .summary("Previews the import of a list of medicines, lots and packs")
         .staff(&[Pharmacist, Qa, Machine])
@@ -103,4 +107,19 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Exports medicines, lots or stock as a spreadsheet")
         .staff(STOCK_READERS)
         .produces(&["text/csv", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"]),
+    Route::post("/v1/medicines/link", |method| on(method, handlers::link))
+        .summary("Links two codes of one medicine for the member's own stock, or separates them")
+        .allow(LINK_CODES)
+        .body::<CodeLink>()
+        .returns::<LinkedCodes>(),
+    Route::post("/v1/medicines/consent", |method| on(method, corrections::consent))
+        .summary("Allows a member to take a product over, or to give it up")
+        .allow(REGULATE)
+        .body::<NewConsent>()
+        .returns::<LedgerReceipt>(),
+    Route::post("/v1/medicines/give-up", |method| on(method, corrections::give_up))
+        .summary("Turns a product that a hospital registered by mistake into a recorded one")
+        .allow(GIVE_UP_PRODUCT)
+        .body::<GiveUpRequest>()
+        .returns::<LedgerReceipt>(),
 ];

@@ -4,7 +4,7 @@ use crate::http::{
     app_state::SharedState,
     query::Query,
     request,
-    request::{MemberContext, member_request},
+    request::{MemberContext, RequestContext, member_request},
     response,
 };
 use axum::{body::Bytes, extract::State, response::Response};
@@ -37,6 +37,11 @@ pub(crate) struct SeriesParams {
 }
 
 /// Returns one page of an item's readings.
-pub(crate) async fn series(State(app): State<SharedState>, query: Query<SeriesParams>) -> Result<Response, Problem> {
-    Ok(response::json(&block_in_place(|| service::series(&app.node, &query.code, query.from, query.most))?))
+pub(crate) async fn series(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<SeriesParams>,
+) -> Result<Response, Problem> {
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| service::series(&app.node, member, &query.code, query.from, query.most))?))
 }

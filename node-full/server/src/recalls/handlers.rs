@@ -6,7 +6,7 @@ use crate::http::{
     query::Query,
     request,
     request::{MemberContext, RequestContext},
-    response,
+    response, warnings,
 };
 use axum::{
     body::Bytes,
@@ -15,8 +15,12 @@ use axum::{
     response::Response,
 };
 use medproof_pharmacy::{
-    domain::restrictions::{notices, types::LiftNoticeRequest},
-    workflows::recalls::service,
+    domain::restrictions::{
+        notices,
+        types::{BatchReference, LiftNoticeRequest},
+        usability,
+    },
+    workflows::recalls::{service, types::reports::BatchReferences},
 };
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
@@ -29,11 +33,10 @@ pub(crate) async fn restrict(
     context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(
-        StatusCode::CREATED,
-        &service::apply(app.submitter(), &request::member_request(&context)?, &request).await?,
-    ))
+    let (request, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
+    let warning = service::unseen::record(app.submitter(), &call, &request).await?;
+    let done = service::apply(app.submitter(), &call, &request).await?;
+    Ok(warnings::attach(response::with_status(StatusCode::CREATED, &done), warning))
 }
 
 /// Lists the restrictions in force.
@@ -77,7 +80,7 @@ pub(crate) async fn list_notices(
     context: RequestContext,
     query: Query<NoticeParams>,
 ) -> Result<Response, Problem> {
-    Ok(response::json(&notices::list(&app.node.db().read(), context.caller()?.member, query.before.as_deref())?))
+    Ok(response::json(&notices::list(&app.node, context.caller()?.member, query.before.as_deref())?))
 }
 
 /// Enters a recall notice for the member's own stock.
@@ -99,4 +102,41 @@ pub(crate) async fn lift_notice(
 ) -> Result<Response, Problem> {
     let LiftNoticeRequest { reason } = request::json(&context, &bytes)?;
     Ok(response::json(&notices::lift(app.submitter(), context.caller()?, &id, &reason).await?))
+}
+
+/// Lists the recalls that hospitals have reported.
+pub(crate) async fn reports(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(response::json(&block_in_place(|| service::reports::open(&app.node, context.caller()?))?))
+}
+
+/// Dismisses the reports of a batch.
+pub(crate) async fn dismiss(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (batch, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
+    Ok(response::with_status(StatusCode::CREATED, &service::reports::dismiss(app.submitter(), &call, &batch).await?))
+}
+
+/// Stores that a batch is not the restricted one with a similar number.
+pub(crate) async fn declare_distinct(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (batch, member): (BatchReference, _) = (request::json(&context, &bytes)?, context.caller()?.member);
+    let (product, lot) = (request::product(&batch.product)?, request::lot(&batch.lot)?);
+    block_in_place(|| usability::declare_distinct(&app.node, member, &product, &lot))?;
+    Ok(response::json(&batch))
+}
+
+/// Tells a patient what the hospital knows about their batches.
+pub(crate) async fn findings(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (BatchReferences { batches }, member) = (request::json(&context, &bytes)?, context.caller()?.member);
+    Ok(response::json(&block_in_place(|| service::patients::findings(&app.node, member, &batches))?))
 }

@@ -1,17 +1,24 @@
 //! Endpoints for recalls and withdrawals.
 
 use crate::{
-    access::StaffRole::{Auditor, GoodsIn, Machine, Pharmacist, Qa, Regulator},
+    access::StaffRole::{Auditor, GoodsIn, Machine, Nurse, Patient, Pharmacist, Qa, Records, Regulator},
     http::{handler::on, route::Route},
     recalls::handlers,
 };
 use medproof_pharmacy::{
-    domain::restrictions::types::{LiftNoticeRequest, NewStockNotice, StockNoticeList, StockNoticeResult},
+    domain::restrictions::types::{
+        BatchReference, LiftNoticeRequest, NewStockNotice, StockNoticeList, StockNoticeResult,
+    },
     workflows::recalls::types::{
-        NewRestriction, RecallImpact, RecordedRestriction, RestrictionList, progress::RecallProgress,
+        NewRestriction, RecallImpact, RecordedRestriction, RestrictionList,
+        progress::RecallProgress,
+        reports::{BatchReferences, HospitalFindings, ReportedRecalls},
     },
 };
-use medproof_platform::permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE};
+use medproof_platform::{
+    permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE, LINK_CODES, REGULATE},
+    submit::types::LedgerReceipt,
+};
 use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -47,4 +54,24 @@ pub(crate) const ROUTES: &[Route] = &[
         .members(CARE_PROVIDERS)
         .body::<LiftNoticeRequest>()
         .returns::<StockNoticeResult>(),
+    Route::get("/v1/recalls/reports", |method| on(method, handlers::reports))
+        .summary("Lists the recalls that hospitals have reported")
+        .staff(ALL_STAFF)
+        .returns::<ReportedRecalls>(),
+    Route::post("/v1/recalls/reports/dismiss", |method| on(method, handlers::dismiss))
+        .summary("Dismisses hospitals' reports of a recall")
+        .allow(REGULATE)
+        .body::<BatchReference>()
+        .returns::<LedgerReceipt>(),
+    Route::post("/v1/lots/distinct", |method| on(method, handlers::declare_distinct))
+        .summary("Declares that a batch is not the restricted one with a similar number")
+        .allow(LINK_CODES)
+        .body::<BatchReference>()
+        .returns::<BatchReference>(),
+    Route::post("/v1/my/batches", |method| on(method, handlers::findings))
+        .summary("Returns the hospital's own recalls and expiry dates for a patient's batches")
+        .staff(&[Patient, Nurse, Pharmacist, Records, Machine])
+        .read_only()
+        .body::<BatchReferences>()
+        .returns::<HospitalFindings>(),
 ];

@@ -7,7 +7,7 @@ use crate::http::{
     query::Query,
     request,
     request::{MemberContext, RequestContext, member_request},
-    response,
+    response, warnings,
 };
 use axum::{
     body::Bytes,
@@ -20,7 +20,10 @@ use medproof_pharmacy::workflows::stocktakes::{
     service::{booking, counting, differences},
     types::{NewStocktake, ReasonRequest, StocktakeStatus},
 };
-use medproof_platform::api::{invalid, page::Page, problem::Problem};
+use medproof_platform::{
+    api::{invalid, page::Page, problem::Problem},
+    submit::call::MemberRequest,
+};
 use tokio::task::block_in_place;
 
 type HandlerResult = Result<Response, Problem>;
@@ -37,7 +40,7 @@ pub(crate) async fn list(
 /// Starts a stocktake.
 pub(crate) async fn start(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
     let (new, call) = (request::json::<NewStocktake>(&context, &bytes)?, member_request(&context)?);
-    Ok(response::json(&block_in_place(|| service::start(&app.node, &call, new.location.as_deref()))?))
+    Ok(response::json(&block_in_place(|| service::start(&app.node, &call, &new))?))
 }
 
 /// Returns a stocktake with its differences.
@@ -58,10 +61,11 @@ pub(crate) async fn count(
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    let (id, count, caller) = (id(&context, &number)?, request::json(&context, &bytes)?, context.caller()?);
-    let result = block_in_place(|| counting::add(&app.node, id, caller, &count, context.language))?;
+    let (id, count) = (id(&context, &number)?, request::json(&context, &bytes)?);
+    let call = MemberRequest { caller: context.caller()?, role: None, id: context.call };
+    let result = block_in_place(|| counting::add(&app.node, id, &call, &count, context.language))?;
     let status = if result.rejected.is_empty() { StatusCode::OK } else { StatusCode::MULTI_STATUS };
-    Ok(response::with_status(status, &result))
+    Ok(warnings::attach(response::with_status(status, &result), result.warnings))
 }
 
 /// Approves a stocktake and books its differences.

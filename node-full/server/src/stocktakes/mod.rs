@@ -3,4 +3,8 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use medproof_pharmacy::workflows::stocktakes::types;
+/// Requests and responses.
+pub mod types {
+    pub use crate::compat::bodies::{BatchCount, CountRequest, NewStocktake};
+    pub use medproof_pharmacy::workflows::stocktakes::types::*;
+}

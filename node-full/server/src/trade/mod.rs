@@ -20,6 +20,7 @@ pub mod types {
 
     /// Purchase orders
     pub mod orders {
+        pub use crate::compat::bodies::{NewOrder, PurchaseOrder};
         pub use medproof_pharmacy::{domain::trade::types::orders::*, workflows::packs::types::MovementResult};
     }
 }

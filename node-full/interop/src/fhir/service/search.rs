@@ -2,7 +2,8 @@
 
 use medproof_basics::error::Result;
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_records::{AccessContext, FhirSearch, PatientRecordStore, SearchResults, codes};
+use medproof_pharmacy::domain::medicines::service::links;
+use medproof_records::{AccessContext, FhirSearch, PatientRecordStore, SearchResults};
 
 /// Runs a FHIR search. A product code also matches the product's aliases.
 pub fn run(
@@ -12,6 +13,9 @@ pub fn run(
     actor: AccessContext<'_>,
 ) -> Result<SearchResults> {
     let view = node.view();
-    let codes = search.code().map_or_else(|| Ok(Vec::new()), |code| codes(&LedgerIndex::new(&view), code))?;
+    let codes = search.code().map_or_else(
+        || Ok(Vec::new()),
+        |code| links::record_codes(&LedgerIndex::new(&view), actor.caller.member, code),
+    )?;
     search.perform(records, actor, &codes)
 }

@@ -1,13 +1,10 @@
 //! Finds likely typing errors in searches and patients. FHIR allows such requests, so the node only warns.
 
-use medproof_basics::{
-    clock::{day_of, format_day},
-    error::Result,
-    identifiers::named_products,
-};
+use medproof_basics::{clock::format_day, error::Result, identifiers::named_products};
 use medproof_core::identity::{Day, MemberId};
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::api::warning::Warning;
+use medproof_pharmacy::workflows::dispensing::service::reported;
+use medproof_platform::api::{problem::Problem, warning::Warning};
 use medproof_records::{FhirSearch, PatientRecordStore, StoredResource};
 
 /// Warns if a search by lot names a product or lot that is not on the ledger, because an empty result then proves
@@ -16,7 +13,16 @@ pub fn of_search(node: &Node, search: &FhirSearch) -> Result<Option<Warning>> {
     let (Some(code), Some(lot)) = (search.code(), search.lot()) else { return Ok(None) };
     let view = node.view();
     let (index, mut warning) = (LedgerIndex::new(&view), Warning::UnknownProduct);
-    for named in named_products(code.rsplit('|').next().unwrap_or_default().trim()) {
+    let named: Vec<_> =
+        code.split(',').flat_map(|token| named_products(token.rsplit('|').next().unwrap_or_default().trim())).collect();
+    // An ATC code names no product.
+    if named.is_empty()
+        && code.contains(|c: char| c.is_ascii_alphabetic())
+        && code.rsplit('|').next().is_some_and(|code| code.len() == "J07BB02".len())
+    {
+        return Ok(None);
+    }
+    for named in named {
         let Some((product, _)) = index.product(&named)? else { continue };
         if index.lots(&product)?.iter().any(|known| known.lot.as_str().eq_ignore_ascii_case(lot.trim())) {
             return Ok(None);
@@ -33,11 +39,29 @@ pub fn of_resource(
     member: MemberId,
     stored: &StoredResource,
 ) -> Vec<Warning> {
-    // East of Greenwich, a newborn's date of birth can be a day ahead of UTC.
-    let tomorrow = format_day(Day(day_of(node.clock().now()).0 + 1));
+    // The patient may have been born in a zone that is a day ahead.
+    let tomorrow = format_day(Day(node.today().0 + 1));
     let is_unborn = stored.resource.birth_date().is_some_and(|born| born > tomorrow.as_str());
     let is_duplicate = records.shares_identifier(member, stored).unwrap_or(false);
-    let warnings =
-        [is_duplicate.then_some(Warning::DuplicateIdentifier), is_unborn.then_some(Warning::FutureBirthDate)];
+    let warnings = [
+        is_duplicate.then_some(Warning::DuplicateIdentifier),
+        is_unborn.then_some(Warning::FutureBirthDate),
+        of_given(node, records, member, stored),
+    ];
     warnings.into_iter().flatten().collect()
+}
+
+/// Warns, and raises an alert, if a record says that a patient got stock that must not be used. The record is already
+/// stored, so a failure is only logged.
+pub fn of_given(
+    node: &Node,
+    records: &PatientRecordStore,
+    member: MemberId,
+    stored: &StoredResource,
+) -> Option<Warning> {
+    let given = records.given_batch(member, &stored.resource).map_err(Problem::from);
+    let checked = given.and_then(|given| given.map_or(Ok(false), |given| reported::check(node, member, &given)));
+    let is_unusable =
+        checked.inspect_err(|problem| tracing::error!(code = problem.code(), "a record's batch was not checked"));
+    is_unusable.unwrap_or(false).then_some(Warning::UnusableStock)
 }

@@ -1,13 +1,13 @@
-//! Refuses actions on stock that is under one of the member's recall notices.
+//! Applies [`Usability`] to events on packs and cases, for the restrictions that the ledger's rules cannot see.
 
-use super::notices::{covering, has_any};
-use medproof_basics::{
-    code::Code,
-    error::{NodeError, Result},
+use super::{
+    notices::covering,
+    usability::{Purpose, Restriction, Usability},
 };
+use medproof_basics::error::{NodeError, Result};
 use medproof_core::{
     event::EventKind,
-    identity::{Lot, MemberId, PackId, ProductCode},
+    identity::{Lot, MemberId, ProductCode},
 };
 use medproof_ledger::{
     index::LedgerIndex,
@@ -16,6 +16,15 @@ use medproof_ledger::{
 };
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::{Act, number};
+use std::collections::HashMap;
+
+/// The checks for one kind of event. It caches each batch's restrictions, because an event can name 10,000 packs.
+pub(crate) struct EventCheck<'a> {
+    index: LedgerIndex<'a>,
+    usability: Usability<'a>,
+    kind: EventKind,
+    batches: HashMap<(ProductCode, Lot), Vec<Restriction>>,
+}
 
 /// Fails if `member` has a recall notice in force for the lot or its product. `product` may be any code of the product,
 /// and neither has to be on the ledger.
@@ -25,59 +34,73 @@ pub fn require_no_notice(
     product: &ProductCode,
     lot: &Lot,
 ) -> std::result::Result<(), Problem> {
-    match covering(&LedgerIndex::new(&node.view()), member, (product, Some(lot)))? {
-        Some(id) => Err(Problem::new(Code::NodeNoticeRecalled).extra("notice", id)),
-        None => Ok(()),
-    }
+    let notice = covering(&LedgerIndex::new(&node.view()), member, (product, Some(lot)))?;
+    notice.map_or(Ok(()), |id| Err(Restriction::Notice(id).problem()))
 }
 
-/// Fails if a notice forbids the action.
-pub fn check_act(index: &LedgerIndex<'_>, member: MemberId, act: &Act) -> Result {
-    let mut is_refused = match act {
-        Act::PackRecord(packs) => covering(index, member, (&packs.product, Some(&packs.lot)))?.is_some(),
-        _ => false,
+/// Fails if the action uses stock that must not be used.
+pub fn check_act(node: &Node, index: &LedgerIndex<'_>, member: MemberId, act: &Act) -> Result {
+    let mut check = EventCheck::new(node, *index, member, act.kind());
+    let mut found = match act {
+        Act::PackRecord(packs) => check.of_batch(&packs.product, &packs.lot, true)?,
+        _ => None,
     };
     for item in items::affected_by(act) {
-        is_refused = is_refused || is_blocked(index, member, act.kind(), &item)?;
+        found = found.map_or_else(|| check.restriction(&item), |found| Ok(Some(found)))?;
     }
-    if is_refused { Err(NodeError::new(Code::NodeNoticeRecalled)) } else { Ok(()) }
+    found.map_or(Ok(()), |restriction| Err(NodeError::new(restriction.code())))
 }
 
-/// Returns true if a notice forbids an event of `kind` on the item. Returning and destroying stay possible.
-pub(crate) fn is_blocked(
-    index: &LedgerIndex<'_>,
-    member: MemberId,
-    kind: EventKind,
-    item: &CanonicalItem,
-) -> Result<bool> {
-    if !BLOCKED.contains(&kind) || !has_any(index.view(), member)? {
-        return Ok(false);
+impl<'a> EventCheck<'a> {
+    pub(crate) fn new(node: &'a Node, index: LedgerIndex<'a>, member: MemberId, kind: EventKind) -> Self {
+        Self { index, usability: Usability::new(node, index, member), kind, batches: HashMap::new() }
     }
-    let unit = match item {
-        CanonicalItem::Pack(pack) => return is_recalled(index, member, pack),
-        CanonicalItem::Unit(unit) => *unit,
-    };
-    let (contents, mut recalled) = (index.contents(unit)?, 0);
-    for (product, lot, _) in &contents {
-        recalled += usize::from(covering(index, member, (product, Some(lot)))?.is_some());
+
+    /// Returns the reason why the event must not name the item. Returning and destroying always stay possible.
+    pub(crate) fn restriction(&mut self, item: &CanonicalItem) -> Result<Option<Restriction>> {
+        if self.purpose().is_none() && !matches!(self.kind, number::RECEIVE | number::RELEASE) {
+            return Ok(None);
+        }
+        let unit = match item {
+            CanonicalItem::Unit(unit) => *unit,
+            CanonicalItem::Pack(pack) => {
+                let Some(leaf) = self.index.lot_of(pack)? else { return Ok(None) };
+                return self.of_batch(&pack.product, &leaf.lot, true);
+            }
+        };
+        let mut found = Vec::new();
+        for (product, lot, _) in self.index.contents(unit)? {
+            found.push(self.of_batch(&product, &lot, false)?);
+        }
+        // A unit cannot be opened in transit, so refusing a mixed one would also block its other goods. Its recalled packs
+        // stay in quarantine.
+        let is_mixed_arrival = self.kind == number::RECEIVE && found.contains(&None);
+        Ok(found.into_iter().flatten().next().filter(|_| !is_mixed_arrival))
     }
-    // A unit cannot be opened in transit, so refusing a mixed one would also block its other goods. Its recalled packs
-    // stay in quarantine.
-    Ok(recalled > 0 && (kind != number::RECEIVE || recalled == contents.len()))
-}
 
-/// Returns true if a notice covers a registered pack.
-pub(super) fn is_recalled(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
-    let lot = index.lot_of(pack)?.map(|leaf| leaf.lot);
-    Ok(covering(index, member, (&pack.product, lot.as_ref()))?.is_some())
-}
+    /// Returns the first restriction that forbids the event. The rules check a loose pack's own lot and product, and
+    /// their refusal is more exact, but they do not look into a case.
+    fn of_batch(&mut self, product: &ProductCode, lot: &Lot, is_loose: bool) -> Result<Option<Restriction>> {
+        let key = (product.clone(), lot.clone());
+        if !self.batches.contains_key(&key) {
+            self.batches.insert(key.clone(), self.usability.restrictions(product, lot)?);
+        }
+        let forbids = |restriction: &&Restriction| match self.purpose() {
+            Some(Purpose::Receive) if **restriction == Restriction::Hold => false,
+            Some(_) => !(is_loose && restriction.is_direct()),
+            // A member's recalled shipment can be received, so that it can be returned.
+            None => matches!(restriction, Restriction::Notice(_)),
+        };
+        Ok(self.batches.get(&key).and_then(|restrictions| restrictions.iter().find(forbids)).cloned())
+    }
 
-const BLOCKED: [EventKind; 7] = [
-    number::RECEIVE,
-    number::WARD_ISSUE,
-    number::DISPENSE,
-    number::DISPENSE_PARTLY,
-    number::SHIP,
-    number::EXPORT,
-    number::RELEASE,
-];
+    const fn purpose(&self) -> Option<Purpose> {
+        match self.kind {
+            number::PACK_RECORD => Some(Purpose::Receive),
+            number::WARD_ISSUE | number::DISPENSE | number::DISPENSE_PARTLY | number::SHIP | number::EXPORT => {
+                Some(Purpose::HandOut)
+            }
+            _ => None,
+        }
+    }
+}

@@ -1,43 +1,68 @@
-//! Keeps the ledger in line with the recall notices: their packs are in quarantine until the notice is lifted.
+//! Keeps the ledger in line with the recalls that only a member knows of: its notices, and recalls under a code that it has
+//! linked. Their packs stay in quarantine, and their batches stay published, until the recall ends.
 //!
 //! The work is derived from the ledger's state, so it resumes after a crash and also finds packs that arrive later.
 
-use super::{blocking, notices};
-use crate::domain::restrictions::{holds, holds::Hold, types::StockNotice};
+use super::{
+    holds::{self, Hold},
+    notices,
+    publication::{self, Batch},
+    restricted::{self, RestrictedLots},
+    types::StockNotice,
+    usability::Usability,
+};
+use crate::domain::medicines::service::links;
 use medproof_basics::{
     db::{Scope, Table},
     error::Result,
 };
-use medproof_core::identity::{MemberId, PackId};
+use medproof_core::{
+    identity::{Lot, MemberId, PackId, ProductCode},
+    leaf::{State, StateCode},
+};
 use medproof_ledger::{
     index::{LedgerIndex, StockEntry, StockStatus},
     node::Node,
 };
-use medproof_platform::{api::problem::Problem, job, job::Job, submit::Submitter};
+use medproof_platform::{
+    api::problem::Problem,
+    job::{self, Job},
+    projection::Projected,
+    submit::Submitter,
+};
+use medproof_rules::body::{RecallReason, Severity, number};
 use std::{
-    collections::HashMap,
+    collections::{BTreeMap, HashMap},
     time::{Duration, Instant},
 };
 use tokio::{task::block_in_place, time::timeout};
 
-/// For each notice, the member's stock at the last time that all of it was in quarantine.
-type CheckedStock = HashMap<String, Vec<StockEntry>>;
+/// For each recalled batch, the member's stock at the last time that the ledger was in line.
+type CheckedStock = HashMap<Batch, Vec<StockEntry>>;
+/// Recalled batches, each with the class and cause to publish.
+type Recalls = BTreeMap<Batch, (Severity, RecallReason)>;
 
-/// Enforces all notices, until the node stops.
+/// Enforces all recalls, until the node stops.
 pub async fn run(submitter: Submitter<'_>) {
-    let (mut checked, mut since) = (CheckedStock::new(), Instant::now());
+    let (mut checked, mut since, mut could_publish) = (CheckedStock::new(), Instant::now(), false);
     loop {
-        if since.elapsed() > RECHECK_INTERVAL {
-            (checked, since) = (CheckedStock::new(), Instant::now());
+        let can_publish = submitter.node.supports(number::LOT_REPORT).unwrap_or(false);
+        if since.elapsed() > RECHECK_INTERVAL || can_publish != could_publish {
+            (checked, since, could_publish) = (CheckedStock::new(), Instant::now(), can_publish);
         }
         job::resume_all(submitter.node.db(), &NoticeRelease(submitter)).await;
         for member in submitter.node.author().members() {
-            if let Err(error) = enforce(submitter, member, &mut checked).await {
+            if let Err(error) = enforce_all(submitter, member, &mut checked).await {
                 tracing::error!(code = error.code().as_str(), "the ledger lags behind a recall notice");
             }
         }
         tokio::time::sleep(INTERVAL).await;
     }
+}
+
+/// Brings the ledger in line at once after a change of the member's links, as far as a request may wait for that.
+pub async fn enforce_now(submitter: Submitter<'_>, member: MemberId) {
+    attempt(async { enforce_all(submitter, member, &mut CheckedStock::new()).await.map(|()| true) }).await;
 }
 
 /// Waits a few seconds for `work`, and returns true if it is complete. The background task finishes the rest.
@@ -48,13 +73,11 @@ pub(super) async fn attempt<E: Into<Problem>>(work: impl Future<Output = std::re
     })
 }
 
-/// Quarantines the member's packs that a notice covers. Returns true once the ledger shows all of them in quarantine.
-pub(super) async fn quarantine(submitter: Submitter<'_>, member: MemberId, notice: &StockNotice) -> Result<bool> {
-    // A release must not overtake a quarantine of the same packs.
-    let _guard = submitter.node.db().mutex(NoticeRelease::PENDING.name(), &member).lock_owned().await;
+/// Enforces one notice. Returns true once the ledger is in line.
+pub(super) async fn enforce_notice(submitter: Submitter<'_>, member: MemberId, notice: &StockNotice) -> Result<bool> {
     let mut is_done = true;
-    for packs in block_in_place(|| unquarantined(submitter.node, member, notice))?.chunks(holds::BATCH_SIZE) {
-        is_done &= holds::quarantine(submitter, member, packs, Hold::Notice).await?;
+    for (batch, details) in block_in_place(|| noticed(submitter.node, member, std::slice::from_ref(notice)))? {
+        is_done &= enforce(submitter, &batch, details).await?;
     }
     Ok(is_done)
 }
@@ -64,7 +87,7 @@ pub(super) async fn release(submitter: Submitter<'_>, member: MemberId) -> std::
     job::run(submitter.node.db(), &NoticeRelease(submitter), &member).await
 }
 
-/// The job that releases the packs of a member's lifted notices. Its intent is the ID of the newest one.
+/// The job that ends the effects of a member's lifted notices. Its intent is the ID of the newest one.
 pub(super) struct NoticeRelease<'a>(Submitter<'a>);
 
 impl Job for NoticeRelease<'_> {
@@ -79,20 +102,42 @@ impl Job for NoticeRelease<'_> {
     }
 
     async fn advance(&self, member: &MemberId, _: &String) -> std::result::Result<Option<()>, Problem> {
-        let is_done =
-            holds::release(self.0, *member, |index, pack| blocking::is_recalled(index, *member, pack)).await?;
+        let node = self.0.node;
+        let is_pack_recalled = |index: &LedgerIndex<'_>, pack: &PackId| {
+            let Some(leaf) = index.lot_of(pack)? else { return Ok(false) };
+            is_recalled(node, index, &(*member, pack.product.clone(), leaf.lot))
+        };
+        let is_done = holds::release(self.0, *member, is_pack_recalled).await?;
+        for batch in publication::published(node, *member)? {
+            if !is_recalled(node, &LedgerIndex::new(&node.view()), &batch)? {
+                publication::withdraw(self.0, &batch).await?;
+            }
+        }
         Ok(is_done.then_some(()))
     }
 }
 
-async fn enforce(submitter: Submitter<'_>, member: MemberId, checked: &mut CheckedStock) -> Result {
+async fn enforce_all(submitter: Submitter<'_>, member: MemberId, checked: &mut CheckedStock) -> Result {
+    let node = submitter.node;
+    let mut recalls = block_in_place(|| recalled_under_links(node, member))?;
+    recalls.extend(block_in_place(|| noticed(node, member, &notices::in_force(&node.view(), member)?))?);
+    let mut has_ended = false;
+    for batch in publication::published(node, member)?.iter().filter(|batch| !recalls.contains_key(batch)) {
+        has_ended |= !is_recalled(node, &LedgerIndex::new(&node.view()), batch)?;
+    }
+    // A removed link or a lifted recall ends a recall without any notice being lifted.
+    if has_ended {
+        node.db().write(member, |tx| NoticeRelease::PENDING.insert(tx, &member, &String::new()))?;
+        job::resume_all(node.db(), &NoticeRelease(submitter)).await;
+    }
+    checked.retain(|batch, _| batch.0 != member || recalls.contains_key(batch));
     let mut result = Ok(());
-    for notice in notices::in_force(&submitter.node.view(), member)? {
+    for (batch, details) in recalls {
         // Finding the packs reads every pack of the product, so do it only when the member's counts have changed.
-        let stock = block_in_place(|| stock(submitter.node, member, &notice))?;
-        if checked.get(&notice.id) != Some(&stock) {
-            match quarantine(submitter, member, &notice).await {
-                Ok(true) => drop(checked.insert(notice.id, stock)),
+        let stock = stock(node, &batch)?;
+        if checked.get(&batch) != Some(&stock) {
+            match enforce(submitter, &batch, details).await {
+                Ok(true) => drop(checked.insert(batch, stock)),
                 unfinished => result = result.and(unfinished.map(drop)),
             }
         }
@@ -100,31 +145,92 @@ async fn enforce(submitter: Submitter<'_>, member: MemberId, checked: &mut Check
     result
 }
 
-fn stock(node: &Node, member: MemberId, notice: &StockNotice) -> Result<Vec<StockEntry>> {
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
-    let Some((product, lots)) = notices::scope(&index, notice)? else { return Ok(Vec::new()) };
-    let mut stock = Vec::new();
-    for lot in &lots {
-        stock.extend(index.stock(Some(&product), Some(lot))?.into_iter().filter(|row| row.member == member));
+/// Quarantines the member's packs of a batch and publishes the recall. Returns true once the ledger shows both.
+async fn enforce(submitter: Submitter<'_>, batch: &Batch, details: (Severity, RecallReason)) -> Result<bool> {
+    let node = submitter.node;
+    // A release must not overtake a quarantine of the same packs.
+    let _guard = node.db().mutex(NoticeRelease::PENDING.name(), &batch.0).lock_owned().await;
+    // The notice may have been lifted while this task waited for its turn.
+    if !is_recalled(node, &LedgerIndex::new(&node.view()), batch)? {
+        return Ok(true);
     }
+    let mut is_done = true;
+    for packs in block_in_place(|| unquarantined(node, batch))?.chunks(holds::BATCH_SIZE) {
+        is_done &= holds::quarantine(submitter, batch.0, packs, Hold::Notice).await?;
+    }
+    // Without a quorum the quarantine is queued, and publishing would only wait again.
+    if is_done {
+        publication::publish(submitter, batch, details).await?;
+    }
+    Ok(is_done)
+}
+
+/// Returns true if the batch is recalled in a way that its own leaves do not show.
+fn is_recalled(node: &Node, index: &LedgerIndex<'_>, (member, product, lot): &Batch) -> Result<bool> {
+    let restrictions = Usability::new(node, *index, *member).restrictions(product, lot)?;
+    Ok(restrictions.iter().any(|restriction| restriction.is_recall() && !restriction.is_direct()))
+}
+
+fn noticed(node: &Node, member: MemberId, notices: &[StockNotice]) -> Result<Recalls> {
+    let view = node.view();
+    let mut recalls = Recalls::new();
+    for notice in notices {
+        let severity = Severity::from_number(notice.severity).unwrap_or(Severity::NotStated);
+        let reason = RecallReason::from_number(notice.cause).unwrap_or(RecallReason::NotStated);
+        for (product, lots) in notices::scope(&LedgerIndex::new(&view), member, notice)? {
+            recalls.extend(lots.into_iter().map(|lot| ((member, product.clone(), lot), (severity, reason))));
+        }
+    }
+    Ok(recalls)
+}
+
+/// Lists the batches whose medicine is recalled on the ledger under another of the member's codes.
+fn recalled_under_links(node: &Node, member: MemberId) -> Result<Recalls> {
+    let mut recalls = Recalls::new();
+    let linked = links::all_linked(&LedgerIndex::new(&node.view()), member)?;
+    if linked.is_empty() {
+        return Ok(recalls);
+    }
+    let rows = Projected::read(node, &[&RestrictedLots])?;
+    let index = rows.index();
+    for product in linked {
+        for lot in recalled_lots(&rows, &product)? {
+            for other in links::products(&index, member, &product)?.into_iter().skip(1) {
+                let lots = notices::matching_lots(&index, &other, lot.as_ref())?;
+                let details = (Severity::NotStated, RecallReason::NotStated);
+                recalls.extend(lots.into_iter().map(|lot| ((member, other.clone(), lot), details)));
+            }
+        }
+    }
+    Ok(recalls)
+}
+
+/// Lists a product's recalled or withdrawn lots. `None` stands for the whole product.
+fn recalled_lots(rows: &Projected, product: &ProductCode) -> Result<Vec<Option<Lot>>> {
+    let index = rows.index();
+    let is_recall = |state: StateCode| matches!(state.known(), Some(State::Recalled | State::Withdrawn));
+    let mut lots = Vec::from_iter(index.product(product)?.filter(|(_, leaf)| is_recall(leaf.state)).map(|_| None));
+    for lot in restricted::of_product(rows, product)? {
+        lots.extend(index.lot(product, &lot)?.filter(|leaf| is_recall(leaf.state)).map(|leaf| Some(leaf.lot)));
+    }
+    Ok(lots)
+}
+
+fn stock(node: &Node, (member, product, lot): &Batch) -> Result<Vec<StockEntry>> {
+    let mut stock = LedgerIndex::new(&node.view()).stock(Some(product), Some(lot))?;
+    stock.retain(|row| row.member == *member);
     Ok(stock)
 }
 
-fn unquarantined(node: &Node, member: MemberId, notice: &StockNotice) -> Result<Vec<PackId>> {
+fn unquarantined(node: &Node, batch: &Batch) -> Result<Vec<PackId>> {
     let is_in_stock = |row: &StockEntry| matches!(row.standing, StockStatus::Held | StockStatus::InTransit);
-    // The notice may have been lifted while this task waited for its turn.
-    if !notices::is_in_force(&node.view(), member, notice)? || !stock(node, member, notice)?.iter().any(is_in_stock) {
+    if !stock(node, batch)?.iter().any(is_in_stock) {
         return Ok(Vec::new());
     }
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
-    let Some((product, lots)) = notices::scope(&index, notice)? else { return Ok(Vec::new()) };
-    holds::unquarantined(&index, member, &product, &lots)
+    holds::unquarantined(&LedgerIndex::new(&node.view()), batch.0, &batch.1, std::slice::from_ref(&batch.2))
 }
 
 const INTERVAL: Duration = Duration::from_secs(5);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
-
 /// The interval of full checks, which find changes that leave the counts as they were.
 const RECHECK_INTERVAL: Duration = Duration::from_secs(3_600);

@@ -5,7 +5,7 @@
 use medproof_basics::{
     caller::Caller,
     code::Code,
-    db::Table,
+    db::{Readable, Table},
     error::{NodeError, Result},
     keyring::random,
 };
@@ -19,7 +19,7 @@ use medproof_core::{
 use medproof_ledger::{
     genesis_file::Role,
     index::{LedgerIndex, StockStatus},
-    items::CanonicalItem,
+    items::{CanonicalItem, ItemReference},
     node::{Node, SubmitStatus},
 };
 use medproof_platform::submit::{Submitter, role};
@@ -110,7 +110,7 @@ pub async fn release(
 }
 
 /// Keeps these packs in quarantine when a notice is lifted, because they now have another reason to be there.
-pub(crate) fn keep_in_quarantine(node: &Node, member: MemberId, packs: impl IntoIterator<Item = PackId>) -> Result {
+pub fn keep_in_quarantine(node: &Node, member: MemberId, packs: impl IntoIterator<Item = PackId>) -> Result {
     node.db().write(member, |tx| {
         for key in packs.into_iter().map(|pack| (member, pack)) {
             if NOTICE_HOLDS.contains(tx, &key)? {
@@ -119,6 +119,33 @@ pub(crate) fn keep_in_quarantine(node: &Node, member: MemberId, packs: impl Into
         }
         Ok(())
     })
+}
+
+/// Like [`keep_in_quarantine`], for packs under any of their codes and for the contents of cases.
+pub fn keep_items_in_quarantine(
+    node: &Node,
+    member: MemberId,
+    items: impl IntoIterator<Item = ItemReference>,
+) -> Result {
+    let view = node.view();
+    if NOTICE_HOLDS.under(&view, &member).first()?.is_none() {
+        return Ok(());
+    }
+    let (index, mut packs) = (LedgerIndex::new(&view), Vec::new());
+    for item in items {
+        match item {
+            ItemReference::Pack(pack) => packs.extend(index.canonical_pack(&pack)?),
+            ItemReference::Unit(sscc) => {
+                packs.extend(index.unit(sscc)?.map(|unit| index.packs_in(unit)).transpose()?.into_iter().flatten())
+            }
+        }
+    }
+    keep_in_quarantine(node, member, packs)
+}
+
+/// Returns true if only a recall has put the pack into quarantine, and no person has handled it since.
+pub(crate) fn is_only_blocked(rows: &impl Readable, member: MemberId, pack: &PackId) -> Result<bool> {
+    NOTICE_HOLDS.contains(rows, &(member, pack.clone()))
 }
 
 /// Sends an event that no request is waiting for. Fails unless the ledger records it within a few seconds.
@@ -140,9 +167,20 @@ pub(crate) fn unquarantined(
     product: &ProductCode,
     lots: &[Lot],
 ) -> Result<Vec<PackId>> {
+    in_stock(index, member, product, lots, |leaf| !is_quarantined(leaf))
+}
+
+/// Lists the member's packs of `lots` that `is_wanted` selects. This reads every pack of the product.
+pub(crate) fn in_stock(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    lots: &[Lot],
+    is_wanted: impl Fn(&leaf::Pack) -> bool,
+) -> Result<Vec<PackId>> {
     let mut packs = Vec::new();
     index.each_pack(product, lots, |path, leaf| {
-        if !is_quarantined(leaf) && is_in_stock(index, member, path, leaf)? {
+        if is_wanted(leaf) && is_in_stock(index, member, path, leaf)? {
             let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name) else {
                 return Err(NodeError::new(Code::NodeIndex).with("table", "item"));
             };

@@ -1,7 +1,11 @@
-//! Recall notices that a member enters for its own stock, and the quarantines that the node sets by itself.
+//! The reasons why stock must not be used: recalls, a member's own recall notices, holds and expiry.
 
 pub mod blocking;
 pub mod enforcement;
 pub mod holds;
 pub mod notices;
+mod publication;
+pub mod restricted;
+pub mod stock_holds;
 pub mod types;
+pub mod usability;

@@ -1,8 +1,9 @@
 //! Recall notices that a hospital enters for its own stock.
 
-use super::{enforcement, enforcement::NoticeRelease};
-use crate::domain::restrictions::types::{
-    NewStockNotice, NoticeLifting, StockNotice, StockNoticeList, StockNoticeResult,
+use super::{enforcement, enforcement::NoticeRelease, publication, types::Publication};
+use crate::domain::{
+    medicines::service::links,
+    restrictions::types::{NewStockNotice, NoticeLifting, StockNotice, StockNoticeList, StockNoticeResult},
 };
 use medproof_basics::{
     caller::Caller,
@@ -28,7 +29,7 @@ use medproof_platform::{
 use medproof_rules::body::{RecallReason, Severity};
 use tokio::task::block_in_place;
 
-/// Stores a notice and quarantines the member's packs. Entering the same notice again returns the first.
+/// Stores a notice, quarantines the member's packs and publishes it. Entering the same notice again returns the first.
 pub async fn enter(
     submitter: Submitter<'_>,
     caller: &Caller,
@@ -36,8 +37,8 @@ pub async fn enter(
 ) -> Result<StockNoticeResult, Problem> {
     let notice = block_in_place(|| draft(submitter.node, caller, new))?;
     let notice = submitter.node.db().write(caller.member, |tx| store(tx, caller.member, notice))?;
-    let is_done = enforcement::attempt(enforcement::quarantine(submitter, caller.member, &notice)).await;
-    result(submitter.node, notice, is_done)
+    let is_done = enforcement::attempt(enforcement::enforce_notice(submitter, caller.member, &notice)).await;
+    result(submitter.node, caller.member, notice, is_done)
 }
 
 /// Lifts a notice and releases the packs that were quarantined for it.
@@ -51,16 +52,20 @@ pub async fn lift(
     let lifting = NoticeLifting { reason, by: caller.subject.clone(), time_ms };
     let notice = submitter.node.db().write(caller.member, |tx| store_lifting(tx, caller.member, id, lifting))?;
     let is_done = enforcement::attempt(enforcement::release(submitter, caller.member)).await;
-    result(submitter.node, notice, is_done)
+    result(submitter.node, caller.member, notice, is_done)
 }
 
 /// Returns one page of the member's notices, newest first, including the lifted ones.
-pub fn list(rows: &impl Readable, member: MemberId, before: Option<&str>) -> error::Result<StockNoticeList> {
+pub fn list(node: &Node, member: MemberId, before: Option<&str>) -> error::Result<StockNoticeList> {
+    let rows = &node.view();
     let cursor = before.map(|id| (member, id.to_owned()));
     let page = NOTICES.under(rows, &member).descending().after(cursor.as_ref()).limit(PAGE_SIZE + 1).values();
     let mut notices = page.collect::<error::Result<Vec<_>>>()?;
     let has_more = notices.len() > PAGE_SIZE;
     notices.truncate(PAGE_SIZE);
+    for notice in &mut notices {
+        notice.publication = publication_of(node, member, notice)?;
+    }
     let next = notices.last().filter(|_| has_more).map(|notice| notice.id.clone());
     Ok(StockNoticeList { notices, next })
 }
@@ -70,40 +75,76 @@ pub fn in_force(rows: &impl Readable, member: MemberId) -> error::Result<Vec<Sto
     IN_FORCE.under(rows, &member).values().map(|id| NOTICES.require(rows, &(member, id?))).collect()
 }
 
-/// Returns true until a notice is lifted.
-pub(super) fn is_in_force(rows: &impl Readable, member: MemberId, notice: &StockNotice) -> error::Result<bool> {
-    Ok(NOTICES.get(rows, &(member, notice.id.clone()))?.is_some_and(|stored| stored.lifted.is_none()))
-}
-
 /// Returns true if the member has any notice in force.
 pub(crate) fn has_any(rows: &impl Readable, member: MemberId) -> error::Result<bool> {
     Ok(IN_FORCE.under(rows, &member).first()?.is_some())
 }
 
-/// Returns the ID of a notice in force for a lot or for its whole product. `product` may be any code of the product.
+/// Returns the notice with this ID.
+pub(crate) fn find(node: &Node, member: MemberId, id: &str) -> error::Result<StockNotice> {
+    let notice = NOTICES.require(&node.view(), &(member, id.to_owned()))?;
+    Ok(StockNotice { publication: publication_of(node, member, &notice)?, ..notice })
+}
+
+/// Returns the ID of a notice in force for a lot or for its whole medicine. `product` may be any code of the medicine.
 pub(crate) fn covering(
     index: &LedgerIndex<'_>,
     member: MemberId,
     (product, lot): (&ProductCode, Option<&Lot>),
 ) -> error::Result<Option<String>> {
-    let canonical = index.product(product)?.map_or_else(|| product.clone(), |(canonical, _)| canonical);
-    // A notice may name a code that became an alias after the notice was entered.
-    for code in index.aliases(&canonical)?.iter().chain([&canonical]) {
-        for scope in [lot, None] {
-            if let Some(id) = IN_FORCE.get(index.view(), &target_key(member, code, scope))? {
-                return Ok(Some(id));
+    let notices = of_products(index, member, &links::products(index, member, product)?)?;
+    let covers = |number: &str| number.is_empty() || lot.is_some_and(|lot| lot.as_str().eq_ignore_ascii_case(number));
+    Ok(notices.into_iter().find(|(number, _)| covers(number)).map(|(_, id)| id))
+}
+
+/// Lists the batch number and the ID of each notice in force for these products. A notice for a whole product has an
+/// empty number, and comes last.
+pub(super) fn of_products(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    products: &[ProductCode],
+) -> error::Result<Vec<(String, String)>> {
+    let mut found = Vec::new();
+    if !has_any(index.view(), member)? {
+        return Ok(found);
+    }
+    for product in products {
+        // A notice may name a code that became an alias after the notice was entered.
+        for code in index.aliases(product)?.into_iter().chain([product.clone()]) {
+            for row in IN_FORCE.under(index.view(), &(member, code)) {
+                let ((_, _, number), id) = row?;
+                found.push((number, id));
             }
         }
     }
-    Ok(None)
+    found.sort_by_key(|(number, _)| number.is_empty());
+    Ok(found)
 }
 
-/// Returns the product's canonical code and its lots on the ledger that a notice covers.
-pub fn scope(index: &LedgerIndex<'_>, notice: &StockNotice) -> error::Result<Option<(ProductCode, Vec<Lot>)>> {
+/// Returns the products on the ledger that a notice covers under the member's links, each with the covered lots.
+pub fn scope(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    notice: &StockNotice,
+) -> error::Result<Vec<(ProductCode, Vec<Lot>)>> {
     let (product, lot) = target(notice)?;
-    let Some((product, _)) = index.product(&product)? else { return Ok(None) };
-    let lots = matching_lots(index, &product, lot.as_ref())?;
-    Ok(Some((product, lots)))
+    let mut scope = Vec::new();
+    for product in links::products(index, member, &product)? {
+        if index.product(&product)?.is_some() {
+            scope.push((product.clone(), matching_lots(index, &product, lot.as_ref())?));
+        }
+    }
+    Ok(scope)
+}
+
+/// Returns the state on the ledger of the batches that a notice covers.
+fn publication_of(node: &Node, member: MemberId, notice: &StockNotice) -> error::Result<Publication> {
+    if notice.lifted.is_some() {
+        return Ok(Publication::Unpublished);
+    }
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    publication::state(node, &index, member, &scope(&index, member, notice)?)
 }
 
 /// Returns the lots of a product that equal `lot` apart from case, or all lots for `None`. Lot numbers on paper are
@@ -113,7 +154,7 @@ pub(crate) fn matching_lots(
     product: &ProductCode,
     lot: Option<&Lot>,
 ) -> error::Result<Vec<Lot>> {
-    let lots = index.lots(product)?.into_iter().map(|leaf| leaf.lot);
+    let lots = index.lot_numbers_of(product)?.into_iter();
     Ok(lots.filter(|known| lot.is_none_or(|lot| lot.as_str().eq_ignore_ascii_case(known.as_str()))).collect())
 }
 
@@ -143,6 +184,7 @@ fn draft(node: &Node, caller: &Caller, new: &NewStockNotice) -> Result<StockNoti
         entered_by: caller.subject.clone(),
         time_ms,
         lifted: None,
+        publication: Publication::Unpublished,
     })
 }
 
@@ -181,8 +223,9 @@ fn store_lifting(
     Ok(notice)
 }
 
-fn result(node: &Node, notice: StockNotice, is_done: bool) -> Result<StockNoticeResult, Problem> {
-    let is_known = scope(&LedgerIndex::new(&node.view()), &notice)?.is_some_and(|(_, lots)| !lots.is_empty());
+fn result(node: &Node, member: MemberId, mut notice: StockNotice, is_done: bool) -> Result<StockNoticeResult, Problem> {
+    let is_known = scope(&LedgerIndex::new(&node.view()), member, &notice)?.iter().any(|(_, lots)| !lots.is_empty());
+    notice.publication = publication_of(node, member, &notice)?;
     Ok(StockNoticeResult { notice, is_known, is_pending: !is_done })
 }
 

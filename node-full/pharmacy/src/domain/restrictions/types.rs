@@ -1,5 +1,6 @@
-//! Recall notices that a hospital enters for its own stock.
+//! Recall notices, and the reasons for holds.
 
+use medproof_rules::body::PackHoldReason;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +24,7 @@ pub struct NewStockNotice {
     pub reference: Option<String>,
 }
 
-/// A recall notice. It concerns only the stock of the member that entered it.
+/// A recall notice. It blocks the stock of the member that entered it, and warns everybody else.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct StockNotice {
@@ -47,6 +48,9 @@ pub struct StockNotice {
     pub time_ms: u64,
     /// Null while the notice is in force.
     pub lifted: Option<NoticeLifting>,
+    /// Its state on the ledger, while it is in force.
+    #[serde(default)]
+    pub publication: Publication,
 }
 
 /// The end of a recall notice.
@@ -91,4 +95,94 @@ pub struct StockNoticeList {
     pub notices: Vec<StockNotice>,
     /// The `before` value for the next page; null if there is none.
     pub next: Option<String>,
+}
+
+/// The reason for a hold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "PackHoldReason")]
+#[non_exhaustive]
+pub enum HoldReason {
+    /// Not stated.
+    NotStated,
+    /// A quality concern.
+    Quality,
+    /// Suspected falsification.
+    SuspectedFalsification,
+    /// Damaged.
+    Damaged,
+    /// A problem with the documents.
+    Documents,
+    /// A recall is expected.
+    RecallExpected,
+    /// A temperature problem.
+    Temperature,
+    /// An inspection.
+    Inspection,
+    /// A stocktake did not find the pack.
+    Missing,
+    /// A ledger contract quarantined the pack when it arrived.
+    Contract,
+    /// A patient brought it back.
+    PatientReturn,
+    /// Staff took it off the shelf for a recall.
+    Recall,
+}
+
+impl HoldReason {
+    /// Converts the reason in a ledger event.
+    pub const fn from_ledger(reason: PackHoldReason) -> Self {
+        match reason {
+            PackHoldReason::NotStated => Self::NotStated,
+            PackHoldReason::Quality => Self::Quality,
+            PackHoldReason::SuspectedFalsification => Self::SuspectedFalsification,
+            PackHoldReason::Damaged => Self::Damaged,
+            PackHoldReason::Documents => Self::Documents,
+            PackHoldReason::RecallExpected => Self::RecallExpected,
+            PackHoldReason::Temperature => Self::Temperature,
+            PackHoldReason::Inspection => Self::Inspection,
+        }
+    }
+
+    /// Returns the closest reason that a ledger event can state.
+    pub fn to_ledger(self) -> PackHoldReason {
+        let same = PackHoldReason::ALL.iter().copied().find(|reason| Self::from_ledger(*reason) == self);
+        same.unwrap_or(if self == Self::Recall { PackHoldReason::RecallExpected } else { PackHoldReason::NotStated })
+    }
+}
+
+/// The state of a recall notice on the ledger.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "NoticePublication")]
+#[non_exhaustive]
+pub enum Publication {
+    /// Not yet published: the batch is not on the ledger, the validators do not answer, or the chain's rules version is
+    /// below 4. The notice applies on this node all the same.
+    #[default]
+    Unpublished,
+    /// Every proof of the batch shows it.
+    Published,
+    /// A regulator has dismissed the public warning. The notice still applies to the member's stock and patients.
+    Dismissed,
+}
+
+/// A reason why a batch must not be used.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct UnusableReason {
+    /// The code in the message catalogue, such as `node.notice.recalled`.
+    pub code: String,
+    /// The reason in the caller's language.
+    pub title: String,
+}
+
+/// A batch.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct BatchReference {
+    /// The product's code.
+    pub product: String,
+    /// The batch number.
+    pub lot: String,
 }

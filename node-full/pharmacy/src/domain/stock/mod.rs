@@ -2,3 +2,7 @@
 
 pub mod counted;
 pub mod inventory;
+
+mod history;
+
+pub(crate) use history::has_had;

@@ -2,11 +2,11 @@
 
 use crate::{
     domain::{
-        medicines::types::{MedicineInfo, Product},
+        medicines::types::{MedicineInfo, Product, quantity::PackContents},
         scanned::ItemIdentifier,
         stock::inventory::types::Ward,
     },
-    workflows::recalls::types::RestrictionAction,
+    workflows::{goods_in::types::ReceiptReference, recalls::types::RestrictionAction},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -20,6 +20,9 @@ pub struct ItemDetails {
     pub item: ItemSummary,
     /// The number of units, such as tablets, left in a pack.
     pub units_left: Option<u16>,
+    /// The goods receipt under which the caller's member received the pack.
+    #[serde(default)]
+    pub receipt: Option<ReceiptReference>,
     /// The member that has the item, had it last or is to receive it. Null if the caller may not know.
     pub holder: Option<MemberName>,
     /// Whether the item is on hand at the caller's member.
@@ -94,6 +97,12 @@ pub struct BatchSummary {
     pub expiry: String,
     /// Whether the expiry date has passed.
     pub is_expired: bool,
+    /// The codes of the reasons why the caller's member must not use it, such as `node.stock.held`.
+    #[serde(default)]
+    pub restrictions: Vec<String>,
+    /// Whether a hospital has reported a recall of it.
+    #[serde(default)]
+    pub is_reported: bool,
     /// The worse state of the batch and its product; `recalled` under one of the member's recall notices.
     pub state: String,
     /// The ID of that notice.
@@ -121,6 +130,9 @@ pub struct BatchDetails {
     pub issuer: Option<MemberName>,
     /// The day on which it was released or recorded, `YYYY-MM-DD`.
     pub released: String,
+    /// The member's newest goods receipts of it.
+    #[serde(default)]
+    pub receipts: Vec<ReceiptReference>,
     /// The member's packs on hand at each location. Null if the caller may not read the stock.
     pub stock: Option<Vec<LocationCount>>,
     /// The events of the batch, oldest first.
@@ -166,6 +178,12 @@ pub struct MedicineOverview {
     pub notice: Option<String>,
     /// The member's packs on hand. Null if the caller may not read the stock.
     pub on_hand: Option<u64>,
+    /// The base unit and the pack size.
+    #[serde(default)]
+    pub contents: PackContents,
+    /// The other codes that the caller's member treats as this medicine.
+    #[serde(default)]
+    pub linked_codes: Vec<String>,
     /// The events of the product, oldest first.
     pub history: Vec<HistoryEntry>,
     /// The restrictions that the caller may impose or lift now, with `POST /v1/recalls`.
@@ -314,4 +332,10 @@ pub enum GoodsAction {
     TakeOver,
     /// Enter a recall notice, with `POST /v1/recalls/notices`.
     EnterNotice,
+    /// Link another code for the member's own stock.
+    Link,
+    /// Stop being the manufacturer of a medicine that was registered by mistake.
+    GiveUp,
+    /// Consent to a takeover or to giving the medicine up.
+    Consent,
 }

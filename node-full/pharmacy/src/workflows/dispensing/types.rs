@@ -1,11 +1,13 @@
 //! Dispensing to a patient, and reversing it.
 
+use crate::domain::medicines::types::quantity::{Quantity, RequestedQuantity};
+use medproof_platform::api::warning::Warning;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::num::NonZeroU16;
 
 /// Request to dispense from a pack and write the patient's record.
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DispenseRequest {
     /// The scanned code of the pack. Stock without serials may be named by `product` and `lot` instead.
@@ -14,7 +16,7 @@ pub struct DispenseRequest {
     /// The product's code, for stock without serials.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub product: Option<String>,
-    /// The batch number, for stock without serials whose scan has none.
+    /// The batch number, for counted stock whose scan has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lot: Option<String>,
     /// A ward's name or a site number, for stock without serials. Defaults to the store.
@@ -23,9 +25,16 @@ pub struct DispenseRequest {
     /// The id of the FHIR `Patient`.
     pub patient: String,
     /// Number of units, such as tablets. Defaults to all that is left in the pack. For stock without serials it is the
-    /// number of packs, and defaults to 1.
+    /// number of packs, and defaults to 1. Prefer `quantity`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount: Option<NonZeroU16>,
+    /// The quantity with its unit, instead of `amount`. It means the same for every kind of stock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quantity: Option<RequestedQuantity>,
+    /// True confirms a `quantity` of counted stock that is more than the books have. The node books the difference and
+    /// raises an alert.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_shortfall: bool,
 }
 
 /// Request to reverse a dispensing, or a part of it.
@@ -45,6 +54,23 @@ pub struct UndoDispensingRequest {
     pub amount: Option<NonZeroU16>,
 }
 
+/// Medicine that a patient brings back. It goes on hold until a pharmacist decides.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PatientReturn {
+    /// The id of the dispensing.
+    pub dispensing: String,
+    /// The scanned code of the pack. Optional for stock without serials.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub code: String,
+    /// The quantity. Defaults to all that the patient has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quantity: Option<RequestedQuantity>,
+    /// The ward's name or site number that takes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub location: Option<String>,
+}
+
 /// One dispensing from one pack.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
@@ -62,6 +88,15 @@ pub struct DispensingRecord {
     pub amount: u16,
     /// Number of those units that have been returned.
     pub returned: u16,
+    /// The dispensed quantity in base units.
+    #[serde(default)]
+    pub quantity: Quantity,
+    /// The part of it that has been returned.
+    #[serde(default)]
+    pub returned_quantity: Quantity,
+    /// The reasons to check this dispensing.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Warning>,
     /// The person or client application that performed the dispensing. Only known if the request was made at this node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub staff: Option<String>,
@@ -94,6 +129,9 @@ pub struct CountedDispensing {
 pub struct DispensingList {
     /// Number of units left in the pack, such as tablets. For a batch without serials, the packs on hand, up to 65,535.
     pub left: u16,
+    /// The same in base units.
+    #[serde(default)]
+    pub on_hand: Quantity,
     /// The dispensings on the ledger, newest first.
     pub dispensings: Vec<DispensingRecord>,
     /// The `before` value for the next page, if a batch without serials may have older dispensings.

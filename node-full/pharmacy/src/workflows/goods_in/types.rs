@@ -1,6 +1,9 @@
 //! Deliveries and goods receipts.
 
-use crate::domain::medicines::types::{MedicineInfo, TemperatureLimits};
+use crate::domain::medicines::types::{
+    MedicineInfo, TemperatureLimits,
+    quantity::{PackContents, Quantity},
+};
 use medproof_core::{info::ProductInfo, leaf::StorageLimits};
 use medproof_platform::api::warning::Warning;
 use schemars::JsonSchema;
@@ -21,9 +24,16 @@ pub struct NewDelivery {
     /// The reason for accepting goods that differ from the order.
     pub override_reason: Option<String>,
     /// True if the user has compared the new batches with their packs. Goods-in then accepts an expiry date that is
-    /// more than ten years away, and a batch number that differs from a known one only in case.
+    /// more than ten years away, a batch number that differs from a known one only in case, and details or a date that
+    /// differ from what another hospital recorded.
     #[serde(default)]
     pub confirmed: bool,
+    /// True receives a new code that looks like a known medicine without asking. The question becomes a task.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ask_later: bool,
+    /// The ward's name or the site number that receives the goods. Defaults to the store.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub location: Option<String>,
     /// The scanned or typed lines, at most 10,000. May be empty only if `refused` is not.
     pub lines: Vec<DeliveryLine>,
     /// The scans of the packs that arrived and were set aside. The suspect ones raise alerts.
@@ -54,6 +64,24 @@ pub struct DeliveryLine {
     pub case: Option<String>,
     /// The details of a medicine that is not on the ledger. One line for each medicine is enough.
     pub medicine: Option<MedicineDetails>,
+    /// The pack's serial, if `code` is a product code.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub serial: Option<String>,
+    /// True ignores the serial in `code`, so that the scan of one box counts `quantity` boxes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub without_serials: bool,
+    /// The number of further base units, such as the tablets of an opened box.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loose_units: Option<NonZeroU32>,
+    /// The location of this line, if it differs from the delivery's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub location: Option<String>,
+    /// A code of the known medicine that `code` is another code of. Goods-in links the two.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub same_as: Option<String>,
+    /// True answers that `code` is not the medicine that it looks like.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_other_medicine: bool,
 }
 
 /// Details of a medicine. A field that is left out keeps its value from the catalogue or the ledger.
@@ -123,6 +151,9 @@ pub struct DeliveryPreview {
     pub is_ready: bool,
     /// One entry for each line.
     pub lines: Vec<LinePreview>,
+    /// The numbers of the open orders that expect these goods, if the delivery names no order.
+    #[serde(default)]
+    pub open_orders: Vec<String>,
 }
 
 /// The result of checking one line.
@@ -146,6 +177,9 @@ pub struct LinePreview {
     /// The tablets or other units that a pack will be recorded with.
     #[serde(default)]
     pub units_per_pack: Option<NonZeroU16>,
+    /// The medicine's base unit and pack size.
+    #[serde(default)]
+    pub contents: PackContents,
     /// The reasons to check a line that can be received.
     #[serde(default)]
     pub warnings: Vec<Warning>,
@@ -196,6 +230,12 @@ pub struct ReceiptLine {
     /// The tablets or other units in each recorded pack.
     #[serde(default)]
     pub units_per_pack: Option<NonZeroU16>,
+    /// The quantity in base units. Receipts of earlier releases have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quantity: Option<Quantity>,
+    /// The site number of the ward that received them. Absent for the store.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ward: Option<u64>,
 }
 
 /// A page of goods receipts, newest first.
@@ -206,4 +246,20 @@ pub struct GoodsReceiptPage {
     pub receipts: Vec<GoodsReceipt>,
     /// The `before` value for the next page; null on the last page.
     pub next: Option<u64>,
+}
+
+/// The receipt under which goods arrived.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ReceiptReference {
+    /// The receipt's number.
+    pub number: u64,
+    /// The time of receiving, in Unix ms.
+    pub time_ms: u64,
+    /// The supplier's name.
+    pub supplier: Option<String>,
+    /// The number of the delivery note.
+    pub delivery_note: Option<String>,
+    /// The number of the order.
+    pub order: Option<String>,
 }

@@ -1,6 +1,8 @@
 //! Requests and responses for temperature readings. Temperatures are in 0.1 °C, and times in Unix ms.
 
-use crate::domain::{medicines::types::TemperatureLimits, scanned::ItemIdentifier};
+use crate::domain::{
+    medicines::types::TemperatureLimits, restrictions::types::BatchReference, scanned::ItemIdentifier,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -8,7 +10,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReadingsImport {
-    /// Scans of up to 1,000 packs, cases or pallets.
+    /// Scans of up to 1,000 packs, cases, pallets or batches. A batch stands for all of it that the member has.
     pub items: Vec<String>,
     /// The bytes of the file, in base64. At most 8 MB and 100,000 rows.
     pub file: String,
@@ -52,6 +54,9 @@ pub struct ReadingsImportResult {
     pub gap_minutes: u64,
     /// The items that are now in quarantine because they were outside their limits for too long.
     pub quarantined: Vec<ItemIdentifier>,
+    /// The batches whose counted stock is now on hold for the same reason.
+    #[serde(default)]
+    pub held_batches: Vec<BatchReference>,
 }
 
 /// The lowest and highest temperature in a period.

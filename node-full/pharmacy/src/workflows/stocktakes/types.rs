@@ -1,5 +1,7 @@
 //! Stocktakes, their counts and their differences.
 
+use crate::domain::{medicines::types::quantity::Quantity, stock::inventory::types::stock::OpenedPack};
+use medproof_platform::api::warning::Warning;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -10,6 +12,9 @@ use serde_json::Value;
 pub struct NewStocktake {
     /// A ward's name or site number. If omitted, the store is counted.
     pub location: Option<String>,
+    /// The codes of the medicines to count, at most 1,000. If empty, everything at the location is counted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub products: Vec<String>,
 }
 
 /// The record of a stocktake.
@@ -24,6 +29,9 @@ pub struct Stocktake {
     /// The ward's name when the stocktake started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ward_name: Option<String>,
+    /// The codes of the medicines that it covers. Empty if it covers the whole location.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub products: Vec<String>,
     /// Its status.
     pub status: StocktakeStatus,
     /// The start.
@@ -99,6 +107,9 @@ pub struct StocktakeReport {
     pub refused: usize,
     /// The differences: as they are now if the stocktake is open, otherwise as they were approved.
     pub differences: Vec<Difference>,
+    /// The opened packs at the location whose contents nobody has counted yet.
+    #[serde(default)]
+    pub opened: Vec<OpenedPack>,
 }
 
 /// A difference between the count and the books.
@@ -128,6 +139,15 @@ pub struct Difference {
     pub booked: u64,
     /// The quantity found.
     pub found: u64,
+    /// `booked` in base units, for counted stock and opened packs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub booked_quantity: Option<Quantity>,
+    /// `found` in base units.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub found_quantity: Option<Quantity>,
+    /// The people whose counts add up to the quantity found.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub counted_by: Vec<String>,
     /// The result of booking it. Absent before approval.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outcome: Option<Outcome>,
@@ -158,6 +178,8 @@ pub enum DifferenceKind {
     Unknown,
     /// The pack is booked here and was not scanned.
     Missing,
+    /// An opened pack has fewer or more units than the books.
+    Contents,
 }
 
 /// The result of booking a difference.
@@ -192,12 +214,26 @@ pub struct CountRequest {
     /// Scans of packs, cases and pallets. A pack counts once, however often it is scanned.
     #[serde(default)]
     pub scans: Vec<String>,
-    /// Quantities of batches without serials. A new count of a batch replaces the earlier one.
+    /// Quantities of batches without serials. A new count of a batch replaces the earlier one, unless it has `add`.
     #[serde(default)]
     pub batches: Vec<BatchCount>,
+    /// Opened packs with serials, and what is left in them. Each also counts as scanned.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub opened: Vec<OpenedCount>,
 }
 
-/// The whole quantity of one batch at the location.
+/// The contents of an opened pack.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "StocktakeOpenedCount")]
+pub struct OpenedCount {
+    /// The pack's scan.
+    pub code: String,
+    /// The number of base units in it.
+    pub left: u16,
+}
+
+/// The quantity of one batch at the location.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "StocktakeBatchCount")]
@@ -208,6 +244,12 @@ pub struct BatchCount {
     pub lot: String,
     /// The number of packs; 0 if there are none.
     pub quantity: u32,
+    /// The base units in opened packs. With it, `quantity` counts only full packs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loose_units: Option<u32>,
+    /// True adds this count to the earlier ones, such as a colleague's of another shelf.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub add: bool,
 }
 
 /// The result of adding scans and counts.
@@ -222,6 +264,9 @@ pub struct CountResult {
     pub repeated: u64,
     /// The scans that were not counted.
     pub rejected: Vec<RejectedScan>,
+    /// The reasons to check these counts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Warning>,
 }
 
 /// A scan that names no pack, or a case whose contents are unknown.

@@ -10,9 +10,11 @@ use crate::http::{
     query::Query,
     request::RequestContext,
     response::set,
+    warnings,
 };
 use axum::{body::Bytes, extract::State};
 use medproof_basics::{clock, code::Code};
+use medproof_interop::fhir::service::warnings::of_given;
 use medproof_platform::api::problem::Problem;
 use medproof_records::{FhirBundle, WriteResult};
 use schemars::JsonSchema;
@@ -21,6 +23,7 @@ use serde_json::{
     Value, json,
     value::{RawValue, to_raw_value},
 };
+use std::collections::BTreeSet;
 use tokio::task::block_in_place;
 
 /// One entry of a response bundle.
@@ -54,13 +57,17 @@ pub(crate) async fn process(
         return process_batch(&app, &preferences, &context, &bundle, is_skipping);
     }
     let actor = request_actor(&app, &context)?;
-    let mut written = block_in_place(|| app.records.transact(actor, &context.call, &bundle))?.into_iter();
+    let written = block_in_place(|| app.records.transact(actor, &context.call, &bundle))?;
+    let check = |written: &WriteResult| of_given(&app.node, &app.records, actor.caller.member, &written.kept);
+    let found: BTreeSet<_> = block_in_place(|| written.iter().filter_map(check).collect());
+    let mut written = written.into_iter();
     let respond = |at| match bundle.unsupported_type(at) {
         Some(name) => Ok(skipped_entry(name, &context)),
         None => entry(&written.next().ok_or_else(|| Problem::new(Code::RecordDamaged))?),
     };
     let entry = (0..bundle.len()).map(respond).collect::<Result<Vec<ResponseEntry>, Problem>>()?;
-    fhir_response(&context, &json!({ "resourceType": "Bundle", "type": "transaction-response", "entry": entry }))
+    let body = json!({ "resourceType": "Bundle", "type": "transaction-response", "entry": entry });
+    Ok(warnings::attach(fhir_response(&context, &body)?, found))
 }
 
 /// Processes each entry of a batch. A refused entry does not affect the others.
@@ -79,6 +86,7 @@ fn process_batch(
         entry: Vec<ResponseEntry>,
     }
     let (actor, mut len_bytes) = (request_actor(app, context)?, 0);
+    let mut found = BTreeSet::new();
     let mut process_entry = |at| match bundle.query_url(at) {
         Some(_) if len_bytes > MAX_RESPONSE_BYTES => Err(Problem::new(Code::RequestTooLarge)),
         Some(query) => {
@@ -88,7 +96,11 @@ fn process_batch(
         }
         None => match bundle.unsupported_type(at).filter(|_| is_skipping) {
             Some(name) => Ok(skipped_entry(name, context)),
-            None => entry(&block_in_place(|| app.records.write_one(actor, &context.call, bundle, at))?),
+            None => block_in_place(|| {
+                let written = app.records.write_one(actor, &context.call, bundle, at)?;
+                found.extend(of_given(&app.node, &app.records, actor.caller.member, &written.kept));
+                entry(&written)
+            }),
         },
     };
     let entry = (0..bundle.len())
@@ -100,7 +112,7 @@ fn process_batch(
         // The idempotency store is unencrypted, so it must not cache this response, which has patient data.
         response.extensions_mut().insert(DoNotCache);
     }
-    Ok(response)
+    Ok(warnings::attach(response, found))
 }
 
 /// Executes an entry that reads a resource by id or runs a search.

@@ -1,6 +1,7 @@
 //! A member's own inventory data: wards, reorder levels and dispensing totals.
 
 pub(crate) mod stats;
+pub(crate) mod stock;
 
 use crate::http::{app_state::SharedState, request, request::RequestContext, response};
 use axum::{body::Bytes, extract::State, response::Response};

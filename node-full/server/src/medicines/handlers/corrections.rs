@@ -5,7 +5,7 @@ use crate::http::{
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_pharmacy::domain::medicines::{
-    service::{corrections, plausibility::lot_warnings},
+    service::{corrections, ownership, plausibility::lot_warnings},
     types::corrections::ExpiryCorrection,
 };
 use medproof_platform::api::problem::Problem;
@@ -37,4 +37,24 @@ pub(crate) async fn take_over(
 /// Lists the changes to a medicine and its batches.
 pub(crate) async fn history(State(app): State<SharedState>, query: Query<ProductParams>) -> Result<Response, Problem> {
     Ok(response::with_status(StatusCode::OK, &block_in_place(|| corrections::history(&app.node, &query.product))?))
+}
+
+/// Records a regulator's consent to a change of a product's owner.
+pub(crate) async fn consent(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (request, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
+    Ok(response::with_status(StatusCode::CREATED, &ownership::consent(app.submitter(), &call, &request).await?))
+}
+
+/// Turns a product that was registered by mistake into a recorded one.
+pub(crate) async fn give_up(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (request, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
+    Ok(response::with_status(StatusCode::CREATED, &ownership::give_up(app.submitter(), &call, &request).await?))
 }

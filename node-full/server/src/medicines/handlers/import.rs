@@ -14,7 +14,7 @@ use medproof_pharmacy::workflows::lists::{
     import::{ImportChunk, ImportPlan, suppliers},
     types::{
         columns::{ListLayout, ListPreviewWithColumns, RemoveMapping, SupplierMappings},
-        import::WithStock,
+        import::{GoodsOrigin, WithStock},
     },
 };
 use medproof_platform::api::problem::Problem;
@@ -48,6 +48,8 @@ pub(crate) struct ListParams {
     heading_row: Option<u32>,
     /// The supplier whose saved mapping to use.
     supplier: Option<String>,
+    /// `outside` receives new medicines as other companies' goods; `own` registers them as the member's.
+    goods: Option<GoodsOrigin>,
 }
 
 /// The contents of a preview.
@@ -78,7 +80,7 @@ pub(crate) async fn preview(
         }
         list => (list.map_err(|error| problem(&error, layout.as_ref()))?, None),
     };
-    let plan = block_in_place(|| import::prepare(&app.node, context.caller()?.member, list))?;
+    let plan = block_in_place(|| import::prepare_as(&app.node, context.caller()?.member, list, list_params.goods))?;
     let limit = query.most.unwrap_or(MAX_ROWS).min(MAX_ROWS);
     let mut answer = import::preview(&plan, context.language, limit);
     if query.parts.as_deref() == Some("true") {
@@ -140,7 +142,12 @@ pub(crate) async fn remove_mapping(
 
 fn plan(app: &AppState, context: &RequestContext, query: &ListParams, bytes: &[u8]) -> Result<ImportPlan, Problem> {
     let (layout, list) = parse_list(app, context, query, bytes)?;
-    import::prepare(&app.node, context.caller()?.member, list.map_err(|error| problem(&error, layout.as_ref()))?)
+    import::prepare_as(
+        &app.node,
+        context.caller()?.member,
+        list.map_err(|error| problem(&error, layout.as_ref()))?,
+        query.goods,
+    )
 }
 
 /// Parses the body as a list: either an uploaded file, which has a layout, or a JSON part from a preview.

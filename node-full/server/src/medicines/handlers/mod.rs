@@ -4,9 +4,18 @@ pub(crate) mod corrections;
 pub(crate) mod export;
 pub(crate) mod import;
 
-use crate::http::{app_state::SharedState, query::Query, request, request::MemberContext, response};
+use crate::http::{
+    app_state::SharedState,
+    query::Query,
+    request,
+    request::{MemberContext, RequestContext},
+    response,
+};
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
-use medproof_pharmacy::domain::medicines::{service, service::MedicineQuery};
+use medproof_pharmacy::domain::{
+    medicines::{service, service::MedicineQuery},
+    restrictions::enforcement,
+};
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -31,9 +40,14 @@ pub(crate) struct SearchParams {
 
 /// Finds products whose names, initials, codes, holder or ATC code contain the words in the query parameter `q`. If `q`
 /// is missing, all products match.
-pub(crate) async fn find(State(app): State<SharedState>, query: Query<SearchParams>) -> Result<Response, Problem> {
+pub(crate) async fn find(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<SearchParams>,
+) -> Result<Response, Problem> {
+    let member = context.caller()?.member;
     if let Some(codes) = query.codes.as_deref() {
-        return Ok(response::json(&service::by_codes(&app.node, codes)?));
+        return Ok(response::json(&service::by_codes(&app.node, member, codes)?));
     }
     let query = MedicineQuery {
         text: &query.q,
@@ -41,7 +55,7 @@ pub(crate) async fn find(State(app): State<SharedState>, query: Query<SearchPara
         limit: query.most,
         lot: query.lot.as_deref().map(request::lot).transpose()?,
     };
-    Ok(response::json(&block_in_place(|| service::search(&app.node, &query))?))
+    Ok(response::json(&block_in_place(|| service::search(&app.node, member, &query))?))
 }
 
 /// Registers a product.
@@ -77,8 +91,20 @@ pub(crate) async fn alias(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(
-        StatusCode::CREATED,
-        &service::add_alias(app.submitter(), &request::member_request(&context)?, request).await?,
-    ))
+    let call = request::member_request(&context)?;
+    let done = service::add_alias(app.submitter(), &call, request).await?;
+    enforcement::enforce_now(app.submitter(), call.caller.member).await;
+    Ok(response::with_status(StatusCode::CREATED, &done))
+}
+
+/// Links two codes for the member's own stock, or separates them.
+pub(crate) async fn link(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (request, member) = (request::json(&context, &bytes)?, context.caller()?.member);
+    let codes = block_in_place(|| service::links::decide(&app.node, member, &request))?;
+    enforcement::enforce_now(app.submitter(), member).await;
+    Ok(response::json(&codes))
 }

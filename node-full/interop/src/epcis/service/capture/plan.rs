@@ -27,7 +27,10 @@ use medproof_ledger::{
     node::Node,
     pool::EventBundle,
 };
-use medproof_pharmacy::domain::{restrictions::blocking, trade::service::returns};
+use medproof_pharmacy::domain::{
+    restrictions::{blocking, holds},
+    trade::service::returns,
+};
 use medproof_platform::submit::role;
 use medproof_rules::body::{self, Act, DocumentStore, EventBody};
 use medproof_store::StoreView;
@@ -257,6 +260,13 @@ impl CapturePlanner<'_> {
         if let Some(why) = &mapped.stored_only {
             planned.done.set_reason(why);
         }
+        if event.expected == ExpectedChange::Removal
+            || mapped.wishes.iter().any(|wish| wish.kind == LedgerEventKind::Quarantine)
+        {
+            // The packs may be in quarantine for a recall notice already. Lifting it must not release them now.
+            holds::keep_items_in_quarantine(self.node, self.request.member(), event.items())
+                .map_err(PlanError::Internal)?;
+        }
         let mut intents = Vec::with_capacity(mapped.wishes.len());
         for intent in &mapped.wishes {
             intents.extend((!is_done(intent, &planned.done, &registry)?).then_some(intent));
@@ -303,7 +313,7 @@ impl CapturePlanner<'_> {
     ) -> std::result::Result<usize, PlanError> {
         permission::check(intent.kind, &self.caller, &self.roles).map_err(PlanError::Refused)?;
         let act = action::act(&self.draft.index(), intent, site)?;
-        blocking::check_act(&self.draft.index(), self.request.member(), &act)?;
+        blocking::check_act(self.node, &self.draft.index(), self.request.member(), &act)?;
         returns::check_act(&self.draft.index(), self.request.member(), &act)?;
         let body = EventBody::new(call, act).with_documents(vec![commitment]);
         let capacity = body.act.items().map(|items| items.capacity);

@@ -1,8 +1,10 @@
 //! Corrections of batches, takeovers of recorded products, and the history of both.
 
 use super::{
+    super::types::links::ChangeResult,
     check_limits,
     goods_events::{self, GoodsEvents},
+    own,
 };
 use crate::domain::medicines::types::{
     MedicineInfo, NewMedicine,
@@ -14,10 +16,12 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::{names, names::parameter, problem::Problem},
     history::{act_of, event_at},
+    permission::CARE_PROVIDERS,
     projection::Projected,
     submit::{
         Submitter,
         call::{MemberRequest, event_with_receipt, recorded},
+        role,
         types::LedgerReceipt,
     },
 };
@@ -27,27 +31,53 @@ use medproof_rules::{
     kind,
 };
 
-/// Corrects a batch's expiry date.
+/// Corrects a batch's expiry date: on the ledger if the member may, and otherwise for its own stock.
 pub async fn correct_expiry(
     submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: &ExpiryCorrection,
-) -> Result<LedgerReceipt, Problem> {
-    if let Some((_, receipt)) = call.sent_before(submitter.node)? {
-        return Ok(recorded(&receipt));
+) -> Result<ChangeResult, Problem> {
+    let node = submitter.node;
+    if let Some((_, receipt)) = call.sent_before(node)? {
+        return Ok(ChangeResult::Ledger(recorded(&receipt)));
     }
-    let act = correction(&LedgerIndex::new(&submitter.node.view()), request)?;
-    call.submit(submitter, act).await
+    let fields = correction(&LedgerIndex::new(&node.view()), request)?;
+    if !is_own_correction(node, call, &fields)? {
+        return call.submit(submitter, Act::LotCorrect(fields)).await.map(ChangeResult::Ledger);
+    }
+    let batch = (call.caller.member, fields.product, fields.lot);
+    node.db().write(batch.0, |tx| own::set_expiry(tx, &LedgerIndex::new(&node.view()), &batch, fields.expiry))?;
+    Ok(ChangeResult::Own { is_own_only: true })
 }
 
-fn correction(index: &LedgerIndex<'_>, request: &ExpiryCorrection) -> Result<Act, Problem> {
+/// Returns true if a hospital or pharmacy chooses a date up to the ledger's, and may not put it on the ledger or would
+/// block another member's packs by that.
+pub(crate) fn is_own_correction(
+    node: &Node,
+    call: &MemberRequest<'_>,
+    fields: &LotCorrection,
+) -> Result<bool, Problem> {
+    let (member, view) = (call.caller.member, node.view());
+    let index = LedgerIndex::new(&view);
+    let Some(leaf) = index.lot(&fields.product, &fields.lot)? else { return Ok(false) };
+    let is_care_provider = node.roles(member)?.iter().any(|role| CARE_PROVIDERS.contains(role));
+    let is_change = fields.expiry != own::expiry(&index, member, &fields.product, &leaf)?;
+    if !is_care_provider || !is_change || fields.expiry > leaf.expiry || role::is_regulator(node, call.caller)? {
+        return Ok(false);
+    }
+    let is_shared = own::batch_recorder(&index, &fields.product, &fields.lot)?.is_some()
+        && index.stock(Some(&fields.product), Some(&fields.lot))?.iter().any(|row| row.member != member);
+    Ok(is_shared || call.check(node, Act::LotCorrect(fields.clone())).is_err())
+}
+
+fn correction(index: &LedgerIndex<'_>, request: &ExpiryCorrection) -> Result<LotCorrection, Problem> {
     let (product, lot) = (canonical(index, &request.product)?, names::lot(&request.lot)?);
     let Some(Leaf::Lot(leaf)) = index.leaf(&index.paths().lot(&product, &lot))? else {
         return Err(Problem::new(Rule::LotAbsent));
     };
     let reason = request.reason.map_or(Some(HoldReason::Mistake), HoldReason::from_number);
     let (expiry, reason) = (names::day(&request.expiry)?, reason.ok_or_else(|| parameter("reason"))?);
-    Ok(Act::LotCorrect(LotCorrection { product, lot, previous: leaf.expiry, expiry, reason }))
+    Ok(LotCorrection { product, lot, previous: leaf.expiry, expiry, reason })
 }
 
 /// Makes the caller's member the manufacturer of a product that a hospital recorded.

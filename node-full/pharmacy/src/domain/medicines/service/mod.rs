@@ -2,16 +2,20 @@
 
 pub mod corrections;
 pub mod goods_events;
+pub mod links;
 mod mass;
+pub mod own;
+pub mod ownership;
 mod pack_size;
 pub mod plausibility;
 mod search_index;
 
+use super::types::links::ChangeResult;
 use crate::domain::medicines::types::{
     Medicine, MedicineInfo, MedicineLot, MedicineSearchResults, NewMedicine, NewProductAlias, Product,
     RegisteredMedicine, TemperatureLimits,
 };
-use medproof_basics::{clock, code::Code, error::NodeError, text::check_name};
+use medproof_basics::{clock, code::Code, error::NodeError, role::Role, text::check_name};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     info::ProductInfo,
@@ -27,13 +31,13 @@ use medproof_platform::{
         names::{parameter, state_name},
         problem::Problem,
     },
-    submit::{Submitter, call::MemberRequest, types::LedgerReceipt},
+    submit::{Submitter, call::MemberRequest, role},
 };
 use medproof_rules::{
     Rule,
     body::{Act, ProductAlias, ProductChange, ProductRegister},
 };
-pub use pack_size::{units_of_product, units_per_pack};
+pub use pack_size::{pack_contents, units_of_product, units_per_pack};
 use search_index::SearchIndex;
 
 /// Parameters of a medicine search.
@@ -49,13 +53,13 @@ pub struct MedicineQuery<'a> {
 }
 
 /// Returns one page of matching products, with their lots.
-pub fn search(node: &Node, query: &MedicineQuery<'_>) -> Result<MedicineSearchResults, Problem> {
+pub fn search(node: &Node, member: MemberId, query: &MedicineQuery<'_>) -> Result<MedicineSearchResults, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let words = mass::query_words(&query.text.to_lowercase());
     let (matches, similar) = find(&index, &words, query.lot.as_ref())?;
     let page = matches.iter().skip(query.offset).take(query.limit.unwrap_or(MAX_RESULTS).min(MAX_RESULTS));
-    let medicines = page.map(|product| describe_with_lots(&index, product)).collect::<Result<_, _>>()?;
+    let medicines = page.map(|product| describe_with_lots(&index, member, product)).collect::<Result<_, _>>()?;
     Ok(MedicineSearchResults { medicines, total: matches.len(), similar })
 }
 
@@ -66,7 +70,7 @@ pub(crate) fn find_by_text(index: &LedgerIndex<'_>, text: &str) -> Result<(Vec<P
 
 /// Looks up products by comma-separated codes, and returns them without their lots. Invalid codes are skipped, because
 /// documents from trading partners may contain them.
-pub fn by_codes(node: &Node, codes: &str) -> Result<MedicineSearchResults, Problem> {
+pub fn by_codes(node: &Node, member: MemberId, codes: &str) -> Result<MedicineSearchResults, Problem> {
     let codes: Vec<&str> = codes.split(',').filter(|code| !code.is_empty()).collect();
     if codes.len() > MAX_RESULTS {
         return Err(parameter("codes"));
@@ -76,7 +80,7 @@ pub fn by_codes(node: &Node, codes: &str) -> Result<MedicineSearchResults, Probl
     let mut medicines = Vec::new();
     for code in codes.into_iter().filter_map(|code| names::product(code).ok()) {
         if let Some((product, leaf)) = index.product(&code)? {
-            medicines.push(Medicine { product: describe(&index, &product, &leaf)?, lots: Vec::new() });
+            medicines.push(Medicine { product: describe_for(&index, member, &product, &leaf)?, lots: Vec::new() });
         }
     }
     Ok(MedicineSearchResults { total: medicines.len(), medicines, similar: false })
@@ -105,24 +109,45 @@ pub async fn register(
     Ok(RegisteredMedicine { recorded, info: registered })
 }
 
-/// Changes a product, and its issuer if the request names one.
+/// Changes a product, and its issuer if the request names one. If another hospital recorded the product, changes only the
+/// member's own details.
 pub async fn change(
     submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     medicine: NewMedicine,
-) -> Result<LedgerReceipt, Problem> {
-    let act = change_action(&LedgerIndex::new(&submitter.node.view()), medicine)?;
-    call.submit(submitter, act).await
+) -> Result<ChangeResult, Problem> {
+    let (node, member) = (submitter.node, call.caller.member);
+    let fields = change_fields(&LedgerIndex::new(&node.view()), medicine)?;
+    let recorder = own::product_recorder(&LedgerIndex::new(&node.view()), &fields.product)?;
+    let is_own_only = recorder.is_some_and(|recorder| recorder != member)
+        && fields.new_issuer.is_none()
+        && !node.roles(member)?.contains(&Role::Regulator)
+        && node.roles(member)?.contains(&Role::Hospital);
+    if is_own_only {
+        check_info(&fields.info)?;
+        node.db().write(member, |tx| own::set_info(tx, member, &fields.product, Some(&fields.info)))?;
+        return Ok(ChangeResult::Own { is_own_only });
+    }
+    let product = fields.product.clone();
+    let receipt = call.submit(submitter, Act::ProductChange(fields)).await?;
+    node.db().write(member, |tx| own::set_info(tx, member, &product, None))?;
+    Ok(ChangeResult::Ledger(receipt))
 }
 
-/// Registers another code for a product.
+/// Registers another code for a product. Only the issuer or a regulator may do so for the whole network, so a hospital's
+/// code for an outside product becomes a link of its own.
 pub async fn add_alias(
     submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
     request: NewProductAlias,
-) -> Result<LedgerReceipt, Problem> {
+) -> Result<ChangeResult, Problem> {
     let alias = ProductAlias { alias: names::product(&request.alias)?, canonical: names::product(&request.product)? };
-    call.submit(submitter, Act::ProductAlias(alias)).await
+    let is_outside = own::product_recorder(&LedgerIndex::new(&submitter.node.view()), &alias.canonical)?.is_some();
+    if is_outside && !role::is_regulator(submitter.node, call.caller)? {
+        links::link(submitter.node, call.caller.member, &alias.canonical, &alias.alias)?;
+        return Ok(ChangeResult::Own { is_own_only: true });
+    }
+    call.submit(submitter, Act::ProductAlias(alias)).await.map(ChangeResult::Ledger)
 }
 
 /// Builds the JSON form of a product from its leaf, aliases and information.
@@ -130,15 +155,28 @@ pub fn describe(index: &LedgerIndex<'_>, product: &ProductCode, leaf: &leaf::Pro
     Ok(Product::new(product, leaf, &index.aliases(product)?, index.product_info(product)?.as_ref()))
 }
 
+/// Like [`describe`], with the member's own details in `info`.
+pub(crate) fn describe_for(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    leaf: &leaf::Product,
+) -> Result<Product, Problem> {
+    Ok(Product {
+        info: own::info(index, member, product)?.as_ref().map(MedicineInfo::from),
+        ..describe(index, product, leaf)?
+    })
+}
+
 /// Builds the JSON form of a product together with its lots.
-fn describe_with_lots(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<Medicine, Problem> {
+fn describe_with_lots(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode) -> Result<Medicine, Problem> {
     let Some((_, leaf)) = index.product(product)? else { return Err(Problem::new(Code::NodeIndex)) };
     let lots = index.lots(product)?.into_iter().map(|lot| MedicineLot {
         lot: lot.lot.as_str().to_owned(),
         expiry: clock::format_day(lot.expiry),
         state: state_name(lot.state).to_owned(),
     });
-    Ok(Medicine { product: describe(index, product, &leaf)?, lots: lots.collect() })
+    Ok(Medicine { product: describe_for(index, member, product, &leaf)?, lots: lots.collect() })
 }
 
 /// Finds products whose names, pinyin, strength, codes, holder or ATC code contain all of the lower-case `words`. If
@@ -162,18 +200,18 @@ fn find(index: &LedgerIndex<'_>, words: &[String], lot: Option<&Lot>) -> Result<
 
 /// Builds the action that updates a product. Omitted optional fields keep their values, so that `random_serials` and
 /// the storage limits are not reset by accident.
-fn change_action(index: &LedgerIndex<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
+fn change_fields(index: &LedgerIndex<'_>, medicine: NewMedicine) -> Result<ProductChange, Problem> {
     let product = names::product(&medicine.product)?;
     check_limits(&medicine)?;
     // If `product` is an alias or is unknown, the ledger rules will reject the change later.
     let current = index.product(&product)?.filter(|(canonical, _)| *canonical == product);
     let is_random = current.is_some_and(|(_, leaf)| leaf.random_serials);
-    Ok(Act::ProductChange(ProductChange {
+    Ok(ProductChange {
         random_serials: medicine.random_serials.unwrap_or(is_random),
         new_issuer: medicine.issuer.map(MemberId),
         info: medicine.into_info(index.product_info(&product)?),
         product,
-    }))
+    })
 }
 
 /// Rejects a temperature range whose minimum exceeds its maximum. The ledger rules would only report a malformed event,

@@ -3,6 +3,7 @@
 //! The text is split into terms, each a number with the word after it. Strengths and volumes are dropped, and the
 //! other terms are multiplied if the text says so. Anything else counts as one unit, so the pack is dispensed whole.
 
+use crate::domain::medicines::types::quantity::{BaseUnit, PackContents};
 use medproof_basics::error::Result;
 use medproof_core::{identity::ProductCode, info::ProductInfo};
 use medproof_ledger::index::LedgerIndex;
@@ -11,7 +12,26 @@ use std::num::NonZeroU16;
 /// Returns the number of units in a pack that can be dispensed separately, such as 24 for `12片×2板`. Returns 1 for a
 /// volume, a mass, or an unclear pack size.
 pub fn units_per_pack(info: &ProductInfo) -> NonZeroU16 {
-    count(&normalize(&info.pack_size)).and_then(NonZeroU16::new).unwrap_or(NonZeroU16::MIN)
+    pack_contents(info).per_pack.unwrap_or(NonZeroU16::MIN)
+}
+
+/// Reads the base unit and its number from the pack size. A volume or a mass is one container, and an unclear pack size
+/// has no number.
+pub fn pack_contents(info: &ProductInfo) -> PackContents {
+    let text = normalize(&info.pack_size);
+    let terms = terms(&text);
+    let is_one_container = matches!(terms.as_slice(), [only] if only.noun == Noun::Measure);
+    let Some(per_pack) = count(&text).or(is_one_container.then_some(1)).and_then(NonZeroU16::new) else {
+        return PackContents::default();
+    };
+    let named =
+        |noun| terms.iter().find(|term| term.noun == noun).and_then(|term| BaseUnit::from_word(term.after.trim()));
+    let container =
+        || text.split(['/', ' ']).filter(|word| noun(word) == Noun::Container).find_map(BaseUnit::from_word);
+    let unit =
+        named(Noun::Dose).or_else(|| named(Noun::Container)).or_else(|| container().filter(|_| per_pack.get() == 1));
+    let unnamed = if per_pack.get() == 1 { BaseUnit::Pack } else { BaseUnit::Unit };
+    PackContents { unit: unit.unwrap_or(unnamed), per_pack: Some(per_pack) }
 }
 
 /// Returns [`units_per_pack`] for a product on the ledger, or 1 for an unknown one. `code` may be an alias.
@@ -126,7 +146,7 @@ const NOUNS: [(Noun, &str); 5] = [
     (
         Noun::Dose,
         "'s s st stk stück pc pcs piece- tab- tbl filmtab- film cap- kaps- hartkaps- pill- lozenge- supp- patch- \
-         comprim- gélule- gelule- pastille- ovule- 片- 粒- 丸- 枚- 贴- 个-",
+         comprim- gélule- gelule- pastille- ovule- dose- 剂- 人份- 片- 粒- 丸- 枚- 贴- 个-",
     ),
     (
         Noun::Container,

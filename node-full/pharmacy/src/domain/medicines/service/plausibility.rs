@@ -1,13 +1,12 @@
 //! Finds likely typing errors in a batch's number and expiry date.
 
-use medproof_basics::clock::day_of;
 use medproof_core::identity::Day;
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{names, warning::Warning};
 
 /// Returns true if no medicine is likely to keep until `expiry`.
 pub(crate) fn is_distant(node: &Node, expiry: Day) -> bool {
-    expiry.0 > day_of(node.clock().now()).0 + MAX_SHELF_LIFE_DAYS
+    expiry.0 > node.today().0 + MAX_SHELF_LIFE_DAYS
 }
 
 /// Returns the warnings about a batch as a request spells it. Invalid values get none, because the request fails.

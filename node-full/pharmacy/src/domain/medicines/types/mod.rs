@@ -1,6 +1,8 @@
 //! Medicines and their lots.
 
 pub mod corrections;
+pub mod links;
+pub mod quantity;
 
 use medproof_core::{
     encoding::Message,

@@ -1,5 +1,6 @@
 //! The journal and the balances of stock without serials.
 
+use crate::domain::medicines::types::quantity::{PackContents, Quantity};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -19,10 +20,13 @@ pub struct JournalEntry {
     pub lot: String,
     /// The site number of the location whose balance changes.
     pub site: u64,
-    /// The change in packs: positive if stock arrives, negative if it leaves.
+    /// The change in packs: positive if stock arrives, negative if it leaves. An opened pack counts until it is empty.
     pub change: i64,
     /// The location's balance after the change.
     pub balance: u64,
+    /// The change and the balance in base units. Entries of earlier releases have none, and count whole packs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub units: Option<EntryUnits>,
     /// The person or client application that booked it.
     pub staff: String,
     /// The details that depend on the kind.
@@ -33,12 +37,26 @@ pub struct JournalEntry {
     pub hash: String,
 }
 
+/// The quantities of a journal entry in base units.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct EntryUnits {
+    /// The change.
+    pub change: i64,
+    /// The location's balance after the change.
+    pub balance: u64,
+    /// The unit and the pack size.
+    #[serde(flatten)]
+    pub contents: PackContents,
+}
+
 /// The kind of a journal entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "JournalEntryKind")]
 pub enum EntryKind {
-    /// Goods received from a supplier, or the hospital's own preparation.
+    /// Goods received from a supplier, or the hospital's own preparation. With a `serial`, one pack of an earlier
+    /// receipt leaves the journal, because the ledger has it from then on.
     Receipt,
     /// One half of a move. A move has two entries: out of one location, then into the other.
     Move,
@@ -78,6 +96,9 @@ pub struct EntryDetails {
     /// The ID of the dispensing that the entry belongs to, hexadecimal.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dispensing: Option<String>,
+    /// The serial of a counted pack that was scanned.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub serial: Option<String>,
 }
 
 impl EntryKind {
@@ -107,7 +128,7 @@ pub struct BatchName<'a> {
     pub lot: Option<&'a str>,
 }
 
-/// A number of packs of one batch. It needs `code`, or `product` and `lot`.
+/// A [`RequestLine`] of whole packs.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CountedLine {
@@ -124,12 +145,44 @@ pub struct CountedLine {
     pub quantity: u64,
 }
 
+/// A quantity of one batch. It needs `code`, or `product` and `lot`.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "CountedLine")]
+pub struct RequestLine {
+    /// The scan of a pack without a serial. If it has no batch number, `lot` is needed too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<String>,
+    /// The product's code: a GTIN, or `scheme:code`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub product: Option<String>,
+    /// The batch number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lot: Option<String>,
+    /// The number of packs, such as bags or boxes.
+    #[serde(default)]
+    pub quantity: u64,
+    /// The number of further base units, such as tablets from an opened box.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loose_units: Option<u32>,
+    /// The ID of the hold that these units are under. Without it, units that are not on hold go first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold: Option<String>,
+}
+
+impl RequestLine {
+    pub(crate) fn name(&self) -> BatchName<'_> {
+        BatchName { code: self.code.as_deref(), product: self.product.as_deref(), lot: self.lot.as_deref() }
+    }
+}
+
 /// A request to receive stock, or to return it to the supplier.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct StockDeliveryRequest {
+#[schemars(rename = "StockDeliveryRequest")]
+pub struct StockDeliveryRequest<L = CountedLine> {
     /// The batches and their quantities.
-    pub lines: Vec<CountedLine>,
+    pub lines: Vec<L>,
     /// A ward's name or a site number. Defaults to the store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub location: Option<String>,
@@ -150,9 +203,10 @@ pub struct StockDeliveryRequest {
 /// A request to move stock between two locations.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct StockMoveRequest {
+#[schemars(rename = "StockMoveRequest")]
+pub struct StockMoveRequest<L = CountedLine> {
     /// The batches and their quantities.
-    pub lines: Vec<CountedLine>,
+    pub lines: Vec<L>,
     /// The ward's name or the site number that the stock leaves. Defaults to the store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
@@ -164,9 +218,10 @@ pub struct StockMoveRequest {
 /// A request to write off stock.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct StockWriteOffRequest {
+#[schemars(rename = "StockWriteOffRequest")]
+pub struct StockWriteOffRequest<L = CountedLine> {
     /// The batches and their quantities.
-    pub lines: Vec<CountedLine>,
+    pub lines: Vec<L>,
     /// A ward's name or a site number. Defaults to the store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub location: Option<String>,
@@ -204,8 +259,14 @@ pub struct CountedBalance {
     pub is_usable: bool,
     /// The location's site number.
     pub site: u64,
-    /// The number of packs on hand.
+    /// The number of packs on hand, including an opened one.
     pub quantity: u64,
+    /// The same stock in base units.
+    #[serde(default)]
+    pub on_hand: Quantity,
+    /// The part of it that is on hold.
+    #[serde(default)]
+    pub held: Quantity,
 }
 
 /// The stock without serials of the caller's member.

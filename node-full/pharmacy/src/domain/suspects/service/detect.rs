@@ -8,7 +8,7 @@ use medproof_core::{
     leaf::{Leaf, State},
     scan::ScanInterpretation,
 };
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::index::{LedgerIndex, NO_ISSUER};
 use medproof_platform::{history::state_without_holds, submit::actor::RequestActor};
 use medproof_rules::{RefusedObjectKind, Rule, body::number, nmvs};
 
@@ -62,6 +62,10 @@ impl Sighting {
     pub fn named(index: &LedgerIndex<'_>, pack: &PackId, lot: Option<&Lot>, expiry: Option<Day>) -> Result<Self> {
         let known = index.canonical_pack(pack)?.map(|pack| index.lot_of(&pack)).transpose()?.flatten();
         let mismatch = match known {
+            // A hospital typed the batch of a recorded pack, so only another number is evidence against the pack.
+            Some(known) if known.issuer == NO_ISSUER => {
+                lot.filter(|lot| !lot.as_str().eq_ignore_ascii_case(known.lot.as_str())).map(|_| Rule::LotMismatch)
+            }
             Some(known) if lot.is_some_and(|lot| *lot != known.lot) => Some(Rule::LotMismatch),
             Some(known) if expiry.is_some_and(|expiry| expiry != known.expiry) => Some(Rule::ExpiryMismatch),
             _ => None,
@@ -113,7 +117,7 @@ impl Inspector<'_> {
         }
         // After a takeover the manufacturer releases lots of its own, and registers all of their serials.
         let Some(lot) = &sighting.lot else { return Ok(true) };
-        Ok(!matches!(index.stored_leaf(&paths.lot(&product, lot))?, Some(Leaf::Lot(_))))
+        Ok(index.lot(&product, lot)?.is_none_or(|leaf| leaf.issuer == NO_ISSUER))
     }
 
     /// Returns true if the same person dispensed the pack within the last day.

@@ -2,10 +2,14 @@
 
 use super::{Viewer, goods_history};
 use crate::{
-    domain::stock::inventory::service::book::{StockBook, StockKey},
+    domain::{
+        medicines::service::corrections::is_own_correction,
+        stock::inventory::service::book::{StockBook, StockKey},
+    },
     queries::items::types::{
         BatchDetails, BatchPackPage, BatchPage, BatchQuantity, GoodsAction, ItemSummary, LocationCount,
     },
+    workflows::goods_in::service::receipts,
 };
 use medproof_basics::{clock::format_day, error};
 use medproof_core::identity::{Day, Lot, ProductCode};
@@ -39,8 +43,9 @@ pub fn details(viewer: &Viewer<'_>, product: &ProductCode, lot: &Lot) -> Result<
     for (action, days) in [(GoodsAction::ShortenExpiry, -1), (GoodsAction::ExtendExpiry, 1)] {
         let (previous, expiry) = (leaf.expiry, Day(leaf.expiry.0.saturating_add_signed(days)));
         let (product, lot) = (product.clone(), lot.clone());
-        let act = Act::LotCorrect(LotCorrection { product, lot, previous, expiry, reason: HoldReason::Mistake });
-        if viewer.has(CORRECT_LOT) && viewer.accepts(act)? {
+        let fields = LotCorrection { product, lot, previous, expiry, reason: HoldReason::Mistake };
+        let is_own = || is_own_correction(viewer.submitter.node, &viewer.call, &fields);
+        if viewer.has(CORRECT_LOT) && (is_own()? || viewer.accepts(Act::LotCorrect(fields.clone()))?) {
             actions.push(action);
         }
     }
@@ -54,6 +59,11 @@ pub fn details(viewer: &Viewer<'_>, product: &ProductCode, lot: &Lot) -> Result<
         batch,
         issuer: viewer.name(leaf.issuer)?,
         released: format_day(leaf.released),
+        receipts: if viewer.has(Permission::staff(STOCK_READERS)) {
+            receipts::of_batch(&viewer.view, &(viewer.member(), product.clone(), lot.clone()))?
+        } else {
+            Vec::new()
+        },
         stock: on_hand(viewer, &product, Some(lot))?.map(|rows| rows.into_iter().map(count).collect()),
         history: goods_history::read(viewer, &product, Some(lot))?,
         measures: viewer.measures(&product, Some(lot))?,

@@ -8,7 +8,7 @@ use crate::{
 use medproof_basics::{clock::format_day, error::Result};
 use medproof_core::identity::{Lot, ProductCode};
 use medproof_ledger::genesis_file::Role;
-use medproof_platform::projection::Projected;
+use medproof_platform::{projection::Projected, submit::role};
 use medproof_rules::body::Act;
 
 /// Returns the events of a lot, or of the product itself, oldest first.
@@ -24,7 +24,12 @@ pub(super) fn read(viewer: &Viewer<'_>, product: &ProductCode, lot: Option<&Lot>
         let sender = index.sender(act.kind(), position)?;
         // The name of a hospital that recorded goods would reveal what it stocks.
         let is_recorded = index.is_recorded(&index.paths().product(product))?;
-        if sees_all || sender == viewer.member() || !is_recorded || entry.role != Role::Hospital as u8 {
+        let is_report = matches!(act, Act::LotReport(_) | Act::LotReportWithdraw(_));
+        let is_public = !is_report && (!is_recorded || entry.role != Role::Hospital as u8);
+        if is_public
+            || sender == viewer.member()
+            || (sees_all && (!is_report || role::is_regulator(viewer.submitter.node, viewer.call.caller)?))
+        {
             entry.member = viewer.name(sender)?;
         }
         add_details(&mut entry, &act);
@@ -50,6 +55,7 @@ fn add_details(entry: &mut HistoryEntry, act: &Act) {
         | Act::LotLift(it) => reason = it.reason as u8,
         Act::LotWithdraw(it) | Act::LotRecall(it) => severity = it.severity as u8,
         Act::LotRecallReason(it) => (reason, severity) = (it.reason as u8, it.measure.severity as u8),
+        Act::LotReport(it) => (reason, severity) = (it.reason as u8, it.severity as u8),
         Act::LotCorrect(it) => {
             (entry.expiry, entry.previous_expiry) = (Some(format_day(it.expiry)), Some(format_day(it.previous)));
             reason = it.reason as u8;

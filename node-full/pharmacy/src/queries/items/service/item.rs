@@ -10,6 +10,7 @@ use crate::{
     queries::items::types::{AllowedItemAction, BatchQuantity, ItemAction, ItemDetails, ItemSummary, UnitContentsView},
     workflows::{
         dispensing::service::has_reversible,
+        goods_in::service::receipts,
         packs::service::{allowed, allowed::Trial, units},
     },
 };
@@ -60,6 +61,10 @@ pub fn details(viewer: &Viewer<'_>, code: &str) -> Result<ItemDetails, Problem> 
     Ok(ItemDetails {
         item: ItemSummary { ward: viewer.ward(location), ..viewer.item_with_batch(&item)? },
         units_left,
+        receipt: match &item {
+            CanonicalItem::Pack(pack) => receipts::of_pack(&viewer.view, viewer.member(), pack)?,
+            CanonicalItem::Unit(_) => None,
+        },
         holder: journey.name(holder)?,
         is_on_hand,
         inside: enclosing(&index, &item)?.iter().map(|unit| unit.id.sscc.digits()).collect(),

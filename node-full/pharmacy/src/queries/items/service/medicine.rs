@@ -2,13 +2,17 @@
 
 use super::{Viewer, batch::on_hand, goods_history, index_error};
 use crate::{
-    domain::{medicines::service::describe, restrictions::notices::covering},
+    domain::{
+        medicines::service::{describe_for, links, own},
+        restrictions::notices::covering,
+    },
     queries::items::types::{GoodsAction, MedicineOverview},
 };
+use medproof_basics::role::Role;
 use medproof_core::identity::ProductCode;
 use medproof_platform::{
-    api::problem::Problem,
-    permission::{CHANGE_PRODUCT, TAKE_OVER_PRODUCT},
+    api::{names::product_text, problem::Problem},
+    permission::{CHANGE_PRODUCT, GIVE_UP_PRODUCT, LINK_CODES, REGULATE, TAKE_OVER_PRODUCT},
 };
 use medproof_rules::body::{Act, ProductChange, ProductRecord};
 
@@ -19,7 +23,10 @@ pub fn details(viewer: &Viewer<'_>, code: &ProductCode) -> Result<MedicineOvervi
     let notice = covering(&index, viewer.member(), (&product, None))?;
     let (random_serials, mut actions) = (leaf.random_serials, Vec::new());
     let change = ProductChange { product: product.clone(), info: info.clone(), random_serials, new_issuer: None };
-    if viewer.has(CHANGE_PRODUCT) && viewer.accepts(Act::ProductChange(change))? {
+    let (node, member) = (viewer.submitter.node, viewer.member());
+    let is_hospital = node.roles(member)?.contains(&Role::Hospital);
+    let is_recorded = own::product_recorder(&index, &product)?.is_some();
+    if viewer.has(CHANGE_PRODUCT) && ((is_recorded && is_hospital) || viewer.accepts(Act::ProductChange(change))?) {
         actions.push(GoodsAction::Change);
     }
     let take_over = Act::ProductTakeOver(ProductRecord { product: product.clone(), info });
@@ -27,8 +34,17 @@ pub fn details(viewer: &Viewer<'_>, code: &ProductCode) -> Result<MedicineOvervi
         actions.push(GoodsAction::TakeOver);
     }
     actions.extend(viewer.notice_action(notice.as_ref()));
+    let issuer_is_hospital = !is_recorded && node.roles(leaf.issuer).is_ok_and(|roles| roles.contains(&Role::Hospital));
+    let offered = [
+        (GoodsAction::Link, viewer.has(LINK_CODES)),
+        (GoodsAction::GiveUp, viewer.has(GIVE_UP_PRODUCT) && !is_recorded && leaf.issuer == member),
+        (GoodsAction::Consent, viewer.has(REGULATE) && (is_recorded || issuer_is_hospital)),
+    ];
+    actions.extend(offered.into_iter().filter(|(_, is_offered)| *is_offered).map(|(action, _)| action));
     Ok(MedicineOverview {
-        product: describe(&index, &product, &leaf)?,
+        product: describe_for(&index, member, &product, &leaf)?,
+        contents: own::contents(&index, member, &product)?,
+        linked_codes: links::products(&index, member, &product)?.iter().skip(1).map(product_text).collect(),
         owner: viewer.name(leaf.issuer)?,
         notice,
         on_hand: on_hand(viewer, &product, None)?.map(|rows| rows.iter().map(|row| row.1).sum()),

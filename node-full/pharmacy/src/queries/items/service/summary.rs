@@ -2,11 +2,15 @@
 
 use super::{Viewer, index_error};
 use crate::{
-    domain::{medicines::types::MedicineInfo, restrictions::notices::covering, scanned::item_name},
+    domain::{
+        medicines::{service::own, types::MedicineInfo},
+        restrictions::{notices::covering, usability::Usability},
+        scanned::item_name,
+    },
     queries::items::types::{BatchSummary, ItemSummary},
 };
 use medproof_basics::{
-    clock::{day_of, format_day},
+    clock::format_day,
     error::{NodeError, Result},
 };
 use medproof_core::{
@@ -26,14 +30,23 @@ impl Viewer<'_> {
     pub fn batch(&self, product: &ProductCode, lot: &Lot) -> Result<BatchSummary> {
         let (index, leaf) = (self.index(), self.lot(product, lot)?);
         let notice = covering(&index, self.member(), (product, Some(lot)))?;
+        let restrictions = Usability::new(self.submitter.node, index, self.member()).restrictions(product, lot)?;
+        let expiry = own::expiry(&index, self.member(), product, &leaf)?;
         let state = leaf.state.max(self.product(product)?.1.state);
         Ok(BatchSummary {
             product: product_text(product),
-            info: index.product_info(product)?.as_ref().map(MedicineInfo::from),
+            info: own::info(&index, self.member(), product)?.as_ref().map(MedicineInfo::from),
             lot: lot.as_str().to_owned(),
-            expiry: format_day(leaf.expiry),
-            is_expired: leaf.expiry < day_of(self.submitter.node.clock().now()),
-            state: state_name(if notice.is_some() { State::Recalled.into() } else { state }).to_owned(),
+            expiry: format_day(expiry),
+            is_expired: expiry < self.submitter.node.earliest_valid_expiry(),
+            restrictions: restrictions.iter().map(|restriction| restriction.code().as_str().to_owned()).collect(),
+            is_reported: index.recall_reports(product, lot)?.open().next().is_some(),
+            state: state_name(if restrictions.iter().any(|found| found.is_recall() && !found.is_direct()) {
+                State::Recalled.into()
+            } else {
+                state
+            })
+            .to_owned(),
             notice,
         })
     }

@@ -5,22 +5,34 @@
 //!                                                        └─ after a crash: [`catch_up`] writes the record
 //! ```
 
-use super::sync;
+use super::{Handout, record::Given, returns, sync};
 use crate::{
-    domain::stock::counted::{
-        service as bulk,
-        service::{Booking, batch::Batch, dispensing as journal, dispensing::Dispensing, scan::NamedBatch},
-        types::{BatchName, JournalEntry},
+    domain::{
+        medicines::{
+            service::{links, own},
+            types::quantity::{BaseUnit, PackContents},
+        },
+        stock::counted::{
+            service as bulk,
+            service::{
+                Booking,
+                batch::{Amount, Batch},
+                dispensing as journal,
+                dispensing::{Demand, Dispensing, Reversal},
+                scan,
+                scan::NamedBatch,
+            },
+            types::BatchName,
+        },
     },
-    workflows::dispensing::types::{
-        CountedDispensing, DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest,
-    },
+    workflows::dispensing::types::{CountedDispensing, DispensingList, DispensingRecord},
 };
 use medproof_basics::{
     caller::Caller,
     code::Code,
     error::NodeError,
     keyring::{from_hex, to_hex},
+    messages::Language,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -29,14 +41,12 @@ use medproof_platform::{
     permission,
     submit::{actor, actor::RequestActor, call::MemberRequest},
 };
-use medproof_records::{AccessContext, DispensedBatch, DispensingKey, PatientRecordStore, ResourceId};
+use medproof_records::{AccessContext, DispensingKey, PatientRecordStore, ResourceId};
 use medproof_rules::body::SiteId;
-use serde_json::Value;
-use std::num::NonZeroU16;
 
 /// Writes the records that a crash or an error left behind the journal.
 pub fn catch_up(node: &Node, records: &PatientRecordStore) -> Result<(), NodeError> {
-    let mut done = Ok(());
+    let mut done = returns::catch_up(node, records);
     for dispensing in journal::with_record_due(&node.view())? {
         let updated = update_record(node, records, &dispensing);
         done = done.and(updated.map(drop).map_err(|error| NodeError::new(error.known().unwrap_or(Code::NodeStore))));
@@ -45,28 +55,40 @@ pub fn catch_up(node: &Node, records: &PatientRecordStore) -> Result<(), NodeErr
 }
 
 /// Dispenses from stock without serials. Returns `None` if the request is about a pack with a serial.
-pub(super) fn dispense(
-    node: &Node,
-    records: &PatientRecordStore,
-    call: &MemberRequest<'_>,
-    site: SiteId,
-    patient: ResourceId,
-    request: &DispenseRequest,
-) -> Result<Option<DispensingRecord>, Problem> {
-    let code = Some(request.code.as_str()).filter(|code| !code.is_empty());
-    let name = BatchName { code, product: request.product.as_deref(), lot: request.lot.as_deref() };
-    let Some(named) = find(node, name)? else { return refuse_location(request.location.as_deref()) };
-    let member = call.caller.member;
-    let site = chosen_site(node, member, request.location.as_deref(), site)?.unwrap_or(site);
+pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>, Problem> {
+    let Handout { node, call, request, .. } = handout;
+    let name = handout.batch_name();
+    // A batch number or a location beside a serial may be meant for a counted box, which is on the ledger by now.
+    let is_about_box = request.quantity.is_some() || request.lot.is_some();
+    let without_lot = BatchName { lot: None, ..name };
+    if is_about_box && name.code.is_some() && matches!(find(node, call.caller.member, without_lot), Ok(None)) {
+        return Ok(None);
+    }
+    let Some(named) = find(node, call.caller.member, name)? else {
+        return refuse_location(request.location.as_deref());
+    };
+    let (view, site) = (node.view(), handout.location()?);
+    let contents = named.batch.stock(&view, &LedgerIndex::new(&view), call.caller.member, site)?.contents;
+    let released = Amount::packs(request.amount.map_or(1, |packs| packs.get().into()));
+    let amount = request.quantity.map_or(Ok(released), |quantity| Amount::requested(quantity, contents))?;
+    let allows_shortfall = request.quantity.is_none() || request.allow_shortfall;
+    book(handout, Demand { named: &named, site, amount, allows_shortfall }).map(Some)
+}
+
+/// Books a demand and writes its record.
+pub(super) fn book(handout: &Handout<'_>, demand: Demand<'_>) -> Result<DispensingRecord, Problem> {
+    let Handout { node, records, call, .. } = handout;
+    let (member, batch) = (call.caller.member, &demand.named.batch);
     let link = || -> Result<(), Problem> {
-        let context = AccessContext { caller: call.caller, now: node.clock().now() };
-        records.link(context, &link_key(node, member, &call.id, &named.batch), patient)?;
+        handout.link(&link_key(node, member, &call.id, batch))?;
         Ok(RequestActor::save(node.db(), call, false)?)
     };
-    let amount = request.amount.unwrap_or(NonZeroU16::MIN);
-    let dispensing = journal::dispense(node, booking(call), &named, site, amount, link)?;
+    let dispensing = journal::dispense(node, booking(call), demand, link)?;
     let record = update_record(node, records, &dispensing)?;
-    Ok(Some(response(node, records, &dispensing, record)?))
+    let view = node.view();
+    let is_part_held = batch.stock(&view, &LedgerIndex::new(&view), member, demand.site)?.held > 0;
+    let warnings = Vec::from_iter(is_part_held.then_some(Warning::PartOnHold));
+    Ok(DispensingRecord { warnings, ..response(node, records, &dispensing, record)? })
 }
 
 /// Warns if the patient of `done` got packs of the same batch just before. Without serials, the node cannot tell a
@@ -93,31 +115,36 @@ pub fn repeat_warning(
 }
 
 /// Reverses a dispensing from stock without serials. Returns `None` if `id` names no such dispensing.
-pub(super) fn undo(
+pub(super) fn reverse(
     node: &Node,
     records: &PatientRecordStore,
-    call: MemberRequest<'_>,
-    site: SiteId,
-    id: &Digest,
-    request: &UndoDispensingRequest,
+    (call, site): (MemberRequest<'_>, SiteId),
+    (id, code, location): (&Digest, &str, Option<&str>),
+    reversal: impl FnOnce(&Dispensing, PackContents) -> Result<Reversal, Problem>,
 ) -> Result<Option<DispensingRecord>, Problem> {
     let member = call.caller.member;
     let unknown = || {
         Problem::new(Code::NodeUndoUnknown).because("invalid.counted-dispensing").advise("advice.counted-dispensing")
     };
-    let name = BatchName { code: Some(&request.code), product: None, lot: None };
+    let name = BatchName { code: Some(code), product: None, lot: None };
     let Some(dispensing) = Dispensing::find(&node.view(), member, id)? else {
-        let is_counted = request.code.is_empty() || find(node, name)?.is_some();
-        return if is_counted { Err(unknown()) } else { refuse_location(request.location.as_deref()) };
+        let is_counted = code.is_empty() || find(node, member, name)?.is_some();
+        return if is_counted { Err(unknown()) } else { Ok(None) };
     };
     let (entry, batch) = dispensing.entry_and_batch(node)?;
-    if !request.code.is_empty() {
-        let scanned = find(node, BatchName { lot: Some(&entry.lot), ..name })?;
-        scanned.filter(|named| named.batch.product == batch.product).ok_or_else(unknown)?;
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    if !code.is_empty() {
+        let scanned = match scan::unrecorded_pack(&index, code)? {
+            Some((pack, _)) => pack.product,
+            None => find(node, member, BatchName { lot: Some(&entry.lot), ..name })?.ok_or_else(unknown)?.batch.product,
+        };
+        links::products(&index, member, &scanned)?.contains(&batch.product).then_some(()).ok_or_else(unknown)?;
     }
-    let (call, site) = (actor::ensure_request_id(call)?, chosen_site(node, member, request.location.as_deref(), site)?);
-    RequestActor::save(node.db(), &call, request.amount.is_some())?;
-    let dispensing = journal::reverse(node, booking(&call), id, site, request.amount)?;
+    let reversal = reversal(&dispensing, own::batch_contents(&view, &index, &batch.key(member))?)?;
+    let (call, site) = (actor::ensure_request_id(call)?, chosen_site(node, member, location, site)?);
+    RequestActor::save(node.db(), &call, !matches!(reversal, Reversal::Mistake))?;
+    let dispensing = journal::reverse(node, booking(&call), id, site, reversal)?;
     update_record(node, records, &dispensing)?;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
     Ok(Some(response(node, records, &dispensing, None)?))
@@ -131,7 +158,7 @@ pub fn list(
     name: BatchName<'_>,
     before: Option<u64>,
 ) -> Result<Option<DispensingList>, Problem> {
-    let Some(NamedBatch { batch, .. }) = find(node, name)? else { return Ok(None) };
+    let Some(NamedBatch { batch, .. }) = find(node, caller.member, name)? else { return Ok(None) };
     let may_read = permission::READ_RECORDS.check(caller, &node.roles(caller.member)?).is_ok();
     let context = AccessContext { caller, now: node.clock().now() };
     let (page, next) = journal::of_batch(&node.view(), caller.member, &batch, before)?;
@@ -143,7 +170,12 @@ pub fn list(
     }
     let balances = bulk::balances(node, caller.member, Some(&batch.product), Some(&batch.lot))?;
     let left = u16::try_from(balances.iter().map(|balance| balance.quantity).sum::<u64>()).unwrap_or(u16::MAX);
-    Ok(Some(DispensingList { left, dispensings, next }))
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let units = balances.iter().map(|balance| Ok(batch.stock(&view, &index, caller.member, balance.site)?.units));
+    let on_hand =
+        own::batch_contents(&view, &index, &batch.key(caller.member))?.quantity(units.sum::<Result<u64, NodeError>>()?);
+    Ok(Some(DispensingList { left, on_hand, dispensings, next }))
 }
 
 /// Brings the patient's record up to the state of `dispensing`. Returns `None` if the patient was erased or the record's
@@ -157,12 +189,31 @@ fn update_record(
     let (entry, batch) = dispensing.entry_and_batch(node)?;
     let key = link_key(node, member, &Digest(dispensing.id), &batch);
     let caller = sync::actor_of(node, member, &Digest(dispensing.id))?.caller(member);
-    let build = |patient| resource(node, &batch, &entry, patient);
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let contents = own::batch_contents(&view, &index, &batch.key(member))?;
+    let unit = if dispensing.is_in_units || contents.size() == 1 { contents.unit } else { BaseUnit::Pack };
+    let given = Given {
+        member,
+        product: &batch.product,
+        pack: None,
+        lot: &batch.lot,
+        time: UnixMillis(entry.time_ms),
+        amount: (dispensing.amount, unit),
+        is_one_unit: u64::from(dispensing.amount) * dispensing.factor(contents) == 1,
+    };
+    let build = |patient| given.to_fhir(&index, patient);
     let record = records.record_dispensing(AccessContext { caller: &caller, now }, &key, build)?;
     if let Some(request) = dispensing.returned_by {
         let caller = sync::actor_of(node, member, &Digest(request))?.caller(member);
         let outstanding = (!dispensing.is_mistake).then_some(dispensing.amount - dispensing.returned);
-        records.record_return(AccessContext { caller: &caller, now }, &key, dispensing.returned, outstanding)?;
+        let unit = Some(unit.name(1, Language::English));
+        records.record_return_in(
+            AccessContext { caller: &caller, now },
+            &key,
+            dispensing.returned,
+            (outstanding, unit),
+        )?;
     }
     // A link without a record is sealed with a missing key file, so its record stays due.
     if record.is_some() || !records.is_linked(&key)? {
@@ -171,27 +222,16 @@ fn update_record(
     Ok(record)
 }
 
-fn resource(node: &Node, batch: &Batch, entry: &JournalEntry, patient: ResourceId) -> Result<Value, NodeError> {
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
-    let given = DispensedBatch {
-        patient: &patient.to_string(),
-        product: &batch.product,
-        name: &sync::medicine_name(&index, &batch.product)?,
-        lot: Some(batch.lot.as_str()),
-        expiry: Some(batch.expiry),
-        time: UnixMillis(entry.time_ms),
-    };
-    sync::finish_resource(&index, &batch.product, given.to_fhir(), entry.change.unsigned_abs())
-}
-
 fn response(
     node: &Node,
     records: &PatientRecordStore,
     dispensing: &Dispensing,
     record: Option<ResourceId>,
 ) -> Result<DispensingRecord, Problem> {
-    let entry = dispensing.entry_and_batch(node)?.0;
+    let (entry, batch) = dispensing.entry_and_batch(node)?;
+    let view = node.view();
+    let contents = own::batch_contents(&view, &LedgerIndex::new(&view), &batch.key(MemberId(dispensing.member)))?;
+    let quantity = |amount: u16| contents.quantity(u64::from(amount) * dispensing.factor(contents));
     let record_type = record.map_or(Ok(None), |record| records.record_type(record))?;
     Ok(DispensingRecord {
         id: to_hex(&dispensing.id),
@@ -200,6 +240,9 @@ fn response(
         time_ms: entry.time_ms,
         amount: dispensing.amount,
         returned: dispensing.returned,
+        quantity: quantity(dispensing.amount),
+        returned_quantity: quantity(dispensing.returned),
+        warnings: Vec::new(),
         staff: Some(entry.staff),
         record: record.map(|record| record.to_string()),
         record_type: record_type.map(|kind| kind.name().to_owned()),
@@ -208,7 +251,12 @@ fn response(
 }
 
 /// Returns the location that a request names in its body or in its `site` parameter, which defaults to the store.
-fn chosen_site(node: &Node, member: MemberId, location: Option<&str>, site: SiteId) -> Result<Option<SiteId>, Problem> {
+pub(super) fn chosen_site(
+    node: &Node,
+    member: MemberId,
+    location: Option<&str>,
+    site: SiteId,
+) -> Result<Option<SiteId>, Problem> {
     let store = bulk::location(node, member, None)?;
     let from_query = Some(site).filter(|site| *site != store);
     let from_body = location.map(|name| bulk::location(node, member, Some(name))).transpose()?;
@@ -219,19 +267,19 @@ fn chosen_site(node: &Node, member: MemberId, location: Option<&str>, site: Site
 }
 
 /// Passes on a request about a pack with a serial, unless it has a location, which would be ignored.
-fn refuse_location(location: Option<&str>) -> Result<Option<DispensingRecord>, Problem> {
+pub(super) fn refuse_location(location: Option<&str>) -> Result<Option<DispensingRecord>, Problem> {
     location.map_or(Ok(None), |_| Err(invalid::parameter("location").because("invalid.serial-location")))
 }
 
-fn find(node: &Node, name: BatchName<'_>) -> Result<Option<NamedBatch>, Problem> {
-    name.find(&LedgerIndex::new(&node.view()))
+fn find(node: &Node, member: MemberId, name: BatchName<'_>) -> Result<Option<NamedBatch>, Problem> {
+    name.find(&LedgerIndex::new(&node.view()), member)
 }
 
 fn link_key(node: &Node, member: MemberId, id: &Digest, batch: &Batch) -> DispensingKey {
     DispensingKey::new(member, id, &LedgerIndex::new(&node.view()).paths().lot(&batch.product, &batch.lot))
 }
 
-fn booking<'a>(call: &MemberRequest<'a>) -> Booking<'a> {
+pub(super) fn booking<'a>(call: &MemberRequest<'a>) -> Booking<'a> {
     Booking { member: call.caller.member, staff: &call.caller.subject, request: call.id }
 }
 

@@ -9,11 +9,22 @@
 //! reaches the ledger or the outbox.
 
 pub mod counted;
+pub mod counted_box;
+mod record;
+pub mod reported;
+pub mod returns;
 pub mod sync;
 mod undo;
 
 use crate::{
-    domain::{action::ActionParams, pack_history as history, pack_history::HistoryReader, scanned},
+    domain::{
+        action::ActionParams,
+        medicines::{service::own, types::quantity::PackContents},
+        pack_history as history,
+        pack_history::HistoryReader,
+        scanned,
+        stock::counted::{service::batch::Amount, types::BatchName},
+    },
     workflows::{
         dispensing::types::{DispenseRequest, DispensingList, DispensingRecord},
         packs::{
@@ -34,16 +45,79 @@ use medproof_ledger::{
     node::{Node, SubmitStatus},
 };
 use medproof_platform::{
-    api::problem::Problem,
+    api::{invalid, problem::Problem, warning::Warning},
     permission,
     submit::{Submitter, actor, actor::RequestActor, call::MemberRequest},
 };
 use medproof_records::{AccessContext, DispensingKey, PatientRecordStore, ResourceId};
-use medproof_rules::body::number;
+use medproof_rules::{
+    Rule,
+    body::{SiteId, number},
+};
 use std::num::NonZeroU16;
 use tokio::task::block_in_place;
 pub(crate) use undo::has_reversible;
 pub use undo::{default_kind, undo, undo_items};
+
+/// A request to dispense, with everything that it needs.
+struct Handout<'a> {
+    node: &'a Node,
+    records: &'a PatientRecordStore,
+    call: MemberRequest<'a>,
+    patient: ResourceId,
+    /// The site that the query names, which defaults to the store.
+    site: SiteId,
+    request: &'a DispenseRequest,
+}
+
+impl Handout<'_> {
+    /// Returns the request's name for counted stock.
+    fn batch_name(&self) -> BatchName<'_> {
+        let code = Some(self.request.code.as_str()).filter(|code| !code.is_empty());
+        BatchName { code, product: self.request.product.as_deref(), lot: self.request.lot.as_deref() }
+    }
+
+    /// Returns the location whose counted stock to use.
+    fn location(&self) -> Result<SiteId, Problem> {
+        let chosen =
+            counted::chosen_site(self.node, self.call.caller.member, self.request.location.as_deref(), self.site)?;
+        Ok(chosen.unwrap_or(self.site))
+    }
+
+    /// Returns the units to take from one pack with these contents, or `None` for all that is left.
+    fn amount_from(&self, contents: PackContents) -> Result<Option<NonZeroU16>, Problem> {
+        let Some(quantity) = self.request.quantity else { return Ok(self.request.amount) };
+        match Amount::requested(quantity, contents)? {
+            Amount { packs: 1, loose: 0 } => Ok(contents.per_pack),
+            Amount { packs: 0, loose } => {
+                u16::try_from(loose).map(NonZeroU16::new).map_err(|_| Problem::new(Rule::QuantityOver))
+            }
+            _ => Err(invalid::parameter("quantity").because("invalid.serial-quantity")),
+        }
+    }
+
+    /// Like [`Self::amount_from`], for a pack with a serial. Refuses a typed batch number that is not the pack's.
+    fn amount_from_pack(&self, index: &LedgerIndex<'_>, pack: &PackId) -> Result<Option<NonZeroU16>, Problem> {
+        let Some(leaf) = index.lot_of(pack)? else { return Ok(self.request.amount) };
+        if let Some(typed) = self.request.lot.as_deref().filter(|typed| !typed.eq_ignore_ascii_case(leaf.lot.as_str()))
+        {
+            return Err(Problem::new(Rule::LotMismatch).with("lot_ledger", leaf.lot.as_str()).with("lot_pack", typed));
+        }
+        if self.request.quantity.is_none() {
+            return Ok(self.request.amount);
+        }
+        let full = HistoryReader::new(index).read(pack)?.full;
+        self.amount_from(own::pack_contents_of(index, self.call.caller.member, &pack.product, full)?)
+    }
+
+    fn link(&self, key: &DispensingKey) -> Result<(), Problem> {
+        Ok(self.records.link(
+            AccessContext { caller: self.call.caller, now: self.node.clock().now() },
+            key,
+            self.patient,
+        )?)
+    }
+}
 
 /// Dispenses from a pack and writes the patient's record. A retry with the same idempotency key does not repeat either
 /// step.
@@ -59,22 +133,44 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
         .patient
         .parse()
         .map_err(|_| Problem::new(Code::RecordPatient).because("invalid.patient-id").advise("advice.find-patient"))?;
-    let site = params.site()?;
-    if let Some(done) = block_in_place(|| counted::dispense(submitter.node, records, &call, site, patient, request))? {
+    if request.amount.is_some() && request.quantity.is_some() {
+        return Err(invalid::parameter("amount").because("invalid.amount-and-quantity"));
+    }
+    let mut done = hand_out(submitter, records, (call, patient), params, request).await?;
+    // The dispensing is booked, so a failure to read the patient must not fail the request.
+    if block_in_place(|| records.is_deceased(call.caller.member, patient)).unwrap_or(false) {
+        done.warnings.push(Warning::DeceasedPatient);
+    }
+    Ok(done)
+}
+
+async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    (call, patient): (MemberRequest<'_>, ResourceId),
+    params: S,
+    request: &DispenseRequest,
+) -> Result<DispensingRecord, Problem> {
+    let handout = Handout { node: submitter.node, records, call, patient, site: params.site()?, request };
+    if let Some(done) = counted_box::dispense(submitter, &handout).await? {
         return Ok(done);
     }
-    let pack = block_in_place(|| {
+    if let Some(done) = block_in_place(|| counted::dispense(&handout))? {
+        return Ok(done);
+    }
+    let (pack, amount) = block_in_place(|| {
         let view = submitter.node.view();
         let index = LedgerIndex::new(&view);
         let pack = scanned_pack(&index, &request.code)?;
+        let amount = handout.amount_from_pack(&index, &pack)?;
         let key = DispensingKey::new(call.caller.member, &call.id, &index.paths().pack(&pack));
-        records.link(AccessContext { caller: call.caller, now: submitter.node.clock().now() }, &key, patient)?;
-        Ok::<_, Problem>(pack)
+        handout.link(&key)?;
+        Ok::<_, Problem>((pack, amount))
     })?;
-    let acted = send(submitter, call, params, &pack, request).await?;
+    let acted = send(submitter, call, params, &pack, (&request.code, amount)).await?;
     block_in_place(|| match acted {
         SubmitStatus::Accepted(_) => completed(submitter.node, records, &pack, &call.id),
-        SubmitStatus::Waiting(event) => pending(submitter.node, records, &pack, &call.id, &event, request.amount),
+        SubmitStatus::Waiting(event) => pending(submitter.node, records, &pack, &call.id, &event, amount),
     })
 }
 
@@ -92,9 +188,11 @@ pub fn list(node: &Node, records: &PatientRecordStore, caller: &Caller, code: &s
         let key = DispensingKey::new(caller.member, &dispensing.id, &index.paths().pack(&pack));
         let is_shown = may_read && records.is_linked(&key)?;
         let record = if is_shown { records.linked_record(context, &key)? } else { None };
-        dispensings.push(response(node, records, dispensing, record)?);
+        dispensings.push(response(node, records, &pack, dispensing, record)?);
     }
-    Ok(DispensingList { left: history.leaf.quantity_left, dispensings, next: None })
+    let left = history.leaf.quantity_left;
+    let on_hand = own::pack_contents_of(&index, caller.member, &pack.product, history.full)?.quantity(left);
+    Ok(DispensingList { left, on_hand, dispensings, next: None })
 }
 
 /// Submits the dispensing event. The event kind depends on whether the pack is emptied, so this function retries if
@@ -104,17 +202,17 @@ async fn send<S: ActionParams<Error = Problem> + Copy>(
     call: MemberRequest<'_>,
     params: S,
     pack: &PackId,
-    request: &DispenseRequest,
+    (code, amount): (&str, Option<NonZeroU16>),
 ) -> Result<SubmitStatus, Problem> {
-    let mut kind = kind_for(submitter.node, pack, request.amount)?;
+    let mut kind = kind_for(submitter.node, pack, amount)?;
     for _ in 0..MAX_ATTEMPTS {
-        let item = RequestItem { code: request.code.clone(), amount: request.amount };
+        let item = RequestItem { code: code.to_owned(), amount };
         let action_request = ActionRequest { kind, call, capacity: None, params };
         let ActionResult { acted, left_out } = packs::act(submitter, action_request, vec![item]).await?;
         let Some(problem) = left_out.into_iter().flatten().next() else {
             return acted.ok_or_else(|| Problem::new(Code::NodeIndex));
         };
-        let tried = std::mem::replace(&mut kind, kind_for(submitter.node, pack, request.amount)?);
+        let tried = std::mem::replace(&mut kind, kind_for(submitter.node, pack, amount)?);
         if tried == kind && problem.known() != Some(Code::RequestAmount) {
             return Err(problem);
         }
@@ -140,7 +238,7 @@ fn completed(
     let history = HistoryReader::new(&index).read(pack)?;
     let dispensing = history.find(id).ok_or_else(|| Problem::new(Code::NodeIndex))?;
     let record = sync::update_record(node, records, &index, pack, dispensing)?;
-    response(node, records, dispensing, record)
+    response(node, records, pack, dispensing, record)
 }
 
 /// Writes the record of a dispensing that is queued in the outbox. The record is written now because the patient has
@@ -160,18 +258,21 @@ fn pending(
         return completed(node, records, pack, id);
     }
     let amount = amount.map_or(history.leaf.quantity_left, NonZeroU16::get);
-    let dispensing = history::DispensingEvent::new(*id, event.head().clone(), amount);
+    let dispensing = history::DispensingEvent::new(*id, event.head().clone(), amount, history.full);
     let record = sync::update_record(node, records, &index, pack, &dispensing)?;
-    Ok(DispensingRecord { ledger: Some("pending".into()), ..response(node, records, &dispensing, record)? })
+    Ok(DispensingRecord { ledger: Some("pending".into()), ..response(node, records, pack, &dispensing, record)? })
 }
 
 fn response(
     node: &Node,
     records: &PatientRecordStore,
+    pack: &PackId,
     dispensing: &history::DispensingEvent,
     record: Option<ResourceId>,
 ) -> Result<DispensingRecord, Problem> {
     let record_type = record.map_or(Ok(None), |record| records.record_type(record))?;
+    let contents =
+        own::pack_contents_of(&LedgerIndex::new(&node.view()), dispensing.head.member, &pack.product, dispensing.full)?;
     Ok(DispensingRecord {
         id: to_hex(&dispensing.id.0),
         event: to_hex(&dispensing.head.id().0),
@@ -179,6 +280,9 @@ fn response(
         time_ms: dispensing.head.time.0,
         amount: dispensing.amount,
         returned: dispensing.returned,
+        quantity: contents.quantity(dispensing.amount),
+        returned_quantity: contents.quantity(dispensing.returned),
+        warnings: Vec::new(),
         staff: RequestActor::find(&node.view(), dispensing.head.member, &dispensing.id)?.map(|actor| actor.subject),
         record: record.map(|record| record.to_string()),
         record_type: record_type.map(|kind| kind.name().to_owned()),

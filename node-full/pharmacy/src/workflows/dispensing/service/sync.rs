@@ -4,7 +4,11 @@
 //! cursor. That task handles events that arrive after a crash or a timeout, and undos that were sent through another
 //! node. Updates are idempotent, so requests and the background task need no coordination.
 
-use crate::domain::pack_history::{DispensingEvent, HistoryReader};
+use super::record::Given;
+use crate::domain::{
+    medicines::service::own,
+    pack_history::{DispensingEvent, HistoryReader},
+};
 use medproof_basics::{
     code::Code,
     db::Transaction,
@@ -13,8 +17,7 @@ use medproof_basics::{
 use medproof_core::{
     event::EventKind,
     hash::Digest,
-    identity::{MemberId, PackId, ProductCode},
-    leaf::Leaf,
+    identity::{MemberId, PackId},
     log::LeafIndex,
 };
 use medproof_ledger::{
@@ -27,11 +30,8 @@ use medproof_platform::{
     projection::{Cursor, Projection, events_of},
     submit::actor::RequestActor,
 };
-use medproof_records::{
-    AccessContext, DispensedPack, DispensingKey, PatientRecordStore, ResourceId, record_for_product,
-};
+use medproof_records::{AccessContext, DispensingKey, PatientRecordStore, ResourceId};
 use medproof_rules::body::{EventBody, number};
-use serde_json::{Value, json};
 use std::time::Duration;
 
 /// Reads the log from the stored cursor to its end, and updates the records.
@@ -111,7 +111,20 @@ pub(super) fn update_record(
         return Ok(None);
     }
     let caller = actor_of(node, member, &dispensing.id)?.caller(member);
-    let build = |patient| resource(index, pack, dispensing, patient);
+    let build = |patient| {
+        let leaf = index.lot_of(pack)?.ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "lot"))?;
+        let unit = own::pack_contents_of(index, member, &pack.product, dispensing.full)?.unit;
+        let given = Given {
+            member,
+            product: &pack.product,
+            pack: Some(pack),
+            lot: &leaf.lot,
+            time: dispensing.head.time,
+            amount: (dispensing.amount, unit),
+            is_one_unit: dispensing.amount == 1,
+        };
+        given.to_fhir(index, patient)
+    };
     let record = records.record_dispensing(AccessContext { caller: &caller, now }, &key, build)?;
     if let Some(request) = &dispensing.returned_by {
         let actor = actor_of(node, member, request)?;
@@ -131,52 +144,6 @@ pub(super) fn update_record(
 pub(super) fn actor_of(node: &Node, member: MemberId, request: &Digest) -> Result<RequestActor> {
     let unknown = || RequestActor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
     Ok(RequestActor::find(&node.view(), member, request)?.unwrap_or_else(unknown))
-}
-
-/// Builds the FHIR `MedicationDispense` or, for a vaccine, `Immunization`. It uses the ledger's product and lot data, so
-/// that the record can be found if the lot is recalled.
-fn resource(
-    index: &LedgerIndex<'_>,
-    pack: &PackId,
-    dispensing: &DispensingEvent,
-    patient: ResourceId,
-) -> Result<Value> {
-    let (path, missing) = (index.paths().pack(pack), || NodeError::new(Code::NodeState).with("leaf", "lot"));
-    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Err(missing()) };
-    let Some(Leaf::Lot(lot)) = index.leaf(&leaf.lot.path(&path))? else { return Err(missing()) };
-    let name = medicine_name(index, &pack.product)?;
-    let (patient, time) = (patient.to_string(), dispensing.head.time);
-    let given = DispensedPack {
-        patient: &patient,
-        pack,
-        name: &name,
-        lot: Some(lot.lot.as_str()),
-        expiry: Some(lot.expiry),
-        time,
-    };
-    finish_resource(index, &pack.product, given.to_fhir(), dispensing.amount.into())
-}
-
-/// Returns a medicine's names and strength, for its record.
-pub(super) fn medicine_name(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<String> {
-    let words = index.product_info(product)?.into_iter().flat_map(|info| [info.name_zh, info.name_en, info.strength]);
-    Ok(words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" "))
-}
-
-/// Adds the quantity to a `MedicationDispense`, and turns a vaccine's into an `Immunization`.
-pub(super) fn finish_resource(
-    index: &LedgerIndex<'_>,
-    product: &ProductCode,
-    mut resource: Value,
-    amount: u64,
-) -> Result<Value> {
-    if let Value::Object(members) = &mut resource {
-        members.insert("quantity".into(), json!({ "value": amount }));
-    }
-    Ok(match index.product_info(product)? {
-        Some(product) => record_for_product(resource, &product),
-        None => resource,
-    })
 }
 
 const KINDS: [EventKind; 4] = [number::DISPENSE, number::DISPENSE_PARTLY, number::UNDO, number::DISPENSE_RETURN];

@@ -6,7 +6,14 @@
 
 use super::{completed, counted, scanned_pack, sync};
 use crate::{
-    domain::{action::ActionParams, pack_history::HistoryReader},
+    domain::{
+        action::ActionParams,
+        pack_history::HistoryReader,
+        stock::counted::service::{
+            batch::Amount,
+            dispensing::{Dispensing, Reversal},
+        },
+    },
     workflows::{
         dispensing::types::{DispensingRecord, UndoDispensingRequest},
         packs::{
@@ -58,9 +65,18 @@ pub async fn undo(
     request: &UndoDispensingRequest,
 ) -> Result<DispensingRecord, Problem> {
     let dispensing = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
-    if let Some(done) = block_in_place(|| counted::undo(submitter.node, records, call, site, &dispensing, request))? {
+    let reversal = |found: &Dispensing, _| {
+        Ok(match request.amount.map(|amount| u64::from(amount.get())) {
+            None => Reversal::Mistake,
+            Some(loose) if found.is_in_units => Reversal::Restock(Amount { packs: 0, loose }),
+            Some(packs) => Reversal::Restock(Amount::packs(packs)),
+        })
+    };
+    let named = (&dispensing, request.code.as_str(), request.location.as_deref());
+    if let Some(done) = block_in_place(|| counted::reverse(submitter.node, records, (call, site), named, reversal))? {
         return Ok(done);
     }
+    counted::refuse_location(request.location.as_deref())?;
     let pack = scanned_pack(&LedgerIndex::new(&submitter.node.view()), &request.code)?;
     let reversal = ReversalRequest { pack, dispensing, amount: request.amount, site };
     reversal.send(submitter, actor::ensure_request_id(call)?).await?;

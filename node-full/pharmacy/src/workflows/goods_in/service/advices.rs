@@ -1,6 +1,5 @@
 //! Tells the senders of despatch advices that their goods have arrived.
 
-use super::execution::step;
 use crate::{
     domain::trade::{
         service as trade,
@@ -26,7 +25,7 @@ pub(super) async fn acknowledge(
 ) -> Result<(), Problem> {
     for arrival in block_in_place(|| arrivals(submitter.node, call.caller.member, delivery))? {
         let name = json!(["delivery", arrival.follows, arrival.counterparty]).to_string();
-        trade::record_step(submitter, &step(call, name.as_bytes()), &arrival).await?;
+        trade::record_step(submitter, &call.step(name.as_bytes()), &arrival).await?;
     }
     Ok(())
 }

@@ -1,6 +1,9 @@
 //! Compares what people type at goods-in with what is already known.
 
-use crate::{domain::medicines::service::units_per_pack, workflows::goods_in::types::MedicineDetails};
+use crate::{
+    domain::medicines::service::{links, units_per_pack},
+    workflows::goods_in::types::MedicineDetails,
+};
 use medproof_core::{
     identity::{Lot, ProductCode},
     info::ProductInfo,
@@ -38,11 +41,14 @@ impl LotSpellings {
 /// other differences, because goods-in never changes a known medicine.
 pub(super) fn compare_details(given: &MedicineDetails, known: &ProductInfo) -> Result<Option<Warning>, Problem> {
     let mut typed = given.clone().over(Some(known.clone()));
+    if links::is_same_strength(&typed, known) {
+        typed.strength.clone_from(&known.strength);
+    }
     let units = units_per_pack(known);
     if units.get() > 1 && units_per_pack(&typed) == units {
         typed.pack_size.clone_from(&known.pack_size);
     }
-    let differs = |typed: &str, known: &str| !typed.is_empty() && comparable(typed) != comparable(known);
+    let differs = |typed: &str, known: &str| !typed.is_empty() && links::fold(typed) != links::fold(known);
     let decisive = [("strength", &typed.strength, &known.strength), ("pack_size", &typed.pack_size, &known.pack_size)];
     for (name, typed, known) in decisive {
         if !known.is_empty() && differs(typed, known) {
@@ -57,8 +63,4 @@ pub(super) fn compare_details(given: &MedicineDetails, known: &ProductInfo) -> R
 fn texts(info: &ProductInfo) -> [&str; 8] {
     let ProductInfo { name_zh, name_en, holder, form, strength, pack_size, approval_number, atc, .. } = info;
     [name_zh, name_en, holder, form, strength, pack_size, approval_number, atc].map(String::as_str)
-}
-
-fn comparable(text: &str) -> String {
-    text.split_whitespace().collect::<String>().to_lowercase()
 }

@@ -1,7 +1,6 @@
 //! Shows on each line of a delivery what the member's ledger contracts will say, before anything is received.
 //!
-//! Counted goods never reach the ledger, so this is the only check for them. They are treated like recorded packs, but
-//! cannot be quarantined: a contract that would do so refuses them.
+//! Counted goods never reach the ledger, so this is the only check for them. They are treated like recorded packs.
 
 use super::plan::{Plan, PlannedLine};
 use crate::{
@@ -40,7 +39,7 @@ pub(super) fn check(node: &Node, member: MemberId, plan: &mut Plan) -> Result {
         };
         for objection in objections.iter() {
             let reason = OverrideRequest::reason_for(objection.contract);
-            if objection.quarantine.is_some() && !is_counted {
+            if objection.quarantine.is_some() {
                 line.quarantine.clone_from(&objection.quarantine);
             } else if reason.is_none() {
                 record_refusal(node, member, &objection.error)?;
@@ -66,4 +65,15 @@ fn lots(index: LedgerIndex<'_>, line: &PlannedLine) -> Result<Vec<TriggerLot>> {
         lots.extend(expiry.map(|expiry| TriggerLot { product, lot, expiry, packs, units }));
     }
     Ok(lots)
+}
+
+/// Returns true if any contract would refuse or quarantine the recording of the plan's packs. It logs nothing.
+pub(super) fn objects(node: &Node, member: MemberId, plan: &Plan) -> Result<bool> {
+    let view = node.view();
+    let mut index = LedgerIndex::new(&view);
+    if index.follows(member)?.is_empty() {
+        return Ok(false);
+    }
+    let lots = plan.lines.iter().map(|line| lots(index, line)).collect::<Result<Vec<_>>>()?.concat();
+    Ok(!preview::objections(node, index, member, number::PACK_RECORD, lots)?.is_empty())
 }

@@ -8,26 +8,19 @@
 //! example after a recall, the job ends and the receipt stays incomplete until the delivery is sent again.
 
 use super::{
-    advices, contracts, find_purchase, is_off_ledger,
-    plan::{Plan, PlannedLine},
+    Source, advices, contracts, counted, events, find_purchase, is_off_ledger,
+    plan::Plan,
+    receipts,
     receipts::{RECEIPTS, StoredReceipt},
-    record, require_ready,
+    require_ready,
 };
 use crate::{
     domain::{
-        action::ReceiptParams,
         stock::counted::{service as bulk, types::EntryKind},
         trade::service::orders::receipts::Purchase,
     },
-    workflows::{
-        goods_in::types::{GoodsReceipt, NewDelivery, ReceiptAction, ReceiptLine},
-        packs::{
-            service as packs,
-            service::{ActionRequest, RequestItem},
-        },
-    },
+    workflows::goods_in::types::{GoodsReceipt, NewDelivery},
 };
-use futures_util::{StreamExt, stream};
 use medproof_basics::{
     caller::{Caller, StaffRole},
     code::Code,
@@ -47,12 +40,8 @@ use medproof_platform::{
     job::Job,
     submit::{Submitter, call::MemberRequest},
 };
-use medproof_rules::{
-    Rule,
-    body::{EventBody, SiteId, idempotency, number},
-};
+use medproof_rules::body::idempotency;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::sync::OnceLock;
 use tokio::task::block_in_place;
 
@@ -69,6 +58,8 @@ pub struct Receiving<'a> {
 #[derive(Deserialize, Serialize)]
 pub struct Intent {
     delivery: NewDelivery,
+    #[serde(default)]
+    source: Source,
     subject: String,
     staff: Vec<StaffRole>,
     role: Option<String>,
@@ -80,6 +71,7 @@ pub struct Intent {
 pub struct Progress {
     purchase: Option<Purchase>,
     override_reason: Option<String>,
+    source: Source,
     /// The delivery's plan, or the refusal that ended it.
     plan: Result<Plan, Problem>,
 }
@@ -91,7 +83,7 @@ type ReceiptKey = (MemberId, u64);
 pub(super) fn start(
     tx: &Transaction<'_>,
     call: &MemberRequest<'_>,
-    delivery: &NewDelivery,
+    (delivery, source): (&NewDelivery, Source),
     stored: &StoredReceipt,
     purchase: Option<&Purchase>,
 ) -> Result<(), Problem> {
@@ -102,6 +94,7 @@ pub(super) fn start(
     let contract_override = OverrideRequest::current().map(OverrideRequest::into_parts);
     let intent = Intent {
         delivery: delivery.clone(),
+        source,
         subject: call.caller.subject.clone(),
         staff: call.caller.staff.clone(),
         role: call.role.map(str::to_owned),
@@ -150,17 +143,17 @@ impl Job for Receiving<'_> {
         let contract_override = intent.contract_override.as_ref();
         let contract_override = contract_override
             .map(|(ids, reason)| OverrideRequest::new(ids.iter().copied().map(ContractId).collect(), reason));
-        let plan = match OverrideRequest::scope(
-            contract_override.transpose()?,
-            self.send_events(call, &intent.delivery),
-        )
-        .await
-        {
+        let plan = match OverrideRequest::scope(contract_override.transpose()?, self.send_events(call, intent)).await {
             Err(problem) if problem.is_server_error() => return Err(problem),
             plan => plan,
         };
         let purchase = block_in_place(|| find_purchase(self.submitter.node, key.0, &intent.delivery))?;
-        Ok(Some(Progress { purchase, override_reason: intent.delivery.override_reason.clone(), plan }))
+        Ok(Some(Progress {
+            purchase,
+            override_reason: intent.delivery.override_reason.clone(),
+            source: intent.source,
+            plan,
+        }))
     }
 
     fn finish(&self, tx: &Transaction<'_>, key: &ReceiptKey, progress: Progress) -> Result<(), Problem> {
@@ -189,14 +182,19 @@ impl<'a> Receiving<'a> {
         Self { submitter, requested_in: None, refusal: OnceLock::new() }
     }
 
-    async fn send_events(&self, call: MemberRequest<'_>, delivery: &NewDelivery) -> Result<Plan, Problem> {
+    async fn send_events(&self, call: MemberRequest<'_>, intent: &Intent) -> Result<Plan, Problem> {
         let submitter = self.submitter;
+        let delivery = &intent.delivery;
         let language = self.requested_in.unwrap_or(Language::English);
-        let mut plan = block_in_place(|| Plan::new(submitter.node, call.caller.member, delivery));
+        let mut plan = block_in_place(|| Plan::new(submitter.node, call.caller.member, delivery, intent.source));
         block_in_place(|| contracts::check(submitter.node, call.caller.member, &mut plan))?;
         require_ready(&plan, language)?;
-        confirm_shipments(submitter, call, delivery, &plan).await?;
-        record_outside_goods(submitter, call, delivery, language).await?;
+        events::confirm_shipments(submitter, call, delivery, &plan).await?;
+        if intent.source != Source::Stock {
+            events::record_outside_goods(submitter, call, delivery, language).await?;
+        }
+        plan.own.dispute(submitter, call).await?;
+        events::issue_to_wards(submitter, call, &plan).await?;
         advices::acknowledge(submitter, call, delivery).await?;
         Ok(plan)
     }
@@ -213,12 +211,13 @@ impl<'a> Receiving<'a> {
         let (member, _) = *key;
         let request = Digest(stored.id);
         let now = self.submitter.node.clock().now();
-        let counted = counted_lines(&stored.receipt, bulk::location(self.submitter.node, member, None)?)?;
+        plan.own.save(tx, &LedgerIndex::new(&self.submitter.node.view()), member)?;
+        receipts::index_goods(tx, *key, plan)?;
         let GoodsReceipt { supplier, delivery_note, order, staff, .. } = stored.receipt.clone();
         let papers = bulk::Delivery { supplier, delivery_note, order };
         let booking = bulk::Booking { member, staff: &staff, request };
-        bulk::append_once(tx, now, booking, EntryKind::Receipt, |journal| {
-            bulk::append_receipt(self.submitter.node, journal, &papers, &counted)
+        bulk::append_once(tx, self.submitter.node, booking, EntryKind::Receipt, |journal| {
+            counted::book(self.submitter.node, journal, &papers, plan, progress.source)
         })?;
         let goods = ordered_goods(&stored.receipt)?;
         if let Some(purchase) = progress.purchase.as_ref().filter(|_| !goods.is_empty()) {
@@ -242,83 +241,6 @@ fn ordered_goods(receipt: &GoodsReceipt) -> Result<Vec<(ProductCode, u32)>, Prob
         .collect()
 }
 
-fn counted_lines(receipt: &GoodsReceipt, site: SiteId) -> Result<Vec<bulk::StockLine>, Problem> {
-    let stock_line = |line: &ReceiptLine| {
-        let product = names::product(&line.product)?;
-        Ok(bulk::StockLine { product, lot: names::lot(&line.lot)?, site, quantity: line.packs, expiry: None })
-    };
-    receipt.lines.iter().filter(|line| line.action == ReceiptAction::Count).map(stock_line).collect()
-}
-
-/// Confirms the arrival of the packs and cases that members shipped.
-async fn confirm_shipments(
-    submitter: Submitter<'_>,
-    call: MemberRequest<'_>,
-
-    delivery: &NewDelivery,
-    plan: &Plan,
-) -> Result<(), Problem> {
-    let shipped = |line: &(&PlannedLine, _)| matches!(line.0.outcome, Ok(ReceiptAction::Receive));
-    let lines = plan.lines.iter().zip(&delivery.lines).filter(shipped);
-    let items: Vec<_> = lines.map(|(_, line)| RequestItem { code: line.code.clone(), amount: None }).collect();
-    if items.is_empty() {
-        return Ok(());
-    }
-    // An earlier attempt may have confirmed a part of the goods, so the event's ID depends on those that are left.
-    let codes = json!(items.iter().map(|item| &item.code).collect::<Vec<_>>()).to_string();
-    let params = ReceiptParams {
-        site: SiteId(submitter.node.config().member.site),
-        order: delivery.order.as_deref().map(str::trim),
-        override_reason: delivery.override_reason.as_deref(),
-    };
-    let request = ActionRequest { kind: number::RECEIVE, call: step(call, codes.as_bytes()), capacity: None, params };
-    packs::act(submitter, request, items).await?.left_out.into_iter().flatten().next().map_or(Ok(()), Err)
-}
-
-/// Sends the events that record outside goods. It plans again after each stage, because another hospital may record
-/// the same product or batch at the same time.
-async fn record_outside_goods(
-    submitter: Submitter<'_>,
-    call: MemberRequest<'_>,
-    delivery: &NewDelivery,
-    language: Language,
-) -> Result<(), Problem> {
-    for _ in 0..MAX_STAGES {
-        let events = block_in_place(|| {
-            let plan = Plan::new(submitter.node, call.caller.member, delivery);
-            require_ready(&plan, language)?;
-            record::next_events(&LedgerIndex::new(&submitter.node.view()), &plan)
-        })?;
-        if events.is_empty() {
-            return Ok(());
-        }
-        let send = |act| async move {
-            let body = EventBody::new(Digest::ZERO, act);
-            let call = step(call, &body.to_bytes());
-            call.send(submitter, EventBody { idempotency: call.id, ..body }, None).await.err()
-        };
-        let problems: Vec<_> = stream::iter(events).map(send).buffer_unordered(MAX_IN_FLIGHT).collect().await;
-        let is_race = |problem: &Problem| {
-            matches!(problem.known(), Some(Code::Rule(Rule::ProductPresent | Rule::LotPresent | Rule::PackPresent)))
-        };
-        if let Some(problem) = problems.into_iter().flatten().find(|problem| !is_race(problem)) {
-            return Err(problem);
-        }
-    }
-    Err(Problem::new(Code::NodeBusy).retry_after_s(1))
-}
-
-/// Derives the request of one step from the delivery's request.
-pub(super) fn step<'a>(call: MemberRequest<'a>, content: &[u8]) -> MemberRequest<'a> {
-    MemberRequest { id: step_id(call.caller.member, &call.id, content), ..call }
-}
-
 fn step_id(member: MemberId, request: &Digest, content: &[u8]) -> Digest {
     idempotency(member, &sha256(content).0, &request.0)
 }
-
-/// Maximum number of planning rounds: four stages, the final check, and room for races with other hospitals.
-const MAX_STAGES: usize = 8;
-
-/// Maximum number of events in flight.
-const MAX_IN_FLIGHT: usize = 32;

@@ -1,12 +1,12 @@
 //! Reads the code and the typed fields of a delivery line.
 
 use crate::{domain::scanned, workflows::goods_in::types::DeliveryLine};
-use medproof_basics::{clock::format_day, code::Code};
+use medproof_basics::clock::format_day;
 use medproof_core::{
     identity::{Day, Lot, PackId, ProductCode, Serial, Sscc},
-    scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse},
+    scan::{ScanInterpretation, ScanTarget},
 };
-use medproof_ledger::{index::LedgerIndex, items::ItemReference};
+use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::{invalid, names, names::parameter, problem::Problem};
 use std::num::NonZeroU32;
 
@@ -38,7 +38,7 @@ impl Goods {
 
 /// Parses a line. Refuses a typed value that contradicts the code.
 pub(super) fn parse_line(index: &LedgerIndex<'_>, line: &DeliveryLine) -> Result<ParsedLine, Problem> {
-    let (target, lot, expiry) = match (read(index, &line.code), names::product(line.code.trim())) {
+    let (target, lot, expiry) = match (scanned::read_new(index, &line.code), names::product(line.code.trim())) {
         (Ok(reading), _) => {
             check_case_quantity(&reading, line)?;
             (reading.target, reading.lot, reading.expiry)
@@ -46,17 +46,20 @@ pub(super) fn parse_line(index: &LedgerIndex<'_>, line: &DeliveryLine) -> Result
         (Err(_), Ok(product)) => (ScanTarget::Product(vec![product]), None, None),
         (Err(problem), Err(_)) => return Err(problem),
     };
+    let target = with_typed_serial(target, line)?;
     let is_counted = matches!(target, ScanTarget::Lot { .. } | ScanTarget::Product(_));
-    if !is_counted && line.quantity.is_some_and(|quantity| quantity.get() != 1) {
+    if !is_counted && (line.quantity.is_some_and(|quantity| quantity.get() != 1) || line.loose_units.is_some()) {
         return Err(parameter("quantity").because("invalid.serial-quantity"));
     }
     let (product, serial) = match target {
         ScanTarget::Unit(sscc) => return Ok(ParsedLine::Unit(sscc)),
         ScanTarget::Pack(packs) => {
-            let PackId { product, serial } = known_pack(index, &packs)?;
+            let PackId { product, serial } = scanned::known_pack(index, &packs)?;
             (product, Some(serial))
         }
-        ScanTarget::Lot { products, .. } | ScanTarget::Product(products) => (known_product(index, &products)?, None),
+        ScanTarget::Lot { products, .. } | ScanTarget::Product(products) => {
+            (scanned::known_product(index, &products)?, None)
+        }
         _ => return Err(parameter("code")),
     };
     let typed_lot = line.lot.as_deref().map(|text| names::lot(text.trim())).transpose()?;
@@ -70,6 +73,21 @@ pub(super) fn parse_line(index: &LedgerIndex<'_>, line: &DeliveryLine) -> Result
     }))
 }
 
+/// Adds the line's serial to a product code, or drops the serial of a box that stands for a counted quantity.
+fn with_typed_serial(target: ScanTarget, line: &DeliveryLine) -> Result<ScanTarget, Problem> {
+    let serial = line.serial.as_deref().map(|text| Serial::new(text.trim()).map_err(|_| parameter("serial")));
+    Ok(match (target, serial.transpose()?) {
+        (ScanTarget::Pack(packs), None) if line.without_serials => {
+            ScanTarget::Product(packs.into_iter().map(|pack| pack.product).collect())
+        }
+        (target, None) => target,
+        (ScanTarget::Lot { products, .. } | ScanTarget::Product(products), Some(serial)) if !line.without_serials => {
+            ScanTarget::Pack(products.into_iter().map(|product| PackId { product, serial: serial.clone() }).collect())
+        }
+        (_, Some(_)) => return Err(parameter("serial")),
+    })
+}
+
 /// Refuses the label of a case's contents (AI 02) unless the quantity is that of whole cases, so that one scan of a case
 /// is not booked as one pack.
 fn check_case_quantity(reading: &ScanInterpretation, line: &DeliveryLine) -> Result<(), Problem> {
@@ -80,46 +98,6 @@ fn check_case_quantity(reading: &ScanInterpretation, line: &DeliveryLine) -> Res
         return Ok(());
     }
     Err(parameter("quantity").because("invalid.case-quantity"))
-}
-
-/// Reads a scan. The ledger cannot settle a code that it has never seen, so a new code must have a single reading.
-fn read(index: &LedgerIndex<'_>, code: &str) -> Result<ScanInterpretation, Problem> {
-    if let Ok((subject, reading)) = scanned::read(index, code) {
-        let is_known = match &subject {
-            ItemReference::Pack(pack) => index.canonical_pack(pack)?.is_some(),
-            ItemReference::Unit(sscc) => index.unit(*sscc)?.is_some(),
-        };
-        if is_known {
-            return Ok(reading);
-        }
-    }
-    match parse(code, ParseMode::Tolerant) {
-        Scan::Read(reading) => Ok(reading),
-        Scan::Unreadable(error) => Err(Problem::new(error)),
-        _ => Err(Problem::new(Code::IdentifierScanAmbiguous)),
-    }
-}
-
-/// Returns the pack's canonical identity if one of its codes is registered, and else its serial under the product.
-fn known_pack(index: &LedgerIndex<'_>, packs: &[PackId]) -> Result<PackId, Problem> {
-    for pack in packs {
-        if let Some(canonical) = index.canonical_pack(pack)? {
-            return Ok(canonical);
-        }
-    }
-    let products: Vec<_> = packs.iter().map(|pack| pack.product.clone()).collect();
-    let serial = packs.first().ok_or_else(|| parameter("code"))?.serial.clone();
-    Ok(PackId { product: known_product(index, &products)?, serial })
-}
-
-/// Returns the canonical code of the first product that is on the ledger, and else the first code.
-fn known_product(index: &LedgerIndex<'_>, codes: &[ProductCode]) -> Result<ProductCode, Problem> {
-    for code in codes {
-        if let Some((canonical, _)) = index.product(code)? {
-            return Ok(canonical);
-        }
-    }
-    codes.first().cloned().ok_or_else(|| parameter("code"))
 }
 
 fn agreed<T: PartialEq>(

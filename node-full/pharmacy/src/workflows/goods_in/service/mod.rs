@@ -8,28 +8,30 @@
 //! without counting its other lines twice.  The node completes an interrupted delivery by itself, and sending
 //! it again returns the same receipt.
 
+pub mod adapters;
 mod advices;
 mod checks;
 mod contracts;
+mod counted;
+mod details;
+mod events;
 pub mod execution;
 mod line;
+mod own_facts;
 mod plan;
+mod receipt_lines;
 pub mod receipts;
 mod record;
 
 use crate::{
     domain::{
-        medicines::types::MedicineInfo,
         stock::counted::service as bulk,
         suspects,
         trade::service::{orders, orders::receipts::Purchase},
     },
-    workflows::goods_in::types::{
-        DeliveryLine, DeliveryPreview, GoodsReceipt, LinePreview, NewDelivery, ReceiptAction, ReceiptLine,
-    },
+    workflows::goods_in::types::{DeliveryLine, DeliveryPreview, GoodsReceipt, NewDelivery, ReceiptAction},
 };
 use medproof_basics::{
-    clock::format_day,
     code::Code,
     db::{Readable, Transaction},
     messages::Language,
@@ -45,15 +47,27 @@ use medproof_platform::{
         invalid,
         names::{parameter, product_text},
         problem::Problem,
+        warning::Warning,
     },
     audit::service::details as audit,
     submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
 };
 use plan::{Plan, PlannedLine};
+use receipt_lines::{preview_line, warnings};
 use receipts::StoredReceipt;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use tokio::task::block_in_place;
+
+/// The call through which a delivery came.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+enum Source {
+    #[default]
+    GoodsIn,
+    /// `POST /v1/stock/receive`, which books every call and every line by itself.
+    Stock,
+}
 
 /// Checks a delivery, and fills in what the ledger and the catalogue know about each line.
 pub fn preview(
@@ -62,14 +76,39 @@ pub fn preview(
     delivery: &NewDelivery,
     language: Language,
 ) -> Result<DeliveryPreview, Problem> {
-    let (mut plan, _) = checked_plan(node, member, delivery)?;
+    let plan = previewed_plan(node, member, delivery)?;
+    let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(line, language)).collect();
+    let open_orders = open_orders(node, member, delivery, &plan)?;
+    Ok(DeliveryPreview { is_ready: lines.iter().all(|line| line.problem.is_none()), lines, open_orders })
+}
+
+/// Like [`preview`], with only each line's outcome.
+pub(crate) fn outcomes(
+    node: &Node,
+    member: MemberId,
+    delivery: &NewDelivery,
+) -> Result<Vec<Result<ReceiptAction, Problem>>, Problem> {
+    Ok(previewed_plan(node, member, delivery)?.lines.into_iter().map(|line| line.outcome).collect())
+}
+
+fn previewed_plan(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result<Plan, Problem> {
+    let (mut plan, _) = checked_plan(node, member, delivery, Source::GoodsIn)?;
     let view = node.view();
     refuse_repeated_counts(&view, member, delivery, &mut plan);
     let purchase = find_purchase(node, member, delivery)?;
     compare_with_order(&view, purchase.as_ref(), delivery, &Digest::ZERO, &mut plan)?;
     contracts::check(node, member, &mut plan)?;
-    let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(line, language)).collect();
-    Ok(DeliveryPreview { is_ready: lines.iter().all(|line| line.problem.is_none()), lines })
+    Ok(plan)
+}
+
+/// Lists the supplier's open orders for the goods, unless the delivery names an order or a shipment covers them.
+fn open_orders(node: &Node, member: MemberId, delivery: &NewDelivery, plan: &Plan) -> Result<Vec<String>, Problem> {
+    let lines = plan.lines.iter().filter(|line| line.outcome.as_ref().map_or(true, |action| is_off_ledger(*action)));
+    let products: BTreeSet<_> = lines.filter_map(|line| Some(line.goods.as_ref()?.product.clone())).collect();
+    if delivery.order.is_some() || products.is_empty() {
+        return Ok(Vec::new());
+    }
+    orders::suggest(node, member, delivery.supplier.as_deref(), &Vec::from_iter(products))
 }
 
 /// Receives every line of a delivery.
@@ -79,8 +118,17 @@ pub async fn receive(
     delivery: &NewDelivery,
     language: Language,
 ) -> Result<GoodsReceipt, Problem> {
-    let call = ensure_request_id(call)?;
-    let begun = begin(submitter.node, &call, delivery, language).await;
+    receive_from(submitter, ensure_request_id(call)?, delivery, Source::GoodsIn, language).await
+}
+
+async fn receive_from(
+    submitter: Submitter<'_>,
+    call: MemberRequest<'_>,
+    delivery: &NewDelivery,
+    source: Source,
+    language: Language,
+) -> Result<GoodsReceipt, Problem> {
+    let begun = begin(submitter.node, &call, (delivery, source), language).await;
     let number = begun.map_err(|problem| problem.extra("nothing_received", true))?;
     execution::complete(submitter, (call.caller.member, number), language).await
 }
@@ -89,12 +137,14 @@ pub async fn receive(
 async fn begin(
     node: &Node,
     call: &MemberRequest<'_>,
-    delivery: &NewDelivery,
+    (delivery, source): (&NewDelivery, Source),
     language: Language,
 ) -> Result<u64, Problem> {
     let member = call.caller.member;
-    let (plan, papers) = block_in_place(|| inspect(node, call, delivery, language))?;
-    let content = content_hash(&papers, &plan, delivery);
+    let (plan, papers) = block_in_place(|| inspect(node, call, (delivery, source), language))?;
+    let content = if source == Source::Stock { call.id } else { content_hash(&papers, &plan, delivery) };
+    let has_open_order =
+        delivery.supplier.is_some() && !block_in_place(|| open_orders(node, member, delivery, &plan))?.is_empty();
     // A shipment from a member may be using up the same order.
     let _guard = if delivery.order.is_some() { Some(orders::lock(node, member).await?) } else { None };
     let purchase = block_in_place(|| find_purchase(node, member, delivery))?;
@@ -103,11 +153,16 @@ async fn begin(
         let stored = match receipts::find(tx, member, &content)?.filter(|earlier| is_same_delivery(earlier, call, now))
         {
             Some(earlier) => StoredReceipt { request: call.id.0, ..earlier },
-            None => new_receipt(tx, call, (delivery, papers), purchase.as_ref(), plan, (now, language))?,
+            None => {
+                let mut new =
+                    new_receipt(tx, (node, call), (delivery, papers), purchase.as_ref(), plan, (now, language))?;
+                new.receipt.warnings.extend(has_open_order.then_some(Warning::OpenOrder));
+                new
+            }
         };
         receipts::save(tx, member, &content, &stored)?;
         if !stored.receipt.is_complete {
-            execution::start(tx, call, delivery, &stored, purchase.as_ref())?;
+            execution::start(tx, call, (delivery, source), &stored, purchase.as_ref())?;
         }
         Ok(stored.receipt.number)
     })
@@ -117,11 +172,11 @@ async fn begin(
 fn inspect(
     node: &Node,
     call: &MemberRequest<'_>,
-    delivery: &NewDelivery,
+    (delivery, source): (&NewDelivery, Source),
     language: Language,
 ) -> Result<(Plan, bulk::Delivery), Problem> {
     let member = call.caller.member;
-    let (mut plan, papers) = checked_plan(node, member, delivery)?;
+    let (mut plan, papers) = checked_plan(node, member, delivery, source)?;
     raise_alerts(node, call, &plan)?;
     suspects::service::set_aside_at_goods_in(node, call.caller, &delivery.refused)?;
     audit::note_set_aside(delivery.refused.len());
@@ -140,7 +195,7 @@ fn is_same_delivery(earlier: &StoredReceipt, call: &MemberRequest<'_>, now: Unix
 /// Compares a delivery with earlier ones and with its order, and numbers its receipt.
 fn new_receipt(
     tx: &Transaction<'_>,
-    call: &MemberRequest<'_>,
+    (node, call): (&Node, &MemberRequest<'_>),
     (delivery, papers): (&NewDelivery, bulk::Delivery),
     purchase: Option<&Purchase>,
     mut plan: Plan,
@@ -149,7 +204,7 @@ fn new_receipt(
     refuse_repeated_counts(tx, call.caller.member, delivery, &mut plan);
     let order_supplier = compare_with_order(tx, purchase, delivery, &call.id, &mut plan)?;
     require_ready(&plan, language)?;
-    let lines = receipt_lines(&plan);
+    let lines = receipt_lines::of_plan(node, call.caller.member, &plan)?;
     if !lines.is_empty() && lines.iter().all(|line| line.action == ReceiptAction::InStock) {
         return Err(Problem::new(Code::RequestReceivedBefore));
     }
@@ -162,7 +217,7 @@ fn new_receipt(
         order: papers.order,
         is_complete: false,
         lines,
-        warnings: plan.lines.iter().filter_map(|line| line.warning).collect::<BTreeSet<_>>().into_iter().collect(),
+        warnings: plan.lines.iter().flat_map(warnings).collect::<BTreeSet<_>>().into_iter().collect(),
     };
     let ordered_packs = if receipt.order.is_some() { recorded_packs(&plan) } else { Vec::new() };
     Ok(StoredReceipt { id: call.id.0, request: call.id.0, receipt, ordered_packs, resumed_ms: None })
@@ -172,7 +227,12 @@ fn find_purchase(node: &Node, member: MemberId, delivery: &NewDelivery) -> Resul
     delivery.order.as_deref().map(|order| Purchase::find(node, member, order.trim())).transpose()
 }
 
-fn checked_plan(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result<(Plan, bulk::Delivery), Problem> {
+fn checked_plan(
+    node: &Node,
+    member: MemberId,
+    delivery: &NewDelivery,
+    source: Source,
+) -> Result<(Plan, bulk::Delivery), Problem> {
     if delivery.lines.is_empty() && delivery.refused.is_empty() {
         return Err(invalid::missing("lines"));
     }
@@ -180,7 +240,7 @@ fn checked_plan(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result
     let NewDelivery { supplier, delivery_note, order, .. } = delivery;
     let papers =
         bulk::Delivery { supplier: supplier.clone(), delivery_note: delivery_note.clone(), order: order.clone() };
-    Ok((Plan::new(node, member, delivery), papers.checked()?))
+    Ok((Plan::new(node, member, delivery, source), papers.checked()?))
 }
 
 /// Raises an alert for each refused pack that another member holds or has dispensed, or that its issuer never registered.
@@ -192,12 +252,16 @@ fn raise_alerts(node: &Node, call: &MemberRequest<'_>, plan: &Plan) -> Result<()
 
 /// Refuses the delivery with the first line's problem, and lists the outcome of every line.
 fn require_ready(plan: &Plan, language: Language) -> Result<(), Problem> {
-    let Some(first) = plan.lines.iter().find_map(|line| line.outcome.as_ref().err()) else { return Ok(()) };
+    let Some((position, first)) =
+        plan.lines.iter().enumerate().find_map(|(position, line)| Some((position, line.outcome.as_ref().err()?)))
+    else {
+        return Ok(());
+    };
     let item = |line: &PlannedLine| match &line.outcome {
         Ok(_) => json!({ "status": 200 }),
         Err(problem) => problem.clone().with_status().to_item(language),
     };
-    Err(first.clone().extra("items", plan.lines.iter().map(item).collect::<Vec<Value>>()))
+    Err(first.clone().extra("item", position).extra("items", plan.lines.iter().map(item).collect::<Vec<Value>>()))
 }
 
 /// Marks the counted lines whose batch has already been received under the delivery note.
@@ -249,49 +313,26 @@ const fn is_off_ledger(action: ReceiptAction) -> bool {
 
 /// Hashes the delivery's papers and goods, whatever their order and notation.
 fn content_hash(papers: &bulk::Delivery, plan: &Plan, delivery: &NewDelivery) -> Digest {
-    let describe = |(planned, line): (&PlannedLine, &DeliveryLine)| match &planned.goods {
-        Some(goods) => json!([
-            product_text(&goods.product),
-            goods.lot.as_ref().map(|lot| lot.as_str()),
-            goods.serial.as_ref().map(|serial| serial.as_str()),
-            line.quantity.filter(|_| goods.serial.is_none()),
-        ]),
-        None => json!(line.code),
+    let placement = |planned: &PlannedLine, line: &DeliveryLine| {
+        let is_plain = line.loose_units.is_none() && line.location.is_none() && delivery.location.is_none();
+        if is_plain { String::new() } else { format!("{} {}", planned.loose, planned.site.0) }
     };
-    let mut lines: Vec<_> = plan.lines.iter().zip(&delivery.lines).map(|line| describe(line).to_string()).collect();
+    let describe = |(planned, line): (&PlannedLine, &DeliveryLine)| match &planned.goods {
+        Some(goods) => {
+            json!([
+                product_text(&goods.product),
+                goods.lot.as_ref().map(|lot| lot.as_str()),
+                goods.serial.as_ref().map(|serial| serial.as_str()),
+                line.quantity.filter(|_| goods.serial.is_none()),
+            ])
+            .to_string()
+                + &placement(planned, line)
+        }
+        None => json!(line.code).to_string(),
+    };
+    let mut lines: Vec<_> = plan.lines.iter().zip(&delivery.lines).map(describe).collect();
     lines.sort_unstable();
     sha256(json!([papers.supplier, papers.delivery_note, papers.order, lines]).to_string().as_bytes())
-}
-
-fn receipt_lines(plan: &Plan) -> Vec<ReceiptLine> {
-    let mut totals = BTreeMap::new();
-    for line in &plan.lines {
-        let Ok(action) = line.outcome else { continue };
-        for (product, lot, packs) in &line.contents {
-            *totals.entry((product_text(product), lot.as_str().to_owned(), action, line.units)).or_default() +=
-                u64::from(*packs);
-        }
-    }
-    let line =
-        |((product, lot, action, units_per_pack), packs)| ReceiptLine { product, lot, action, packs, units_per_pack };
-    totals.into_iter().map(line).collect()
-}
-
-fn preview_line(line: &PlannedLine, language: Language) -> LinePreview {
-    let goods = line.goods.as_ref();
-    LinePreview {
-        action: line.outcome.as_ref().ok().copied(),
-        product: goods.map(|goods| product_text(&goods.product)),
-        lot: goods.and_then(|goods| Some(goods.lot.as_ref()?.as_str().to_owned())),
-        expiry: goods.and_then(|goods| goods.expiry).map(format_day),
-        serial: goods.and_then(|goods| Some(goods.serial.as_ref()?.as_str().to_owned())),
-        medicine: line.medicine.as_ref().map(MedicineInfo::from),
-        missing: line.missing.iter().map(|name| (*name).to_owned()).collect(),
-        units_per_pack: line.units,
-        warnings: line.warning.into_iter().collect(),
-        quarantine: line.quarantine.as_ref().map(|sentence| sentence.get(language).to_owned()),
-        problem: line.outcome.as_ref().err().map(|problem| problem.to_item(language)),
-    }
 }
 
 /// The time for which sending a delivery again returns the receipt that the node completed by itself.

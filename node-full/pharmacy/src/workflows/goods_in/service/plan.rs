@@ -1,22 +1,22 @@
 //! Decides, against the newest state, how each line of a delivery enters stock.
 
 use super::{
-    checks::{LotSpellings, compare_details},
+    Source,
+    checks::LotSpellings,
     line::{Goods, ParsedLine, parse_line},
+    own_facts::OwnFacts,
 };
 use crate::{
     domain::{
-        catalogue, medicines,
-        medicines::service::{plausibility::is_distant, units_per_pack},
-        restrictions::blocking::require_no_notice,
+        restrictions::usability::{Purpose, Usability},
+        stock::counted::{
+            service as bulk,
+            service::{batch::Amount, location},
+        },
     },
     workflows::goods_in::types::{DeliveryLine, MedicineDetails, NewDelivery, ReceiptAction},
 };
-use medproof_basics::{
-    clock::{day_of, format_day},
-    code::Code,
-    error::NodeError,
-};
+use medproof_basics::{code::Code, error::NodeError};
 use medproof_contracts::manifest::BilingualText;
 use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc},
@@ -32,16 +32,11 @@ use medproof_ledger::{
     items::ItemReference,
     node::Node,
 };
-use medproof_platform::api::{
-    invalid,
-    names::{parameter, product_text},
-    problem::Problem,
-    warning::Warning,
-};
-use medproof_rules::{ItemId, RefusedObjectKind, Rule};
+use medproof_platform::api::{names::parameter, problem::Problem, warning::Warning};
+use medproof_rules::{ItemId, RefusedObjectKind, Rule, body::SiteId};
 use std::{
     collections::{BTreeMap, HashSet},
-    num::NonZeroU16,
+    num::{NonZeroU16, NonZeroU32},
 };
 
 /// The planned handling of a delivery.
@@ -54,6 +49,8 @@ pub(super) struct Plan {
     pub(super) new_lots: BTreeMap<(ProductCode, Lot), Day>,
     /// The contracts' refusals of counted goods that the user overrides, with the user's reason.
     pub(super) overridden: Vec<(NodeError, Option<String>)>,
+    /// The member's own facts to store.
+    pub(super) own: OwnFacts,
 }
 
 /// The planned handling of one line.
@@ -64,6 +61,12 @@ pub(super) struct PlannedLine {
     pub(super) medicine: Option<ProductInfo>,
     /// The number of packs of each batch.
     pub(super) contents: Vec<(ProductCode, Lot, u32)>,
+    /// The case or pallet that the line names.
+    pub(super) unit: Option<Sscc>,
+    /// The location that receives the goods.
+    pub(super) site: SiteId,
+    /// The base units beyond the whole packs.
+    pub(super) loose: u64,
     pub(super) missing: Vec<&'static str>,
     /// The units in a pack that is recorded.
     pub(super) units: Option<NonZeroU16>,
@@ -75,33 +78,28 @@ pub(super) struct PlannedLine {
 
 impl Plan {
     /// Plans every line. A line's problem stays with the line.
-    pub(super) fn new(node: &Node, member: MemberId, delivery: &NewDelivery) -> Self {
+    pub(super) fn new(node: &Node, member: MemberId, delivery: &NewDelivery, source: Source) -> Self {
         let view = node.view();
         let index = LedgerIndex::new(&view);
         let parsed: Vec<_> = delivery.lines.iter().map(|line| parse_line(&index, line)).collect();
-        let (plan, given, spellings) = (Self::default(), Given::default(), LotSpellings::default());
-        let mut planner = Planner { node, index, member, is_confirmed: delivery.confirmed, plan, given, spellings };
+        let mut planner = Planner {
+            node,
+            index,
+            member,
+            delivery,
+            source,
+            plan: Self::default(),
+            given: Given::default(),
+            spellings: LotSpellings::default(),
+            compared: HashSet::new(),
+        };
         for (line, parsed) in delivery.lines.iter().zip(&parsed) {
             if let Ok(ParsedLine::Goods(goods)) = parsed {
                 planner.given.add(goods, line);
             }
         }
         for (line, parsed) in delivery.lines.iter().zip(parsed) {
-            let outcome = Ok(ReceiptAction::InStock);
-            let mut planned = PlannedLine {
-                goods: None,
-                medicine: None,
-                contents: vec![],
-                missing: vec![],
-                units: None,
-                warning: None,
-                quarantine: None,
-                outcome,
-            };
-            planned.outcome = parsed.and_then(|parsed| match parsed {
-                ParsedLine::Unit(sscc) => planner.unit(sscc, &mut planned),
-                ParsedLine::Goods(goods) => planner.goods(goods, line, &mut planned),
-            });
+            let planned = planner.line(line, parsed);
             planner.plan.lines.push(planned);
         }
         planner.plan
@@ -110,9 +108,11 @@ impl Plan {
 
 /// The values that any line gives for a product or batch, and the items seen so far.
 #[derive(Default)]
-struct Given {
-    medicines: BTreeMap<ProductCode, MedicineDetails>,
-    expiries: BTreeMap<(ProductCode, Lot), Day>,
+pub(super) struct Given {
+    pub(super) medicines: BTreeMap<ProductCode, MedicineDetails>,
+    pub(super) expiries: BTreeMap<(ProductCode, Lot), Day>,
+    /// The answers to the question whether a code is a known medicine: its other code, or `None` for no.
+    pub(super) answers: BTreeMap<ProductCode, Option<String>>,
     cases: HashSet<Sscc>,
     seen: HashSet<ItemReference>,
 }
@@ -125,6 +125,9 @@ impl Given {
         if let (Some(lot), Some(expiry)) = (&goods.lot, goods.expiry) {
             self.expiries.entry((goods.product.clone(), lot.clone())).or_insert(expiry);
         }
+        if line.same_as.is_some() || line.is_other_medicine {
+            self.answers.entry(goods.product.clone()).or_insert_with(|| line.same_as.clone());
+        }
         self.cases.extend(goods.case);
     }
 
@@ -133,14 +136,18 @@ impl Given {
     }
 }
 
-struct Planner<'a> {
-    node: &'a Node,
-    index: LedgerIndex<'a>,
-    member: MemberId,
-    is_confirmed: bool,
-    plan: Plan,
-    given: Given,
-    spellings: LotSpellings,
+/// The state of planning one delivery.
+pub(super) struct Planner<'a> {
+    pub(super) node: &'a Node,
+    pub(super) index: LedgerIndex<'a>,
+    pub(super) member: MemberId,
+    pub(super) delivery: &'a NewDelivery,
+    source: Source,
+    pub(super) plan: Plan,
+    pub(super) given: Given,
+    pub(super) spellings: LotSpellings,
+    /// The products whose codes have been compared with known medicines.
+    pub(super) compared: HashSet<ProductCode>,
 }
 
 impl Planner<'_> {
@@ -156,9 +163,41 @@ impl Planner<'_> {
         let action = self.arrival(&path, holder, (unit_stock_status(&leaf), leaf.state), RefusedObjectKind::Unit)?;
         planned.contents = self.index.contents(unit)?;
         for (product, lot, _) in &planned.contents {
-            self.require_usable(product, lot)?;
+            self.usability().require(product, lot, Purpose::Receive)?;
+            planned.unit = Some(sscc);
         }
         Ok(action)
+    }
+
+    pub(super) const fn usability(&self) -> Usability<'_> {
+        Usability::new(self.node, self.index, self.member)
+    }
+
+    fn line(&mut self, line: &DeliveryLine, parsed: Result<ParsedLine, Problem>) -> PlannedLine {
+        let mut planned = PlannedLine {
+            goods: None,
+            medicine: None,
+            contents: Vec::new(),
+            unit: None,
+            site: location::store(self.node),
+            loose: line.loose_units.map_or(0, |units| units.get().into()),
+            missing: Vec::new(),
+            units: None,
+            warning: None,
+            quarantine: None,
+            outcome: Ok(ReceiptAction::InStock),
+        };
+        planned.outcome = parsed.and_then(|parsed| {
+            if let Some(place) = line.location.as_deref().or(self.delivery.location.as_deref()) {
+                planned.site = bulk::location(self.node, self.member, Some(place))?;
+                location::require_known(self.node, self.index.view(), self.member, planned.site)?;
+            }
+            match parsed {
+                ParsedLine::Unit(sscc) => self.unit(sscc, &mut planned),
+                ParsedLine::Goods(goods) => self.goods(goods, line, &mut planned),
+            }
+        });
+        planned
     }
 
     fn goods(
@@ -168,23 +207,29 @@ impl Planner<'_> {
         planned: &mut PlannedLine,
     ) -> Result<ReceiptAction, Problem> {
         let goods = planned.goods.insert(goods);
-        let known = self.index.product_info(&goods.product)?;
-        planned.medicine = if known.is_some() { known } else { self.new_medicine(&goods.product)? };
+        (planned.medicine, planned.warning) = (self.known_medicine(&goods.product)?, None);
         let registered = goods.pack().map(|pack| self.registered_pack(pack, goods)).transpose()?.flatten();
-        self.complete_expiry(goods)?;
+        let same_as = self.same_as(&goods.product)?;
+        let dated = self.complete_expiry(goods, same_as.as_ref());
+        if let Some(lot) = &goods.lot {
+            for product in [&goods.product].into_iter().chain(&same_as) {
+                self.usability().require(product, lot, Purpose::Receive)?;
+            }
+        }
+        let is_date_disputed = dated?;
         let is_new_pack = goods.serial.is_some() && registered.is_none();
         if is_new_pack && !self.is_recordable(goods)? {
             return Err(self.unregistered(goods, Rule::PackAbsent)?);
         }
-        if let Some(medicine) = &planned.medicine {
-            planned.warning = line.medicine.as_ref().map_or(Ok(None), |given| compare_details(given, medicine))?;
-            planned.units = self.units(&goods.product, line, medicine).filter(|_| is_new_pack);
-        }
+        planned.warning = self.compare_medicine(goods, line, &mut planned.medicine)?;
+        planned.warning = is_date_disputed.then_some(Warning::DetailsDisputed).or(planned.warning);
+        planned.units =
+            planned.medicine.as_ref().and_then(|info| self.units(&goods.product, line, info)).filter(|_| is_new_pack);
         let needs = [
             ("medicine", planned.medicine.is_none()),
             ("lot", goods.lot.is_none()),
             ("expiry", goods.expiry.is_none()),
-            ("quantity", goods.serial.is_none() && line.quantity.is_none()),
+            ("quantity", goods.serial.is_none() && line.quantity.is_none() && planned.loose == 0),
             ("units_per_pack", is_new_pack && planned.medicine.is_some() && planned.units.is_none()),
         ];
         planned.missing = needs.into_iter().filter(|(_, is_missing)| *is_missing).map(|(name, _)| name).collect();
@@ -198,11 +243,11 @@ impl Planner<'_> {
                 problem
             });
         };
-        self.require_usable(&goods.product, lot)?;
-        if expiry < day_of(self.node.clock().now()) {
+        if self.usability().has_passed(expiry) {
             return Err(Problem::new(Rule::Expired));
         }
-        planned.contents = vec![(goods.product.clone(), lot.clone(), line.quantity.map_or(1, |packs| packs.get()))];
+        let packs = line.quantity.map_or_else(|| u32::from(planned.loose == 0), NonZeroU32::get);
+        planned.contents = vec![(goods.product.clone(), lot.clone(), packs)];
         let action = match registered {
             Some(action) => action,
             None if goods.serial.is_some() => ReceiptAction::Record,
@@ -214,38 +259,20 @@ impl Planner<'_> {
             }
             self.require_free_case(case)?;
         }
+        if action == ReceiptAction::Count {
+            self.require_amount(
+                (&goods.product, lot),
+                medicine,
+                line,
+                Amount { packs: packs.into(), loose: planned.loose },
+            )?;
+        }
         if matches!(action, ReceiptAction::Record | ReceiptAction::Count) {
             self.require_plausible(&goods.product, lot, expiry)?;
+            self.require_identified((&goods.product, lot), medicine, same_as)?;
         }
-        self.add_batch(&goods.product, medicine, lot, expiry)?;
+        self.add_batch((&goods.product, lot), medicine, expiry, action)?;
         Ok(action)
-    }
-
-    /// Returns the units in an outside pack, or `None` if nobody has stated them or a pack size.
-    fn units(&self, product: &ProductCode, line: &DeliveryLine, medicine: &ProductInfo) -> Option<NonZeroU16> {
-        let of = |info: &ProductInfo| (!info.pack_size.is_empty()).then(|| units_per_pack(info));
-        let given = || line.medicine.iter().chain(self.given.medicines.get(product));
-        line.units_per_pack
-            .or_else(|| of(medicine))
-            .or_else(|| given().find_map(|details| of(&details.clone().over(None))))
-    }
-
-    /// Refuses a new batch that looks mistyped, unless the user has confirmed it. Always refuses another spelling of a
-    /// restricted batch.
-    fn require_plausible(&mut self, product: &ProductCode, lot: &Lot, expiry: Day) -> Result<(), Problem> {
-        let similar = self.spellings.add(&self.index, product, lot)?;
-        similar.iter().try_for_each(|other| self.require_usable(product, other))?;
-        if self.is_confirmed || self.lot(product, lot)?.is_some() {
-            return Ok(());
-        }
-        let problem = match similar.first() {
-            Some(other) => invalid::value("lot", lot.as_str(), "invalid.similar-lot").with("expected", other.as_str()),
-            None if is_distant(self.node, expiry) => {
-                invalid::value("expiry", &format_day(expiry), "invalid.distant-expiry")
-            }
-            None => return Ok(()),
-        };
-        Err(problem.advise("advice.confirm-batch").extra("is_confirmable", true))
     }
 
     /// Builds the refusal of goods that their manufacturer has not registered. After a takeover, a whole batch may be
@@ -253,9 +280,11 @@ impl Planner<'_> {
     fn unregistered(&self, goods: &Goods, rule: Rule) -> Result<Problem, Problem> {
         let is_taken_over = self.index.is_recorded(&self.index.paths().product(&goods.product))?;
         Ok(match &goods.lot {
-            Some(lot) if is_taken_over && self.lot(&goods.product, lot)?.is_none() => Problem::new(Rule::LotAbsent)
-                .because("invalid.batch-after-takeover")
-                .advise("advice.batch-after-takeover"),
+            Some(lot) if is_taken_over && self.index.lot(&goods.product, lot)?.is_none() => {
+                Problem::new(Rule::LotAbsent)
+                    .because("invalid.batch-after-takeover")
+                    .advise("advice.batch-after-takeover")
+            }
             _ => Problem::new(rule),
         })
     }
@@ -318,22 +347,6 @@ impl Planner<'_> {
         Ok(if status == StockStatus::InTransit { ReceiptAction::Receive } else { ReceiptAction::InStock })
     }
 
-    /// Fills in the expiry date from the ledger or from another line, and refuses a different one.
-    fn complete_expiry(&self, goods: &mut Goods) -> Result<(), Problem> {
-        let Some(lot) = &goods.lot else { return Ok(()) };
-        let on_ledger = self.lot(&goods.product, lot)?.map(|leaf| leaf.expiry);
-        let Some(known) = on_ledger.or_else(|| self.given.expiries.get(&(goods.product.clone(), lot.clone())).copied())
-        else {
-            return Ok(());
-        };
-        match *goods.expiry.get_or_insert(known) {
-            printed if printed == known => Ok(()),
-            printed => Err(Problem::new(Rule::ExpiryMismatch)
-                .with("expiry_ledger", format_day(known))
-                .with("expiry_pack", format_day(printed))),
-        }
-    }
-
     /// Returns true if no member is responsible for registering these packs, as far as the line tells.
     fn is_recordable(&self, goods: &Goods) -> Result<bool, Problem> {
         let paths = self.index.paths();
@@ -351,25 +364,12 @@ impl Planner<'_> {
         if self.is_recordable(goods)? {
             return Ok(());
         }
-        if self.lot(&goods.product, lot)?.is_none() {
+        if self.index.lot(&goods.product, lot)?.is_none() {
             return Err(self.unregistered(goods, Rule::LotAbsent)?);
         }
-        let has_serials = !self.index.stock(Some(&goods.product), Some(lot))?.is_empty();
+        let has_serials =
+            self.source != Source::Stock && !self.index.stock(Some(&goods.product), Some(lot))?.is_empty();
         if has_serials { Err(parameter("code").because("invalid.scan-serials")) } else { Ok(()) }
-    }
-
-    /// Refuses a product or batch that is restricted on the ledger or by one of the member's recall notices.
-    fn require_usable(&self, product: &ProductCode, lot: &Lot) -> Result<(), Problem> {
-        let states = [
-            (self.index.product(product)?.map(|(_, leaf)| leaf.state), RefusedObjectKind::Product),
-            (self.lot(product, lot)?.map(|leaf| leaf.state), RefusedObjectKind::Lot),
-        ];
-        for (state, level) in states {
-            if let Some(state) = state.filter(|state| *state != State::Active.into()) {
-                return Err(state_problem(state, level));
-            }
-        }
-        require_no_notice(self.node, self.member, product, lot)
     }
 
     /// Checks that the member can pack outside goods into the case.
@@ -383,32 +383,6 @@ impl Planner<'_> {
         } else {
             Err(state_problem(leaf.state, RefusedObjectKind::Unit))
         }
-    }
-
-    /// Returns the details of a medicine that is not on the ledger, or `None` if they have no name.
-    fn new_medicine(&self, product: &ProductCode) -> Result<Option<ProductInfo>, Problem> {
-        if let Some(planned) = self.plan.new_products.get(product) {
-            return Ok(Some(planned.clone()));
-        }
-        let listed = catalogue::service::find(self.node, self.member, product)?;
-        let info = self.given.medicines.get(product).cloned().unwrap_or_default().over(listed);
-        medicines::service::check_info(&info).map_err(|problem| problem.extra("product", product_text(product)))?;
-        Ok(Some(info).filter(|info| !(info.name_zh.is_empty() && info.name_en.is_empty())))
-    }
-
-    fn add_batch(&mut self, product: &ProductCode, info: &ProductInfo, lot: &Lot, expiry: Day) -> Result<(), Problem> {
-        if self.index.product(product)?.is_none() {
-            self.plan.new_products.entry(product.clone()).or_insert_with(|| info.clone());
-        }
-        if self.lot(product, lot)?.is_none() {
-            self.plan.new_lots.insert((product.clone(), lot.clone()), expiry);
-        }
-        Ok(())
-    }
-
-    fn lot(&self, product: &ProductCode, lot: &Lot) -> Result<Option<leaf::Lot>, Problem> {
-        let leaf = self.index.leaf(&self.index.paths().lot(product, lot))?;
-        Ok(if let Some(Leaf::Lot(leaf)) = leaf { Some(leaf) } else { None })
     }
 
     fn live_unit(&self, sscc: Sscc) -> Result<Option<(leaf::ParentUnitId, leaf::LogisticUnitLeaf)>, Problem> {

@@ -1,11 +1,15 @@
 //! Stores goods receipts in the node's own rows.
 
-use crate::workflows::goods_in::types::{GoodsReceipt, GoodsReceiptPage};
+use super::{line::Goods, plan::Plan};
+use crate::workflows::goods_in::types::{GoodsReceipt, GoodsReceiptPage, ReceiptAction, ReceiptReference};
 use medproof_basics::{
     db::{Json, Readable, Table, Transaction},
     error::Result,
 };
-use medproof_core::{hash::Digest, identity::MemberId};
+use medproof_core::{
+    hash::Digest,
+    identity::{Lot, MemberId, PackId, ProductCode},
+};
 use serde::{Deserialize, Serialize};
 
 /// A receipt with the IDs of the requests that worked on it.
@@ -60,3 +64,44 @@ pub(super) const RECEIPTS: Table<(MemberId, u64), Json<StoredReceipt>> = Table::
 /// The key of the newest receipt for each member and content hash.
 const BY_CONTENT: Table<(MemberId, Digest), (MemberId, u64)> = Table::new("goods-receipt-content");
 const MAX_PAGE: usize = 200;
+
+/// Notes the receipt of a delivery's batches and packs.
+pub(super) fn index_goods(tx: &Transaction<'_>, (member, number): (MemberId, u64), plan: &Plan) -> Result {
+    for line in &plan.lines {
+        for (product, lot, _) in &line.contents {
+            BY_BATCH.insert(tx, &(member, product.clone(), lot.clone(), number), &())?;
+        }
+        let Some(pack) = line.goods.as_ref().and_then(Goods::pack) else { continue };
+        let key = (member, pack);
+        if !matches!(line.outcome, Ok(ReceiptAction::InStock)) || !BY_PACK.contains(tx, &key)? {
+            BY_PACK.insert(tx, &key, &number)?;
+        }
+    }
+    Ok(())
+}
+
+/// Lists the newest receipts of a batch.
+pub(crate) fn of_batch(rows: &impl Readable, batch: &(MemberId, ProductCode, Lot)) -> Result<Vec<ReceiptReference>> {
+    BY_BATCH
+        .under(rows, batch)
+        .descending()
+        .limit(MAX_REFERENCES)
+        .keys()
+        .map(|key| reference(rows, batch.0, key?.3))
+        .collect()
+}
+
+/// Returns the receipt under which a pack arrived.
+pub(crate) fn of_pack(rows: &impl Readable, member: MemberId, pack: &PackId) -> Result<Option<ReceiptReference>> {
+    BY_PACK.get(rows, &(member, pack.clone()))?.map(|number| reference(rows, member, number)).transpose()
+}
+
+fn reference(rows: &impl Readable, member: MemberId, number: u64) -> Result<ReceiptReference> {
+    let GoodsReceipt { time_ms, supplier, delivery_note, order, .. } =
+        RECEIPTS.require(rows, &(member, number))?.receipt;
+    Ok(ReceiptReference { number, time_ms, supplier, delivery_note, order })
+}
+
+const BY_BATCH: Table<(MemberId, ProductCode, Lot, u64), ()> = Table::new("goods-receipt-batch");
+const BY_PACK: Table<(MemberId, PackId), u64> = Table::new("goods-receipt-pack");
+const MAX_REFERENCES: usize = 20;

@@ -208,8 +208,8 @@ fn find_item(index: &LedgerIndex<'_>, code: &PackId, is_case: bool) -> Result<Op
 
 /// Returns true if the last event of a pack is its registration, or that of a case is its packing.
 fn is_untouched(index: &LedgerIndex<'_>, path: &Path, is_case: bool) -> Result<bool> {
-    let first_event = if is_case { number::AGGREGATE } else { number::PACK_REGISTER };
-    Ok(matches!(index.custody(path)?.last(), Some((_, CustodyStep::Own(entry))) if entry.kind == first_event))
+    let first_events: &[_] = if is_case { &[number::AGGREGATE] } else { &[number::PACK_REGISTER, number::PACK_RECORD] };
+    Ok(matches!(index.custody(path)?.last(), Some((_, CustodyStep::Own(entry))) if first_events.contains(&entry.kind)))
 }
 
 fn refusal(code: ListCode, case: &ListedCase, item: &PackId) -> ListError {

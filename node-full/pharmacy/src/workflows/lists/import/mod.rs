@@ -10,9 +10,10 @@
 mod cases;
 mod differences;
 mod layout;
+pub(crate) mod origin;
 mod part;
 mod plan;
-mod quantities;
+mod receiving;
 mod register;
 mod step;
 pub mod suppliers;
@@ -25,7 +26,7 @@ pub use part::{ImportChunk, parts, parts_in_tree_order};
 pub use plan::{ImportPlan, OutcomeCounts, RowOutcome, RowPreview};
 use serde_json::{Value, json};
 pub use step::ImportStep;
-pub use workflow::{apply, prepare, preview};
+pub use workflow::{apply, prepare, prepare_as, preview};
 
 /// Formats an error or note about one row in the caller's language.
 pub fn view(cause: &medproof_lists::ListError, language: Language) -> Value {

@@ -11,8 +11,8 @@ use medproof_core::{
     leaf::{LeafPathBuilder, StorageLimits},
 };
 use medproof_lists::{
-    Code as ListCode, ListError, ListedLot, ListedPack, ListedProduct, MAX_QUANTITY, ParsedList, Result, product_text,
-    written_day,
+    Code as ListCode, ListError, ListedLot, ListedPack, ListedProduct, ListedQuantity, MAX_QUANTITY, ParsedList,
+    Result, product_text, written_day,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -74,6 +74,9 @@ struct LotEntry {
     /// The number of packs without serials to receive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     quantity: Option<u64>,
+    /// The same stock by unit and location, if the list names any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    stock: Vec<StockEntry>,
     /// Whether an earlier part also contains this lot.
     #[serde(skip)]
     is_again: bool,
@@ -91,12 +94,29 @@ struct PackEntry {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     product: Option<usize>,
     serial: String,
+    /// A ward's name or a site number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    location: Option<String>,
+}
+
+#[derive(Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "ListedQuantity")]
+struct StockEntry {
+    row: u32,
+    quantity: u64,
+    /// The unit as the list writes it. Without one, the quantity counts packs.
+    #[serde(default)]
+    unit: Option<String>,
+    /// A ward's name or a site number.
+    #[serde(default)]
+    location: Option<String>,
 }
 
 /// Splits a list into parts, grouping packs by lot.
 pub fn parts(list: &ParsedList) -> Vec<ImportChunk> {
-    let mut packs: Vec<&ListedPack> = list.packs.iter().collect();
-    packs.sort_by_key(|pack| pack.lot);
+    let mut packs: Vec<_> = list.packs.iter().enumerate().collect();
+    packs.sort_by_key(|(_, pack)| pack.lot);
     split(list, packs)
 }
 
@@ -106,8 +126,8 @@ pub fn parts(list: &ParsedList) -> Vec<ImportChunk> {
 /// parts before it, and the time of an import would grow faster than its length.
 pub fn parts_in_tree_order(list: &ParsedList, chain_id: &Digest) -> Vec<ImportChunk> {
     let paths = LeafPathBuilder::new(chain_id);
-    let mut packs: Vec<&ListedPack> = list.packs.iter().collect();
-    packs.sort_by_cached_key(|pack| {
+    let mut packs: Vec<_> = list.packs.iter().enumerate().collect();
+    packs.sort_by_cached_key(|(_, pack)| {
         let id = |listed: &ListedProduct| PackId { product: listed.code.clone(), serial: pack.serial.clone() };
         let path = list.products.get(pack.product).map(|listed| paths.pack(&id(listed)));
         (pack.product, pack.lot.map(|lot| lot / MAX_MIXED_LOTS), path)
@@ -115,9 +135,16 @@ pub fn parts_in_tree_order(list: &ParsedList, chain_id: &Digest) -> Vec<ImportCh
     split(list, packs)
 }
 
-fn split(list: &ParsedList, packs: Vec<&ListedPack>) -> Vec<ImportChunk> {
+fn split(list: &ParsedList, packs: Vec<(usize, &ListedPack)>) -> Vec<ImportChunk> {
+    let mut stock = HashMap::<usize, Vec<StockEntry>>::new();
+    if list.stock.iter().any(|listed| listed.unit.is_some() || listed.location.is_some()) {
+        for ListedQuantity { row, lot, quantity, unit, location } in list.stock.iter().cloned() {
+            stock.entry(lot).or_default().push(StockEntry { row, quantity, unit, location });
+        }
+    }
     let mut builder = ImportChunkBuilder {
         list,
+        stock,
         parts: Vec::new(),
         part: ImportChunk::default(),
         part_indexes: HashMap::new(),
@@ -138,6 +165,8 @@ fn split(list: &ParsedList, packs: Vec<&ListedPack>) -> Vec<ImportChunk> {
 /// A builder for parts. Each product and lot is repeated in every part whose packs need it.
 struct ImportChunkBuilder<'a> {
     list: &'a ParsedList,
+    /// The stock of the lots that are not in a part yet.
+    stock: HashMap<usize, Vec<StockEntry>>,
     parts: Vec<ImportChunk>,
     part: ImportChunk,
     /// Maps `(is_lot, index in the list)` to the index of that lot or product in the current part.
@@ -147,13 +176,19 @@ struct ImportChunkBuilder<'a> {
 }
 
 impl ImportChunkBuilder<'_> {
-    fn add_pack(&mut self, pack: &ListedPack) {
+    fn add_pack(&mut self, (position, pack): (usize, &ListedPack)) {
         if self.part.packs.len() >= MAX_PACKS {
             self.finish_part();
         }
         let lot = pack.lot.and_then(|lot| self.lot(lot));
         let product = if lot.is_none() { self.product(pack.product) } else { None };
-        self.part.packs.push(PackEntry { row: pack.row, lot, product, serial: pack.serial.as_str().to_owned() });
+        self.part.packs.push(PackEntry {
+            row: pack.row,
+            lot,
+            product,
+            serial: pack.serial.as_str().to_owned(),
+            location: self.list.pack_locations.get(&position).cloned(),
+        });
     }
 
     fn lot(&mut self, list_index: usize) -> Option<usize> {
@@ -169,7 +204,8 @@ impl ImportChunkBuilder<'_> {
         let (lot, expiry) = (listed.lot.as_str().to_owned(), listed.expiry.map(written_day));
         let is_again = !self.seen.insert((true, list_index));
         let quantity = self.list.quantities.get(&list_index).copied();
-        self.part.lots.push(LotEntry { row: listed.row, product, lot, expiry, quantity, is_again });
+        let stock = self.stock.remove(&list_index).unwrap_or_default();
+        self.part.lots.push(LotEntry { row: listed.row, product, lot, expiry, quantity, stock, is_again });
         self.part_indexes.insert((true, list_index), self.part.lots.len() - 1);
         Some(self.part.lots.len() - 1)
     }
@@ -222,7 +258,7 @@ impl ImportChunk {
             let code = medproof_lists::product_code(&product).map_err(|serial_error| serial_error.in_row(row))?;
             list.products.push(ListedProduct { row, code, info: info.map(ProductInfoEntry::into_info) });
         }
-        for LotEntry { row, product, lot, expiry, quantity, .. } in self.lots {
+        for LotEntry { row, product, lot, expiry, quantity, mut stock, .. } in self.lots {
             let serial_error =
                 |code, found: &str| ListError::new(code).with("column", "lot").with("found", found).in_row(row);
             let expiry = expiry
@@ -231,13 +267,27 @@ impl ImportChunk {
             let place =
                 list.products.get(product).map(|_| product).ok_or_else(|| serial_error(ListCode::NoProduct, &lot))?;
             let lot = Lot::new(&lot).map_err(|_| serial_error(ListCode::Lot, &lot))?;
-            if let Some(packs) = quantity.filter(|packs| !(1..=MAX_QUANTITY).contains(packs)) {
+            if stock.is_empty() {
+                stock.extend(quantity.map(|quantity| StockEntry { row, quantity, unit: None, location: None }));
+            }
+            if let Some(packs) =
+                stock.iter().map(|entry| entry.quantity).find(|packs| !(1..=MAX_QUANTITY).contains(packs))
+            {
                 return Err(serial_error(ListCode::Quantity, &packs.to_string()));
             }
             list.quantities.extend(quantity.map(|packs| (list.lots.len(), packs)));
+            let listed = |StockEntry { row, quantity, unit, location }| ListedQuantity {
+                row,
+                lot: list.lots.len(),
+                quantity,
+                unit,
+                location,
+            };
+            list.stock.extend(stock.into_iter().map(listed));
             list.lots.push(ListedLot { row, product: place, lot, expiry });
         }
-        for PackEntry { row, lot, product, serial } in self.packs {
+        let counted: HashSet<_> = list.stock.iter().map(|listed| listed.lot).collect();
+        for PackEntry { row, lot, product, serial, location } in self.packs {
             let serial_error = |code| ListError::new(code).with("column", "serial").with("found", &serial).in_row(row);
             let product = match lot {
                 Some(lot) => list.lots.get(lot).map(|lot| lot.product),
@@ -245,9 +295,10 @@ impl ImportChunk {
             };
             let product = product.ok_or_else(|| serial_error(ListCode::NoLot))?;
             let serial = Serial::new(&serial).map_err(|_| serial_error(ListCode::Serial))?;
-            if lot.is_some_and(|lot| list.quantities.contains_key(&lot)) {
+            if lot.is_some_and(|lot| counted.contains(&lot)) {
                 return Err(serial_error(ListCode::QuantitySerials));
             }
+            list.pack_locations.extend(location.map(|location| (list.packs.len(), location)));
             list.packs.push(ListedPack { row, product, lot, serial });
         }
         list.cases = self.cases.into_iter().map(CaseEntry::into_case).collect::<Result<_>>()?;

@@ -1,7 +1,7 @@
 //! Works out the changes that importing a list would make.
 
-use super::{differences, quantities::PlannedQuantity};
-use crate::domain::medicines::service::{units_of_product, units_per_pack};
+use super::{differences, origin::Importer, receiving::PlannedQuantity};
+use crate::domain::medicines::service::{own, units_of_product, units_per_pack};
 pub use crate::workflows::lists::types::import::{OutcomeCounts, RowOutcome};
 use medproof_basics::{error::Result, text::unsafe_in_product};
 use medproof_core::{
@@ -14,6 +14,7 @@ use medproof_ledger::index::{LedgerIndex, StockStatus};
 use medproof_lists::{
     Code as ListCode, ListError, ListedLot, ListedPack, ListedProduct, ParsedList, product_text, written_day,
 };
+use medproof_platform::api::problem::Problem;
 use medproof_rules::was_taken_back;
 use std::{
     collections::{BTreeMap, HashSet},
@@ -37,6 +38,11 @@ pub struct ImportPlan {
     pub(super) corrected: BTreeMap<(ProductCode, Lot), Day>,
     /// The receipts of stock without serials.
     pub(super) quantities: Vec<PlannedQuantity>,
+    /// Whether each product is another company's.
+    pub(super) outside: Vec<bool>,
+    pub(super) is_origin_assumed: bool,
+    /// The refusals of goods-in, with their rows.
+    pub(super) problems: Vec<(u32, Problem)>,
     pub(super) cases: Vec<RowOutcome>,
 }
 
@@ -67,6 +73,16 @@ struct ImportContext<'a> {
 impl ImportPlan {
     /// Checks the list against the newest state.
     pub fn of(index: &LedgerIndex<'_>, member: MemberId, today: Day, list: ParsedList) -> Result<Self> {
+        Self::of_importer(index, (member, &Importer::default()), today, list)
+    }
+
+    /// Like [`Self::of`], for a member that may list other companies' goods.
+    pub(super) fn of_importer(
+        index: &LedgerIndex<'_>,
+        (member, importer): (MemberId, &Importer),
+        today: Day,
+        list: ParsedList,
+    ) -> Result<Self> {
         let context = ImportContext { index, member, today };
         let (codes, units) = (Vec::new(), Vec::new());
         let mut plan = Self {
@@ -79,6 +95,9 @@ impl ImportPlan {
             packs: Vec::new(),
             corrected: BTreeMap::new(),
             quantities: Vec::new(),
+            outside: Vec::new(),
+            is_origin_assumed: false,
+            problems: Vec::new(),
             cases: Vec::new(),
         };
         let mut errors = Vec::new();
@@ -86,6 +105,8 @@ impl ImportPlan {
             let (code, found) = context.product(product)?;
             let new_info = product.info.as_ref().filter(|_| found == Ok(RowOutcome::New));
             plan.units.push(new_info.map_or_else(|| units_of_product(index, &code), |info| Ok(units_per_pack(info)))?);
+            plan.outside.push(importer.is_outside(index, &code, product.info.as_ref())?);
+            plan.is_origin_assumed |= new_info.is_some() && importer.is_undecided();
             plan.codes.push(code);
             plan.products.push(outcome_or_record_error(found, product.row, &mut errors));
         }
@@ -98,22 +119,50 @@ impl ImportPlan {
                         plan.list.notes.push(note);
                         Ok(RowOutcome::New)
                     }
-                    None => context.lot(lot, code, *product)?,
+                    None => context.lot(lot, code, *product, plan.is_outside(lot.product))?,
                 },
             };
             plan.lots.push(outcome_or_record_error(found, lot.row, &mut errors));
         }
-        let places = plan
-            .list
-            .lots
-            .iter()
-            .map(|lot| plan.codes.get(lot.product).map(|code| context.closed_reason(&lot.lot, code)));
-        let closed = places.map(|closed| closed.unwrap_or(Ok(None))).collect::<Result<Vec<_>>>()?;
-        for pack in &plan.list.packs {
+        plan.plan_packs(context, &mut errors)?;
+        plan.list.refused_rows += errors.len();
+        let room = MAX_ERRORS.saturating_sub(plan.list.faults.len());
+        plan.list.faults.extend(errors.into_iter().take(room));
+        plan.note_differences(index)?;
+        plan.note_origin();
+        Ok(plan)
+    }
+
+    /// Returns true if the product at this index is another company's.
+    pub(super) fn is_outside(&self, product: usize) -> bool {
+        self.outside.get(product).is_some_and(|is_outside| *is_outside)
+    }
+
+    /// Counts the new products that are other companies', or the member's own.
+    pub(super) fn new_products(&self, is_outside: bool) -> usize {
+        self.products.iter().zip(&self.outside).filter(|row| row == &(&RowOutcome::New, &is_outside)).count()
+    }
+
+    /// Warns a hospital that has not chosen before it becomes the manufacturer of a medicine.
+    fn note_origin(&mut self) {
+        let count = self.new_products(false);
+        if self.is_origin_assumed && count > 0 {
+            self.list.notes.push(ListError::new(ListCode::NoteOwnGoods).with("count", count));
+        }
+    }
+
+    fn plan_packs(&mut self, context: ImportContext<'_>, errors: &mut Vec<ListError>) -> Result {
+        // Goods-in checks the batches of outside goods.
+        let closed_reason = |lot: &ListedLot| {
+            let code = self.codes.get(lot.product).filter(|_| !self.is_outside(lot.product));
+            code.map_or(Ok(None), |code| context.closed_reason(&lot.lot, code))
+        };
+        let closed = self.list.lots.iter().map(closed_reason).collect::<Result<Vec<_>>>()?;
+        for pack in &self.list.packs {
             let lot = pack
                 .lot
-                .and_then(|place| Some((plan.list.lots.get(place)?, plan.lots.get(place)?, closed.get(place)?)));
-            let product = plan.codes.get(pack.product).zip(plan.products.get(pack.product));
+                .and_then(|place| Some((self.list.lots.get(place)?, self.lots.get(place)?, closed.get(place)?)));
+            let product = self.codes.get(pack.product).zip(self.products.get(pack.product));
             let found = match (product, lot) {
                 (None | Some((_, RowOutcome::Refused)), _) | (_, Some((_, RowOutcome::Refused, _))) => {
                     Ok(RowOutcome::Refused)
@@ -125,13 +174,9 @@ impl ImportPlan {
                     context.pack(pack, &lot.lot, *closed, code)?
                 }
             };
-            plan.packs.push(outcome_or_record_error(found, pack.row, &mut errors));
+            self.packs.push(outcome_or_record_error(found, pack.row, errors));
         }
-        plan.list.refused_rows += errors.len();
-        let room = MAX_ERRORS.saturating_sub(plan.list.faults.len());
-        plan.list.faults.extend(errors.into_iter().take(room));
-        plan.note_differences(index)?;
-        Ok(plan)
+        Ok(())
     }
 
     /// Adds a note for each registered product that the list describes differently. An import never changes it.
@@ -242,7 +287,7 @@ impl ImportContext<'_> {
         Ok((code, Ok(RowOutcome::Known)))
     }
 
-    fn lot(self, listed: &ListedLot, code: &ProductCode, product: RowOutcome) -> Result<CheckResult> {
+    fn lot(self, listed: &ListedLot, code: &ProductCode, product: RowOutcome, is_outside: bool) -> Result<CheckResult> {
         let leaf = match product {
             RowOutcome::New => None,
             _ => self.index.leaf(&self.index.paths().lot(code, &listed.lot))?,
@@ -250,14 +295,21 @@ impl ImportContext<'_> {
         let of_lot = |code: ListCode| ListError::new(code).with("lot", listed.lot.as_str());
         if let Some(Leaf::Lot(leaf)) = leaf {
             return Ok(match listed.expiry {
-                Some(expiry) if expiry != leaf.expiry => {
+                Some(expiry)
+                    if expiry != leaf.expiry
+                        && expiry != own::printed_expiry(self.index, self.member, code, &leaf)?
+                        && leaf.expiry != own::UNKNOWN_EXPIRY =>
+                {
                     let days = of_lot(ListCode::ExpiryRegistered).with("first", written_day(leaf.expiry));
                     Err(days.with("second", written_day(expiry)))
                 }
                 _ => Ok(RowOutcome::Known),
             });
         }
-        if product != RowOutcome::New && self.index.product(code)?.is_some_and(|(_, leaf)| leaf.issuer != self.member) {
+        if !is_outside
+            && product != RowOutcome::New
+            && self.index.product(code)?.is_some_and(|(_, leaf)| leaf.issuer != self.member)
+        {
             return Ok(Err(of_lot(ListCode::IssuerOther)));
         }
         Ok(match listed.expiry {

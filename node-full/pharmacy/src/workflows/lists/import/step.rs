@@ -2,7 +2,7 @@
 
 use super::plan::{ImportPlan, RowOutcome};
 use medproof_core::identity::{Lot, ProductCode, Serial};
-use medproof_rules::body::{Act, HoldReason, LotCorrection, LotRelease, PackRegister, ProductRegister};
+use medproof_rules::body::{Act, HoldReason, LotCorrection, LotRelease, PackRegister, ProductRecord, ProductRegister};
 use std::{collections::BTreeMap, num::NonZeroU16};
 
 /// One event of an import, with the first list row that needs this event.
@@ -22,17 +22,24 @@ impl ImportPlan {
     /// sent.
     pub fn steps(&self) -> [Vec<ImportStep>; 3] {
         let new = |outcome: &RowOutcome| *outcome == RowOutcome::New;
-        let products = self.list.products.iter().zip(&self.products).filter(|(_, outcome)| new(outcome));
-        let products = products.filter_map(|(product, _)| {
-            let info = product.info.clone()?;
-            let act = ProductRegister { product: product.code.clone(), info, random_serials: false };
-            Some(ImportStep { row: product.row, count: 1, act: Act::ProductRegister(act) })
+        let products =
+            self.list.products.iter().zip(&self.products).enumerate().filter(|(_, (_, outcome))| new(outcome));
+        let products = products.filter_map(|(position, (listed, _))| {
+            let (product, info) = (listed.code.clone(), listed.info.clone()?);
+            let act = if self.is_outside(position) {
+                Act::ProductRecord(ProductRecord { product, info })
+            } else {
+                Act::ProductRegister(ProductRegister { product, info, random_serials: false })
+            };
+            Some(ImportStep { row: listed.row, count: 1, act })
         });
         let lots = self.list.lots.iter().zip(&self.lots).filter(|(_, outcome)| new(outcome)).filter_map(|(lot, _)| {
             let (product, expiry) = (self.codes.get(lot.product)?.clone(), lot.expiry?);
+            let is_outside = self.is_outside(lot.product);
             let (row, lot, reason) = (lot.row, lot.lot.clone(), HoldReason::Mistake);
             let act = match self.corrected.get(&(product.clone(), lot.clone())).copied() {
                 Some(previous) => Act::LotCorrect(LotCorrection { product, lot, previous, expiry, reason }),
+                None if is_outside => Act::LotRecord(LotRelease { product, lot, expiry }),
                 None => Act::LotRelease(LotRelease { product, lot, expiry }),
             };
             Some(ImportStep { row, count: 1, act })
@@ -43,7 +50,7 @@ impl ImportPlan {
     fn pack_steps(&self) -> Vec<ImportStep> {
         let mut of_lots: BTreeMap<usize, (u32, Vec<Serial>)> = BTreeMap::new();
         for (pack, _) in self.list.packs.iter().zip(&self.packs).filter(|(_, outcome)| **outcome == RowOutcome::New) {
-            let Some(lot) = pack.lot else { continue };
+            let Some(lot) = pack.lot.filter(|_| !self.is_outside(pack.product)) else { continue };
             let (first_row, serials) = of_lots.entry(lot).or_insert_with(|| (pack.row, Vec::new()));
             *first_row = pack.row.min(*first_row);
             serials.push(pack.serial.clone());

@@ -2,13 +2,14 @@
 
 use super::{
     ImportPlan, OutcomeCounts, RowPreview,
+    origin::Importer,
     register::{self, register},
     view,
 };
 use crate::workflows::lists::types::import::{
-    ListImportResult, ListPreview, ListRow, ListedStock, RegisteredCounts, RowOutcomes, WithStock,
+    GoodsOrigin, ListImportResult, ListPreview, ListRow, ListedStock, RegisteredCounts, RowOutcomes, WithStock,
 };
-use medproof_basics::{clock::day_of, messages::Language};
+use medproof_basics::messages::Language;
 use medproof_core::identity::MemberId;
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_lists::{Code as ListCode, ParsedList, written_day};
@@ -16,12 +17,27 @@ use medproof_platform::{
     api::{names::product_text, problem::Problem},
     submit::{Submitter, call::MemberRequest},
 };
-use tokio::task::block_in_place;
 
 /// Plans the import of a list against the newest state.
 pub fn prepare(node: &Node, member: MemberId, list: ParsedList) -> Result<ImportPlan, Problem> {
-    let mut plan = ImportPlan::of(&LedgerIndex::new(&node.view()), member, day_of(node.clock().now()), list)?;
-    plan.plan_quantities(node, member)?;
+    prepare_as(node, member, list, None)
+}
+
+/// Like [`prepare`], with the user's answer to whose goods the new medicines are.
+pub fn prepare_as(
+    node: &Node,
+    member: MemberId,
+    list: ParsedList,
+    origin: Option<GoodsOrigin>,
+) -> Result<ImportPlan, Problem> {
+    let importer = Importer::new(node, member, origin)?;
+    let mut plan = ImportPlan::of_importer(
+        &LedgerIndex::new(&node.view()),
+        (member, &importer),
+        node.earliest_valid_expiry(),
+        list,
+    )?;
+    plan.plan_receiving(node, member)?;
     plan.plan_cases(&LedgerIndex::new(&node.view()))?;
     Ok(plan)
 }
@@ -40,7 +56,10 @@ pub fn preview(plan: &ImportPlan, language: Language, max_rows: usize) -> ListPr
         fates: RowOutcomes { products: product_outcomes.to_vec(), lots: lot_outcomes.to_vec() },
         rows,
         refused_rows: plan.list().refused_rows,
-        refused: explain(&plan.list().faults),
+        refused: explain(&plan.list().faults)
+            .into_iter()
+            .chain(plan.problems.iter().map(|(row, problem)| problem.clone().extra("row", *row).to_item(language)))
+            .collect(),
         notes: explain(&plan.list().notes),
         parts: None,
     }
@@ -60,9 +79,10 @@ pub async fn apply(
         return Err(problem.extra("refused", preview.refused));
     }
     let mut result = register(submitter, call, plan).await?;
+    let [recorded, packs_received] = plan.receive(submitter, call, language, &mut result.refused).await?;
     let cases = OutcomeCounts { new: plan.pack_cases(submitter, call, &mut result).await?, ..plan.case_counts() };
-    let register::ImportResult { counts: [products, lots, packs], height, mut refused } = result;
-    let packs_received = block_in_place(|| plan.receive(submitter.node, call.caller, &mut refused))?;
+    let register::ImportResult { counts: [products, lots, packs], height, refused } = result;
+    let packs = packs + usize::try_from(recorded).unwrap_or(0);
     let failed = refused.into_iter().map(|(row, problem)| problem.extra("row", row).to_item(language)).collect();
     let list = ListImportResult { preview, done: RegisteredCounts { products, lots, packs }, height: height.0, failed };
     Ok(WithStock { list, stock: ListedStock { packs: packs_received, ..plan.stock(0) }, cases })

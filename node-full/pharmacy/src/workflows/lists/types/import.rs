@@ -1,5 +1,6 @@
 //! Importing lists of medicines, lots and packs: previews and results.
 
+use crate::domain::medicines::types::quantity::Quantity;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -112,7 +113,18 @@ pub struct WithStock<T> {
     pub cases: OutcomeCounts,
 }
 
-/// The quantities in a list, which an import receives into the store.
+/// The relation of a member to the new medicines in its list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema, clap::ValueEnum)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum GoodsOrigin {
+    /// Other companies made them, and the member has them in stock.
+    Outside,
+    /// The member makes them, and answers for all of their batches and serials.
+    Own,
+}
+
+/// The quantities in a list, which an import receives like a delivery.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct ListedStock {
@@ -122,6 +134,15 @@ pub struct ListedStock {
     pub packs: u64,
     /// The first lots with a quantity.
     pub rows: Vec<ListedStockRow>,
+    /// The number of new medicines that count as another company's goods.
+    #[serde(default)]
+    pub outside_products: usize,
+    /// The number of new medicines that the member registers as their manufacturer.
+    #[serde(default)]
+    pub own_products: usize,
+    /// True if the node had to guess whose goods the new medicines are. Ask the user, and pass `goods`.
+    #[serde(default)]
+    pub is_origin_assumed: bool,
 }
 
 /// The total quantity of one lot in a list.
@@ -136,8 +157,14 @@ pub struct ListedStockRow {
     pub product: String,
     /// The lot number.
     pub lot: String,
-    /// The number of packs.
+    /// The number of whole packs.
     pub quantity: u64,
+    /// The whole quantity in base units.
+    #[serde(default)]
+    pub units: Quantity,
+    /// The location that the list names.
+    #[serde(default)]
+    pub location: Option<String>,
 }
 
 /// The number of items that an import registered.

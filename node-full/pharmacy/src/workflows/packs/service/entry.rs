@@ -29,6 +29,9 @@ impl ParsedItem {
         let read = read(index, &code);
         let problem = match &read {
             Ok((ItemReference::Unit(_), _)) if is_packs_only => Some(Problem::new(Code::RequestPacksOnly)),
+            Err(problem) if problem.known() == Some(Code::RequestBody) => {
+                Some(problem.clone().advise("advice.batch-scan"))
+            }
             Ok(_) if kind == number::DISPENSE_PARTLY && amount.is_none() => Some(parameter("amount")),
             _ => None,
         };

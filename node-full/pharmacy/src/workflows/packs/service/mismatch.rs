@@ -3,14 +3,14 @@
 
 use super::{PackAction, entry::ParsedItem, uses_outbox};
 use crate::domain::{
-    action::ActionParams, pack_history::HistoryReader, restrictions::blocking::is_blocked,
+    action::ActionParams, pack_history::HistoryReader, restrictions::blocking::EventCheck,
     scanned::printed_data_mismatch, trade::service::returns,
 };
 use medproof_basics::code::Code;
 use medproof_core::event::EventKind;
 use medproof_ledger::{index::LedgerIndex, items::CanonicalItem};
 use medproof_platform::{api::problem::Problem, submit::outbox::refusal};
-use medproof_rules::body::number;
+use medproof_rules::{Rule, body::number};
 
 impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// Returns the items that fail a check, each with its position in the request.
@@ -21,9 +21,10 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         resolved: &[(usize, CanonicalItem)],
     ) -> Result<Vec<(usize, Problem)>, Problem> {
         let (mut histories, mut found) = (HistoryReader::new(index), Vec::new());
+        let mut check = EventCheck::new(self.submitter.node, *index, self.call.caller.member, self.kind);
         for (position, item) in resolved {
             let Some(entry) = entries.get(*position) else { continue };
-            let code = self.mismatch(index, &mut histories, item, entry)?;
+            let code = self.mismatch(index, (&mut histories, &mut check), item, entry)?;
             found.extend(code.map(|code| (*position, Problem::new(code).of_kind(self.kind))));
         }
         found.extend(returns::refusals(
@@ -39,7 +40,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     fn mismatch(
         &self,
         index: &LedgerIndex<'_>,
-        histories: &mut HistoryReader<'_>,
+        (histories, check): (&mut HistoryReader<'_>, &mut EventCheck<'_>),
         item: &CanonicalItem,
         entry: &ParsedItem,
     ) -> Result<Option<Code>, Problem> {
@@ -49,8 +50,8 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         {
             return Ok(Some(refusal(waiting).code()));
         }
-        if is_blocked(index, self.call.caller.member, kind, item)? {
-            return Ok(Some(Code::NodeNoticeRecalled));
+        if let Some(restriction) = check.restriction(item)? {
+            return Ok(Some(restriction.code()));
         }
         let CanonicalItem::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
         // Compare the printed lot and expiry date when the pack leaves the supply chain.
@@ -59,6 +60,19 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             && let Some(rule) = printed_data_mismatch(index, reading)?
         {
             return Ok(Some(rule.into()));
+        }
+        // The ledger's date of a recorded batch may be later than the printed one.
+        let printed = entry
+            .read
+            .as_ref()
+            .ok()
+            .and_then(|(_, reading)| reading.expiry)
+            .filter(|_| leaves_supply_chain(kind) && kind != number::SAMPLE);
+        if printed.is_some_and(|day| {
+            day < self.submitter.node.earliest_valid_expiry()
+                && Some(day) != index.lot_of(pack).ok().flatten().map(|leaf| leaf.expiry)
+        }) {
+            return Ok(Some(Rule::Expired.into()));
         }
         let undone = if kind == number::UNDO { Some(self.params.undone()?) } else { None };
         if let Some(undone @ (number::DISPENSE | number::DISPENSE_PARTLY)) = undone {

@@ -135,14 +135,8 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// Keeps the scanned packs in quarantine after a recall notice. The ledger refuses a second quarantine, so it would
     /// not show the new reason.
     fn keep_in_quarantine(&self, entries: &[ParsedItem]) -> Result<(), Problem> {
-        let view = self.submitter.node.view();
-        let mut packs = Vec::new();
-        for entry in entries {
-            if let Ok((ItemReference::Pack(pack), _)) = &entry.read {
-                packs.extend(LedgerIndex::new(&view).canonical_pack(pack)?);
-            }
-        }
-        Ok(holds::keep_in_quarantine(self.submitter.node, self.call.caller.member, packs)?)
+        let items = entries.iter().filter_map(|entry| Some(entry.read.as_ref().ok()?.0.clone()));
+        Ok(holds::keep_items_in_quarantine(self.submitter.node, self.call.caller.member, items)?)
     }
 
     /// Marks the items that are missing from `event` as skipped.

@@ -3,7 +3,15 @@
 
 use super::undoable::undoable;
 use crate::{
-    domain::{restrictions::notices, scanned, suspects::service as suspects},
+    domain::{
+        restrictions::{
+            notices,
+            usability::{Restriction, Usability},
+        },
+        scanned,
+        stock::counted::service::scan,
+        suspects::service as suspects,
+    },
     workflows::packs::types::{NodeVerdict, VerdictList},
 };
 use medproof_basics::{code::Code, identifiers::parse_product};
@@ -11,7 +19,7 @@ use medproof_core::{
     anchor::Anchor,
     encoding::Message,
     header::UnixMillis,
-    identity::Lot,
+    identity::{Lot, MemberId},
     plain::{Client, ManySettled, Policy, Settled, scan_codes},
     proof::{LookupKey, MAX_KEYS, Proof},
     scan::{ParseMode, parse},
@@ -26,7 +34,7 @@ use medproof_ledger::{
     proofs,
 };
 use medproof_platform::{
-    api::problem::Problem,
+    api::{names::product_text, problem::Problem},
     submit::{Submitter, call::MemberRequest},
 };
 use medproof_store::StoreView;
@@ -51,8 +59,11 @@ pub fn verdicts(
     if purpose == "dispenser" && !is_lookup {
         raise_alerts(submitter.node, call, scans, &many);
     }
-    let responses =
-        many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(submitter, call, settled, scan));
+    let responses = many
+        .settled
+        .iter()
+        .zip(scans)
+        .map(|(settled, scan)| verdict_response(submitter, call, (settled, scan), purpose));
     let verdicts = responses.collect::<Result<_, _>>()?;
     Ok(VerdictList { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
 }
@@ -152,17 +163,11 @@ fn verify_as_client(
 fn verdict_response(
     submitter: Submitter<'_>,
     call: &MemberRequest<'_>,
-    settled: &Settled,
-    scan: &str,
+    (settled, scan): (&Settled, &str),
+    purpose: &str,
 ) -> Result<NodeVerdict, Problem> {
     let mut verdict = if let Value::Object(members) = json!(settled.verdict) { members } else { Map::new() };
-    // The ledger cannot show a notice for a lot code, for an unrecorded serial or before the quarantine is recorded.
-    if let Some(notice) = recall_notice(submitter.node, call, settled)? {
-        let reasons = settled.verdict.reasons.iter().copied().filter(|reason| *reason != codes::ACTIVE);
-        let reasons: Vec<_> = [Code::NodeNoticeRecalled.as_str()].into_iter().chain(reasons).collect();
-        let fields = [("overall", json!("do-not-use")), ("reasons", json!(reasons)), ("recall_notice", json!(notice))];
-        verdict.extend(fields.map(|(name, value)| (name.to_owned(), value)));
-    }
+    verdict.extend(own_findings(submitter.node, call.caller.member, (settled, scan), purpose)?);
     let item = canonical(submitter.node, scan)?;
     let waiting = item.as_ref().map(|item| submitter.outbox.waiting(item)).transpose()?.flatten();
     let undoable = match &item {
@@ -173,21 +178,44 @@ fn verdict_response(
     Ok(NodeVerdict { verdict, reading: json!(settled.reading), waiting, undoable })
 }
 
-/// Returns the ID of the member's recall notice that covers a scan.
-fn recall_notice(node: &Node, call: &MemberRequest<'_>, settled: &Settled) -> Result<Option<String>, Problem> {
-    let (rows, member) = (&node.view(), call.caller.member);
-    let Some(reading) = &settled.reading else { return Ok(None) };
-    if !notices::has_any(rows, member)? {
-        return Ok(None);
-    }
+/// Returns the fields of a verdict that only the member's own books can give: its notices, links, holds and dates, and
+/// the counted batches from which an unrecorded box may be.
+fn own_findings(
+    node: &Node,
+    member: MemberId,
+    (settled, scan): (&Settled, &str),
+    purpose: &str,
+) -> Result<Map<String, Value>, Problem> {
+    let (view, mut fields) = (node.view(), Map::new());
+    let index = LedgerIndex::new(&view);
+    let Some(reading) = &settled.reading else { return Ok(fields) };
     let lot = settled.verdict.axes.lot_ledger.as_ref().or(reading.lot.as_ref()).and_then(|lot| Lot::new(lot).ok());
-    let view = node.view();
+    if let Some((pack, _)) = scan::unrecorded_pack(&index, scan)? {
+        let batches = scan::batches_of_box(&index, member, &pack, lot.as_ref())?;
+        let lots: Vec<_> = batches
+            .iter()
+            .map(|batch| json!({ "product": product_text(&batch.product), "lot": batch.lot.as_str() }))
+            .collect();
+        fields.extend((!lots.is_empty()).then(|| ("counted_lots".to_owned(), json!(lots))));
+    }
+    let mut found = Vec::new();
     for product in reading.products.iter().filter_map(|product| parse_product(product)) {
-        if let Some(id) = notices::covering(&LedgerIndex::new(&view), member, (&product, lot.as_ref()))? {
-            return Ok(Some(id));
+        match &lot {
+            Some(lot) => found.extend(Usability::new(node, index, member).restrictions(&product, lot)?),
+            None => found.extend(notices::covering(&index, member, (&product, None))?.map(Restriction::Notice)),
         }
     }
-    Ok(None)
+    found
+        .retain(|restriction| !restriction.is_direct() && (purpose != "receiver" || *restriction != Restriction::Hold));
+    if found.is_empty() {
+        return Ok(fields);
+    }
+    let proved = settled.verdict.reasons.iter().copied().filter(|reason| *reason != codes::ACTIVE);
+    let reasons: Vec<_> = found.iter().map(|restriction| restriction.code().as_str()).chain(proved).collect();
+    let notice = found.iter().find_map(|found| if let Restriction::Notice(id) = found { Some(id) } else { None });
+    fields.extend([("overall".to_owned(), json!("do-not-use")), ("reasons".to_owned(), json!(reasons))]);
+    fields.extend(notice.map(|id| ("recall_notice".to_owned(), json!(id))));
+    Ok(fields)
 }
 
 /// Returns the registered pack or unit for a scan.

@@ -3,13 +3,24 @@
 //! Only the readings that an item does not have yet are sent. Importing a file again therefore changes nothing, and
 //! completes an import that was interrupted.
 
-use super::{MINUTE_MS, file::LoggerFile, find_item, is_quarantined, lookup::ReadingLookup};
+use super::{MINUTE_MS, counted, file::LoggerFile, find_item, is_quarantined, lookup::ReadingLookup};
 use crate::{
-    domain::scanned::item_name,
+    domain::{
+        medicines::service::links,
+        restrictions::{holds, notices, types::BatchReference},
+        scanned::item_name,
+        stock::counted::{
+            service::{Booking, batch::Batch, scan},
+            types::BatchName,
+        },
+    },
     workflows::readings::types::{ReadingsImport, ReadingsImportResult, TemperaturePeriod},
 };
-use medproof_basics::{clock::format_time, code::Code};
-use medproof_core::hash::{Digest, sha256};
+use medproof_basics::{clock::format_time, code::Code, identifiers::product_text};
+use medproof_core::{
+    hash::{Digest, sha256},
+    identity::MemberId,
+};
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem, ItemReference},
@@ -17,7 +28,7 @@ use medproof_ledger::{
 };
 use medproof_lists::Code as ListCode;
 use medproof_platform::{
-    api::problem::Problem,
+    api::{invalid, problem::Problem},
     submit::{
         Submitter,
         call::{MemberRequest, commit_timeout},
@@ -26,7 +37,7 @@ use medproof_platform::{
 };
 use medproof_rules::{
     Rule,
-    body::{self, Act, Capacity, EventBody, Reading, TemperatureRangeOverTime, number},
+    body::{self, Act, Capacity, EventBody, Reading, SiteId, TemperatureRangeOverTime, number},
 };
 use std::collections::{BTreeMap, BTreeSet};
 use tokio::task::block_in_place;
@@ -48,11 +59,20 @@ pub async fn import(
             .because("invalid.future-reading")
             .with("value", format_time(last.end)));
     }
-    let items = block_in_place(|| resolve(submitter.node, &request.items))?;
+    let member = call.caller.member;
+    let (items, batches) = block_in_place(|| resolve(submitter.node, member, &request.items))?;
     let groups = block_in_place(|| incomplete_groups(submitter.node, &items, &file.readings))?;
     let incomplete: Vec<_> = groups.iter().flat_map(|(_, items)| items.iter().cloned()).collect();
     unpack(submitter, &call, &request.items, &incomplete, &file.readings).await?;
-    let mut recorded = BTreeSet::new();
+    let (mut recorded, mut held_batches) = (BTreeSet::new(), Vec::new());
+    for batch in batches {
+        let booking = Booking { member, staff: &call.caller.subject, request: Digest::ZERO };
+        recorded.extend(block_in_place(|| counted::record(submitter.node, booking, &batch, &file.readings))?);
+        if counted::is_held(&submitter.node.view(), member, &batch)? {
+            held_batches
+                .push(BatchReference { product: product_text(&batch.product), lot: batch.lot.as_str().to_owned() });
+        }
+    }
     for (events, group) in &groups {
         let missing = block_in_place(|| {
             let view = submitter.node.view();
@@ -78,17 +98,22 @@ pub async fn import(
         gaps: file.gaps_ms.len(),
         gap_minutes: file.gaps_ms.iter().sum::<u64>() / MINUTE_MS,
         quarantined,
+        held_batches,
     })
 }
 
 /// Looks up the scanned items. Drops an item whose case or pallet is scanned too, because that unit's readings cover it.
-fn resolve(node: &Node, scans: &[String]) -> Result<Vec<CanonicalItem>, Problem> {
+fn resolve(node: &Node, member: MemberId, scans: &[String]) -> Result<(Vec<CanonicalItem>, Vec<Batch>), Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let mut found = BTreeMap::new();
+    let mut batches = Vec::new();
     for (position, scan) in scans.iter().enumerate() {
-        let item = find_item(&index, scan).map_err(|problem| problem.extra("item", position))?;
-        found.insert(item.path(&index.paths()), item);
+        let items = stock_of(&index, member, scan, &mut batches).map_err(|problem| problem.extra("item", position))?;
+        found.extend(items.into_iter().map(|item| (item.path(&index.paths()), item)));
+    }
+    if found.len() > MAX_PACKS {
+        return Err(Problem::new(Code::ProofKeys).with("most", MAX_PACKS));
     }
     let mut items = Vec::new();
     for item in found.values() {
@@ -96,7 +121,36 @@ fn resolve(node: &Node, scans: &[String]) -> Result<Vec<CanonicalItem>, Problem>
             items.push(item.clone());
         }
     }
-    Ok(items)
+    Ok((items, batches))
+}
+
+/// Returns the scanned item or, for a batch, the member's packs of it. Adds its counted stock to `batches`.
+fn stock_of(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    scan: &str,
+    batches: &mut Vec<Batch>,
+) -> Result<Vec<CanonicalItem>, Problem> {
+    let named = match find_item(index, scan) {
+        Ok(item) => return Ok(vec![item]),
+        Err(problem) => {
+            let counted_box =
+                BatchName { code: Some(scan), product: None, lot: None }.find_box(index, member, SiteId(0))?;
+            let of_box = counted_box.map(|found| found.named.batch);
+            if of_box.is_some() { of_box } else { counted::find_batch(index, member, scan)? }.ok_or(problem)?
+        }
+    };
+    let in_books = scan::in_stock(index, member, &named.product, Some(&named.lot))?;
+    let mut packs = Vec::new();
+    for product in links::products(index, member, &named.product)? {
+        let lots = notices::matching_lots(index, &product, Some(&named.lot))?;
+        packs.extend(holds::in_stock(index, member, &product, &lots, |_| true)?.into_iter().map(CanonicalItem::Pack));
+    }
+    if in_books.is_empty() && packs.is_empty() {
+        return Err(invalid::value("items", scan, "invalid.batch-not-in-stock"));
+    }
+    batches.extend(in_books);
+    Ok(packs)
 }
 
 /// Items that have the same reading events so far, with the log indexes of those events.
@@ -185,5 +239,7 @@ fn action(
 }
 
 const MAX_ITEMS: usize = 1_000;
+/// Maximum number of packs and units, including those that a batch stands for.
+const MAX_PACKS: usize = 5_000;
 const MAX_READINGS_PER_EVENT: usize = 1_000;
 const MAX_LISTED_ROWS: usize = 100;

@@ -1,5 +1,6 @@
 //! Records loggers' files as reading events, and collects an item's readings from the ledger.
 
+mod counted;
 mod file;
 mod import;
 pub mod lookup;

@@ -4,16 +4,17 @@
 //! belongs to the item if it was measured in that time and recorded later.
 
 use super::{
-    MINUTE_MS, find_item, is_quarantined,
+    MINUTE_MS, counted, find_item, is_quarantined,
     lookup::{ReadingLookup, index_error},
 };
 use crate::{
-    domain::scanned::item_name,
+    domain::scanned::{ItemIdentifier, item_name},
     workflows::readings::types::{ReadingSeries, SeriesReading, TemperaturePeriod},
 };
-use medproof_basics::error::Result;
+use medproof_basics::{error::Result, identifiers::product_text};
 use medproof_core::{
     custody::CustodyStep,
+    identity::MemberId,
     leaf::{Leaf, StorageLimits},
     log::LeafIndex,
     state::Path,
@@ -30,45 +31,65 @@ struct Stay {
     times_ms: Range<u64>,
 }
 
-/// Returns one page of the scanned item's readings.
+/// Returns one page of the readings of the scanned item, or of the member's counted stock of a batch.
 pub fn series(
     node: &Node,
+    member: MemberId,
     scan: &str,
     offset: usize,
     limit: Option<usize>,
 ) -> std::result::Result<ReadingSeries, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    let item = find_item(&index, scan)?;
-    let limits = limits(&index, &item)?;
-    let all = collect(&index, &ReadingLookup::open(node, index)?, item.path(&index.paths()))?;
-    let is_excursion = |reading: &TemperatureRangeOverTime| {
-        limits.is_some_and(|limits| {
-            reading.lowest_decicelsius < limits.min_decicelsius || reading.highest_decicelsius > limits.max_decicelsius
-        })
-    };
-    let mut excursions: Vec<TemperaturePeriod> = Vec::new();
-    for period in all.keys().filter(|reading| is_excursion(reading)).map(TemperaturePeriod::of) {
-        match excursions.last_mut() {
-            Some(last) if period.start_ms <= last.end_ms => *last = last.union(period),
-            _ => excursions.push(period),
+    let (item, limits, all, is_quarantined) = match find_item(&index, scan) {
+        Ok(item) => {
+            let all = collect(&index, &ReadingLookup::open(node, index)?, item.path(&index.paths()))?;
+            (item_name(&item.clone().into()), limits(&index, &item)?, all, is_quarantined(&index, &item)?)
         }
-    }
+        Err(problem) => {
+            let batch = counted::find_batch(&index, member, scan)?.ok_or(problem)?;
+            let name = ItemIdentifier { product: Some(product_text(&batch.product)), ..ItemIdentifier::default() };
+            let all = counted::stored(&view, member, &batch)?.into_iter().map(|reading| (reading, None)).collect();
+            (name, counted::limits(&index, member, &batch)?, all, counted::is_held(&view, member, &batch)?)
+        }
+    };
+    let excursions = excursions(all.keys(), limits);
     let excursion_ms: u64 = excursions.iter().map(|period| period.end_ms - period.start_ms).sum();
     let page = all.iter().skip(offset).take(limit.unwrap_or(MAX_PAGE).min(MAX_PAGE));
     let readings = page.map(|(reading, sscc)| SeriesReading {
         period: TemperaturePeriod::of(reading),
-        is_excursion: is_excursion(reading),
+        is_excursion: is_excursion(reading, limits),
         sscc: sscc.clone(),
     });
     Ok(ReadingSeries {
-        is_quarantined: is_quarantined(&index, &item)?,
-        item: item_name(&item.into()),
+        is_quarantined,
+        item,
         limits: limits.map(Into::into),
         total: all.len(),
         readings: readings.collect(),
         excursions,
         excursion_minutes: excursion_ms.div_ceil(MINUTE_MS),
+    })
+}
+
+/// Merges the sorted readings that are outside the limits into periods.
+pub(super) fn excursions<'a>(
+    readings: impl IntoIterator<Item = &'a TemperatureRangeOverTime>,
+    limits: Option<StorageLimits>,
+) -> Vec<TemperaturePeriod> {
+    let mut excursions: Vec<TemperaturePeriod> = Vec::new();
+    for period in readings.into_iter().filter(|reading| is_excursion(reading, limits)).map(TemperaturePeriod::of) {
+        match excursions.last_mut() {
+            Some(last) if period.start_ms <= last.end_ms => *last = last.union(period),
+            _ => excursions.push(period),
+        }
+    }
+    excursions
+}
+
+fn is_excursion(reading: &TemperatureRangeOverTime, limits: Option<StorageLimits>) -> bool {
+    limits.is_some_and(|limits| {
+        reading.lowest_decicelsius < limits.min_decicelsius || reading.highest_decicelsius > limits.max_decicelsius
     })
 }
 

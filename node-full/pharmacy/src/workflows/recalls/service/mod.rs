@@ -1,11 +1,22 @@
 //! Recalls and other restrictions on lots and products.
 
+pub mod alerts;
+mod collection;
 pub(crate) mod journeys;
+pub mod patients;
 pub mod progress;
-pub mod restricted;
+pub mod reports;
+pub mod unseen;
 
 use crate::{
-    domain::{medicines::types::BilingualNames, restrictions::notices, stock::inventory::service::stock},
+    domain::{
+        medicines::types::BilingualNames,
+        restrictions::{
+            notices,
+            restricted::{self, is_restricted},
+        },
+        stock::inventory::service::stock,
+    },
     workflows::recalls::types::{
         NewRestriction, RecallImpact, RecordedRestriction, RestrictedLot, RestrictedProduct, RestrictionAction,
         RestrictionList,
@@ -128,15 +139,12 @@ fn noticed(
 ) -> error::Result<HashSet<(ProductCode, Option<Lot>)>> {
     let mut noticed = HashSet::new();
     for notice in notices::in_force(&node.view(), member)? {
-        let Some((product, lots)) = notices::scope(index, &notice)? else { continue };
-        let lots = if notice.lot.is_some() { lots.into_iter().map(Some).collect() } else { vec![None] };
-        noticed.extend(lots.into_iter().map(|lot| (product.clone(), lot)));
+        for (product, lots) in notices::scope(index, member, &notice)? {
+            let lots = if notice.lot.is_some() { lots.into_iter().map(Some).collect() } else { vec![None] };
+            noticed.extend(lots.into_iter().map(|lot| (product.clone(), lot)));
+        }
     }
     Ok(noticed)
-}
-
-const fn is_restricted(state: Option<State>) -> bool {
-    matches!(state, Some(State::Recalled | State::Withdrawn | State::Quarantined | State::Locked))
 }
 
 /// Builds the action for a request. If the request states a cause, also returns whether the ledger will record it.

@@ -1,8 +1,9 @@
 //! The progress of a recall: where the packs are, and how many patients have been reached.
 
-use super::journeys::Journeys;
+use super::{collection, journeys::Journeys};
 use crate::{
     domain::{
+        medicines::service::{links, own},
         restrictions::notices,
         stock::counted::{service::totals::totals, types::EntryKind},
     },
@@ -11,7 +12,7 @@ use crate::{
 use medproof_basics::{caller::Caller, error::Result};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
-    leaf::{Leaf, State},
+    leaf::State,
 };
 use medproof_ledger::{
     index::{LedgerIndex, PackStanding, StockStatus},
@@ -25,14 +26,14 @@ use medproof_platform::{
     permission::CARE_PROVIDERS,
     submit::role,
 };
-use medproof_records::{PatientRecordStore, codes};
+use medproof_records::PatientRecordStore;
 use medproof_rules::Rule;
 use std::collections::BTreeMap;
 
-/// The lots that a request asks about.
+/// The lots that a request asks about, under each of the caller's codes for the medicine.
 struct Scope {
     product: ProductCode,
-    lots: Vec<Lot>,
+    batches: Vec<(ProductCode, Vec<Lot>)>,
     issuers: Vec<MemberId>,
 }
 
@@ -48,8 +49,12 @@ pub fn progress(
     let index = LedgerIndex::new(&view);
     let scope = Scope::find(&index, caller.member, (product, lot))?;
     let sees_all = role::is_regulator(node, caller)? || scope.issuers.contains(&caller.member);
-    let mut packs = count_packs(&index, &scope)?;
-    let mut patients = count_patients(node, records, &index, &scope, |member| sees_all || member == caller.member)?;
+    let mut packs = BTreeMap::new();
+    for (product, lots) in &scope.batches {
+        count_packs(&index, product, lots, &mut packs)?;
+    }
+    let mut patients =
+        count_patients(node, records, &index, (product, lot), |member| sees_all || member == caller.member)?;
     let without_serials = count_without_serials(node, caller.member, &scope)?;
     for (member, _) in patients.iter().filter(|(_, patients)| patients.affected > 0) {
         packs.entry(*member).or_default();
@@ -58,14 +63,28 @@ pub fn progress(
         packs.entry(caller.member).or_default();
     }
     let visible = packs.into_iter().filter(|(member, _)| sees_all || *member == caller.member);
-    let holders = visible.map(|(member, packs)| HolderProgress {
-        member: member.0,
-        packs,
-        without_serials: (member == caller.member).then_some(without_serials),
-        patients: patients.remove(&member),
-    });
-    let lot = lot.and(scope.lots.first()).map(|lot| lot.as_str().to_owned());
-    Ok(RecallProgress { product: product_text(&scope.product), lot, sees_all, holders: holders.collect() })
+    let mut holders = Vec::new();
+    for (member, packs) in visible {
+        let is_served = node.author().members().contains(&member);
+        holders.push(HolderProgress {
+            member: member.0,
+            packs,
+            without_serials: (member == caller.member).then_some(without_serials),
+            patients: patients.remove(&member),
+            collection: is_served
+                .then(|| collection::of_member(node, member, &scope.batches, packs, member == caller.member))
+                .transpose()?,
+        });
+    }
+    let known = scope.batches.iter().flat_map(|(_, lots)| lots);
+    let lot = lot
+        .map(|asked| if known.clone().any(|lot| lot == asked) { asked } else { known.clone().next().unwrap_or(asked) });
+    Ok(RecallProgress {
+        product: product_text(&scope.product),
+        lot: lot.map(|lot| lot.as_str().to_owned()),
+        sees_all,
+        holders,
+    })
 }
 
 impl Scope {
@@ -78,31 +97,36 @@ impl Scope {
         let known = index.product(product)?;
         let mut issuers: Vec<_> = known.iter().map(|(_, leaf)| leaf.issuer).collect();
         let product = known.map_or_else(|| product.clone(), |(canonical, _)| canonical);
-        let mut lots = notices::matching_lots(index, &product, lot)?;
-        let is_absent = issuers.is_empty() || (lot.is_some() && lots.is_empty());
+        let mut batches = Vec::new();
+        for code in links::products(index, member, &product)? {
+            let lots = notices::matching_lots(index, &code, lot)?;
+            batches.extend((!lots.is_empty()).then_some((code, lots)));
+        }
+        let is_absent = batches.is_empty() && (issuers.is_empty() || lot.is_some());
         if is_absent && notices::covering(index, member, (&product, lot))?.is_none() {
             return Err(Problem::new(if issuers.is_empty() { Rule::ProductAbsent } else { Rule::LotAbsent }));
         }
-        if let Some(lot) = lot.filter(|lot| lots.is_empty() || lots.contains(lot)) {
-            lots = vec![lot.clone()];
-            if let Some(Leaf::Lot(leaf)) = index.leaf(&index.paths().lot(&product, lot))? {
-                issuers.push(leaf.issuer);
-            }
+        if let Some(lot) = lot
+            && own::batch_recorder(index, &product, lot)?.is_none()
+        {
+            issuers.extend(index.lot(&product, lot)?.map(|leaf| leaf.issuer));
         }
-        Ok(Self { product, lots, issuers })
+        Ok(Self { product, batches, issuers })
     }
 }
 
 fn count_packs(
     index: &LedgerIndex<'_>,
-    scope: &Scope,
-) -> std::result::Result<BTreeMap<MemberId, RecallCounts>, Problem> {
-    let stock = index.stock(Some(&scope.product), None)?;
-    if stock.iter().filter(|row| scope.lots.contains(&row.lot)).map(|row| row.packs).sum::<u64>() > MAX_PACKS {
+    product: &ProductCode,
+    lots: &[Lot],
+    counts: &mut BTreeMap<MemberId, RecallCounts>,
+) -> std::result::Result<(), Problem> {
+    let stock = index.stock(Some(product), None)?;
+    if stock.iter().filter(|row| lots.contains(&row.lot)).map(|row| row.packs).sum::<u64>() > MAX_PACKS {
         return Err(parameter("lot").because("invalid.recall-size").with("max", MAX_PACKS));
     }
-    let (mut counts, mut journeys) = (BTreeMap::<MemberId, RecallCounts>::new(), Journeys::new(index));
-    index.each_pack(&scope.product, &scope.lots, |path, leaf| {
+    let mut journeys = Journeys::new(index);
+    index.each_pack(product, lots, |path, leaf| {
         if leaf.is_taken_back() {
             return Ok(());
         }
@@ -113,7 +137,7 @@ fn count_packs(
         *counts.entry(standing.holder).or_default().column(standing, journey.is_returned_outside) += 1;
         Ok(())
     })?;
-    Ok(counts)
+    Ok(())
 }
 
 impl RecallCounts {
@@ -138,7 +162,7 @@ fn count_patients(
     node: &Node,
     records: &PatientRecordStore,
     index: &LedgerIndex<'_>,
-    scope: &Scope,
+    (product, lot): (&ProductCode, Option<&Lot>),
     is_visible: impl Fn(MemberId) -> bool,
 ) -> Result<BTreeMap<MemberId, PatientProgress>> {
     let mut members = node.author().members();
@@ -146,20 +170,26 @@ fn count_patients(
         let roles = node.roles(*member).unwrap_or_default();
         is_visible(*member) && roles.iter().any(|role| CARE_PROVIDERS.contains(role))
     });
-    if members.is_empty() {
-        return Ok(BTreeMap::new());
-    }
-    let lots: Vec<_> = scope.lots.iter().map(Lot::as_str).collect();
-    let counts = records.count_contacts(&members, &codes(index, &product_text(&scope.product))?, &lots)?;
+    // Each member has its own links, and a record may name a batch that the ledger lacks.
     let progress = |member| {
+        let mut lots = Vec::from_iter(lot.cloned());
+        for code in links::products(index, member, product)?.iter().filter(|_| lot.is_none()) {
+            lots.extend(index.lot_numbers_of(code)?);
+        }
+        let lots: Vec<_> = lots.iter().map(Lot::as_str).collect();
+        let counts = records.count_contacts(
+            &[member].into(),
+            &links::record_codes(index, member, &product_text(product))?,
+            &lots,
+        )?;
         let found = counts.get(&member).copied().unwrap_or_default();
-        (member, PatientProgress { affected: found.affected, reached: found.reached })
+        Ok((member, PatientProgress { affected: found.affected, reached: found.reached }))
     };
-    Ok(members.into_iter().map(progress).collect())
+    members.into_iter().map(progress).collect()
 }
 
 fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> Result<RecallCounts> {
-    let sums = totals(&node.view(), member, &scope.product, &scope.lots)?;
+    let sums = totals(&node.view(), member, &scope.batches)?;
     let removed = |kinds: &[EntryKind]| u64::try_from(-kinds.iter().filter_map(|kind| sums.get(kind)).sum::<i64>());
     Ok(RecallCounts {
         on_hand: u64::try_from(sums.values().sum::<i64>()).unwrap_or(0),

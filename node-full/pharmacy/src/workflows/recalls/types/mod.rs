@@ -1,6 +1,7 @@
 //! Recalls and other restrictions on lots and products.
 
 pub mod progress;
+pub mod reports;
 
 use crate::domain::{medicines::types::BilingualNames, stock::inventory::types::stock::StockRow};
 use clap::ValueEnum;

@@ -29,6 +29,9 @@ pub struct HolderProgress {
     pub without_serials: Option<RecallCounts>,
     /// Its patients. Null means "not reported": this node keeps no records for the member.
     pub patients: Option<PatientProgress>,
+    /// The state of its shelves. Null for a member of another node, because only its own node can tell.
+    #[serde(default)]
+    pub collection: Option<Collection>,
 }
 
 /// Numbers of packs, since the lot first arrived.
@@ -49,6 +52,19 @@ pub struct RecallCounts {
     pub dispensed: u64,
     /// Sampled, exported, stolen, or missing at a stocktake.
     pub other: u64,
+}
+
+/// The packs of any kind that a member had left, by what staff have done with them. All are blocked.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "RecallCollection")]
+#[non_exhaustive]
+pub struct Collection {
+    /// Still on a shelf or on the way: nobody has put them on hold by hand.
+    pub uncollected: u64,
+    /// Put on hold by staff, sent back or destroyed.
+    pub collected: u64,
+    /// Not found at a stocktake, lost or stolen.
+    pub missing: u64,
 }
 
 /// Numbers of patients.

@@ -13,9 +13,9 @@ use crate::{
         restrictions::holds::keep_in_quarantine,
         stock::{
             counted as bulk,
-            counted::service::{Adjustment, Booking},
+            counted::service::{Adjustment, Booking, batch::signed},
             inventory::service::{
-                book::{BookedPack, Flow, Location, StockBook},
+                book::{BookedPack, Flow, Location, StockBook, mark_as_adjustment},
                 holds,
                 holds::{EffectiveState, MissingMark},
             },
@@ -47,8 +47,11 @@ use medproof_platform::{
         call::{MemberRequest, commit_timeout},
     },
 };
-use medproof_rules::body::{Act, Capacity, EventBody, EventItems, ItemsAtSite, PackHoldReason, Quarantine, SiteId};
-use std::collections::BTreeMap;
+use medproof_rules::body::{
+    Act, Capacity, DispensedPortion, EventBody, EventItems, ItemsAtSite, PackHoldReason, PartialDispenseBody,
+    Quarantine, SiteId, number,
+};
+use std::{collections::BTreeMap, num::NonZeroU16};
 use tokio::{task::block_in_place, time::timeout};
 
 /// One run over the pending differences of a stocktake.
@@ -129,6 +132,7 @@ async fn book_pending(submitter: Submitter<'_>, id: StocktakeId) -> Result<(), P
             let chunk = lines.split_off(lines.len().saturating_sub(CHUNK_LEN));
             match kind {
                 DifferenceKind::Quantity => block_in_place(|| run.adjust(chunk))?,
+                DifferenceKind::Contents => run.correct_contents(chunk).await?,
                 _ => run.book_packs(kind, chunk).await?,
             }
         }
@@ -142,22 +146,71 @@ impl BookingRun<'_> {
         let reason = format!("#{} {}", self.id.number, self.reason);
         let mut finished = Vec::new();
         for (key, line) in lines {
-            let Difference { product, lot, booked, found, .. } = &line.difference;
+            let Difference { product, lot, booked, found, booked_quantity, found_quantity, .. } = &line.difference;
             let (product, lot) = (names::product(product)?, names::lot(lot.as_deref().unwrap_or_default())?);
-            let change = i64::try_from(i128::from(*found) - i128::from(*booked)).map_err(|_| LINES.damaged())?;
+            // An approval of an earlier release counts packs.
+            let units =
+                found_quantity.as_ref().zip(booked_quantity.as_ref()).map(|(found, booked)| found.value - booked.value);
+            let change = units.unwrap_or_else(|| signed(*found) - signed(*booked));
+            let adjust = if units.is_some() { bulk::service::adjust_units } else { bulk::service::adjust };
             let booking = Booking {
                 member: self.id.member,
                 staff: &self.caller.subject,
                 request: self.request(&key.to_be_bytes()),
             };
             let adjustment = Adjustment { product, lot, site, change };
-            let result = match bulk::service::adjust(self.submitter.node, booking, &reason, &[adjustment]) {
+            let result = match adjust(self.submitter.node, booking, &reason, &[adjustment]) {
                 Err(problem) if problem.is_server_error() => return Err(problem),
                 result => result.map(|_| Outcome::Adjusted),
             };
             finished.push(((key, line), result));
         }
         self.save_outcomes(finished, &[])
+    }
+
+    /// Takes the lacking units out of opened packs. The stock card shows that as an adjustment.
+    async fn correct_contents(&self, lines: Vec<KeyedLine>) -> Result<(), Problem> {
+        for line in lines {
+            let call = MemberRequest { caller: &self.caller, role: None, id: self.request(&line.0.to_be_bytes()) };
+            let result = match self.take_lacking(call, &line.1.difference).await {
+                Err(problem) if problem.is_server_error() => return Err(problem),
+                result => result.map(|()| Outcome::Adjusted),
+            };
+            self.save_outcomes(vec![(line, result)], &[])?;
+        }
+        Ok(())
+    }
+
+    async fn take_lacking(&self, call: MemberRequest<'_>, difference: &Difference) -> Result<(), Problem> {
+        let (node, pack) = (self.submitter.node, pack_of(difference)?);
+        let (items, left) = {
+            let view = node.view();
+            let index = LedgerIndex::new(&view);
+            (
+                items::resolve(&index, Capacity::Holder, &[ItemReference::Pack(pack.clone())])?.items,
+                index.quantity_left(&pack)?,
+            )
+        };
+        let site = SiteId(node.config().member.site);
+        let lacking = u16::try_from(difference.booked - difference.found).ok().filter(|lacking| Some(*lacking) < left);
+        let act = match lacking.and_then(NonZeroU16::new).zip(items.packs.first().and_then(|item| item.salt)) {
+            Some((amount, salt)) => Act::DispensePartly(PartialDispenseBody {
+                site,
+                portions: vec![DispensedPortion { pack, salt, amount }],
+            }),
+            None => self.loss(ItemsAtSite { site, items }),
+        };
+        mark_as_adjustment(node, self.id.member, call.id)?;
+        call.send(self.submitter, EventBody::new(call.id, act), Some(Capacity::Holder)).await.map(drop)
+    }
+
+    /// Writes packs off as lost. Nobody saw them destroyed, and older rules have only theft for that.
+    fn loss(&self, fields: ItemsAtSite) -> Act {
+        if self.submitter.node.supports(number::LOST).unwrap_or(false) {
+            Act::Lost(fields)
+        } else {
+            Act::Stolen(fields)
+        }
     }
 
     /// Sends one event for the packs that need it, and then stores the outcomes that the ledger shows.
@@ -252,7 +305,9 @@ impl BookingRun<'_> {
             }
         } else if self.record.stocktake.written_off.is_some() {
             match holds::missing_mark(book, self.id.member, pack)? {
-                _ if booked.left_by == Some(Flow::WrittenOff) => Step::Finish(Outcome::WrittenOff),
+                _ if matches!(booked.left_by, Some(Flow::WrittenOff | Flow::Adjusted)) => {
+                    Step::Finish(Outcome::WrittenOff)
+                }
                 Some(mark) if is_untouched && !mark.is_found => itself(),
                 _ => Step::Finish(Outcome::Superseded),
             }
@@ -301,8 +356,8 @@ impl BookingRun<'_> {
         match kind {
             DifferenceKind::Misplaced if ward.is_some() => Act::WardIssue(ItemsAtSite { site, items }),
             DifferenceKind::Misplaced => Act::PutAway(ItemsAtSite { site, items }),
-            // Nobody saw these packs destroyed, and whoever finds one must not use it.
-            _ if self.record.stocktake.written_off.is_some() => Act::Stolen(ItemsAtSite { site, items }),
+
+            _ if self.record.stocktake.written_off.is_some() => self.loss(ItemsAtSite { site, items }),
             _ => Act::Quarantine(Quarantine { reason: PackHoldReason::Inspection, items }),
         }
     }

@@ -8,9 +8,12 @@ use crate::{
     domain::{
         scanned,
         stock::{
-            counted as bulk,
+            counted::{
+                service::{batch::LineStock, journal},
+                types::BatchName,
+            },
             inventory::service::{
-                book::{Location, StockBook, StockKey},
+                book::StockBook,
                 holds,
                 holds::{EffectiveState, MissingMark},
             },
@@ -18,8 +21,9 @@ use crate::{
     },
     workflows::stocktakes::types::{BatchCount, CountRequest, CountResult, RejectedScan, Stocktake},
 };
-use medproof_basics::{caller::Caller, code::Code, db::Transaction, messages::Language};
+use medproof_basics::{code::Code, db::Transaction, messages::Language};
 use medproof_core::{
+    hash::Digest,
     identity::{PackId, Sscc},
     leaf::{Leaf, UnitLocation},
 };
@@ -28,7 +32,10 @@ use medproof_ledger::{
     items::ItemReference,
     node::Node,
 };
-use medproof_platform::api::{invalid, names, problem::Problem};
+use medproof_platform::{
+    api::{invalid, problem::Problem, warning::Warning},
+    submit::call::MemberRequest,
+};
 use medproof_rules::Rule;
 use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 
@@ -37,14 +44,14 @@ use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 pub fn add(
     node: &Node,
     id: StocktakeId,
-    caller: &Caller,
+    call: &MemberRequest<'_>,
     request: &CountRequest,
     language: Language,
 ) -> Result<CountResult, Problem> {
-    if !(1..=MAX_ITEMS).contains(&(request.scans.len() + request.batches.len())) {
+    if !(1..=MAX_ITEMS).contains(&(request.scans.len() + request.batches.len() + request.opened.len())) {
         return Err(Problem::new(Code::ProofKeys).with("most", MAX_ITEMS));
     }
-    let book = StockBook::open(node, id.member)?;
+    let (caller, book) = (call.caller, StockBook::open(node, id.member)?);
     let mut scans = ScannedPacks::default();
     let mut rejected = Vec::new();
     for (item, scan) in request.scans.iter().enumerate() {
@@ -54,18 +61,25 @@ pub fn add(
             Ok(()) => {}
         }
     }
+    let mut contents = BTreeMap::new();
+    for (item, opened) in request.opened.iter().enumerate() {
+        let (pack, booked) = opened_pack(&book, &opened.code).map_err(|problem| problem.extra("item", item))?;
+        scans.add(&book.index(), &opened.code)?;
+        contents.insert(pack, (booked, opened.left));
+    }
     node.db().write(SCOPE, |tx| {
         let mut record = id.load(tx)?;
         require_open(&record)?;
-        count_batches(node, tx, &book, id, &mut record.stocktake, &request.batches)?;
+        let is_replaced = count_batches(node, tx, (&book, call), (id, &mut record.stocktake), &request.batches)?;
         let mut new = 0;
         for (pack, sscc) in &scans.packs {
             let key = (id, pack.clone());
             let earlier = SCANS.get(tx, &key)?;
             new += u64::from(earlier.is_none());
             // A pack can be moved only with its case, so remember the case even if the pack is scanned again by itself.
+            let contents = contents.get(pack).copied().or_else(|| earlier.as_ref()?.contents);
             let sscc = sscc.map(|sscc| sscc.digits()).or_else(|| earlier?.sscc);
-            SCANS.insert(tx, &key, &Scan { position: book.position(), sscc })?;
+            SCANS.insert(tx, &key, &Scan { position: book.position(), sscc, contents })?;
             if let Some(mark) = holds::missing_mark(&book, id.member, pack)? {
                 MissingMark { is_found: true, ..mark }.save(tx, id.member, pack)?;
             }
@@ -75,7 +89,8 @@ pub fn add(
             record.stocktake.counted_by.push(caller.subject.clone());
         }
         id.save(tx, &record)?;
-        Ok(CountResult { stocktake: record.stocktake, repeated: scans.total - new, rejected })
+        let warnings = Vec::from_iter(is_replaced.then_some(Warning::CountReplaced));
+        Ok(CountResult { stocktake: record.stocktake, repeated: scans.total - new, rejected, warnings })
     })
 }
 
@@ -128,39 +143,84 @@ fn contents(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<Vec<PackId>, Problem>
     Ok(packs)
 }
 
+/// Returns a pack that the member has on hand, with its units in the books.
+fn opened_pack(book: &StockBook, code: &str) -> Result<(PackId, u16), Problem> {
+    let ItemReference::Pack(pack) = scanned::subject(&book.index(), code)? else {
+        return Err(Problem::new(Code::RequestPacksOnly));
+    };
+    let pack = book.index().canonical_pack(&pack)?.ok_or_else(|| Problem::new(Rule::PackAbsent))?;
+    let booked = book
+        .pack(&pack)?
+        .filter(|booked| booked.is_on_hand())
+        .ok_or_else(|| invalid::value("code", code, "invalid.batch-not-in-stock"))?;
+    Ok((pack, booked.units))
+}
+
+/// Stores the counts. Returns true if one of them replaced a different count of another person.
 fn count_batches(
     node: &Node,
     tx: &Transaction<'_>,
-    book: &StockBook,
-    id: StocktakeId,
-    stocktake: &mut Stocktake,
+    (book, call): (&StockBook, &MemberRequest<'_>),
+    (id, stocktake): (StocktakeId, &mut Stocktake),
     batches: &[BatchCount],
-) -> Result<(), Problem> {
-    let index = book.index();
-    let mut seen = BTreeSet::new();
-    let mut count = |batch: &BatchCount| -> Result<(), Problem> {
-        journal_site(node, stocktake.ward).ok_or_else(|| invalid::parameter("batches"))?;
-        let (product, lot) = (names::product(&batch.product)?, names::lot(&batch.lot)?);
-        let (product, _) = index.product(&product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
-        index.leaf(&index.paths().lot(&product, &lot))?.ok_or_else(|| Problem::new(Rule::LotAbsent))?;
-        let key = (id, product.clone(), lot.clone());
-        if !seen.insert((product.clone(), lot.clone())) {
-            return Err(invalid::value("lot", &batch.lot, "invalid.counted-twice"));
+) -> Result<bool, Problem> {
+    let (index, staff) = (book.index(), &call.caller.subject);
+    let (mut seen, mut is_replaced) = (BTreeSet::new(), false);
+    let mut count = |counted: &BatchCount| -> Result<(), Problem> {
+        let site = journal_site(node, stocktake.ward).ok_or_else(|| invalid::parameter("batches"))?;
+        let name = BatchName { code: None, product: Some(&counted.product), lot: Some(&counted.lot) };
+        let batch = name.find_counted(&index, id.member, site)?.batch;
+        let key = (id, batch.product.clone(), batch.lot.clone());
+        if !seen.insert(batch.key(id.member)) {
+            return Err(invalid::value("lot", &counted.lot, "invalid.counted-twice"));
         }
         // Counting packs with serials would book them a second time, as a surplus without serials.
-        let has_serials = index.stock(Some(&product), Some(&lot))?.iter().any(|row| row.member == id.member);
-        let earlier = BATCHES.get(tx, &key)?;
-        let is_counted = !bulk::service::balances(node, id.member, Some(&product), Some(&lot))?.is_empty();
-        if has_serials && !is_counted && earlier.is_none() {
-            return Err(invalid::value("lot", &batch.lot, "invalid.count-serials"));
+        let has_serials =
+            index.stock(Some(&batch.product), Some(&batch.lot))?.iter().any(|row| row.member == id.member);
+        let stock = batch.stock(book.rows(), &index, id.member, site)?;
+        let earlier = BATCHES.get(tx, &key)?.map(|count| count.in_units(stock.contents));
+        if has_serials && batch.sites(book.rows(), id.member)?.is_empty() && earlier.is_none() {
+            return Err(invalid::value("lot", &counted.lot, "invalid.count-serials"));
         }
-        stocktake.batches_counted += u64::from(earlier.is_none_or(|count| count.found.is_none()));
-        let booked =
-            book.total(&StockKey { product, lot, location: Location::of(stocktake.ward), is_serialised: false })?;
-        let (journal_position, found) = (book.journal_position()?, Some(batch.quantity.into()));
-        Ok(BATCHES.insert(tx, &key, &Count { booked, journal_position, found })?)
+        let found = units_found(counted, stock)?;
+        let earlier = earlier.filter(|count| count.found.is_some());
+        stocktake.batches_counted += u64::from(earlier.is_none());
+        let mut count = match earlier {
+            Some(earlier) if call.id != Digest::ZERO && earlier.request == call.id.0 => earlier,
+            Some(earlier) if counted.add => Count { found: earlier.found.map(|sum| sum + found), ..earlier },
+            earlier => {
+                is_replaced |=
+                    earlier.is_some_and(|it| it.found != Some(found) && it.counted_by.iter().any(|by| by != staff));
+                let journal_position = journal::Head::read(book.rows(), id.member)?.count;
+                Count {
+                    booked: stock.units,
+                    journal_position,
+                    found: Some(found),
+                    is_in_units: true,
+                    ..Count::default()
+                }
+            }
+        };
+        count.request = call.id.0;
+        count.counted_by.extend((!count.counted_by.contains(staff)).then(|| staff.clone()));
+        Ok(BATCHES.insert(tx, &key, &count)?)
     };
-    batches.iter().enumerate().try_for_each(|(item, batch)| count(batch).map_err(|problem| problem.extra("item", item)))
+    batches
+        .iter()
+        .enumerate()
+        .try_for_each(|(item, batch)| count(batch).map_err(|problem| problem.extra("item", item)))?;
+    Ok(is_replaced)
+}
+
+/// Converts a count to base units. A count of packs alone includes the opened one, with what the books have in it.
+fn units_found(counted: &BatchCount, stock: LineStock) -> Result<u64, Problem> {
+    let whole = u64::from(counted.quantity) * stock.contents.size();
+    match counted.loose_units {
+        Some(1..) if stock.contents.per_pack.is_none() => Err(Problem::new(Code::RequestPackSizeNeeded)),
+        Some(loose) => Ok(whole + u64::from(loose)),
+        None if counted.add => Ok(whole),
+        None => Ok(whole.saturating_sub(stock.packs() * stock.contents.size() - stock.units)),
+    }
 }
 
 /// Maximum number of scans and counts in one request.

@@ -5,19 +5,27 @@ use super::{
     storage::{BATCHES, Count, LINES, Line, Record, SCANS, Scan},
 };
 use crate::{
-    domain::stock::{
-        counted as bulk,
-        counted::types::EntryKind,
-        inventory::service::{
-            balance::product_name,
-            book::{BookedPack, Location, StockBook},
-            holds::EffectiveState,
+    domain::{
+        medicines::service::own,
+        pack_history::HistoryReader,
+        stock::{
+            counted as bulk,
+            counted::{service::batch::signed, types::EntryKind},
+            inventory::{
+                service::{
+                    balance::product_name,
+                    book::{BookedPack, Location, StockBook},
+                    holds::EffectiveState,
+                    opened,
+                },
+                types::stock::OpenedPack,
+            },
         },
     },
     workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, StocktakeReport, StocktakeStatus},
 };
 use medproof_basics::{db::Readable, messages::Language};
-use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode, Serial};
 use medproof_ledger::{
     index::{LedgerIndex, StockStatus},
     items::CanonicalItem,
@@ -50,10 +58,37 @@ pub fn report(
     let refused = lines.iter().filter(|line| line.difference.outcome == Some(Outcome::Refused)).count();
     let (total, mut differences) = (lines.len(), Vec::new());
     for Line { difference, problem } in page.of(lines) {
-        let name = product_name(&book.index(), &names::product(&difference.product)?, language)?;
+        let name = product_name(&book.index(), id.member, &names::product(&difference.product)?, language)?;
         differences.push(Difference { name, problem: problem.map(|problem| problem.to_item(language)), ..difference });
     }
-    Ok(StocktakeReport { stocktake: record.stocktake, total, missing, refused, differences })
+    let opened = if record.stocktake.status == StocktakeStatus::Open {
+        uncounted_opened(submitter.node, &book, id, &record)?
+    } else {
+        Vec::new()
+    };
+    Ok(StocktakeReport { stocktake: record.stocktake, total, missing, refused, differences, opened })
+}
+
+/// Lists the opened packs at the location whose contents have not been counted.
+fn uncounted_opened(
+    node: &Node,
+    book: &StockBook,
+    id: StocktakeId,
+    record: &Record,
+) -> Result<Vec<OpenedPack>, Problem> {
+    let mut uncounted = Vec::new();
+    for listed in opened::list(node, id.member)?.opened {
+        let serial = Serial::new(&listed.serial).map_err(|_| SCANS.damaged())?;
+        let pack = PackId { product: names::product(&listed.product)?, serial };
+        let is_here = book.pack(&pack)?.is_some_and(|booked| booked.location == Location::of(record.stocktake.ward));
+        if is_here
+            && record.stocktake.covers(&pack.product)
+            && SCANS.get(book.rows(), &(id, pack))?.is_none_or(|scan| scan.contents.is_none())
+        {
+            uncounted.push(listed);
+        }
+    }
+    Ok(uncounted)
 }
 
 /// Returns the present differences of an open stocktake, sorted by kind.
@@ -65,10 +100,14 @@ pub(super) fn find(
     record: &Record,
 ) -> Result<Vec<Difference>, Problem> {
     let location = Location::of(record.stocktake.ward);
-    let mut differences = of_batches(submitter.node, rows, id, record.stocktake.ward)?;
+    let mut differences = of_batches(submitter.node, rows, (&book.index(), id), record.stocktake.ward)?;
     let scans = SCANS.under(rows, &id).map(|row| row.map(|((_, pack), scan)| (pack, scan)));
     let scans = scans.collect::<Result<BTreeMap<_, _>, _>>()?;
-    for pack in book.packs_at(location)?.into_iter().filter(|pack| !scans.contains_key(pack)) {
+    for pack in book
+        .packs_at(location)?
+        .into_iter()
+        .filter(|pack| !scans.contains_key(pack) && record.stocktake.covers(&pack.product))
+    {
         // A pack that arrived or was handled during the count may have reached a shelf that was already counted.
         let Some(booked) = book.pack(&pack)?.filter(|booked| booked.changed < record.started_at) else { continue };
         // A queued event, such as a dispensing, is not in the book yet.
@@ -77,7 +116,10 @@ pub(super) fn find(
             differences.push(Difference { booked: 1, found: 0, ..missing });
         }
     }
-    for (pack, Scan { position, sscc }) in scans {
+    for (pack, Scan { position, sscc, contents }) in scans {
+        if let Some((booked, found)) = contents.filter(|(booked, found)| booked != found) {
+            differences.push(of_contents(&book.index(), id.member, &pack, (booked, found))?);
+        }
         let difference = match book.pack(&pack)? {
             Some(booked) if booked.changed >= position => continue,
             Some(booked) if booked.is_on_hand() && booked.location == location => continue,
@@ -95,36 +137,71 @@ pub(super) fn find(
 fn of_batches(
     node: &Node,
     rows: &impl Readable,
-    id: StocktakeId,
+    (index, id): (&LedgerIndex<'_>, StocktakeId),
     ward: Option<u64>,
 ) -> Result<Vec<Difference>, Problem> {
     let stock = counted_stock(node, id.member, ward)?;
     let in_stock: BTreeSet<_> = stock.iter().map(|balance| (&balance.product, &balance.lot)).collect();
     let mut differences = Vec::new();
-    let counts = BATCHES.under(rows, &id).map(|row| row.map(|((_, product, lot), count)| ((product, lot), count)));
-    let mut counts = counts.collect::<Result<BTreeMap<_, _>, _>>()?;
+    let mut counts = BTreeMap::new();
+    for row in BATCHES.under(rows, &id) {
+        let ((_, product, lot), count) = row?;
+        let contents = own::batch_contents(rows, index, &(id.member, product.clone(), lot.clone()))?;
+        counts.insert((product, lot), (count.in_units(contents), contents));
+    }
     // An adjustment after the count has corrected the books already, such as one for dispensing more than they had.
-    let first = counts.values().filter(|count| count.found.is_some()).map(|count| count.journal_position).min();
+    let first = counts
+        .values()
+        .map(|(count, _)| count)
+        .filter(|count| count.found.is_some())
+        .map(|count| count.journal_position)
+        .min();
     let site = journal_site(node, ward).map(|site| site.0);
     for entry in first.into_iter().flat_map(|after| bulk::service::entries(node, id.member, after)) {
         let entry = entry?;
         if entry.kind == EntryKind::Adjustment
             && Some(entry.site) == site
-            && let Some(count) = counts.get_mut(&(names::product(&entry.product)?, names::lot(&entry.lot)?))
+            && let Some((count, contents)) = counts.get_mut(&(names::product(&entry.product)?, names::lot(&entry.lot)?))
             && entry.number > count.journal_position
         {
-            count.booked = count.booked.saturating_add_signed(entry.change);
+            count.booked = count.booked.saturating_add_signed(
+                entry.units.map_or(entry.change * signed(contents.size()), |units| units.change),
+            );
         }
     }
-    for ((product, lot), Count { booked, found, .. }) in counts {
+    for ((product, lot), (Count { booked, found, counted_by, .. }, contents)) in counts {
         let kind = match found {
             Some(found) if found != booked => DifferenceKind::Quantity,
             None if in_stock.contains(&(&product, &lot)) => DifferenceKind::NotCounted,
             _ => continue,
         };
-        differences.push(Difference { booked, found: found.unwrap_or(0), ..new(kind, &product, Some(&lot)) });
+        differences.push(Difference {
+            booked: booked.div_ceil(contents.size()),
+            found: found.unwrap_or(0).div_ceil(contents.size()),
+            booked_quantity: Some(contents.quantity(booked)),
+            found_quantity: found.map(|found| contents.quantity(found)),
+            counted_by,
+            ..new(kind, &product, Some(&lot))
+        });
     }
     Ok(differences)
+}
+
+/// Describes an opened pack whose contents differ from the books.
+fn of_contents(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    pack: &PackId,
+    (booked, found): (u16, u16),
+) -> Result<Difference, Problem> {
+    let contents = own::pack_contents_of(index, member, &pack.product, HistoryReader::new(index).read(pack)?.full)?;
+    Ok(Difference {
+        booked: booked.into(),
+        found: found.into(),
+        booked_quantity: Some(contents.quantity(booked)),
+        found_quantity: Some(contents.quantity(found)),
+        ..of_pack(DifferenceKind::Contents, pack, index.lot_of(pack)?.map(|leaf| leaf.lot).as_ref())
+    })
 }
 
 /// Describes a scanned pack that the member does not have on hand.
@@ -154,6 +231,9 @@ fn new(kind: DifferenceKind, product: &ProductCode, lot: Option<&Lot>) -> Differ
         booked_ward: None,
         booked: 0,
         found: 0,
+        booked_quantity: None,
+        found_quantity: None,
+        counted_by: Vec::new(),
         outcome: None,
         problem: None,
     }

@@ -15,42 +15,61 @@ mod storage;
 
 use self::storage::SCOPE;
 use crate::{
-    domain::stock::{
-        counted as bulk,
-        counted::service::Balance,
-        inventory::service::{
-            book::{Location, StockBook},
-            wards,
+    domain::{
+        medicines::service::{corrections, links},
+        stock::{
+            counted as bulk,
+            counted::service::{Balance, batch::Batch},
+            inventory::service::{
+                book::{Location, StockBook},
+                wards,
+            },
         },
     },
     workflows::stocktakes::types::{
-        ApprovalRequest, DifferenceKind, Outcome, SignOff, Stocktake, StocktakeList, StocktakeStatus,
+        ApprovalRequest, DifferenceKind, NewStocktake, Outcome, SignOff, Stocktake, StocktakeList, StocktakeStatus,
     },
 };
-use medproof_basics::{caller::Caller, code::Code, db::Transaction, text::check_name};
-use medproof_core::identity::MemberId;
-use medproof_ledger::node::Node;
+use medproof_basics::{caller::Caller, code::Code, db::Transaction, identifiers::product_text, text::check_name};
+use medproof_core::identity::{MemberId, ProductCode};
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::{invalid, page::Page, problem::Problem},
     submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
 };
 use medproof_rules::body::SiteId;
+use std::collections::BTreeSet;
 pub use storage::StocktakeId;
 use storage::{BATCHES, Count, LINES, Line, Record};
 
-/// Starts a stocktake of a ward, or of the store if `ward` is `None`.
-pub fn start(node: &Node, call: &MemberRequest<'_>, ward: Option<&str>) -> Result<Stocktake, Problem> {
+/// Starts a stocktake of a ward or of the store.
+pub fn start(node: &Node, call: &MemberRequest<'_>, request: &NewStocktake) -> Result<Stocktake, Problem> {
     let member = call.caller.member;
     let book = StockBook::open(node, member)?;
-    let place = find_location(node, &book, member, ward)?;
-    node.db().write(SCOPE, |tx| create(node, tx, call, place, book.position()))
+    let place = find_location(node, &book, member, request.location.as_deref())?;
+    if request.products.len() > MAX_PRODUCTS {
+        return Err(invalid::parameter("products"));
+    }
+    let mut products = BTreeSet::new();
+    for code in &request.products {
+        let product = corrections::canonical(&book.index(), code.trim())?;
+        products.extend(links::products(&book.index(), member, &product)?.iter().map(product_text));
+    }
+    node.db().write(SCOPE, |tx| create(node, tx, call, (place, Vec::from_iter(products)), book.position()))
+}
+
+impl Stocktake {
+    /// Returns true if the stocktake expects the product's stock to be counted.
+    fn covers(&self, product: &ProductCode) -> bool {
+        self.products.is_empty() || self.products.binary_search(&product_text(product)).is_ok()
+    }
 }
 
 fn create(
     node: &Node,
     tx: &Transaction<'_>,
     call: &MemberRequest<'_>,
-    (location, ward_name): (Location, Option<String>),
+    ((location, ward_name), products): ((Location, Option<String>), Vec<String>),
     started_at: u64,
 ) -> Result<Stocktake, Problem> {
     let member = call.caller.member;
@@ -65,6 +84,7 @@ fn create(
         number: id.number,
         ward: location.ward(),
         ward_name,
+        products,
         status: StocktakeStatus::Open,
         started: sign_off(node, call.caller, None)?,
         counted_by: Vec::new(),
@@ -76,8 +96,13 @@ fn create(
     };
     let record = Record { stocktake, request: ensure_request_id(*call)?.id.0, started_at, approved_at: 0 };
     id.save(tx, &record)?;
-    for Balance { product, lot, quantity, .. } in counted_stock(node, member, location.ward())? {
-        BATCHES.insert(tx, &(id, product, lot), &Count { booked: quantity, journal_position: 0, found: None })?;
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    for Balance { product, lot, site, .. } in counted_stock(node, member, location.ward())? {
+        if record.stocktake.covers(&product) {
+            let booked = Batch::find(&index, &product, &lot)?.stock(&view, &index, member, site)?.units;
+            BATCHES.insert(tx, &(id, product, lot), &Count { booked, is_in_units: true, ..Count::default() })?;
+        }
     }
     Ok(record.stocktake)
 }
@@ -133,7 +158,8 @@ pub fn approve(
             let is_bookable = matches!(
                 difference.kind,
                 DifferenceKind::Quantity | DifferenceKind::Misplaced | DifferenceKind::Missing
-            );
+            ) || (difference.kind == DifferenceKind::Contents
+                && difference.found < difference.booked);
             difference.outcome = Some(if is_bookable { Outcome::Pending } else { Outcome::FollowUp });
             LINES.insert(tx, &(id, number), &Line { difference, problem: None })?;
         }
@@ -224,3 +250,4 @@ fn is_repeat(earlier: Option<&SignOff>, new: &SignOff) -> bool {
 
 /// Maximum length of a reason. The journal allows 200 characters, and its entries also name the stocktake.
 const MAX_REASON_CHARS: usize = 150;
+const MAX_PRODUCTS: usize = 1_000;

@@ -1,7 +1,7 @@
 //! The stored form of stocktakes.
 
 use crate::{
-    domain::stock::inventory::service::book::Location,
+    domain::{medicines::types::quantity::PackContents, stock::inventory::service::book::Location},
     workflows::stocktakes::types::{Difference, Stocktake, StocktakeStatus},
 };
 use medproof_basics::{
@@ -42,10 +42,13 @@ pub(super) struct Scan {
     pub(super) position: u64,
     /// The case or pallet that was scanned instead of the pack.
     pub(super) sscc: Option<String>,
+    /// The base units in an opened pack: in the books at the time of the count, and found.
+    #[serde(default)]
+    pub(super) contents: Option<(u16, u16)>,
 }
 
 /// The newest count of a batch without serials.
-#[derive(Deserialize, Serialize)]
+#[derive(Default, Deserialize, Serialize)]
 pub(super) struct Count {
     /// The quantity in the books at the time of the count.
     pub(super) booked: u64,
@@ -53,6 +56,22 @@ pub(super) struct Count {
     pub(super) journal_position: u64,
     /// The counted quantity. `None` for a batch that was in the books at the start and has yet to be counted.
     pub(super) found: Option<u64>,
+    /// False if the quantities count packs, as in earlier releases.
+    #[serde(default)]
+    pub(super) is_in_units: bool,
+    #[serde(default)]
+    pub(super) counted_by: Vec<String>,
+    /// The ID of the newest request, so that its retry adds nothing.
+    #[serde(default)]
+    pub(super) request: [u8; 32],
+}
+
+impl Count {
+    /// Converts the quantities to base units.
+    pub(super) fn in_units(self, contents: PackContents) -> Self {
+        let factor = if self.is_in_units { 1 } else { contents.size() };
+        Self { booked: self.booked * factor, found: self.found.map(|found| found * factor), is_in_units: true, ..self }
+    }
 }
 
 /// A difference, with its problem in a form that can be shown in any language.

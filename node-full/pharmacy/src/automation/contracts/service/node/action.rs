@@ -4,14 +4,18 @@ use super::{snapshot::MemberData, store::NodeContract};
 use crate::{
     automation::contracts::{service::ledger, types::ProposedAction},
     domain::{
-        restrictions::{holds, holds::Hold},
+        restrictions::{holds, holds::Hold, types::HoldReason},
+        stock::{
+            counted::service::{self as counted, Booking, batch::Batch},
+            inventory::types::quarantine::HoldLine,
+        },
         trade::{
             service::orders,
             types::orders::{NewOrder, NewOrderLine, Supplier},
         },
     },
 };
-use medproof_basics::{caller::Caller, code::Code};
+use medproof_basics::{caller::Caller, code::Code, identifiers::product_text};
 use medproof_contracts::{
     ActionKind,
     sdk::{self, Value},
@@ -33,7 +37,10 @@ use medproof_platform::{
         call::{MemberRequest, RETRY_S},
     },
 };
-use medproof_rules::{Rule, body::number};
+use medproof_rules::{
+    Rule,
+    body::{SiteId, number},
+};
 use serde::{Deserialize, Serialize};
 use std::num::NonZeroU32;
 use tokio::task::block_in_place;
@@ -140,7 +147,7 @@ impl PreparedAction {
                 let argument = Value::from_bytes(argument).unwrap_or_default();
                 ledger::call(submitter, call, ContractId(*part), &argument).await?;
             }
-            Self::Quarantine { product, lot } => quarantine(submitter, call.caller.member, product, lot).await?,
+            Self::Quarantine { product, lot } => quarantine(submitter, call, product, lot).await?,
         }
         sent.event_index = call.sent_before(submitter.node)?.map(|(_, receipt)| receipt.index.0);
         Ok(sent)
@@ -178,11 +185,32 @@ fn supplier(supplier: &sdk::Supplier) -> Supplier {
     Supplier { member: supplier.member, name: supplier.name.clone() }
 }
 
-async fn quarantine(submitter: Submitter<'_>, member: MemberId, product: &str, lot: &str) -> Result<(), Problem> {
+async fn quarantine(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    product: &str,
+    lot: &str,
+) -> Result<(), Problem> {
+    let member = call.caller.member;
     let packs = block_in_place(|| {
         let view = submitter.node.view();
         let index = LedgerIndex::new(&view);
         let (product, lot) = batch_in_stock(&index, member, product, lot)?;
+        let at = |site: SiteId| HoldLine {
+            product: Some(product_text(&product)),
+            lot: Some(lot.as_str().to_owned()),
+            location: Some(site.0.to_string()),
+            ..HoldLine::default()
+        };
+        let lines: Vec<_> = Batch::find(&index, &product, &lot)?.sites(&view, member)?.into_iter().map(at).collect();
+        let booking = Booking { member, staff: &call.caller.subject, request: call.id };
+        counted::holds::place(
+            submitter.node,
+            booking,
+            &lines.iter().enumerate().collect::<Vec<_>>(),
+            HoldReason::Contract,
+            None,
+        )?;
         Ok::<_, Problem>(holds::unquarantined(&index, member, &product, &[lot])?)
     })?;
     for batch in packs.chunks(holds::BATCH_SIZE) {
@@ -193,7 +221,7 @@ async fn quarantine(submitter: Submitter<'_>, member: MemberId, product: &str, l
     Ok(())
 }
 
-/// Resolves a batch of which the member has or expects packs with serials.
+/// Resolves a batch of which the member has or expects any stock.
 fn batch_in_stock(
     index: &LedgerIndex<'_>,
     member: MemberId,
@@ -204,7 +232,8 @@ fn batch_in_stock(
     let lot = names::lot(lot_text)?;
     let is_own =
         |row: &StockEntry| row.member == member && matches!(row.standing, StockStatus::Held | StockStatus::InTransit);
-    if !index.stock(Some(&product), Some(&lot))?.iter().any(is_own) {
+    let is_counted = !counted::journal::balances_in(index.view(), member, Some(&product), Some(&lot))?.is_empty();
+    if !is_counted && !index.stock(Some(&product), Some(&lot))?.iter().any(is_own) {
         return Err(invalid::value("lot", lot_text, "invalid.contract-no-packs"));
     }
     Ok((product, lot))

@@ -19,7 +19,7 @@ use crate::automation::contracts::types::{
     Contract, ContractAnswer, ContractQueryRequest, ContractState, ContractStatus, ContractValue, NewContract,
     NodeContractSettings,
 };
-use medproof_basics::{clock::day_of, code::Code, db::Transaction, error::NodeError, keyring};
+use medproof_basics::{code::Code, db::Transaction, error::NodeError, keyring};
 use medproof_contracts::{Program, json, parameters, sdk::Value};
 use medproof_core::{
     hash::Digest,
@@ -241,7 +241,7 @@ async fn lock(node: &Node, member: MemberId) -> Result<OwnedMutexGuard<()>, Prob
 }
 
 fn today(node: &Node) -> Day {
-    day_of(node.clock().now())
+    node.today()
 }
 
 const DEFAULT_DAILY_LIMIT: u32 = 20;

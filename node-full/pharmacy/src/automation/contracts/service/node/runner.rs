@@ -13,7 +13,7 @@ use crate::automation::contracts::{
     service::{activity, code},
     types::{ActivityKind, BilingualText},
 };
-use medproof_basics::{clock::day_of, db::Transaction, error::NodeError, phrases::phrase};
+use medproof_basics::{db::Transaction, error::NodeError, phrases::phrase};
 use medproof_contracts::{EntryPoint, Limits, Program, RunOutput, Scope};
 use medproof_core::{
     hash::{Digest, sha256},
@@ -96,7 +96,10 @@ impl<'a> Runner<'a> {
     fn recheck_groups(&self) -> Vec<Vec<&Proposal>> {
         let mut groups = BTreeMap::<_, Vec<&Proposal>>::new();
         for proposal in self.open.iter().filter(|it| it.contract == self.contract.number && !it.is_in_flight()) {
-            groups.entry((day_of(UnixMillis(proposal.time_ms)), &proposal.values_before)).or_default().push(proposal);
+            groups
+                .entry((self.node.local_day(UnixMillis(proposal.time_ms)), &proposal.values_before))
+                .or_default()
+                .push(proposal);
         }
         groups.into_values().collect()
     }
@@ -105,7 +108,7 @@ impl<'a> Runner<'a> {
     fn outdated(&self, group: &[&Proposal]) -> Result<HashSet<u64>, Problem> {
         let mut numbers: HashSet<u64> = group.iter().map(|proposal| proposal.number).collect();
         let Some(first) = group.first() else { return Ok(numbers) };
-        let outcome = self.execute(day_of(UnixMillis(first.time_ms)), &first.values_before, &numbers)?;
+        let outcome = self.execute(self.node.local_day(UnixMillis(first.time_ms)), &first.values_before, &numbers)?;
         let mut wanted = outcome.map(|output| output.actions).unwrap_or_default();
         for proposal in group {
             // Each action confirms only one proposal.

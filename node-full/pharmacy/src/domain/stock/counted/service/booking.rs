@@ -3,18 +3,22 @@
 //! Each function books all of its lines or none. If it refuses a line, [`Problem::item`] is the line's index.
 
 use super::{
-    batch::Batch,
+    batch::{Amount, Batch, LineStock},
     delivery_note, location,
     writer::{self, Booking, JournalWriter},
 };
-use crate::domain::stock::counted::types::{EntryDetails, EntryKind, JournalEntry};
-use medproof_basics::text::check_name;
+use crate::domain::{
+    restrictions::{stock_holds::StoredHold, usability::Purpose},
+    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+};
+use medproof_basics::{code::Code, text::check_name};
 use medproof_core::identity::{Day, Lot, MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::SiteId;
+use std::collections::HashSet;
 
-/// A number of packs of one batch at one location.
+/// A number of whole packs of one batch at one location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StockLine {
     /// Any code of the product.
@@ -27,6 +31,25 @@ pub struct StockLine {
     pub quantity: u64,
     /// The expiry date on the pack, if it was scanned or typed.
     pub expiry: Option<Day>,
+}
+
+/// A quantity of one batch at one location.
+#[derive(Clone, Debug)]
+pub struct BookedLine {
+    pub(crate) product: ProductCode,
+    pub(crate) lot: Lot,
+    pub(crate) site: SiteId,
+    pub(crate) amount: Amount,
+    /// The expiry date on the pack, if it was scanned or typed.
+    pub(crate) expiry: Option<Day>,
+    /// The ID of the hold that the units are under.
+    pub(crate) hold: Option<String>,
+}
+
+impl From<StockLine> for BookedLine {
+    fn from(StockLine { product, lot, site, quantity, expiry }: StockLine) -> Self {
+        Self { product, lot, site, amount: Amount::packs(quantity), expiry, hold: None }
+    }
 }
 
 /// A correction of one balance.
@@ -65,48 +88,59 @@ pub(crate) fn append_receipt(
     node: &Node,
     journal: &mut JournalWriter<'_>,
     delivery: &Delivery,
-    lines: &[StockLine],
+    lines: &[impl Line],
 ) -> Result<(), Problem> {
     let details = delivery.details()?;
     let member = journal.booking.member;
-    append_lines(node, journal, lines, |journal, index, line| {
-        let (batch, packs) = receivable(node, index, member, line)?;
-        if let Some(note) = &details.delivery_note {
+    let mut noted = HashSet::new();
+    append_lines(journal, lines, |journal, batch, line| {
+        let units = receivable(node, journal.stock(batch, line.site)?, member, batch, line)?;
+        // One delivery may put a batch into several locations.
+        if let Some(note) = details.delivery_note.as_ref().filter(|_| noted.insert(batch.key(member))) {
             delivery_note::require_unused_note(journal.tx, member, note, &batch.product, &batch.lot)?;
-            delivery_note::mark_used(journal.tx, member, note, &batch)?;
+            delivery_note::mark_used(journal.tx, member, note, batch)?;
         }
-        journal.append(EntryKind::Receipt, &batch, line.site, packs, details.clone()).map(drop)
+        journal.append(EntryKind::Receipt, batch, line.site, units, details.clone()).map(drop)
     })
 }
 
 /// Checks whether [`receive`] would accept a line, and books nothing.
 pub fn check_receipt(node: &Node, member: MemberId, line: &StockLine) -> Result<(), Problem> {
-    receivable(node, &LedgerIndex::new(&node.view()), member, line).map(drop)
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let batch = Batch::find(&index, &line.product, &line.lot)?;
+    receivable(node, batch.stock(&view, &index, member, line.site)?, member, &batch, &line.clone().into()).map(drop)
 }
 
-/// Moves each line from its location to `to`. A batch that must not be used can move only to the store.
-pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[StockLine]) -> Booked {
-    book_lines(node, booking, EntryKind::Move, lines, |journal, index, line| {
-        let (batch, packs) = line.resolve(index)?;
+/// Moves each line from its location to `to`. Stock that must not be used can move only to the store, and its hold
+/// moves with it.
+pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[impl Line]) -> Booked {
+    let move_line = |journal: &mut JournalWriter<'_>, batch: &Batch, line: &BookedLine| {
+        let units = journal.stock(batch, line.site)?.taken(line.amount)?;
         if line.site == to {
             return Err(invalid::parameter("to").because("invalid.same-location"));
         }
         if to != location::store(node) {
-            location::require_known(node, booking.member, to)?;
-            batch.require_usable(node, booking.member, line.expiry)?;
+            location::require_known(node, journal.tx, booking.member, to)?;
+            batch.require_usable(node, booking.member, Purpose::HandOut, line.expiry)?;
+            line.hold.as_ref().map_or(Ok(()), |_| Err(Problem::new(Code::NodeStockHeld)))?;
         }
+        let hold = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
+        let hold = hold.transpose()?;
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
-        journal.append(EntryKind::Move, &batch, line.site, -packs, other(to))?;
-        journal.append(EntryKind::Move, &batch, to, packs, other(line.site)).map(drop)
-    })
+        journal.append(EntryKind::Move, batch, line.site, -units, other(to))?;
+        journal.append(EntryKind::Move, batch, to, units, other(line.site))?;
+        let Some(hold) = hold else { return Ok(()) };
+        let moved = StoredHold { id: journal.new_hold(hold.reason)?.id, ..hold };
+        journal.hold(batch, to, units.unsigned_abs(), moved).map(drop)
+    };
+    writer::commit(node, booking, EntryKind::Move, |journal| append_lines(journal, lines, move_line))
 }
 
 /// Writes off each line, whatever the state of its batch.
-pub fn write_off(node: &Node, booking: Booking<'_>, reason: &str, lines: &[StockLine]) -> Booked {
+pub fn write_off(node: &Node, booking: Booking<'_>, reason: &str, lines: &[impl Line]) -> Booked {
     let details = with_reason(reason)?;
-    writer::commit(node, booking, EntryKind::WriteOff, |journal| {
-        remove(node, journal, EntryKind::WriteOff, &details, lines)
-    })
+    writer::commit(node, booking, EntryKind::WriteOff, |journal| remove(journal, EntryKind::WriteOff, &details, lines))
 }
 
 /// Returns each line to the supplier, whatever the state of its batch.
@@ -117,47 +151,64 @@ pub fn return_to_supplier(
     reason: Option<&str>,
     lines: &[StockLine],
 ) -> Booked {
-    writer::commit(node, booking, EntryKind::SupplierReturn, |journal| {
-        append_return(node, journal, delivery, reason, lines)
-    })
+    writer::commit(node, booking, EntryKind::SupplierReturn, |journal| append_return(journal, delivery, reason, lines))
 }
 
 /// Like [`return_to_supplier`], as a part of a larger transaction.
 pub(super) fn append_return(
-    node: &Node,
     journal: &mut JournalWriter<'_>,
     delivery: &Delivery,
     reason: Option<&str>,
-    lines: &[StockLine],
+    lines: &[impl Line],
 ) -> Result<(), Problem> {
     let details = EntryDetails { reason: text("reason", reason)?, ..delivery.details()? };
-    remove(node, journal, EntryKind::SupplierReturn, &details, lines)
+    remove(journal, EntryKind::SupplierReturn, &details, lines)
 }
 
-/// Corrects balances, whatever the state of their batches.
+/// Corrects balances by whole packs, whatever the state of their batches.
 pub fn adjust(node: &Node, booking: Booking<'_>, reason: &str, adjustments: &[Adjustment]) -> Booked {
-    let details = with_reason(reason)?;
-    book_lines(node, booking, EntryKind::Adjustment, adjustments, |journal, index, line| {
-        if line.change == 0 {
-            return Ok(());
-        }
-        let batch = Batch::find(index, &line.product, &line.lot)?;
-        checked_quantity(line.change.unsigned_abs())?;
-        if journal.balance(&batch, line.site)? == 0 {
-            location::require_known(node, booking.member, line.site)?;
-        }
-        journal.append(EntryKind::Adjustment, &batch, line.site, line.change, details.clone()).map(drop)
+    adjust_with(node, booking, reason, adjustments, |stock, change| {
+        let amount = Amount::packs(change.unsigned_abs());
+        if change < 0 { stock.taken(amount).map(|units| -units) } else { amount.units(stock.contents) }
     })
 }
 
+/// Like [`adjust`], with changes in base units.
+pub(crate) fn adjust_units(node: &Node, booking: Booking<'_>, reason: &str, adjustments: &[Adjustment]) -> Booked {
+    adjust_with(node, booking, reason, adjustments, |_, change| Ok(change))
+}
+
+fn adjust_with(
+    node: &Node,
+    booking: Booking<'_>,
+    reason: &str,
+    adjustments: &[Adjustment],
+    to_units: impl Fn(LineStock, i64) -> Result<i64, Problem>,
+) -> Booked {
+    let details = with_reason(reason)?;
+    let adjust = |journal: &mut JournalWriter<'_>, line: &Adjustment| {
+        let batch = Batch::find(&journal.index, &line.product, &line.lot)?;
+        let stock = journal.stock(&batch, line.site)?;
+        let change = to_units(stock, line.change)?;
+        if stock.units == 0 {
+            location::require_known(node, journal.tx, booking.member, line.site)?;
+        }
+        journal.append(EntryKind::Adjustment, &batch, line.site, change, details.clone()).map(drop)
+    };
+    writer::commit(node, booking, EntryKind::Adjustment, |journal| {
+        let mut changes = adjustments.iter().enumerate().filter(|(_, line)| line.change != 0);
+        changes.try_for_each(|(item, line)| adjust(journal, line).map_err(|problem| problem.extra("item", item)))
+    })
+}
+
+/// A [`StockLine`] or a [`BookedLine`].
+pub trait Line: Clone + Into<BookedLine> {}
+
+impl Line for StockLine {}
+impl Line for BookedLine {}
+
 /// The entries of a booking, or the reason why nothing was booked.
 pub(super) type Booked = Result<Vec<JournalEntry>, Problem>;
-
-impl StockLine {
-    fn resolve(&self, index: &LedgerIndex<'_>) -> Result<(Batch, i64), Problem> {
-        Ok((Batch::find(index, &self.product, &self.lot)?, checked_quantity(self.quantity)?))
-    }
-}
 
 impl Delivery {
     /// Returns the papers with each text trimmed and checked.
@@ -175,58 +226,43 @@ impl Delivery {
     }
 }
 
+/// Checks a line of a receipt, and returns its base units.
 fn receivable(
     node: &Node,
-    index: &LedgerIndex<'_>,
+    stock: LineStock,
     member: MemberId,
-    line: &StockLine,
-) -> Result<(Batch, i64), Problem> {
-    let (batch, packs) = line.resolve(index)?;
-    batch.require_usable(node, member, line.expiry)?;
-    location::require_known(node, member, line.site)?;
-    Ok((batch, packs))
+    batch: &Batch,
+    line: &BookedLine,
+) -> Result<i64, Problem> {
+    let units = line.amount.units(stock.contents)?;
+    batch.require_usable(node, member, Purpose::Receive, line.expiry)?;
+    location::require_known(node, &node.view(), member, line.site)?;
+    Ok(units)
 }
 
 fn remove(
-    node: &Node,
     journal: &mut JournalWriter<'_>,
     kind: EntryKind,
     details: &EntryDetails,
-    lines: &[StockLine],
+    lines: &[impl Line],
 ) -> Result<(), Problem> {
-    append_lines(node, journal, lines, |journal, index, line| {
-        let (batch, packs) = line.resolve(index)?;
-        journal.append(kind, &batch, line.site, -packs, details.clone()).map(drop)
+    append_lines(journal, lines, |journal, batch, line| {
+        let units = journal.stock(batch, line.site)?.taken(line.amount)?;
+        line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs())).transpose()?;
+        journal.append(kind, batch, line.site, -units, details.clone()).map(drop)
     })
 }
 
-fn book_lines<L>(
-    node: &Node,
-    booking: Booking<'_>,
-    operation: EntryKind,
-    lines: &[L],
-    book: impl Fn(&mut JournalWriter<'_>, &LedgerIndex<'_>, &L) -> Result<(), Problem>,
-) -> Booked {
-    writer::commit(node, booking, operation, |journal| append_lines(node, journal, lines, book))
-}
-
-fn append_lines<L>(
-    node: &Node,
+fn append_lines(
     journal: &mut JournalWriter<'_>,
-    lines: &[L],
-    book: impl Fn(&mut JournalWriter<'_>, &LedgerIndex<'_>, &L) -> Result<(), Problem>,
+    lines: &[impl Line],
+    mut book: impl FnMut(&mut JournalWriter<'_>, &Batch, &BookedLine) -> Result<(), Problem>,
 ) -> Result<(), Problem> {
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
-    for (item, line) in lines.iter().enumerate() {
-        book(journal, &index, line).map_err(|problem| problem.extra("item", item))?;
+    for (item, line) in lines.iter().cloned().map(Into::<BookedLine>::into).enumerate() {
+        let batch = Batch::find(&journal.index, &line.product, &line.lot);
+        batch.and_then(|batch| book(journal, &batch, &line)).map_err(|problem| problem.extra("item", item))?;
     }
     Ok(())
-}
-
-fn checked_quantity(quantity: u64) -> Result<i64, Problem> {
-    let packs = i64::try_from(quantity).ok().filter(|packs| (1..=MAX_QUANTITY).contains(packs));
-    packs.ok_or_else(|| invalid::value("quantity", &quantity.to_string(), "invalid.quantity").with("max", MAX_QUANTITY))
 }
 
 fn with_reason(reason: &str) -> Result<EntryDetails, Problem> {
@@ -244,5 +280,4 @@ pub fn text(name: &str, text: Option<&str>) -> Result<Option<String>, Problem> {
     Ok(Some(text.to_owned()))
 }
 
-const MAX_QUANTITY: i64 = 1_000_000_000;
 const MAX_TEXT_CHARS: usize = 200;

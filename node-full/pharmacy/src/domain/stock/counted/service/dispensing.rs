@@ -1,7 +1,17 @@
 //! Dispensings and their reversals in the journal.  The dispensing workflow writes the patient's record.
 
-use super::{batch::Batch, journal, location, overview, scan::NamedBatch, writer, writer::Booking};
-use crate::domain::stock::counted::types::{EntryDetails, EntryKind, JournalEntry};
+use super::{
+    batch::{Amount, Batch, LineStock, signed},
+    journal, location, overview,
+    scan::NamedBatch,
+    writer,
+    writer::Booking,
+};
+use crate::domain::{
+    medicines::types::quantity::PackContents,
+    restrictions::{stock_holds, types::HoldReason, usability::Purpose},
+    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+};
 use medproof_basics::{
     alert::Alert,
     code::Code,
@@ -11,11 +21,10 @@ use medproof_basics::{
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::api::{names, names::product_text, problem::Problem};
+use medproof_platform::api::{invalid, names, names::product_text, problem::Problem};
 use medproof_rules::{Rule, body::SiteId};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::num::NonZeroU16;
 
 /// The current state of a dispensing. Its ID is the ID of the request that made it.
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -24,9 +33,15 @@ pub struct Dispensing {
     pub(crate) id: [u8; 32],
     /// The number of its journal entry.
     pub(crate) entry: u64,
+    /// The number of packs or, if `is_in_units`, of base units. `shortfall` and `returned` count the same way.
     pub(crate) amount: u16,
-    /// The packs that the books lacked.
+    #[serde(default)]
+    pub(crate) is_in_units: bool,
+    /// The amount that the books lacked.
     pub(crate) shortfall: u16,
+    /// The base units of an opened pack that made up a part of a lacking pack.
+    #[serde(default)]
+    opened_units: u64,
     pub(crate) returned: u16,
     /// The ID of the request that made the newest reversal.
     pub(crate) returned_by: Option<[u8; 32]>,
@@ -34,89 +49,143 @@ pub struct Dispensing {
     pub(crate) is_mistake: bool,
 }
 
-/// Books a dispensing. If the books have too little, first books the difference as an adjustment and raises an alert.
-/// `link` runs after all checks and before anything is booked.
-pub fn dispense(
+/// A request to dispense from counted stock.
+#[derive(Clone, Copy)]
+pub(crate) struct Demand<'a> {
+    pub(crate) named: &'a NamedBatch,
+    pub(crate) site: SiteId,
+    /// Either packs or loose units.
+    pub(crate) amount: Amount,
+    /// Whether to book what the location lacks as an adjustment, and raise an alert, instead of refusing.
+    pub(crate) allows_shortfall: bool,
+}
+
+/// The way in which units come back from a patient.
+#[derive(Clone, Copy)]
+pub(crate) enum Reversal {
+    /// The rest of the dispensing was a mistake.
+    Mistake,
+    /// The patient returns this amount to the usable stock.
+    Restock(Amount),
+    /// The patient returns this amount, or the rest, and it goes on hold.
+    OnHold(Option<Amount>),
+}
+
+/// Books a dispensing. `link` runs after all checks and before anything is booked.
+pub(crate) fn dispense(
     node: &Node,
     booking: Booking<'_>,
-    named: &NamedBatch,
-    site: SiteId,
-    amount: NonZeroU16,
+    demand: Demand<'_>,
     link: impl FnOnce() -> Result<(), Problem>,
 ) -> Result<Dispensing, Problem> {
-    let (member, batch, amount) = (booking.member, &named.batch, amount.get());
+    let (member, batch, site) = (booking.member, &demand.named.batch, demand.site);
+    let is_in_units = demand.amount.loose > 0;
+    let amount = u16::try_from(demand.amount.packs + demand.amount.loose).map_err(|_| too_large())?;
     let view = node.view();
     if writer::booked_under(&view, member, &booking.request, EntryKind::Dispense)?.is_empty() {
-        check_dispensable(node, &view, member, named, site)?;
+        check_dispensable(node, &view, member, demand)?;
         link()?;
     }
     writer::commit(node, booking, EntryKind::Dispense, |writer| {
-        let on_hand = check_dispensable(node, writer.tx, member, named, site)?;
-        let shortfall = amount.saturating_sub(u16::try_from(on_hand).unwrap_or(u16::MAX));
-        if shortfall > 0 {
-            let details = shortfall_details(&booking.request);
-            let entry = writer.append(EntryKind::Adjustment, batch, site, shortfall.into(), details)?;
-            let item = json!({ "product": product_text(&batch.product), "lot": batch.lot.as_str() });
-            let details = json!({ "item": item, "site": site.0, "shortfall": shortfall, "entry": entry, "subject": booking.staff });
-            let alert = Alert::new("stock", Code::NodeStockShortfall.as_str(), node.clock().now(), details)?;
-            alert.for_member(member).save(writer.tx)?;
+        let (stock, units) = check_dispensable(node, writer.tx, member, demand)?;
+        let lacking = units.unsigned_abs().saturating_sub(stock.units);
+        let factor = if is_in_units { 1 } else { stock.contents.size() };
+        if lacking > 0 {
+            let entry = writer.append(
+                EntryKind::Adjustment,
+                batch,
+                site,
+                signed(lacking),
+                shortfall_details(&booking.request),
+            )?;
+            let details = json!({
+                "item": { "product": product_text(&batch.product), "lot": batch.lot.as_str() },
+                "site": site.0,
+                "shortfall": lacking.div_ceil(stock.contents.size()),
+                "quantity": stock.contents.quantity(lacking),
+                "entry": entry,
+                "subject": booking.staff,
+            });
+            Alert::new("stock", Code::NodeStockShortfall.as_str(), writer.now, details)?
+                .for_member(member)
+                .save(writer.tx)?;
         }
-        let (id, change) = (booking.request.0, -i64::from(amount));
-        let entry = writer.append(EntryKind::Dispense, batch, site, change, details(&booking.request))?;
-        Dispensing { member: member.0, id, entry, amount, shortfall, returned: 0, returned_by: None, is_mistake: false }
-            .save(writer.tx)
+        let dispensing = Dispensing {
+            member: member.0,
+            id: booking.request.0,
+            entry: writer.append(EntryKind::Dispense, batch, site, -units, details(&booking.request))?,
+            amount,
+            is_in_units,
+            shortfall: u16::try_from(lacking.div_ceil(factor)).unwrap_or(amount),
+            opened_units: lacking.next_multiple_of(factor) - lacking,
+            returned: 0,
+            returned_by: None,
+            is_mistake: false,
+        };
+        dispensing.save(writer.tx)
     })?;
     Dispensing::read(&node.view(), member, &booking.request)
 }
 
-/// Checks that the batch may be dispensed from `site`, and returns the number of packs there.
+/// Checks that the demand may be met, and returns the stock at its location and its number of base units.
 fn check_dispensable(
     node: &Node,
     rows: &impl Readable,
     member: MemberId,
-    named: &NamedBatch,
-    site: SiteId,
-) -> Result<u64, Problem> {
-    let batch = &named.batch;
-    batch.require_usable(node, member, named.printed_expiry)?;
-    if !batch.was_received(rows, member)? && batch.has_serials(&LedgerIndex::new(&node.view()))? {
-        return Err(Problem::new(Code::RequestSerialNeeded));
+    demand: Demand<'_>,
+) -> Result<(LineStock, i64), Problem> {
+    let (batch, view) = (&demand.named.batch, node.view());
+    let index = LedgerIndex::new(&view);
+    batch.require_usable(node, member, Purpose::HandOut, demand.named.printed_expiry)?;
+    let stock = batch.stock(rows, &index, member, demand.site)?;
+    if stock.units == 0 {
+        if !batch.was_received(rows, member)? && batch.has_serials(&index)? {
+            return Err(Problem::new(Code::RequestSerialNeeded));
+        }
+        location::require_known(node, rows, member, demand.site)?;
     }
-    let on_hand = batch.balance(rows, member, site)?;
-    if on_hand == 0 {
-        location::require_known(node, member, site)?;
+    let units = demand.amount.units(stock.contents)?;
+    if units.unsigned_abs() <= stock.free() {
+        return Ok((stock, units));
     }
-    Ok(on_hand)
+    // Units that the books do not know may be from the part on hold, wherever that is booked.
+    if !stock_holds::on_parts(rows, &batch.key(member))?.is_empty() {
+        return Err(Problem::new(Code::NodeStockHeld));
+    }
+    if !demand.allows_shortfall {
+        let problem = writer::shortage(batch, stock, units.unsigned_abs());
+        return Err(problem.advise("advice.shortfall").extra("is_confirmable", true));
+    }
+    Ok((stock, units))
 }
 
-/// Books the return of `amount` packs, or undoes the rest of a dispensing as a mistake. The packs go to `site`, or else
-/// back to where they came from.
+/// Books units back from a dispensing. They go to `site`, or else back to where they came from.
 pub(crate) fn reverse(
     node: &Node,
     booking: Booking<'_>,
     id: &Digest,
     site: Option<SiteId>,
-    amount: Option<NonZeroU16>,
+    reversal: Reversal,
 ) -> Result<Dispensing, Problem> {
-    let kind = if amount.is_some() { EntryKind::PatientReturn } else { EntryKind::Undo };
+    let kind = if matches!(reversal, Reversal::Mistake) { EntryKind::Undo } else { EntryKind::PatientReturn };
     writer::commit(node, booking, kind, |writer| {
-        let dispensing = Dispensing::read(writer.tx, booking.member, id)?;
+        let mut dispensing = Dispensing::read(writer.tx, booking.member, id)?;
         let (entry, batch) = dispensing.entry_and_batch(node)?;
-        let outstanding = dispensing.amount - dispensing.returned;
-        let packs = amount.map_or(outstanding, NonZeroU16::get);
-        if outstanding == 0 || packs > outstanding {
-            return Err(Problem::new(if outstanding == 0 { Rule::UndoNothing } else { Rule::QuantityOver }));
+        site.map(|site| location::require_known(node, writer.tx, booking.member, site)).transpose()?;
+        let origin = SiteId(entry.site);
+        let is_origin_open = location::require_known(node, writer.tx, booking.member, origin).is_ok();
+        let site = site.unwrap_or_else(|| if is_origin_open { origin } else { location::store(node) });
+        let contents = writer.stock(&batch, site)?.contents;
+        let (units, invented) = dispensing.take_back(reversal, contents)?;
+        writer.append(kind, &batch, site, signed(units), details(id))?;
+        if matches!(reversal, Reversal::OnHold(_)) {
+            writer.hold(&batch, site, units, writer.new_hold(HoldReason::PatientReturn)?)?;
+        } else if invented > 0 {
+            // The dispensing was no evidence that the lacking units existed, so its adjustment goes first.
+            writer.append(EntryKind::Adjustment, &batch, site, -signed(invented), shortfall_details(id))?;
         }
-        site.map(|site| location::require_known(node, booking.member, site)).transpose()?;
-        let site = site.unwrap_or(SiteId(entry.site));
-        writer.append(kind, &batch, site, packs.into(), details(id))?;
-        // A mistaken dispensing is no evidence that the missing packs existed, so its adjustment goes too.
-        let invented = if amount.is_none() { dispensing.shortfall.min(packs) } else { 0 };
-        if invented > 0 {
-            writer.append(EntryKind::Adjustment, &batch, site, -i64::from(invented), shortfall_details(id))?;
-        }
-        let (returned, returned_by) = (dispensing.returned + packs, Some(booking.request.0));
-        Dispensing { returned, returned_by, is_mistake: amount.is_none(), ..dispensing }.save(writer.tx)
+        let is_mistake = matches!(reversal, Reversal::Mistake);
+        Dispensing { returned_by: Some(booking.request.0), is_mistake, ..dispensing }.save(writer.tx)
     })?;
     Dispensing::read(&node.view(), booking.member, id)
 }
@@ -128,7 +197,7 @@ pub(crate) fn of_batch(
     batch: &Batch,
     before: Option<u64>,
 ) -> Result<(Vec<Dispensing>, Option<u64>), Problem> {
-    let is_dispensing = |entry: &JournalEntry| entry.kind == EntryKind::Dispense;
+    let is_dispensing = |entry: &JournalEntry| entry.kind == EntryKind::Dispense && entry.details.serial.is_none();
     let page = overview::page(rows, member, Some(batch), before, overview::DEFAULT_LIMIT, is_dispensing)?;
     let read = |entry: &JournalEntry| -> Result<Dispensing, Problem> {
         let id = entry.details.dispensing.as_deref().and_then(from_hex).ok_or_else(|| DISPENSINGS.damaged())?;
@@ -159,6 +228,34 @@ impl Dispensing {
         Ok((entry, Batch::find(&LedgerIndex::new(&node.view()), &product, &lot)?))
     }
 
+    /// Returns the base units in one of the things that the amounts count.
+    pub(crate) fn factor(&self, contents: PackContents) -> u64 {
+        if self.is_in_units { 1 } else { contents.size() }
+    }
+
+    /// Counts a reversal as returned. Returns its base units, and the part of them that reverses the shortfall.
+    fn take_back(&mut self, reversal: Reversal, contents: PackContents) -> Result<(u64, u64), Problem> {
+        let factor = self.factor(contents);
+        let [amount, returned, shortfall] =
+            [self.amount, self.returned, self.shortfall].map(|count| u64::from(count) * factor);
+        let units = match reversal {
+            Reversal::Restock(wanted) | Reversal::OnHold(Some(wanted)) => wanted.units(contents)?.unsigned_abs(),
+            Reversal::Mistake | Reversal::OnHold(None) => amount - returned,
+        };
+        if returned == amount || returned + units > amount {
+            return Err(Problem::new(if returned == amount { Rule::UndoNothing } else { Rule::QuantityOver }));
+        }
+        let lacking = shortfall.saturating_sub(self.opened_units);
+        let count = |units: u64| u16::try_from(units).map_err(|_| too_large());
+        if units.is_multiple_of(factor) {
+            self.returned += count(units / factor)?;
+        } else {
+            (self.amount, self.returned, self.shortfall) = (count(amount)?, count(returned + units)?, count(lacking)?);
+            (self.is_in_units, self.opened_units) = (true, 0);
+        }
+        Ok((units, lacking.saturating_sub(returned).min(units)))
+    }
+
     /// Notes that the patient's record shows this state. A later reversal stays due.
     pub(crate) fn mark_recorded(&self, db: &Database) -> Result<(), NodeError> {
         db.write(MemberId(self.member), |tx| {
@@ -177,7 +274,11 @@ impl Dispensing {
     }
 }
 
-fn details(id: &Digest) -> EntryDetails {
+fn too_large() -> Problem {
+    invalid::parameter("quantity").because("invalid.quantity").with("max", u16::MAX)
+}
+
+pub(crate) fn details(id: &Digest) -> EntryDetails {
     EntryDetails { dispensing: Some(to_hex(&id.0)), ..EntryDetails::default() }
 }
 
@@ -188,7 +289,7 @@ fn shortfall_details(id: &Digest) -> EntryDetails {
 /// Dispensings by member and ID.
 const DISPENSINGS: Table<(u32, [u8; 32]), Json<Dispensing>> = Table::new("stock-dispensing");
 
-/// The states of dispensings that the patient's record does not show yet. The last part is the number of returned packs.
+/// The states of dispensings that the patient's record does not show yet. The last part is the returned amount.
 const RECORDS_DUE: Table<(u32, [u8; 32], u16), ()> = Table::new("stock-record-due");
 
 /// The reason of the adjustment that covers a shortfall.

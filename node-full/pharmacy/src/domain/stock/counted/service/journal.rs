@@ -86,6 +86,17 @@ pub fn stored_entries(
     ENTRIES.under(rows, &member).after(Some(&(member, after))).values()
 }
 
+/// Returns true if `member` has any counted stock at a location.
+pub(crate) fn has_stock_at(rows: &impl Readable, member: MemberId, site: SiteId) -> Result<bool> {
+    let mut keys = BALANCES.under(rows, &member).keys();
+    Ok(keys.find(|key| key.as_ref().map_or(true, |key| key.3 == site)).transpose()?.is_some())
+}
+
+/// Lists the batches of a product that `member` has ever received without serials.
+pub(crate) fn received_lots(rows: &impl Readable, member: MemberId, product: &ProductCode) -> Result<Vec<Lot>> {
+    RECEIVED.under(rows, &(member, product.clone())).keys().map(|key| Ok(key?.2)).collect()
+}
+
 /// Lists the members that have a journal.
 pub fn members(rows: &(impl Readable + ?Sized)) -> Result<Vec<MemberId>> {
     HEADS.all(rows).keys().collect()
@@ -127,6 +138,8 @@ pub(super) const HEADS: Table<MemberId, Head> = Table::new("stock-head");
 /// The number of packs on hand, if there are any.
 pub(super) const BALANCES: Table<(MemberId, ProductCode, Lot, SiteId), u64> = Table::new("stock-balance");
 
+/// The number of base units that the opened pack of a balance lacks, if there is one.
+pub(super) const OPENED: Table<(MemberId, ProductCode, Lot, SiteId), u64> = Table::new("stock-opened");
 /// The numbers of each batch's entries.
 pub(super) const BATCH_ENTRIES: Table<(MemberId, ProductCode, Lot, u64), ()> = Table::new("stock-batch-entry");
 

@@ -1,7 +1,7 @@
 //! Locations of stock: the node's own site, which is the store, and the member's wards.
 
 use crate::domain::stock::inventory::service::wards;
-use medproof_basics::{messages::Language, phrases::phrase};
+use medproof_basics::{db::Readable, messages::Language, phrases::phrase};
 use medproof_core::identity::MemberId;
 use medproof_ledger::node::Node;
 use medproof_platform::api::{invalid, problem::Problem, warning::Warning};
@@ -35,13 +35,13 @@ pub fn ward_warning(node: &Node, member: MemberId, site: SiteId) -> Result<Optio
 }
 
 /// Returns the node's own site.
-pub(super) fn store(node: &Node) -> SiteId {
+pub(crate) fn store(node: &Node) -> SiteId {
     SiteId(node.config().member.site)
 }
 
 /// Checks that stock may arrive at `site`. Stock can still leave a ward that was removed.
-pub(super) fn require_known(node: &Node, member: MemberId, site: SiteId) -> Result<(), Problem> {
-    if site == store(node) || is_ward(node, member, site)? {
+pub(crate) fn require_known(node: &Node, rows: &impl Readable, member: MemberId, site: SiteId) -> Result<(), Problem> {
+    if site == store(node) || wards::list(rows, member)?.iter().any(|ward| ward.site == site.0) {
         return Ok(());
     }
     Err(unknown(&site.0.to_string()))

@@ -10,21 +10,22 @@ pub mod batch;
 mod booking;
 mod delivery_note;
 pub mod dispensing;
+pub mod holds;
 pub mod journal;
-mod location;
+pub(crate) mod location;
 pub mod overview;
 pub mod requests;
 pub(crate) mod scan;
 pub(crate) mod totals;
 mod verify;
-mod writer;
+pub(crate) mod writer;
 
 pub use anchor::{anchor, anchor_due};
-pub(crate) use booking::append_receipt;
 pub use booking::{
-    Adjustment, Delivery, StockLine, adjust, check_receipt, receive, return_to_supplier, text as checked_text,
-    transfer, write_off,
+    Adjustment, BookedLine, Delivery, Line, StockLine, adjust, check_receipt, receive, return_to_supplier,
+    text as checked_text, transfer, write_off,
 };
+pub(crate) use booking::{adjust_units, append_receipt};
 pub(crate) use delivery_note::require_unused_note;
 pub use journal::{Balance, balances, entries};
 pub use location::{location, ward, ward_warning};

@@ -6,9 +6,13 @@ use super::{
     journal::{BATCH_ENTRIES, PAGE_SIZE},
     location,
 };
-use crate::domain::stock::{
-    counted::types::{CountedBalance, CountedBalances, JournalEntry, JournalPage},
-    inventory::types::stock::StockRow,
+use crate::domain::{
+    medicines::service::own,
+    restrictions::usability::Purpose,
+    stock::{
+        counted::types::{CountedBalance, CountedBalances, JournalEntry, JournalPage},
+        inventory::types::stock::{OwnStockRow, StockRow},
+    },
 };
 use medproof_basics::{clock::format_day, db::Readable, error};
 use medproof_core::identity::{Lot, MemberId, ProductCode};
@@ -42,18 +46,21 @@ pub fn list(node: &Node, member: MemberId, filter: &Filter, place: Option<&str>)
             continue;
         }
         let batch = Batch::find(&index, &balance.product, &balance.lot)?;
-        let info = index.product_info(&batch.product)?;
+        let stock = batch.stock(&view, &index, member, balance.site)?;
+        let info = own::info(&index, member, &batch.product)?;
         let (name_zh, name_en) = info.map(|info| (info.name_zh, info.name_en)).unwrap_or_default();
         balances.push(CountedBalance {
             product: product_text(&batch.product),
             name_zh,
             name_en,
             lot: batch.lot.as_str().to_owned(),
-            expiry: format_day(batch.expiry),
+            expiry: format_day(batch.expiry(&index, member)?),
             state: state_name(batch.state()).to_owned(),
-            is_usable: batch.require_usable(node, member, None).is_ok(),
+            is_usable: stock.free() > 0 && batch.require_usable(node, member, Purpose::HandOut, None).is_ok(),
             site: balance.site.0,
             quantity: balance.quantity,
+            on_hand: stock.contents.quantity(stock.units),
+            held: stock.contents.quantity(stock.held),
         });
     }
     Ok(CountedBalances { store: location::store(node).0, balances })
@@ -66,30 +73,33 @@ pub(crate) fn add_to_stock(
     member: MemberId,
     product: Option<&ProductCode>,
     is_by_ward: bool,
-    stock: &mut Vec<StockRow>,
+    stock: &mut Vec<OwnStockRow>,
 ) -> Result<(), Problem> {
     let (held, view) = (StockStatus::Held.name(), node.view());
     let key = |row: &StockRow| (row.product.clone(), row.lot.clone(), row.ward);
-    let on_hand = stock.iter().enumerate().filter(|(_, row)| row.standing == held);
+    let on_hand = stock.iter().map(|own| &own.row).enumerate().filter(|(_, row)| row.standing == held);
     let mut positions: HashMap<_, _> = on_hand.map(|(position, row)| (key(row), position)).collect();
     for balance in journal::balances(node, member, product, None)? {
-        let batch = Batch::find(&LedgerIndex::new(&view), &balance.product, &balance.lot)?;
+        let index = LedgerIndex::new(&view);
+        let batch = Batch::find(&index, &balance.product, &balance.lot)?;
+        let line = batch.stock(&view, &index, member, balance.site)?;
         let empty = StockRow {
             product: product_text(&batch.product),
             lot: batch.lot.as_str().to_owned(),
             member: member.0,
             standing: held.to_owned(),
             packs: 0,
-            expiry: Some(format_day(batch.expiry)),
+            expiry: Some(format_day(batch.expiry(&index, member)?)),
             state: Some(state_name(batch.state()).to_owned()),
             ward: (is_by_ward && balance.site != location::store(node)).then_some(balance.site.0),
         };
         let position = *positions.entry(key(&empty)).or_insert_with(|| {
-            stock.push(empty);
+            stock.push(OwnStockRow { row: empty, quarantined: 0 });
             stock.len() - 1
         });
-        if let Some(row) = stock.get_mut(position) {
-            row.packs += balance.quantity;
+        if let Some(own) = stock.get_mut(position) {
+            own.row.packs += balance.quantity;
+            own.quarantined += balance.quantity.saturating_sub(line.free().div_ceil(line.contents.size()));
         }
     }
     Ok(())

@@ -2,6 +2,7 @@
 
 use super::{
     anchor::{self, Opening},
+    batch::signed,
     journal::{self, Balance, Head},
 };
 use crate::domain::stock::counted::types::{JournalCheck, JournalFault};
@@ -21,6 +22,8 @@ struct Replay {
     head: Head,
     /// The sum of the changes by product, batch and site.
     sums: BTreeMap<(String, String, u64), i64>,
+    /// The base units that the opened pack of each balance lacks, by its newest entry.
+    lacking: BTreeMap<(String, String, u64), u64>,
     /// The heads at the entries that anchors name.
     anchored: BTreeMap<u64, Head>,
 }
@@ -43,6 +46,7 @@ pub fn verify(node: &Node, member: MemberId) -> Result<JournalCheck> {
         let unmatched = anchors.iter().filter(|(_, head)| matched(head).is_none());
         faults.extend(unmatched.map(|(event, _)| JournalFault::Anchor { event: event.0 }));
         faults.extend(replay.balance_faults(&balances));
+        faults.extend(replay.opened_faults(rows, member)?);
     }
     faults.truncate(MAX_FAULTS);
     Ok(JournalCheck {
@@ -76,14 +80,18 @@ impl Replay {
     /// Recomputes the hash chain over at most `count` entries, and stops at the first one that does not fit.
     fn of(rows: &impl Readable, member: MemberId, count: u64, anchors: &[Anchor]) -> Result<Self> {
         let named: BTreeSet<u64> = anchors.iter().filter_map(|(_, head)| head.map(|head| head.count)).collect();
-        let mut replay = Self { head: Head::EMPTY, sums: BTreeMap::new(), anchored: BTreeMap::new() };
+        let mut replay =
+            Self { head: Head::EMPTY, sums: BTreeMap::new(), lacking: BTreeMap::new(), anchored: BTreeMap::new() };
         for (value, number) in journal::stored_entries(rows, member, 0).zip(1..=count) {
             let value = value?;
             let Some((hash, json)) = value.split_first_chunk::<32>() else { break };
             let head = replay.head.next(member, json);
             let entry = journal::decode_entry(&value).ok();
             let Some(entry) = entry.filter(|entry| entry.number == number && head.hash.0 == *hash) else { break };
-            let sum = replay.sums.entry((entry.product, entry.lot, entry.site)).or_default();
+            let key = (entry.product, entry.lot, entry.site);
+            let full = entry.units.map(|units| (entry.balance.saturating_mul(units.contents.size()), units.balance));
+            replay.lacking.insert(key.clone(), full.map_or(0, |(full, left)| full.saturating_sub(left)));
+            let sum = replay.sums.entry(key).or_default();
             *sum = sum.saturating_add(entry.change);
             replay.head = head;
             if named.contains(&number) {
@@ -93,23 +101,32 @@ impl Replay {
         Ok(replay)
     }
 
+    /// Compares the contents of the opened packs. A fault states the lacking units as negative numbers.
+    fn opened_faults(&self, rows: &impl Readable, member: MemberId) -> Result<Vec<JournalFault>> {
+        let mut pairs: BTreeMap<_, _> =
+            self.lacking.iter().map(|(key, units)| (key.clone(), (-signed(*units), 0))).collect();
+        for row in journal::OPENED.under(rows, &member) {
+            let ((_, product, lot, site), units) = row?;
+            pairs.entry((product_text(&product), lot.as_str().to_owned(), site.0)).or_default().1 = -signed(units);
+        }
+        Ok(differences(pairs))
+    }
+
     fn balance_faults(&self, balances: &[Balance]) -> Vec<JournalFault> {
         let mut pairs: BTreeMap<_, _> = self.sums.iter().map(|(key, sum)| (key.clone(), (*sum, 0))).collect();
         for balance in balances {
             let key = (product_text(&balance.product), balance.lot.as_str().to_owned(), balance.site.0);
             pairs.entry(key).or_default().1 = i64::try_from(balance.quantity).unwrap_or(i64::MAX);
         }
-        let differing = pairs.into_iter().filter(|(_, (expected, found))| expected != found);
-        differing
-            .map(|((product, lot, site), (expected, found))| JournalFault::Balance {
-                product,
-                lot,
-                site,
-                expected,
-                found,
-            })
-            .collect()
+        differences(pairs)
     }
+}
+
+fn differences(pairs: BTreeMap<(String, String, u64), (i64, i64)>) -> Vec<JournalFault> {
+    let differing = pairs.into_iter().filter(|(_, (expected, found))| expected != found);
+    let fault =
+        |((product, lot, site), (expected, found))| JournalFault::Balance { product, lot, site, expected, found };
+    differing.map(fault).collect()
 }
 
 const MAX_FAULTS: usize = 100;

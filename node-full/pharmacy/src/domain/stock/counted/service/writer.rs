@@ -1,26 +1,35 @@
 //! Appends entries to a journal, atomically and at most once for each request.
 
 use super::{
-    batch::Batch,
+    batch::{Batch, LineStock, signed},
     journal,
-    journal::{BALANCES, BATCH_ENTRIES, ENTRIES, HEADS, Head, RECEIVED, REQUESTS},
+    journal::{BALANCES, BATCH_ENTRIES, ENTRIES, HEADS, Head, OPENED, RECEIVED, REQUESTS},
 };
-use crate::domain::stock::counted::types::{EntryDetails, EntryKind, JournalEntry};
+use crate::domain::{
+    medicines::service::own,
+    restrictions::{
+        stock_holds::{self, HeldPart, StoredHold},
+        types::HoldReason,
+    },
+    stock::counted::types::{EntryDetails, EntryKind, EntryUnits, JournalEntry},
+};
 use medproof_basics::{
     code::Code,
     db::{Readable, Transaction},
-    keyring::to_hex,
+    error::NodeError,
+    keyring::{random, to_hex},
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
-use medproof_ledger::{local_changes::LocalChange, node::Node};
+use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_platform::{
-    api::{names::product_text, problem::Problem},
+    api::{invalid, names::product_text, problem::Problem},
     audit::{
         service::details as audit_details,
         summary::{ChangeSummary, ChangedMedicine},
     },
 };
 use medproof_rules::body::SiteId;
+use serde_json::json;
 
 /// The origin of a booking.
 #[derive(Clone, Copy, Debug)]
@@ -36,22 +45,22 @@ pub struct Booking<'a> {
 
 /// A member's journal, open for appending in a transaction.
 pub(crate) struct JournalWriter<'a> {
-    pub(super) tx: &'a Transaction<'a>,
-    pub(super) booking: Booking<'a>,
-    now: UnixMillis,
+    pub(crate) tx: &'a Transaction<'a>,
+    pub(crate) index: LedgerIndex<'a>,
+    pub(crate) booking: Booking<'a>,
+    pub(crate) now: UnixMillis,
     head: Head,
     entries: Vec<JournalEntry>,
 }
 
 /// Runs [`append_once`] in a transaction of its own.
-pub(super) fn commit(
+pub(crate) fn commit(
     node: &Node,
     booking: Booking<'_>,
     operation: EntryKind,
     build: impl FnOnce(&mut JournalWriter<'_>) -> Result<(), Problem>,
 ) -> Result<Vec<JournalEntry>, Problem> {
-    let now = node.clock().now();
-    let entries = node.db().write(booking.member, |tx| append_once(tx, now, booking, operation, build))?;
+    let entries = node.db().write(booking.member, |tx| append_once(tx, node, booking, operation, build))?;
     node.local_changes().note(booking.member, LocalChange::Stock);
     Ok(entries)
 }
@@ -60,7 +69,7 @@ pub(super) fn commit(
 /// the earlier entries instead. `tx` must have the member's scope.
 pub(crate) fn append_once(
     tx: &Transaction<'_>,
-    now: UnixMillis,
+    node: &Node,
     booking: Booking<'_>,
     operation: EntryKind,
     build: impl FnOnce(&mut JournalWriter<'_>) -> Result<(), Problem>,
@@ -70,7 +79,9 @@ pub(crate) fn append_once(
         return Ok(earlier);
     }
     let start = Head::read(tx, booking.member)?;
-    let mut writer = JournalWriter { tx, booking, now, head: start, entries: Vec::new() };
+    let view = node.view();
+    let (index, now) = (LedgerIndex::new(&view), node.clock().now());
+    let mut writer = JournalWriter { tx, index, booking, now, head: start, entries: Vec::new() };
     build(&mut writer)?;
     if !writer.entries.is_empty() {
         HEADS.insert(tx, &booking.member, &writer.head)?;
@@ -89,7 +100,7 @@ pub(crate) fn received_under(node: &Node, member: MemberId, request: &Digest) ->
 }
 
 /// Returns the entries that a request has booked as `operation`.
-pub(super) fn booked_under(
+pub(crate) fn booked_under(
     rows: &impl Readable,
     member: MemberId,
     request: &Digest,
@@ -102,13 +113,15 @@ pub(super) fn booked_under(
 }
 
 impl JournalWriter<'_> {
-    /// Returns a balance, including the entries appended so far.
-    pub(super) fn balance(&self, batch: &Batch, site: SiteId) -> Result<u64, Problem> {
-        Ok(batch.balance(self.tx, self.booking.member, site)?)
+    /// Returns the stock at a location, including the entries appended so far.
+    pub(crate) fn stock(&self, batch: &Batch, site: SiteId) -> Result<LineStock, Problem> {
+        Ok(batch.stock(self.tx, &self.index, self.booking.member, site)?)
     }
 
-    /// Appends an entry and returns its number. Refuses a change that would make the balance negative.
-    pub(super) fn append(
+    /// Appends an entry that changes a balance by `change` base units, and returns its number.
+    ///
+    /// Refuses to take more than the location has. Units on hold can be written off or returned, but not moved or used.
+    pub(crate) fn append(
         &mut self,
         kind: EntryKind,
         batch: &Batch,
@@ -116,11 +129,18 @@ impl JournalWriter<'_> {
         change: i64,
         details: EntryDetails,
     ) -> Result<u64, Problem> {
-        let (member, number, on_hand) = (self.booking.member, self.head.count + 1, self.balance(batch, site)?);
-        let balance = on_hand.checked_add_signed(change).ok_or_else(|| {
-            let problem = Problem::new(Code::RequestStockShort).with("lot", batch.lot.as_str());
-            problem.with("expected", change.unsigned_abs()).with("found", on_hand).extra("on_hand", on_hand)
-        })?;
+        let before = self.stock(batch, site)?;
+        let units =
+            before.units.checked_add_signed(change).ok_or_else(|| shortage(batch, before, change.unsigned_abs()))?;
+        let after = LineStock { units, ..before };
+        if units < before.held {
+            if matches!(kind, EntryKind::Move | EntryKind::Dispense | EntryKind::Receipt) {
+                return Err(Problem::new(Code::NodeStockHeld));
+            }
+            self.shrink_holds(batch, site, before, before.held - units)?;
+        }
+        self.set_balance(batch, site, after)?;
+        let (member, number) = (self.booking.member, self.head.count + 1);
         let entry = JournalEntry {
             number,
             time_ms: self.now.0,
@@ -128,8 +148,9 @@ impl JournalWriter<'_> {
             product: product_text(&batch.product),
             lot: batch.lot.as_str().to_owned(),
             site: site.0,
-            change,
-            balance,
+            change: signed(after.packs()) - signed(before.packs()),
+            balance: after.packs(),
+            units: Some(EntryUnits { change, balance: units, contents: after.contents }),
             staff: self.booking.staff.to_owned(),
             details,
             hash: String::new(),
@@ -141,23 +162,106 @@ impl JournalWriter<'_> {
         if kind == EntryKind::Receipt {
             RECEIVED.insert(self.tx, &batch.key(member), &())?;
         }
-        let key = (member, batch.product.clone(), batch.lot.clone(), site);
-        BALANCES.set(self.tx, &key, (balance > 0).then_some(&balance))?;
         self.entries.push(JournalEntry { hash: to_hex(&self.head.hash.0), ..entry });
         Ok(number)
     }
+
+    /// Puts `units` at a location on hold. Refuses more than is free there.
+    pub(crate) fn hold(
+        &self,
+        batch: &Batch,
+        site: SiteId,
+        units: u64,
+        hold: StoredHold,
+    ) -> Result<StoredHold, Problem> {
+        let stock = self.stock(batch, site)?;
+        if units > stock.units {
+            return Err(shortage(batch, stock, units));
+        }
+        let part = Some(HeldPart::new(site, units, stock.contents.size()));
+        let hold = StoredHold { lot: Some(batch.lot.as_str().to_owned()), part, ..hold };
+        hold.save(self.tx, self.booking.member, &batch.product)?;
+        Ok(hold)
+    }
+
+    /// Creates a hold with an ID of its own, in the name of the person who books.
+    pub(crate) fn new_hold(&self, reason: HoldReason) -> Result<StoredHold, Problem> {
+        Ok(StoredHold::new(reason, self.booking.staff, self.now, &random()?))
+    }
+
+    /// Takes `units` out of the hold `id`, because they are leaving their location. Returns the hold as it was.
+    pub(super) fn take_from_hold(
+        &self,
+        batch: &Batch,
+        site: SiteId,
+        id: &str,
+        units: u64,
+    ) -> Result<StoredHold, Problem> {
+        let size = self.stock(batch, site)?.contents.size();
+        let mut parts = stock_holds::on_parts(self.tx, &batch.key(self.booking.member))?.into_iter();
+        let found = parts.find(|(hold, part)| hold.id == id && part.site == site.0 && part.units(size) >= units);
+        let (hold, part) = found.ok_or_else(|| invalid::value("hold", id, "invalid.hold"))?;
+        self.resize_hold(batch, hold.clone(), HeldPart::new(site, part.units(size) - units, size))?;
+        Ok(hold)
+    }
+
+    /// Reduces the newest holds by `excess` units, because the location no longer has them.
+    fn shrink_holds(&self, batch: &Batch, site: SiteId, stock: LineStock, excess: u64) -> Result<(), Problem> {
+        let size = stock.contents.size();
+        let mut room = stock.held - excess;
+        for (hold, part) in stock_holds::on_parts(self.tx, &batch.key(self.booking.member))? {
+            if part.site == site.0 {
+                let kept = part.units(size).min(room);
+                room -= kept;
+                self.resize_hold(batch, hold, HeldPart::new(site, kept, size))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn resize_hold(&self, batch: &Batch, hold: StoredHold, part: HeldPart) -> Result<(), NodeError> {
+        let member = self.booking.member;
+        if part.units(1) == 0 {
+            return hold.release(self.tx, (member, &batch.product), (self.booking.staff, None), self.now);
+        }
+        StoredHold { part: Some(part), ..hold }.save(self.tx, member, &batch.product)
+    }
+
+    fn set_balance(&self, batch: &Batch, site: SiteId, stock: LineStock) -> Result<(), NodeError> {
+        let key = (self.booking.member, batch.product.clone(), batch.lot.clone(), site);
+        let lacking = stock.packs() * stock.contents.size() - stock.units;
+        if let Some(size) = stock.contents.per_pack.filter(|_| lacking > 0) {
+            own::fix_pack_size(self.tx, &batch.key(self.booking.member), size)?;
+        }
+        OPENED.set(self.tx, &key, (lacking > 0).then_some(&lacking))?;
+        BALANCES.set(self.tx, &key, (stock.units > 0).then_some(&stock.packs()))
+    }
+}
+
+/// Builds the refusal to take `wanted` base units from a location that has fewer.
+pub(crate) fn shortage(batch: &Batch, stock: LineStock, wanted: u64) -> Problem {
+    let size = stock.contents.size();
+    let problem = Problem::new(Code::RequestStockShort).with("lot", batch.lot.as_str()).extra("on_hand", stock.packs());
+    let problem = problem.extra("stock", json!(stock.contents.quantity(stock.units)));
+    if wanted.is_multiple_of(size) && stock.units.is_multiple_of(size) {
+        return problem.with("expected", wanted / size).with("found", stock.packs());
+    }
+    problem.because("invalid.stock-units").with("expected", wanted).with("found", stock.units)
 }
 
 /// Summarizes an entry of the stock journal. A move has two entries, and only its arrival counts.
 fn summarize(entry: &JournalEntry) -> Option<ChangeSummary> {
-    if entry.kind == EntryKind::Move && entry.change < 0 {
+    let units = entry.units.map_or(entry.change, |units| units.change);
+    if (entry.kind == EntryKind::Move && units < 0) || entry.details.serial.is_some() {
         return None;
     }
     let packs = if entry.kind == EntryKind::Adjustment { entry.change } else { entry.change.saturating_abs() };
+    let size = entry.units.map_or(1, |units| signed(units.contents.size()));
+    let (packs, amount) = if units % size == 0 { (packs, 0) } else { (0, units.unsigned_abs()) };
     let (product, lot) = (entry.product.clone(), Some(entry.lot.clone()));
     Some(ChangeSummary {
         kind: format!("stock-{}", serde_json::to_value(entry.kind).ok()?.as_str()?),
-        medicines: vec![ChangedMedicine { product, lot, packs, ..ChangedMedicine::default() }],
+        medicines: vec![ChangedMedicine { product, lot, packs, amount, ..ChangedMedicine::default() }],
         ..ChangeSummary::default()
     })
 }

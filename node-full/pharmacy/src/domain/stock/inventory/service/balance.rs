@@ -1,15 +1,17 @@
 //! The stock balance of a period, and monthly totals. Both come from the stock book.
 
 use super::book::{StockBook, StockKey};
-use crate::domain::stock::inventory::types::{
-    MonthTotals, MonthlyReport,
-    balance::{BalanceFigures, BalanceRow, StockBalance, StockFlows},
+use crate::domain::{
+    medicines::service::{links, own},
+    stock::{
+        counted::service::batch::signed,
+        inventory::types::{
+            MonthTotals, MonthlyReport,
+            balance::{BalanceFigures, BalanceRow, StockBalance, StockFlows},
+        },
+    },
 };
-use medproof_basics::{
-    clock::{day_of, format_day},
-    error::Result,
-    messages::Language,
-};
+use medproof_basics::{clock::format_day, error::Result, messages::Language};
 use medproof_core::identity::{Day, MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names::product_text, page::Page, problem::Problem};
@@ -32,7 +34,7 @@ pub struct BalanceQuery {
 
 /// Builds the stock balance of `member`.
 pub fn report(node: &Node, member: MemberId, query: &BalanceQuery) -> std::result::Result<StockBalance, Problem> {
-    let to = query.to.unwrap_or_else(|| day_of(node.clock().now()));
+    let to = query.to.unwrap_or_else(|| node.today());
     let from = query.from.unwrap_or_else(|| first_of_month(to));
     if from > to {
         return Err(invalid::value("from", &format_day(from), "invalid.period").with("expected", format_day(to)));
@@ -41,23 +43,27 @@ pub fn report(node: &Node, member: MemberId, query: &BalanceQuery) -> std::resul
     let index = book.index();
     let mut figures = figures(&book, from, to)?;
     if let Some(code) = &query.product {
-        let (product, _) = index.product(code)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
-        figures.retain(|key, _| key.product == product);
+        index.product(code)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
+        let products = links::products(&index, member, code)?;
+        figures.retain(|key, _| products.contains(&key.product));
     }
     let (total, mut sum, mut rows) = (figures.len(), BalanceFigures::default(), Vec::new());
-    for row in figures.values() {
+    for [row, _] in figures.values() {
         sum.opening += row.opening;
         sum.flows.add(row.flows);
         sum.on_hand += row.on_hand;
     }
-    for (key, figures) in query.page.of(figures) {
+    for (key, [figures, units]) in query.page.of(figures) {
+        let contents = book.contents(&key)?;
         rows.push(BalanceRow {
             product: product_text(&key.product),
-            name: product_name(&index, &key.product, query.language)?,
+            name: product_name(&index, member, &key.product, query.language)?,
             lot: key.lot.as_str().to_owned(),
             ward: key.location.ward(),
             serialised: key.is_serialised,
             figures,
+            units,
+            contents,
         });
     }
     Ok(StockBalance { from: format_day(from), to: format_day(to), total, sum, rows })
@@ -75,29 +81,37 @@ pub fn monthly_totals(node: &Node, member: MemberId) -> Result<MonthlyReport> {
 }
 
 /// Returns a product's name in `language`, or in the other language if it has none.
-pub(crate) fn product_name(index: &LedgerIndex<'_>, product: &ProductCode, language: Language) -> Result<String> {
-    let Some(info) = index.product_info(product)? else { return Ok(String::new()) };
+pub(crate) fn product_name(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    language: Language,
+) -> Result<String> {
+    let Some(info) = own::info(index, member, product)? else { return Ok(String::new()) };
     let is_chinese = info.name_en.is_empty() || (language == Language::Chinese && !info.name_zh.is_empty());
     Ok(if is_chinese { info.name_zh } else { info.name_en })
 }
 
-/// Works backwards from today's stock, so that earlier years need not be read.
-fn figures(book: &StockBook, from: Day, to: Day) -> Result<BTreeMap<StockKey, BalanceFigures>> {
-    let mut figures = BTreeMap::<StockKey, BalanceFigures>::new();
-    for (key, packs) in book.totals()? {
-        let packs = i64::try_from(packs).unwrap_or(i64::MAX);
-        figures.insert(key, BalanceFigures { opening: packs, flows: StockFlows::default(), on_hand: packs });
+/// Returns the figures in packs and in base units. Works backwards from today's stock, so that earlier years need not be
+/// read.
+fn figures(book: &StockBook, from: Day, to: Day) -> Result<BTreeMap<StockKey, [BalanceFigures; 2]>> {
+    let mut figures = BTreeMap::<StockKey, [BalanceFigures; 2]>::new();
+    for (key, packs, units) in book.amounts(None)? {
+        let unchanged = |count| BalanceFigures { opening: count, flows: StockFlows::default(), on_hand: count };
+        figures.insert(key, [packs, units].map(signed).map(unchanged));
     }
-    for (day, key, flows) in book.days_since(from)? {
-        let row = figures.entry(key).or_default();
-        row.opening -= flows.net();
-        if day <= to {
-            row.flows.add(flows);
-        } else {
-            row.on_hand -= flows.net();
+    for (day, key, movements) in book.days_since(from)? {
+        let both = [movements.packs, movements.units(&key, book.contents(&key)?)];
+        for (row, flows) in figures.entry(key).or_default().iter_mut().zip(both) {
+            row.opening -= flows.net();
+            if day <= to {
+                row.flows.add(flows);
+            } else {
+                row.on_hand -= flows.net();
+            }
         }
     }
-    figures.retain(|_, row| *row != BalanceFigures::default());
+    figures.retain(|_, row| *row != [BalanceFigures::default(); 2]);
     Ok(figures)
 }
 

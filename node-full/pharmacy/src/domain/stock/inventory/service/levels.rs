@@ -1,27 +1,36 @@
 //! Reorder levels for medicines.
 
 use super::{book::StockBook, holds};
-use crate::domain::stock::inventory::types::{
-    ReorderLevel,
-    stock::{OwnStockRow, StockRow},
+use crate::domain::{
+    medicines::service::links,
+    stock::inventory::types::{
+        ReorderLevel,
+        stock::{OwnStockRow, StockRow},
+    },
 };
 use medproof_basics::{clock::format_day, db::Table, error::Result};
 use medproof_core::{
     identity::{Day, MemberId, ProductCode},
     leaf::{Leaf, State},
 };
-use medproof_ledger::{index::StockStatus, local_changes::LocalChange, node::Node};
+use medproof_ledger::{
+    index::{LedgerIndex, StockStatus},
+    local_changes::LocalChange,
+    node::Node,
+};
 use medproof_platform::api::names::product_text;
 use std::collections::BTreeMap;
 
 /// Returns the reorder levels of `member`, each with the stock that can be dispensed `today`.
 pub fn list(node: &Node, member: MemberId, today: Day, stock: &[OwnStockRow]) -> Result<Vec<ReorderLevel>> {
+    let view = node.view();
     let packs = dispensable_packs(stock, today);
-    let describe = |((_, product), level)| {
-        let product = product_text(&product);
-        ReorderLevel { packs: packs.get(&product).copied().unwrap_or(0), level, product }
+    let describe = |((_, product), level): ((MemberId, ProductCode), u64)| {
+        let codes = links::products(&LedgerIndex::new(&view), member, &product)?;
+        let packs = codes.iter().filter_map(|code| packs.get(&product_text(code))).sum();
+        Ok(ReorderLevel { packs, level, product: product_text(&product) })
     };
-    LEVELS.under(&node.view(), &member).map(|row| row.map(describe)).collect()
+    LEVELS.under(&view, &member).map(|row| describe(row?)).collect()
 }
 
 /// Sets or removes the reorder level of a product.
@@ -50,8 +59,8 @@ pub(crate) fn dispensable_packs_on(node: &Node, member: MemberId, day: Day) -> R
     for (key, packs) in book.totals()? {
         *batches.entry((key.product, key.lot)).or_default() += i64::try_from(packs).unwrap_or(0);
     }
-    for (_, key, flows) in book.days_since(Day(day.0 + 1))? {
-        *batches.entry((key.product, key.lot)).or_default() -= flows.net();
+    for (_, key, movements) in book.days_since(Day(day.0 + 1))? {
+        *batches.entry((key.product, key.lot)).or_default() -= movements.packs.net();
     }
     for held in
         holds::packs_on_hold(node, book.rows(), member)?.iter().filter(|held| held.state.standing == StockStatus::Held)

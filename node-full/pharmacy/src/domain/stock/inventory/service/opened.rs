@@ -85,7 +85,8 @@ fn opened_pack(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Resu
 
 const OPENING_KINDS: [EventKind; 3] = [number::DISPENSE_PARTLY, number::DISPENSE_RETURN, number::UNDO];
 
-const OTHER_KINDS: [EventKind; 7] = [
+const OTHER_KINDS: [EventKind; 8] = [
+    number::LOST,
     number::DISPENSE,
     number::SAMPLE,
     number::DESTROY,

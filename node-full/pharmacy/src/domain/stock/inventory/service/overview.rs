@@ -1,14 +1,17 @@
 //! A member's stock, reorder levels and statistics.
 
 use super::{book::StockBook, holds, incoming, incoming::IncomingLots, levels, opened, stock};
-use crate::domain::stock::{
-    counted::service::overview::add_to_stock,
-    inventory::types::{
-        NewReorderLevel, ReorderLevels,
-        stock::{OpenedPacks, OwnStock, OwnStockRow, Statistics},
+use crate::domain::{
+    restrictions::usability::Usability,
+    stock::{
+        counted::service::overview::add_to_stock,
+        inventory::types::{
+            NewReorderLevel, ReorderLevels,
+            stock::{OpenedPacks, OwnStock, OwnStockRow, Statistics},
+        },
     },
 };
-use medproof_basics::{clock::day_of, db::Codec};
+use medproof_basics::db::Codec;
 use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::{
     chain::tip,
@@ -42,9 +45,11 @@ pub fn own_stock(node: &Node, member: MemberId, query: &StockQuery) -> Result<Ow
     if query.is_by_ward {
         rows = stock::split_by_ward(rows, &book)?;
     }
-    add_to_stock(node, member, product, query.is_by_ward, &mut rows)?;
     let on_hold = holds::packs_on_hold(node, book.rows(), member)?;
-    Ok(OwnStock { stock: stock::with_quarantined(rows, &on_hold, query.is_by_ward.then_some(&book))? })
+    let mut stock = stock::with_quarantined(rows, &on_hold, query.is_by_ward.then_some(&book))?;
+    add_to_stock(node, member, product, query.is_by_ward, &mut stock)?;
+    stock::apply_own_restrictions(Usability::new(node, book.index(), member), &mut stock)?;
+    Ok(OwnStock { stock })
 }
 
 /// Lists a member's packs on hand and in transit.
@@ -104,7 +109,7 @@ pub fn statistics(node: &Node, member: MemberId) -> Result<Statistics, Problem> 
 /// Lists a member's reorder levels with the current stock.
 pub fn reorder_levels(node: &Node, member: MemberId) -> Result<ReorderLevels, Problem> {
     let stock = current_stock(node, member)?;
-    let levels = levels::list(node, member, day_of(node.clock().now()), &stock)?;
+    let levels = levels::list(node, member, node.earliest_valid_expiry(), &stock)?;
     Ok(ReorderLevels { levels })
 }
 

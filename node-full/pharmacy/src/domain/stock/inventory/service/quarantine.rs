@@ -1,12 +1,13 @@
-//! The to-do list of packs that are quarantined or locked.
+//! The to-do list of stock on hold.
 
 use super::{
     book::StockBook,
     holds,
     holds::{HoldNote, MissingMark, PackOnHold},
 };
-use crate::domain::stock::inventory::types::quarantine::{
-    HeldPack, Hold, HoldKind, HoldReason, NextStep, QuarantineList, ReleasedBy,
+use crate::domain::stock::{
+    counted::service::holds as counted_holds,
+    inventory::types::quarantine::{HeldPack, Hold, HoldKind, HoldReason, NextStep, QuarantineList, ReleasedBy},
 };
 use medproof_basics::clock::format_day;
 use medproof_core::{
@@ -38,7 +39,7 @@ pub fn list(node: &Node, member: MemberId, page: Page) -> Result<QuarantineList,
             next: next_step(held, mark),
         });
     }
-    Ok(QuarantineList { total, packs })
+    Ok(QuarantineList { total, packs, holds: counted_holds::list(&book.index(), member)? })
 }
 
 fn describe(held: &PackOnHold, hold: &(u8, HoldNote), mark: Option<MissingMark>) -> Hold {
@@ -53,14 +54,7 @@ fn describe(held: &PackOnHold, hold: &(u8, HoldNote), mark: Option<MissingMark>)
     let reason = match PackHoldReason::from_number(hold.1.reason) {
         _ if stocktake.is_some() => HoldReason::Missing,
         _ if hold.1.is_by_contract => HoldReason::Contract,
-        Some(PackHoldReason::Quality) => HoldReason::Quality,
-        Some(PackHoldReason::SuspectedFalsification) => HoldReason::SuspectedFalsification,
-        Some(PackHoldReason::Damaged) => HoldReason::Damaged,
-        Some(PackHoldReason::Documents) => HoldReason::Documents,
-        Some(PackHoldReason::RecallExpected) => HoldReason::RecallExpected,
-        Some(PackHoldReason::Temperature) => HoldReason::Temperature,
-        Some(PackHoldReason::Inspection) => HoldReason::Inspection,
-        Some(PackHoldReason::NotStated) | None => HoldReason::NotStated,
+        reason => reason.map_or(HoldReason::NotStated, HoldReason::from_ledger),
     };
     Hold { kind, reason, since: format_day(since(held, hold)), released_by, stocktake }
 }

@@ -1,9 +1,16 @@
 //! A member's stock.
 
 use super::{book::StockBook, holds::PackOnHold};
-use crate::domain::stock::inventory::types::stock::{OwnStockRow, StockRow};
-use medproof_basics::{clock::format_day, error::Result};
-use medproof_core::{identity::MemberId, leaf::Leaf};
+use crate::domain::{
+    medicines::service::own,
+    restrictions::usability::{Restriction, Usability},
+    stock::inventory::types::stock::{OwnStockRow, StockRow},
+};
+use medproof_basics::{clock::format_day, error::Result, identifiers::parse_product};
+use medproof_core::{
+    identity::{Lot, MemberId},
+    leaf::Leaf,
+};
 use medproof_ledger::index::{LedgerIndex, StockEntry, StockStatus};
 use medproof_platform::api::names::{product_text, state_name};
 use std::collections::BTreeMap;
@@ -15,7 +22,8 @@ pub(super) fn of_member(index: &LedgerIndex<'_>, member: MemberId, stock: Vec<St
         let Some(Leaf::Lot(lot)) = index.leaf(&index.paths().lot(&stock.product, &stock.lot))? else {
             return Ok(to_stock_row(&stock));
         };
-        let (expiry, state) = (format_day(lot.expiry), state_name(lot.state).to_owned());
+        let expiry = format_day(own::expiry(index, member, &stock.product, &lot)?);
+        let state = state_name(lot.state).to_owned();
         Ok(StockRow { expiry: Some(expiry), state: Some(state), ..to_stock_row(&stock) })
     };
     rows.map(with_lot).collect()
@@ -62,6 +70,18 @@ pub(super) fn with_quarantined(
         OwnStockRow { quarantined: counts.remove(&key).unwrap_or(0), row }
     };
     Ok(rows.into_iter().map(with_count).collect())
+}
+
+/// Counts all packs of a batch as quarantined if it is unusable for a reason that its state and date do not show.
+pub(super) fn apply_own_restrictions(usability: Usability<'_>, stock: &mut [OwnStockRow]) -> Result {
+    for own in stock.iter_mut().filter(|own| own.row.standing == StockStatus::Held.name()) {
+        let Some((product, lot)) = parse_product(&own.row.product).zip(Lot::new(&own.row.lot).ok()) else { continue };
+        let is_hidden = |found: &Restriction| !found.is_direct() && !matches!(found, Restriction::Expired { .. });
+        if usability.restrictions(&product, &lot)?.iter().any(is_hidden) {
+            own.quarantined = own.row.packs;
+        }
+    }
+    Ok(())
 }
 
 /// Converts an index row to its API form.

@@ -1,7 +1,12 @@
 //! Ward names.
 
-use crate::domain::stock::inventory::types::{NewWard, Ward};
+use super::book::{Location, StockBook};
+use crate::domain::stock::{
+    counted::service::journal,
+    inventory::types::{NewWard, Ward},
+};
 use medproof_basics::{
+    code::Code,
     config::OWN_SITE,
     db::{Readable, Table, Transaction},
     error::Result,
@@ -9,6 +14,7 @@ use medproof_basics::{
 use medproof_core::identity::MemberId;
 use medproof_ledger::node::Node;
 use medproof_platform::api::{names::parameter, problem::Problem};
+use medproof_rules::body::SiteId;
 
 /// Lists the wards of `member`, sorted by name.
 pub fn list(rows: &impl Readable, member: MemberId) -> Result<Vec<Ward>> {
@@ -19,10 +25,21 @@ pub fn list(rows: &impl Readable, member: MemberId) -> Result<Vec<Ward>> {
     Ok(wards)
 }
 
-/// Adds, renames or removes a ward of `member`. The packs of a removed ward stay assigned to its site number, so a new
-/// ward never gets that number by default.
+/// Adds, renames or removes a ward of `member`. A ward that has stock cannot be removed. A new ward never gets the number of
+/// a removed one by default.
 pub fn name_ward(node: &Node, member: MemberId, new: &NewWard) -> std::result::Result<(), Problem> {
-    node.db().write(member, |tx| save(tx, member, new))
+    let Some(site) = new.site.filter(|_| new.name.is_none()) else {
+        return node.db().write(member, |tx| save(tx, member, new));
+    };
+    let has_packs = !StockBook::open(node, member)?.packs_at(Location::of(Some(site)))?.is_empty();
+    node.db().write(member, |tx| {
+        if list(tx, member)?.iter().any(|ward| ward.site == site)
+            && (has_packs || journal::has_stock_at(tx, member, SiteId(site))?)
+        {
+            return Err(Problem::new(Code::RequestWardStock));
+        }
+        save(tx, member, new)
+    })
 }
 
 fn save(tx: &Transaction<'_>, member: MemberId, new: &NewWard) -> std::result::Result<(), Problem> {

@@ -1,5 +1,6 @@
 //! The stock balance report.
 
+use crate::domain::medicines::types::quantity::PackContents;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct StockBalance {
-    /// The first day, `YYYY-MM-DD` in UTC.
+    /// The first day, `YYYY-MM-DD` in the node's time zone.
     pub from: String,
     /// The last day.
     pub to: String,
@@ -34,9 +35,15 @@ pub struct BalanceRow {
     pub ward: Option<u64>,
     /// True for packs with serials, false for counted stock.
     pub serialised: bool,
-    /// The quantities.
+    /// The numbers of packs. An opened pack counts until it is empty.
     #[serde(flatten)]
     pub figures: BalanceFigures,
+    /// The same quantities in base units.
+    #[serde(default)]
+    pub units: BalanceFigures,
+    /// The base unit and the pack size.
+    #[serde(default)]
+    pub contents: PackContents,
 }
 
 /// Quantities for which `opening + received + moved_in - moved_out - dispensed - written_off - returned + adjusted =

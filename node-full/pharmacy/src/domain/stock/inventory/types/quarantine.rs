@@ -1,5 +1,7 @@
-//! Packs that are quarantined or locked.
+//! Stock on hold.
 
+use crate::domain::medicines::types::quantity::Quantity;
+pub use crate::domain::restrictions::types::HoldReason;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -11,6 +13,91 @@ pub struct QuarantineList {
     pub total: usize,
     /// The packs, those that have waited longest first.
     pub packs: Vec<HeldPack>,
+    /// All holds on quantities, batches and medicines, oldest first.
+    #[serde(default)]
+    pub holds: Vec<StockHold>,
+}
+
+/// A hold in the member's own books.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct StockHold {
+    /// The ID.
+    pub id: String,
+    /// The product's code.
+    pub product: String,
+    /// The product's name in Chinese.
+    pub name_zh: String,
+    /// The product's name in English.
+    pub name_en: String,
+    /// The batch number, or null for the whole medicine.
+    pub lot: Option<String>,
+    /// The site number of the location, or null for a hold on everything that the member has or receives.
+    pub site: Option<u64>,
+    /// The quantity at that location.
+    pub quantity: Option<Quantity>,
+    /// The reason.
+    pub reason: HoldReason,
+    /// The staff's own words.
+    pub note: Option<String>,
+    /// The person or client application that placed it.
+    pub staff: String,
+    /// The time at which it began, Unix ms.
+    pub time_ms: u64,
+}
+
+/// A request to put stock on hold.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewHolds {
+    /// The stock, in at most 1,000 lines.
+    pub lines: Vec<HoldLine>,
+    /// The reason. `recall` counts the stock as collected.
+    pub reason: HoldReason,
+    /// A note of at most 200 characters. It must not name a patient.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+}
+
+/// A pack, a case, a quantity, a batch or a medicine. Without a location and a quantity, a batch or medicine is held as
+/// a whole, including its packs with serials and later deliveries.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct HoldLine {
+    /// The scan of a pack, a case or a batch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub code: Option<String>,
+    /// The product's code, instead of a scan.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub product: Option<String>,
+    /// The batch number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lot: Option<String>,
+    /// A ward's name or a site number. Without a quantity, everything of the batch that is counted there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub location: Option<String>,
+    /// The number of packs, by default in the store.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quantity: Option<u64>,
+    /// The number of further base units.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub loose_units: Option<u32>,
+}
+
+/// The result of putting stock on hold.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct HoldsPlaced {
+    /// One entry for each line: null if it is on hold, and otherwise a problem document.
+    pub problems: Vec<Option<serde_json::Value>>,
+}
+
+/// A request to end a hold.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct HoldRelease {
+    /// The reason, at most 200 characters.
+    pub reason: String,
 }
 
 /// A pack that is quarantined or locked.
@@ -66,34 +153,6 @@ pub enum HoldKind {
     Excursion,
     /// The holder, the issuer or a regulator locked the pack. `POST /v1/packs/unlock` lifts this.
     Lock,
-}
-
-/// The reason for a hold.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-#[schemars(rename = "PackHoldReason")]
-#[non_exhaustive]
-pub enum HoldReason {
-    /// Not stated.
-    NotStated,
-    /// A quality concern.
-    Quality,
-    /// Suspected falsification.
-    SuspectedFalsification,
-    /// Damaged.
-    Damaged,
-    /// A problem with the documents.
-    Documents,
-    /// A recall is expected.
-    RecallExpected,
-    /// A temperature problem.
-    Temperature,
-    /// An inspection.
-    Inspection,
-    /// A stocktake did not find the pack.
-    Missing,
-    /// A ledger contract quarantined the pack when it arrived.
-    Contract,
 }
 
 /// The party that may lift a hold.

@@ -79,7 +79,7 @@ impl Orders {
     /// Brings the index up to date.
     pub(crate) fn read(node: &Node) -> Result<Self> {
         node.db().backfill(HEADS.name(), || node.db().write(SCOPE, backfill))?;
-        Ok(Self { rows: Projected::read(node, &[&OrderIndex])?, today: clock::day_of(node.clock().now()) })
+        Ok(Self { rows: Projected::read(node, &[&OrderIndex])?, today: node.today() })
     }
 
     pub(super) fn index(&self) -> LedgerIndex<'_> {

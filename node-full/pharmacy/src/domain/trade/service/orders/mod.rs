@@ -164,7 +164,7 @@ pub async fn cancel(
                 .await?;
         }
         (_, None) => {
-            let day = clock::format_day(clock::day_of(submitter.node.clock().now()));
+            let day = clock::format_day(submitter.node.today());
             let cancellation = Some(OrderNote { day, member: member.0, reason });
             submitter.node.db().write(index::SCOPE, |tx| {
                 OUTSIDE_ORDERS.insert(

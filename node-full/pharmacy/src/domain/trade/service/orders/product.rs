@@ -1,17 +1,18 @@
 //! The code under which goods are compared with the lines of an order.
 
+use crate::domain::medicines::service::links;
 use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::{names, problem::Problem};
 
-/// Returns the code that all codes of one product share in the orders of a buyer: the canonical one, or `code` itself if
-/// the product is not on the ledger. Every comparison of goods, invoices or filters with order lines uses it.
+/// Returns the code that all codes of one product share in the orders of a buyer, including those that it has linked.
+/// Every comparison of goods, invoices or filters with order lines uses it.
 pub(crate) fn product_key(
     index: &LedgerIndex<'_>,
-    _buyer: MemberId,
+    buyer: MemberId,
     code: &ProductCode,
 ) -> Result<ProductCode, Problem> {
-    Ok(index.product(code)?.map_or_else(|| code.clone(), |(canonical, _)| canonical))
+    Ok(links::main_code_of_pack(index, buyer, code)?)
 }
 
 /// Like [`product_key`], for a code as text.

@@ -333,7 +333,13 @@ impl<'a> MovementReader<'a> {
             }
             if matches!(
                 event.body.act,
-                Act::Ship(_) | Act::ShipCancel(_) | Act::Receive(_) | Act::Return(_) | Act::Stolen(_) | Act::Destroy(_)
+                Act::Ship(_)
+                    | Act::ShipCancel(_)
+                    | Act::Receive(_)
+                    | Act::Return(_)
+                    | Act::Stolen(_)
+                    | Act::Lost(_)
+                    | Act::Destroy(_)
             ) {
                 return Ok(Some(event));
             }

@@ -3,24 +3,33 @@
 //! The book is a projection of the log and of the journal of stock without serials. A member's book is built when it is
 //! first needed.
 
+mod contents;
 mod replay;
 mod rows;
 
 use self::replay::{JournalReplay, LogReplay};
 use super::holds::HoldNotes;
-use crate::domain::stock::inventory::types::balance::StockFlows;
+use crate::domain::{
+    medicines::{service::own, types::quantity::PackContents},
+    stock::{counted::service::batch::signed, inventory::types::balance::StockFlows},
+};
+use jiff::Timestamp;
 use medproof_basics::{
     db::{IndexEntries, Prefix, Table},
     error::Result,
     struct_codec,
 };
-use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial};
+use medproof_core::{
+    hash::Digest,
+    header::UnixMillis,
+    identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::page::Page,
     projection::{Cursor, Projected, Projection, refresh_if_used},
 };
-pub(crate) use rows::{BookedPack, Flow, Location, StockKey};
+pub(crate) use rows::{BookedPack, Flow, Location, Movements, StockKey};
 
 /// A member's stock book and the packs on hold, at one view of the ledger.
 pub(crate) struct StockBook {
@@ -36,8 +45,8 @@ impl StockBook {
 
     /// Like [`Self::open`], and also brings `others` up to date.
     pub(super) fn open_with(node: &Node, member: MemberId, others: &[&dyn Projection]) -> Result<Self> {
-        let journal = JournalReplay { member, store: node.config().member.site };
-        let log = LogReplay(member);
+        adopt_time_zone(node, member)?;
+        let (journal, log) = (JournalReplay(node, member), LogReplay(node, member));
         let own: [&dyn Projection; 3] = [&journal, &log, &HoldNotes];
         Ok(Self { rows: Projected::read(node, &[&own, others].concat())?, member })
     }
@@ -62,16 +71,6 @@ impl StockBook {
         PACKS.get(&self.rows, &(self.member, pack.clone()))
     }
 
-    /// Returns the quantity on hand of one batch at one location.
-    pub(crate) fn total(&self, key: &StockKey) -> Result<u64> {
-        Ok(TOTALS.get(&self.rows, &(self.member, key.clone()))?.unwrap_or(0))
-    }
-
-    /// Returns the number of the last journal entry that the book includes.
-    pub(crate) fn journal_position(&self) -> Result<u64> {
-        Ok(JOURNAL_CURSOR.of_member(self.member).get(&self.rows)?.unwrap_or(0))
-    }
-
     /// Lists the packs on hand at `location`.
     pub(crate) fn packs_at(&self, location: Location) -> Result<Vec<PackId>> {
         BY_LOCATION.under(&self.rows, &(self.member, location)).keys().map(|key| Ok(key?.2)).collect()
@@ -79,7 +78,38 @@ impl StockBook {
 
     /// Returns the number of packs on hand for each batch and location that has any.
     pub(crate) fn totals(&self) -> Result<Vec<(StockKey, u64)>> {
-        TOTALS.under(&self.rows, &self.member).map(|row| row.map(|((_, key), packs)| (key, packs))).collect()
+        TOTALS.under(&self.rows, &self.member).map(|row| row.map(|((_, key), (packs, _))| (key, packs))).collect()
+    }
+
+    /// Like [`Self::totals`], with the packs and the base units, of all products or of one.
+    pub(crate) fn amounts(&self, product: Option<&ProductCode>) -> Result<Vec<(StockKey, u64, u64)>> {
+        let rows = match product {
+            Some(product) => TOTALS.under(&self.rows, &ProductPrefix(self.member, product.clone())),
+            None => TOTALS.under(&self.rows, &self.member),
+        };
+        let convert = |((_, key), (packs, stored)): ((MemberId, StockKey), (u64, i64))| {
+            let units = key.units(self.contents(&key)?, signed(packs), stored).unsigned_abs();
+            Ok((key, packs, units))
+        };
+        rows.map(|row| convert(row?)).collect()
+    }
+
+    /// Returns the base unit and the pack size of a batch.
+    pub(crate) fn contents(&self, key: &StockKey) -> Result<PackContents> {
+        let batch = (self.member, key.product.clone(), key.lot.clone());
+        if !key.is_serialised {
+            return own::batch_contents(&self.rows, &self.index(), &batch);
+        }
+        match FULL_PACKS.get(&self.rows, &batch)? {
+            Some(full) => own::pack_contents_of(&self.index(), self.member, &key.product, full),
+            None => own::contents(&self.index(), self.member, &key.product),
+        }
+    }
+
+    /// Iterates over the movements of a product, newest first.
+    pub(crate) fn card(&self, product: &ProductCode) -> impl Iterator<Item = Result<CardRow>> + use<'_> {
+        let rows = CARD.under(&self.rows, &(self.member, product.clone())).descending();
+        rows.map(|row| row.map(|((_, _, time, position, key), movements)| CardRow { time, position, key, movements }))
     }
 
     /// Like [`Self::totals`], for one product or one of its batches.
@@ -88,7 +118,7 @@ impl StockBook {
             Some(lot) => TOTALS.under(&self.rows, &BatchPrefix(self.member, product.clone(), lot.clone())),
             None => TOTALS.under(&self.rows, &ProductPrefix(self.member, product.clone())),
         };
-        rows.map(|row| row.map(|((_, key), packs)| (key, packs))).collect()
+        rows.map(|row| row.map(|((_, key), (packs, _))| (key, packs))).collect()
     }
 
     /// Returns a page of a batch's packs on hand, sorted by location and serial.
@@ -102,7 +132,7 @@ impl StockBook {
     }
 
     /// Returns the movements of each day, batch and location from `first` on.
-    pub(crate) fn days_since(&self, first: Day) -> Result<Vec<(Day, StockKey, StockFlows)>> {
+    pub(crate) fn days_since(&self, first: Day) -> Result<Vec<(Day, StockKey, Movements)>> {
         let rows = DAYS.under(&self.rows, &self.member).from(&(self.member, first));
         rows.map(|row| row.map(|((_, day, key), flows)| (day, key, flows))).collect()
     }
@@ -113,11 +143,43 @@ impl StockBook {
     }
 }
 
+/// The movements that one event or journal entry made at one location.
+pub(crate) struct CardRow {
+    pub(crate) time: UnixMillis,
+    /// The event's log index or, for counted stock, the entry's number.
+    pub(crate) position: u64,
+    pub(crate) key: StockKey,
+    pub(crate) movements: Movements,
+}
+
+/// Marks a request's partial dispensing as a stocktake's correction of an opened pack. Call this before sending it.
+pub(crate) fn mark_as_adjustment(node: &Node, member: MemberId, request: Digest) -> Result {
+    node.db().write(member, |tx| ADJUSTMENTS.insert(tx, &(member, request), &()))
+}
+
+/// Sums the days and months again if the node's time zone has changed since they were summed.
+fn adopt_time_zone(node: &Node, member: MemberId) -> Result {
+    let zone =
+        format!("{:?}", node.time_zone().iana_name().ok_or_else(|| node.time_zone().to_offset(Timestamp::UNIX_EPOCH)));
+    if TIME_ZONES.get(&node.view(), &member)?.as_ref() == Some(&zone) {
+        return Ok(());
+    }
+    node.db().write(SCOPE, |tx| {
+        DAYS.under(tx, &member).keys().try_for_each(|key| DAYS.remove(tx, &key?))?;
+        MONTHS.under(tx, &member).keys().try_for_each(|key| MONTHS.remove(tx, &key?))?;
+        for row in CARD.under(tx, &member) {
+            let ((_, _, time, _, key), movements) = row?;
+            replay::add_to_day(tx, member, node.local_day(time), key, movements)?;
+        }
+        TIME_ZONES.insert(tx, &member, &zone)
+    })
+}
+
 /// Reads new events into the books that are in use, so that the next query has little to catch up on.
 pub fn refresh(node: &Node) -> Result {
     for member in node.author().members() {
-        refresh_if_used(node, &JournalReplay { member, store: node.config().member.site })?;
-        refresh_if_used(node, &LogReplay(member))?;
+        refresh_if_used(node, &JournalReplay(node, member))?;
+        refresh_if_used(node, &LogReplay(node, member))?;
     }
     Ok(())
 }
@@ -146,15 +208,24 @@ fn index_pack((member, pack): &(MemberId, PackId), booked: &BookedPack, entries:
     }
 }
 
-const LOG_CURSOR: Cursor = Cursor::new("book-cursor", "stock-book");
-const JOURNAL_CURSOR: Cursor = Cursor::new("book-journal", "stock-book");
+const SCOPE: &str = "stock-book";
+const LOG_CURSOR: Cursor = Cursor::new("book2-cursor", SCOPE);
+const JOURNAL_CURSOR: Cursor = Cursor::new("book2-journal", SCOPE);
 
 /// The packs that each member has or had.
-const PACKS: Table<(MemberId, PackId), BookedPack> = Table::new("book-pack").with_indexes(index_pack);
-const BY_LOCATION: Table<(MemberId, Location, PackId), ()> = Table::new("book-location");
-const BY_BATCH: Table<BatchKey, ()> = Table::new("book-batch");
+const PACKS: Table<(MemberId, PackId), BookedPack> = Table::new("book2-pack").with_indexes(index_pack);
+const BY_LOCATION: Table<(MemberId, Location, PackId), ()> = Table::new("book2-location");
+const BY_BATCH: Table<BatchKey, ()> = Table::new("book2-batch");
 
-/// The number of packs on hand, if there are any.
-const TOTALS: Table<(MemberId, StockKey), u64> = Table::new("book-total");
-const DAYS: Table<(MemberId, Day, StockKey), StockFlows> = Table::new("book-day");
-const MONTHS: Table<(MemberId, String), StockFlows> = Table::new("book-month");
+/// The packs on hand, if there are any, and their units as [`Movements`] stores them.
+const TOTALS: Table<(MemberId, StockKey), (u64, i64)> = Table::new("book2-total");
+/// The stock cards. The position tells apart the movements of one moment.
+const CARD: Table<(MemberId, ProductCode, UnixMillis, u64, StockKey), Movements> = Table::new("book2-card");
+/// The base units in a full pack with a serial, by batch.
+const FULL_PACKS: Table<(MemberId, ProductCode, Lot), u16> = Table::new("book2-full-pack");
+/// The request IDs of the partial dispensings that are corrections.
+const ADJUSTMENTS: Table<(MemberId, Digest), ()> = Table::new("book-adjustment");
+/// The time zone of [`DAYS`] and [`MONTHS`].
+const TIME_ZONES: Table<MemberId, String> = Table::new("book2-zone");
+const DAYS: Table<(MemberId, Day, StockKey), Movements> = Table::new("book2-day");
+const MONTHS: Table<(MemberId, String), StockFlows> = Table::new("book2-month");

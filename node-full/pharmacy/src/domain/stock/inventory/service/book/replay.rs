@@ -1,39 +1,33 @@
 //! Applies the log's events and the journal's entries to a member's stock book.
 
-use super::{BookedPack, DAYS, Flow, JOURNAL_CURSOR, LOG_CURSOR, Location, MONTHS, PACKS, StockKey, TOTALS};
-use crate::domain::stock::{
-    counted::{service::journal, types::EntryKind},
-    inventory::types::balance::StockFlows,
+use super::{
+    ADJUSTMENTS, BookedPack, CARD, DAYS, FULL_PACKS, Flow, JOURNAL_CURSOR, LOG_CURSOR, Location, MONTHS, Movements,
+    PACKS, StockKey, TOTALS, contents::PastContents,
 };
-use medproof_basics::{
-    clock::{day_of, format_day},
-    db::Transaction,
-    error::Result,
-    identifiers::parse_product,
+use crate::domain::stock::counted::{
+    service::{batch::signed, journal},
+    types::EntryKind,
 };
+use medproof_basics::{clock::format_day, db::Transaction, error::Result, identifiers::parse_product};
 use medproof_core::{
     event::EventKind,
     header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId},
     log::LeafIndex,
 };
-use medproof_ledger::{index::LedgerIndex, items};
+use medproof_ledger::{index::LedgerIndex, items, node::Node};
 use medproof_platform::{
     history,
     projection::{Cursor, Projection, events_of},
 };
-use medproof_rules::body::{Act, Capacity, number};
+use medproof_rules::body::{Act, Capacity, EventBody, number};
 use std::collections::BTreeMap;
 
 /// The projection of the log into a member's book.
-pub(super) struct LogReplay(pub(super) MemberId);
+pub(super) struct LogReplay<'a>(pub(super) &'a Node, pub(super) MemberId);
 
 /// The projection of a member's journal into its book. Entry `n` has the position `n - 1`.
-pub(super) struct JournalReplay {
-    pub(super) member: MemberId,
-    /// The site number that stands for the store.
-    pub(super) store: u64,
-}
+pub(super) struct JournalReplay<'a>(pub(super) &'a Node, pub(super) MemberId);
 
 /// The application of one event to a book.
 struct EventPosting<'a> {
@@ -42,7 +36,8 @@ struct EventPosting<'a> {
     member: MemberId,
     position: LeafIndex,
     /// The event's movements so far.
-    flows: BTreeMap<StockKey, StockFlows>,
+    flows: BTreeMap<StockKey, Movements>,
+    past: PastContents,
 }
 
 /// The effect of an event on each pack that it names.
@@ -50,28 +45,33 @@ struct EventPosting<'a> {
 enum Effect {
     Receive,
     MoveTo(Location),
-    /// The pack was in somebody's hands, and stays where it is.
-    Handle,
+    /// Units are taken from the pack, which stays where it is.
+    Take(Flow, u16),
+    /// These units, or those of the last partial dispensing, are put back into an opened pack.
+    PutBack(Option<u16>),
+    /// These units are put back into an empty pack.
+    Reopen(u16),
     Remove(Flow),
     /// A removal is reversed.
     Restore(Flow),
     CancelShipment,
 }
 
-impl Projection for JournalReplay {
+impl Projection for JournalReplay<'_> {
     fn cursor(&self) -> Cursor {
-        JOURNAL_CURSOR.of_member(self.member)
+        JOURNAL_CURSOR.of_member(self.1)
     }
 
     fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
-        Ok((first..journal::Head::read(index.view(), self.member)?.count).take(limit).collect())
+        Ok((first..journal::Head::read(index.view(), self.1)?.count).take(limit).collect())
     }
 
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
-        let entry = journal::entry(index.view(), self.member, position + 1)?;
+        let entry = journal::entry(index.view(), self.1, position + 1)?;
+        let units = entry.units.map_or(entry.change, |units| units.change);
         let flow = match entry.kind {
             EntryKind::Receipt => Flow::Received,
-            EntryKind::Move if entry.change > 0 => Flow::MovedIn,
+            EntryKind::Move if units > 0 => Flow::MovedIn,
             EntryKind::Move => Flow::MovedOut,
             EntryKind::Dispense | EntryKind::Undo | EntryKind::PatientReturn => Flow::Dispensed,
             EntryKind::WriteOff => Flow::WrittenOff,
@@ -80,17 +80,18 @@ impl Projection for JournalReplay {
         };
         let (product, lot) =
             parse_product(&entry.product).zip(Lot::new(&entry.lot).ok()).ok_or_else(|| TOTALS.damaged())?;
-        let location = Location::of((entry.site != self.store).then_some(entry.site));
-        let mut flows = StockFlows::default();
-        flows.book(flow, entry.change);
+        let location = Location::of((entry.site != self.0.config().member.site).then_some(entry.site));
+        let size = entry.units.map_or(1, |units| signed(units.contents.size()));
+        let mut movements = Movements::default();
+        movements.book(flow, entry.change, units - entry.change * size);
         let key = StockKey { product, lot, location, is_serialised: false };
-        add_flows(tx, self.member, day_of(UnixMillis(entry.time_ms)), key, flows)
+        add_movements(tx, (self.0, self.1), (UnixMillis(entry.time_ms), entry.number), key, movements)
     }
 }
 
-impl Projection for LogReplay {
+impl Projection for LogReplay<'_> {
     fn cursor(&self) -> Cursor {
-        LOG_CURSOR.of_member(self.0)
+        LOG_CURSOR.of_member(self.1)
     }
 
     fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
@@ -99,18 +100,21 @@ impl Projection for LogReplay {
 
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
         let position = LeafIndex(position);
-        EventPosting { tx, index: *index, member: self.0, position, flows: BTreeMap::new() }.apply_event()
+        let (flows, past) = Default::default();
+        EventPosting { tx, index: *index, member: self.1, position, flows, past }.apply_event(self.0)
     }
 }
 
 impl EventPosting<'_> {
-    fn apply_event(mut self) -> Result {
+    fn apply_event(mut self, node: &Node) -> Result {
         let event = history::event_at(&self.index, self.position)?;
         let is_own = event.head().member == self.member;
         if !is_own && !KINDS_OF_OTHERS.contains(&event.head().kind) {
             return Ok(());
         }
-        let act = history::act_of(&event)?;
+        let body =
+            EventBody::decode(event.head().kind, event.body()).map_err(|cause| PACKS.damaged().with_source(cause))?;
+        let act = body.act;
         if let Some(effect) = effect_of(&act, is_own) {
             for pack in history::packs_at(&self.index, items::affected_by(&act), self.position)? {
                 self.apply(&pack, effect)?;
@@ -119,8 +123,19 @@ impl EventPosting<'_> {
         match &act {
             Act::PackRegister(new) | Act::PackRecord(new) => {
                 for serial in &new.serials {
-                    self.add(&PackId { product: new.product.clone(), serial: serial.clone() }, new.lot.clone())?;
+                    let pack = PackId { product: new.product.clone(), serial: serial.clone() };
+                    self.add(&pack, new.lot.clone(), new.quantity.get())?;
                 }
+                FULL_PACKS.insert(
+                    self.tx,
+                    &(self.member, new.product.clone(), new.lot.clone()),
+                    &new.quantity.get(),
+                )?;
+            }
+            Act::DispensePartly(fields) => {
+                let is_adjustment = ADJUSTMENTS.contains(self.tx, &(self.member, body.idempotency))?;
+                let flow = if is_adjustment { Flow::Adjusted } else { Flow::Dispensed };
+                fields.portions.iter().try_for_each(|it| self.apply(&it.pack, Effect::Take(flow, it.amount.get())))?;
             }
             Act::Return(returned) if returned.consignee == self.member => self.accept_return(&act)?,
             _ => {}
@@ -129,8 +144,10 @@ impl EventPosting<'_> {
             return Ok(());
         }
         // The event's own day may be earlier than its block's, and would change the balance of a period that is over.
-        let day = day_of(history::block_time(&self.index, self.position)?);
-        self.flows.into_iter().try_for_each(|(key, flows)| add_flows(self.tx, self.member, day, key, flows))
+        let moment = (history::block_time(&self.index, self.position)?, self.position.0);
+        self.flows
+            .into_iter()
+            .try_for_each(|(key, moved)| add_movements(self.tx, (node, self.member), moment, key, moved))
     }
 
     fn accept_return(&mut self, act: &Act) -> Result {
@@ -155,29 +172,51 @@ impl EventPosting<'_> {
             (Effect::CancelShipment, Some(booked)) if booked.left_by == Some(Flow::Returned) => {
                 self.post(pack, booked, Flow::Returned, 1)
             }
-            (Effect::Receive | Effect::MoveTo(_) | Effect::Handle, Some(booked)) if booked.is_on_hand() => {
-                self.save(pack, booked)
+            (Effect::Reopen(units), Some(booked)) if booked.left_by == Some(Flow::Dispensed) => {
+                self.post(pack, BookedPack { units, ..booked }, Flow::Dispensed, 1)
             }
+            (Effect::Take(flow, units), Some(booked)) if booked.is_on_hand() => {
+                let left = booked.units.saturating_sub(units);
+                self.refill(pack, BookedPack { last_taken: units, ..booked }, flow, left)
+            }
+            (Effect::PutBack(units), Some(booked)) if booked.is_on_hand() => {
+                let left = booked.units.saturating_add(units.unwrap_or(booked.last_taken));
+                self.refill(pack, booked, Flow::Dispensed, left)
+            }
+            (Effect::Receive | Effect::MoveTo(_), Some(booked)) if booked.is_on_hand() => self.save(pack, booked),
             // A member that sends a delivery back unreceived, and then cancels that, has the packs for the first time.
             (Effect::Receive | Effect::CancelShipment, _) => {
                 let lot = self.index.item(&self.index.paths().pack(pack))?.and_then(|row| row.lot);
-                self.add(pack, lot.ok_or_else(|| PACKS.damaged())?)
+                let lot = lot.ok_or_else(|| PACKS.damaged())?;
+                let (full, left) = self.past.read(&self.index, pack, self.position)?;
+                FULL_PACKS.insert(self.tx, &(self.member, pack.product.clone(), lot.clone()), &full)?;
+                self.add(pack, lot, left)
             }
             _ => Ok(()),
         }
     }
 
     /// Books a pack into the store.
-    fn add(&mut self, pack: &PackId, lot: Lot) -> Result {
-        self.post(pack, BookedPack { lot, location: Location::STORE, left_by: None, changed: 0 }, Flow::Received, 1)
+    fn add(&mut self, pack: &PackId, lot: Lot, units: u16) -> Result {
+        let booked = BookedPack { lot, location: Location::STORE, left_by: None, changed: 0, units, last_taken: 0 };
+        self.post(pack, booked, Flow::Received, 1)
     }
 
     /// Books a pack into (`change` = 1) or out of (-1) its location.
     fn post(&mut self, pack: &PackId, booked: BookedPack, flow: Flow, change: i64) -> Result {
-        let (product, lot) = (pack.product.clone(), booked.lot.clone());
-        let key = StockKey { product, lot, location: booked.location, is_serialised: true };
-        self.flows.entry(key).or_default().book(flow, change);
+        self.movements(pack, &booked).book(flow, change, change * i64::from(booked.units));
         self.save(pack, BookedPack { left_by: (change < 0).then_some(flow), ..booked })
+    }
+
+    /// Books a change of the contents of a pack that stays on hand.
+    fn refill(&mut self, pack: &PackId, booked: BookedPack, flow: Flow, units: u16) -> Result {
+        self.movements(pack, &booked).book(flow, 0, i64::from(units) - i64::from(booked.units));
+        self.save(pack, BookedPack { units, ..booked })
+    }
+
+    fn movements(&mut self, pack: &PackId, booked: &BookedPack) -> &mut Movements {
+        let (product, lot) = (pack.product.clone(), booked.lot.clone());
+        self.flows.entry(StockKey { product, lot, location: booked.location, is_serialised: true }).or_default()
     }
 
     fn save(&self, pack: &PackId, booked: BookedPack) -> Result {
@@ -185,20 +224,39 @@ impl EventPosting<'_> {
     }
 }
 
-/// Adds movements to the total of `key`, and to those of `day` and its month.
-fn add_flows(tx: &Transaction<'_>, member: MemberId, day: Day, key: StockKey, flows: StockFlows) -> Result {
-    let plus_flows = |stored: Option<StockFlows>| {
-        let mut sum = stored.unwrap_or_default();
-        sum.add(flows);
-        sum
-    };
-    let day_key = (member, day, key.clone());
-    DAYS.insert(tx, &day_key, &plus_flows(DAYS.get(tx, &day_key)?))?;
-    let month_key = (member, format_day(day).chars().take("YYYY-MM".len()).collect());
-    MONTHS.insert(tx, &month_key, &plus_flows(MONTHS.get(tx, &month_key)?))?;
+/// Adds the movements of one moment and position to the stock card, to the sums of their day, and to the total.
+fn add_movements(
+    tx: &Transaction<'_>,
+    (node, member): (&Node, MemberId),
+    (time, position): (UnixMillis, u64),
+    key: StockKey,
+    movements: Movements,
+) -> Result {
+    CARD.insert(tx, &(member, key.product.clone(), time, position, key.clone()), &movements)?;
+    add_to_day(tx, member, node.local_day(time), key.clone(), movements)?;
     let key = (member, key);
-    let total = TOTALS.get(tx, &key)?.unwrap_or(0).checked_add_signed(flows.net()).ok_or_else(|| TOTALS.damaged())?;
-    TOTALS.set(tx, &key, (total > 0).then_some(&total))
+    let (packs, units) = TOTALS.get(tx, &key)?.unwrap_or_default();
+    let (more_packs, more_units) = movements.net();
+    let packs = packs.checked_add_signed(more_packs).ok_or_else(|| TOTALS.damaged())?;
+    TOTALS.set(tx, &key, (packs > 0).then_some(&(packs, units + more_units)))
+}
+
+/// Adds movements to the sums of `day` and of its month.
+pub(super) fn add_to_day(
+    tx: &Transaction<'_>,
+    member: MemberId,
+    day: Day,
+    key: StockKey,
+    movements: Movements,
+) -> Result {
+    let day_key = (member, day, key);
+    let mut of_day = DAYS.get(tx, &day_key)?.unwrap_or_default();
+    of_day.add(movements);
+    DAYS.insert(tx, &day_key, &of_day)?;
+    let month_key = (member, format_day(day).chars().take("YYYY-MM".len()).collect());
+    let mut of_month = MONTHS.get(tx, &month_key)?.unwrap_or_default();
+    of_month.add(movements.packs);
+    MONTHS.insert(tx, &month_key, &of_month)
 }
 
 /// Returns the effect of an action on the member's stock. `is_own` is true if the member sent it.
@@ -213,8 +271,10 @@ fn effect_of(act: &Act, is_own: bool) -> Option<Effect> {
         _ if !is_own => return None,
         Act::Undo(undo) if undo.undone == number::DISPENSE => Effect::Restore(Flow::Dispensed),
         Act::Undo(undo) if undo.undone == number::EXPORT => Effect::Restore(Flow::Returned),
-        Act::DispenseReturn(returned) if returned.left == 0 => Effect::Restore(Flow::Dispensed),
-        Act::Undo(_) | Act::DispenseReturn(_) | Act::DispensePartly(_) => Effect::Handle,
+        Act::DispenseReturn(returned) if returned.left == 0 => Effect::Reopen(returned.amount.get()),
+        Act::DispenseReturn(returned) => Effect::PutBack(Some(returned.amount.get())),
+        Act::Undo(_) => Effect::PutBack(None),
+        Act::Lost(_) => Effect::Remove(Flow::WrittenOff),
         Act::Receive(_) => Effect::Receive,
         Act::PutAway(_) => Effect::MoveTo(Location::STORE),
         Act::WardIssue(issue) => Effect::MoveTo(Location::of(Some(issue.site.0))),
@@ -226,7 +286,7 @@ fn effect_of(act: &Act, is_own: bool) -> Option<Effect> {
     })
 }
 
-const KINDS: [EventKind; 18] = [
+const KINDS: [EventKind; 19] = [
     number::PACK_REGISTER,
     number::PACK_RECORD,
     number::SHIP,
@@ -245,6 +305,7 @@ const KINDS: [EventKind; 18] = [
     number::TAKE_BACK,
     number::DISPENSE_RETURN,
     number::RETURN_OUTSIDE,
+    number::LOST,
 ];
 
 /// The kinds with which another member can change this member's stock.

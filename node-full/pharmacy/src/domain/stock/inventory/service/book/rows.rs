@@ -1,6 +1,9 @@
 //! The keys and values of the stock book, and their encoding.
 
-use crate::domain::stock::inventory::types::balance::StockFlows;
+use crate::domain::{
+    medicines::types::quantity::PackContents,
+    stock::{counted::service::batch::signed, inventory::types::balance::StockFlows},
+};
 use medproof_basics::{
     db::{Codec, CodecError},
     struct_codec,
@@ -34,6 +37,19 @@ pub(crate) struct BookedPack {
     pub(crate) left_by: Option<Flow>,
     /// The log index of the last event that moved the pack or took doses from it.
     pub(crate) changed: u64,
+    /// The base units in the pack, or those that it had when it left.
+    pub(crate) units: u16,
+    /// The base units of the last partial dispensing, which an undo puts back.
+    pub(super) last_taken: u16,
+}
+
+/// Movements in packs and in base units.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Movements {
+    pub(crate) packs: StockFlows,
+    /// For packs with serials, the base units. For counted stock, the base units beyond those of `packs` full packs, so
+    /// that a corrected pack size also corrects the past.
+    stored_units: StockFlows,
 }
 
 /// A column of the stock balance.
@@ -65,6 +81,40 @@ impl Location {
 impl BookedPack {
     pub(crate) const fn is_on_hand(&self) -> bool {
         self.left_by.is_none()
+    }
+}
+
+impl Movements {
+    /// Books a change of the stock on hand. `units` is stored as it is.
+    pub(super) const fn book(&mut self, flow: Flow, packs: i64, units: i64) {
+        self.packs.book(flow, packs);
+        self.stored_units.book(flow, units);
+    }
+
+    pub(super) fn add(&mut self, other: Self) {
+        self.packs.add(other.packs);
+        self.stored_units.add(other.stored_units);
+    }
+
+    /// Returns the net change in packs and in stored units.
+    pub(super) const fn net(&self) -> (i64, i64) {
+        (self.packs.net(), self.stored_units.net())
+    }
+
+    /// Returns the movements in base units.
+    pub(crate) fn units(mut self, key: &StockKey, contents: PackContents) -> StockFlows {
+        for flow in Flow::ALL {
+            *self.stored_units.column(flow) =
+                key.units(contents, *self.packs.column(flow), *self.stored_units.column(flow));
+        }
+        self.stored_units
+    }
+}
+
+impl StockKey {
+    /// Converts a stored number of units into base units.
+    pub(super) fn units(&self, contents: PackContents, packs: i64, stored: i64) -> i64 {
+        if self.is_serialised { stored } else { packs.saturating_mul(signed(contents.size())).saturating_add(stored) }
     }
 }
 
@@ -131,7 +181,7 @@ impl Codec for BookedPack {
         self.lot.encode(out);
         self.location.encode(out);
         out.push(self.left_by.map_or(0, |flow| flow as u8));
-        out.extend_from_slice(&self.changed.to_be_bytes());
+        (self.changed, self.units, self.last_taken).encode(out);
     }
 
     fn decode(reader: &mut Reader<'_>) -> Result<Self, CodecError> {
@@ -140,9 +190,10 @@ impl Codec for BookedPack {
             0 => None,
             number => Some(Flow::ALL.into_iter().find(|flow| *flow as u8 == number).ok_or(DecodeError::Value)?),
         };
-        Ok(Self { lot, location, left_by, changed: reader.u64()? })
+        Ok(Self { lot, location, left_by, changed: reader.u64()?, units: reader.u16()?, last_taken: reader.u16()? })
     }
 }
 
 struct_codec!(Location { 0 });
+struct_codec!(Movements { packs, stored_units });
 struct_codec!(StockKey { product, lot, location, is_serialised });

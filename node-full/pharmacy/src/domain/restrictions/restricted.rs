@@ -1,13 +1,12 @@
 //! The lots that are recalled, withdrawn, quarantined or locked, so that listing them does not read all others.
 
-use super::is_restricted;
 use medproof_basics::{
     db::{Table, Transaction},
     error::Result,
 };
 use medproof_core::{
     identity::{Lot, ProductCode},
-    leaf::Leaf,
+    leaf::{Leaf, State},
     log::LeafIndex,
 };
 use medproof_ledger::index::LedgerIndex;
@@ -39,8 +38,13 @@ impl Projection for RestrictedLots {
 }
 
 /// Lists the restricted lots of a product. `rows` must include [`RestrictedLots`].
-pub(super) fn of_product(rows: &Projected, product: &ProductCode) -> Result<Vec<Lot>> {
+pub(crate) fn of_product(rows: &Projected, product: &ProductCode) -> Result<Vec<Lot>> {
     LOTS.under(rows, product).keys().map(|key| Ok(key?.1)).collect()
+}
+
+/// Returns true for the states in which a lot or product must not be used.
+pub(crate) const fn is_restricted(state: Option<State>) -> bool {
+    matches!(state, Some(State::Recalled | State::Withdrawn | State::Quarantined | State::Locked))
 }
 
 const LOTS: Table<(ProductCode, Lot), ()> = Table::new("restricted-lot");

@@ -1,0 +1,129 @@
+//! Makes a member's recall provable: it reports the batch, and marks the packs that it has dispensed.
+
+use super::{holds, types::Publication};
+use medproof_basics::{db::Table, error::Result};
+use medproof_core::{
+    hash::Digest,
+    identity::{Lot, MemberId, ProductCode},
+    leaf::{Leaf, State},
+};
+use medproof_ledger::{
+    index::{LedgerIndex, StockStatus},
+    node::Node,
+};
+use medproof_platform::submit::Submitter;
+use medproof_rules::{
+    ItemId, RecallReports,
+    body::{
+        Act, Capacity, EventBody, EventItems, EventPackRef, HoldReason, LotHold, LotReport, PackRecall, RecallReason,
+        Severity, number,
+    },
+};
+use tokio::task::block_in_place;
+
+/// Reports the batch and marks the member's dispensed packs, as far as that is not done. Does nothing on a chain whose
+/// rules cannot store it.
+pub(super) async fn publish(
+    submitter: Submitter<'_>,
+    (member, product, lot): &Batch,
+    (severity, reason): (Severity, RecallReason),
+) -> Result {
+    let node = submitter.node;
+    if !node.supports(number::LOT_REPORT)? {
+        return Ok(());
+    }
+    let key = (*member, product.clone(), lot.clone());
+    if !PUBLISHED.contains(&node.view(), &key)? {
+        node.db().write(*member, |tx| PUBLISHED.insert(tx, &key, &()))?;
+    }
+    // The packs come first, because their patients are at risk.
+    set_marks(submitter, &key, true).await?;
+    if needs_report(node, &LedgerIndex::new(&node.view()), &key)? {
+        let act = Act::LotReport(LotReport { product: product.clone(), lot: lot.clone(), severity, reason });
+        holds::send(submitter, *member, &EventBody::new(Digest::ZERO, act)).await?;
+    }
+    Ok(())
+}
+
+/// Reverses [`publish`].
+pub(super) async fn withdraw(submitter: Submitter<'_>, key: &Batch) -> Result {
+    let (member, product, lot) = key.clone();
+    set_marks(submitter, key, false).await?;
+    if LedgerIndex::new(&submitter.node.view()).recall_reports(&product, &lot)?.of_member(member).is_some() {
+        let act = Act::LotReportWithdraw(LotHold { product, lot, reason: HoldReason::Cleared });
+        holds::send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
+    }
+    submitter.node.db().write(member, |tx| PUBLISHED.remove(tx, key))
+}
+
+/// Lists the batches that this node has begun to publish for the member.
+pub(super) fn published(node: &Node, member: MemberId) -> Result<Vec<Batch>> {
+    PUBLISHED.under(&node.view(), &member).keys().collect()
+}
+
+/// Returns how far the ledger shows the member's recall of these lots.
+pub(super) fn state(
+    node: &Node,
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    scope: &[(ProductCode, Vec<Lot>)],
+) -> Result<Publication> {
+    let mut state = Publication::Unpublished;
+    for (product, lot) in scope.iter().flat_map(|(product, lots)| lots.iter().map(move |lot| (product, lot))) {
+        if needs_report(node, index, &(member, product.clone(), lot.clone()))? {
+            return Ok(Publication::Unpublished);
+        }
+        let is_dismissed = index.recall_reports(product, lot)?.of_member(member).is_some_and(|own| own.is_dismissed);
+        state = if is_dismissed && state != Publication::Published {
+            Publication::Dismissed
+        } else {
+            Publication::Published
+        };
+    }
+    Ok(state)
+}
+
+/// A member and one of its batches.
+pub(super) type Batch = (MemberId, ProductCode, Lot);
+
+/// Returns true if the batch lacks the member's report. An expired batch needs none, because every client rejects it.
+fn needs_report(node: &Node, index: &LedgerIndex<'_>, (member, product, lot): &Batch) -> Result<bool> {
+    let is_in_date = index.lot(product, lot)?.is_some_and(|leaf| node.clock().now().0 < leaf.expiry.end_ms());
+    let reports = index.recall_reports(product, lot)?;
+    Ok(is_in_date && reports.of_member(*member).is_none() && reports.open().count() < RecallReports::MAX_LEN)
+}
+
+async fn set_marks(submitter: Submitter<'_>, key: &Batch, is_recalled: bool) -> Result {
+    for packs in block_in_place(|| dispensed(submitter.node, key, !is_recalled))?.chunks(holds::BATCH_SIZE) {
+        let fields = PackRecall { items: EventItems { packs: packs.to_vec(), ..EventItems::new(Capacity::Holder) } };
+        let act = if is_recalled { Act::PackRecall(fields) } else { Act::PackRecallLift(fields) };
+        holds::send(submitter, key.0, &EventBody::new(Digest::ZERO, act)).await?;
+    }
+    Ok(())
+}
+
+/// Lists the packs of a batch that the member has dispensed in full, with or without the mark.
+fn dispensed(node: &Node, (member, product, lot): &Batch, is_marked: bool) -> Result<Vec<EventPackRef>> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut packs = Vec::new();
+    let stock = index.stock(Some(product), Some(lot))?;
+    if !stock.iter().any(|row| row.member == *member && row.standing == StockStatus::Dispensed) {
+        return Ok(packs);
+    }
+    let wanted = if is_marked { State::Recalled } else { State::Dispensed };
+    index.each_pack(product, std::slice::from_ref(lot), |path, leaf| {
+        if matches!(index.stored_leaf(path)?, Some(Leaf::Pack(stored)) if stored.state == wanted.into())
+            && let holder = index.pack_whereabouts(path, leaf)?
+            && holder.member == *member
+            && let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name)
+        {
+            packs.push(EventPackRef { pack, salt: Some(holder.salt) });
+        }
+        Ok(())
+    })?;
+    Ok(packs)
+}
+
+/// The batches whose report and marks this node must withdraw once they are no longer recalled.
+const PUBLISHED: Table<Batch, ()> = Table::new("notice-published");

@@ -1,0 +1,125 @@
+//! Holds in a member's own books: on a quantity without serials, on a batch, or on a whole medicine.
+//!
+//! Holds stack, so releasing one leaves the others. A pack with a serial is put on hold on the ledger instead.
+
+use super::types::HoldReason;
+use medproof_basics::{
+    db::{Json, Readable, Table, Transaction},
+    error::Result,
+    keyring::to_hex,
+};
+use medproof_core::{
+    hash::sha256,
+    header::UnixMillis,
+    identity::{Lot, MemberId, ProductCode},
+};
+use medproof_rules::body::SiteId;
+use serde::{Deserialize, Serialize};
+
+/// A hold in force.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct StoredHold {
+    /// The ID. IDs sort by time.
+    pub(crate) id: String,
+    /// The batch number, or `None` for the whole medicine.
+    pub(crate) lot: Option<String>,
+    /// The held part, or `None` for everything that the member has or receives.
+    pub(crate) part: Option<HeldPart>,
+    pub(crate) reason: HoldReason,
+    pub(crate) note: Option<String>,
+    pub(crate) staff: String,
+    pub(crate) time_ms: u64,
+}
+
+/// A quantity at one location.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+pub(crate) struct HeldPart {
+    pub(crate) site: u64,
+    units: u64,
+    /// The pack size in which `units` was counted.
+    pack_size: u64,
+}
+
+/// The end of a hold.
+#[derive(Deserialize, Serialize)]
+struct ReleasedHold {
+    hold: StoredHold,
+    staff: String,
+    reason: Option<String>,
+    time_ms: u64,
+}
+
+impl HeldPart {
+    pub(crate) const fn new(site: SiteId, units: u64, pack_size: u64) -> Self {
+        Self { site: site.0, units, pack_size }
+    }
+
+    /// Returns the number of base units at the current pack size. A corrected pack size holds the same packs.
+    pub(crate) const fn units(self, pack_size: u64) -> u64 {
+        self.units.saturating_mul(pack_size).div_ceil(self.pack_size)
+    }
+}
+
+impl StoredHold {
+    /// Creates a hold on everything of a medicine. `seed` makes its ID unique.
+    pub(crate) fn new(reason: HoldReason, staff: &str, now: UnixMillis, seed: &[u8]) -> Self {
+        let id = format!("{:012x}-{}", now.0, to_hex(sha256(seed).0.get(..6).unwrap_or_default()));
+        Self { id, lot: None, part: None, reason, note: None, staff: staff.to_owned(), time_ms: now.0 }
+    }
+
+    /// Adds or replaces the hold.
+    pub(crate) fn save(&self, tx: &Transaction<'_>, member: MemberId, product: &ProductCode) -> Result {
+        HOLDS.insert(tx, &(member, product.clone(), self.id.clone()), self)
+    }
+
+    /// Ends the hold, and keeps who did so and why.
+    pub(crate) fn release(
+        self,
+        tx: &Transaction<'_>,
+        (member, product): (MemberId, &ProductCode),
+        (staff, reason): (&str, Option<&str>),
+        now: UnixMillis,
+    ) -> Result {
+        let key = (member, product.clone(), self.id.clone());
+        let released =
+            ReleasedHold { hold: self, staff: staff.to_owned(), reason: reason.map(str::to_owned), time_ms: now.0 };
+        HOLDS.remove(tx, &key)?;
+        RELEASED.insert(tx, &key, &released)
+    }
+}
+
+/// Lists the member's holds, by product and oldest first.
+pub(crate) fn all(rows: &impl Readable, member: MemberId) -> Result<Vec<(ProductCode, StoredHold)>> {
+    HOLDS.under(rows, &member).map(|row| row.map(|((_, product, _), hold)| (product, hold))).collect()
+}
+
+/// Lists the holds on quantities of one batch, oldest first.
+pub(crate) fn on_parts(
+    rows: &impl Readable,
+    (member, product, lot): &(MemberId, ProductCode, Lot),
+) -> Result<Vec<(StoredHold, HeldPart)>> {
+    let holds = HOLDS.under(rows, &(*member, product.clone())).values().collect::<Result<Vec<_>>>()?;
+    let of_batch = holds.into_iter().filter(|hold| hold.lot.as_deref() == Some(lot.as_str()));
+    Ok(of_batch.filter_map(|hold| hold.part.map(|part| (hold, part))).collect())
+}
+
+/// Returns true if the whole batch or medicine is on hold under any of `products`.
+pub(super) fn covers_batch(
+    rows: &impl Readable,
+    member: MemberId,
+    products: &[ProductCode],
+    lot: &Lot,
+) -> Result<bool> {
+    for product in products {
+        for hold in HOLDS.under(rows, &(member, product.clone())).values() {
+            let StoredHold { lot: held, part, .. } = hold?;
+            if part.is_none() && held.is_none_or(|held| held.eq_ignore_ascii_case(lot.as_str())) {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
+}
+
+const HOLDS: Table<(MemberId, ProductCode, String), Json<StoredHold>> = Table::new("stock-hold");
+const RELEASED: Table<(MemberId, ProductCode, String), Json<ReleasedHold>> = Table::new("stock-hold-released");

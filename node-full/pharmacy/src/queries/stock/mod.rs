@@ -1,0 +1,6 @@
+//! One view of all of a member's stock: its lines, a medicine's stock card, and the pharmacist's tasks.
+
+pub mod card;
+pub mod lines;
+pub mod tasks;
+pub mod types;

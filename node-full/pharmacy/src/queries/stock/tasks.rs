@@ -1,0 +1,72 @@
+//! Finds what a pharmacist must decide. Tasks are derived from the stock, so they also cover data of earlier releases.
+
+use super::types::{StockTask, StockTasks, TaskKind};
+use crate::{
+    domain::{
+        medicines::{
+            service::{links, own},
+            types::BilingualNames,
+        },
+        restrictions::usability::{Restriction, Usability},
+        stock::{has_had, inventory::service::book::StockBook},
+        trade::service::orders,
+    },
+    workflows::lists::import::origin::Importer,
+};
+use medproof_basics::identifiers::product_text;
+use medproof_core::identity::{Lot, MemberId, ProductCode};
+use medproof_ledger::node::Node;
+use medproof_platform::api::problem::Problem;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Lists the member's tasks, the most urgent kind first.
+pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
+    let book = StockBook::open(node, member)?;
+    let (index, importer) = (book.index(), Importer::new(node, member, None)?);
+    let mut stock = BTreeMap::<ProductCode, BTreeSet<Lot>>::new();
+    let mut unsized_packs = BTreeSet::new();
+    for (key, _) in book.totals()? {
+        unsized_packs.extend(book.contents(&key)?.per_pack.is_none().then(|| key.product.clone()));
+        stock.entry(key.product).or_default().insert(key.lot);
+    }
+    let (mut tasks, mut pairs) = (Vec::new(), BTreeSet::new());
+    for (product, lots) in &stock {
+        let Some(info) = own::info(&index, member, product)? else { continue };
+        let mut add = |kind, lot: Option<&Lot>, other| {
+            let lot = lot.map(|lot| lot.as_str().to_owned());
+            tasks.push(StockTask {
+                kind,
+                product: Some(product_text(product)),
+                names: Some(BilingualNames::from(&info)),
+                lot,
+                other,
+            });
+        };
+        for lot in lots {
+            for restriction in Usability::new(node, index, member).restrictions(product, lot)? {
+                let Restriction::SimilarLot(similar) = restriction else { continue };
+                add(TaskKind::SimilarLot, Some(lot), Some(similar));
+            }
+        }
+        let is_recorded = own::product_recorder(&index, product)?.is_some();
+        let is_own = !is_recorded && index.product(product)?.is_some_and(|(_, leaf)| leaf.issuer == member);
+        if (is_recorded || is_own)
+            && let Some(other) = links::lookalike(&index, member, (product, &info), lots.first())?
+            && has_had(&index, member, &other, None)?
+            && pairs.insert(BTreeSet::from([product.clone(), other.clone()]))
+        {
+            add(TaskKind::Duplicate, None, Some(product_text(&other)));
+        }
+        if is_own && importer.names_another_maker(&info.holder) {
+            add(TaskKind::OwnedByMistake, None, Some(info.holder.clone()));
+        }
+        if unsized_packs.contains(product) && (is_recorded || is_own) {
+            add(TaskKind::UnknownPackSize, None, None);
+        }
+    }
+    let overdue =
+        |number| StockTask { kind: TaskKind::OverdueOrder, product: None, names: None, lot: None, other: Some(number) };
+    tasks.extend(orders::overdue(node, member)?.into_iter().map(overdue));
+    tasks.sort_by_key(|task| task.kind);
+    Ok(StockTasks { tasks })
+}

@@ -1,0 +1,126 @@
+//! Stock lines, stock cards and tasks.
+
+use crate::domain::{
+    medicines::types::{BilingualNames, quantity::Quantity},
+    restrictions::types::UnusableReason,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The member's stock on hand.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct StockLines {
+    /// The number of lines on all pages.
+    pub total: usize,
+    /// One page of lines, sorted by medicine, batch and location.
+    pub lines: Vec<StockLineView>,
+}
+
+/// The stock of one batch at one location, however it arrived.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+#[schemars(rename = "StockLine")]
+pub struct StockLineView {
+    /// The code under which the batch is booked.
+    pub product: String,
+    /// The code that stands for the medicine. Lines under linked codes share it.
+    pub medicine: String,
+    /// The medicine's names.
+    pub names: Option<BilingualNames>,
+    /// The strength.
+    pub strength: String,
+    /// The batch number.
+    pub lot: String,
+    /// The expiry date that applies to the member, `YYYY-MM-DD`.
+    pub expiry: String,
+    /// The ward's site number, or null for the store.
+    pub ward: Option<u64>,
+    /// The quantity on hand.
+    pub on_hand: Quantity,
+    /// The part of it that may be handed out.
+    pub usable: Quantity,
+    /// The part of it that is counted. The rest is in packs with serials, which are handled by their scans.
+    pub counted: Quantity,
+    /// The reasons why none of the batch may be handed out.
+    pub unusable: Vec<UnusableReason>,
+}
+
+/// The movements of one medicine.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct StockCard {
+    /// One page of movements, newest first.
+    pub entries: Vec<CardEntry>,
+    /// The `offset` of the next page, if there is one.
+    pub next: Option<usize>,
+}
+
+/// One movement of one batch at one location.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+#[schemars(rename = "StockCardEntry")]
+pub struct CardEntry {
+    /// The time, in Unix ms.
+    pub time_ms: u64,
+    /// The kind of movement, named like a column of the stock balance, such as `received` or `written_off`.
+    pub kind: String,
+    /// The code under which the batch is booked.
+    pub product: String,
+    /// The batch number.
+    pub lot: String,
+    /// The ward's site number, or null for the store.
+    pub ward: Option<u64>,
+    /// The change of the stock. Negative if stock left.
+    pub change: Quantity,
+    /// The stock of this batch at this location afterwards.
+    pub line_balance: Quantity,
+    /// The stock of everything on the card afterwards. Null if its batches have different units.
+    pub balance: Option<Quantity>,
+    /// The person or client application, if this node knows it.
+    pub staff: Option<String>,
+    /// The supplier and the delivery note, or the reason.
+    pub document: Option<String>,
+}
+
+/// The questions that wait for a pharmacist.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct StockTasks {
+    /// The tasks. Each ends when its cause is gone.
+    pub tasks: Vec<StockTask>,
+}
+
+/// One question for a pharmacist.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct StockTask {
+    /// The question.
+    pub kind: TaskKind,
+    /// The product's code.
+    pub product: Option<String>,
+    /// The product's names.
+    pub names: Option<BilingualNames>,
+    /// The batch number.
+    pub lot: Option<String>,
+    /// The other code, the similar batch number, the manufacturer's name or the order's number.
+    pub other: Option<String>,
+}
+
+/// The kind of a task, with the call that settles it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "StockTaskKind")]
+#[non_exhaustive]
+pub enum TaskKind {
+    /// A batch's number is similar to a restricted one: enter a recall notice, or call `POST /v1/lots/distinct`.
+    SimilarLot,
+    /// Two codes look like one medicine: `POST /v1/medicines/link`.
+    Duplicate,
+    /// The hospital is registered as the manufacturer of another company's medicine: `POST /v1/medicines/give-up`.
+    OwnedByMistake,
+    /// An order is past its due date: ask the supplier, or cancel it.
+    OverdueOrder,
+    /// Packs cannot be split, because their size is unknown: `POST /v1/medicines/change`.
+    UnknownPackSize,
+}

@@ -1,0 +1,48 @@
+//! Builds the patient's record of a dispensing, for any kind of stock.
+
+use crate::domain::medicines::{service::own, types::quantity::BaseUnit};
+use medproof_basics::{error::Result, messages::Language};
+use medproof_core::{
+    header::UnixMillis,
+    identity::{Lot, MemberId, PackId, ProductCode},
+};
+use medproof_ledger::index::LedgerIndex;
+use medproof_records::{DispensedBatch, DispensedPack, ResourceId, add_codings, record_for_product};
+use serde_json::{Value, json};
+
+/// The medicine that a patient got.
+pub(super) struct Given<'a> {
+    pub(super) member: MemberId,
+    /// The code under which the batch is on the ledger.
+    pub(super) product: &'a ProductCode,
+    pub(super) pack: Option<&'a PackId>,
+    pub(super) lot: &'a Lot,
+    pub(super) time: UnixMillis,
+    pub(super) amount: (u16, BaseUnit),
+    /// Whether it is one base unit. Only that can be a vaccination; a box of ten doses is a dispensing.
+    pub(super) is_one_unit: bool,
+}
+
+impl Given<'_> {
+    /// Builds the `MedicationDispense` or `Immunization`, with the member's own name and expiry date.
+    pub(super) fn to_fhir(&self, index: &LedgerIndex<'_>, patient: ResourceId) -> Result<Value> {
+        let info = own::info(index, self.member, self.product)?;
+        let words = info.iter().flat_map(|info| [&*info.name_zh, &*info.name_en, &*info.strength]);
+        let name = &words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+        let leaf = index.lot(self.product, self.lot)?;
+        let expiry = leaf.map(|leaf| own::expiry(index, self.member, self.product, &leaf)).transpose()?;
+        let patient = &patient.to_string();
+        let (lot, time) = (Some(self.lot.as_str()), self.time);
+        let mut resource = match self.pack {
+            Some(pack) => DispensedPack { patient, pack, name, lot, expiry, time }.to_fhir(),
+            None => DispensedBatch { patient, product: self.product, name, lot, expiry, time }.to_fhir(),
+        };
+        if let Value::Object(members) = &mut resource {
+            let (value, unit) = self.amount;
+            members.insert("quantity".into(), json!({ "value": value, "unit": unit.name(1, Language::English) }));
+        }
+        let Some(info) = info else { return Ok(resource) };
+        add_codings(&mut resource, &info.atc);
+        Ok(if self.is_one_unit { record_for_product(resource, &info) } else { resource })
+    }
+}

@@ -1,0 +1,122 @@
+//! Medicine that patients bring back. It can always be booked, and goes on hold.
+//!
+//! Units from a pack with a serial do not go into that pack again. They become counted stock of its batch, so the return
+//! needs no event and has no deadline.
+
+use super::{completed, counted, scanned_pack, sync};
+use crate::{
+    domain::{
+        medicines::service::own,
+        pack_history::{HistoryReader, LOOSE_RETURNS},
+        restrictions::types::HoldReason,
+        stock::counted::{
+            service::{
+                batch::{Amount, Batch, signed},
+                dispensing::{self as journal, Reversal},
+                location,
+                writer::{self, JournalWriter},
+            },
+            types::EntryKind,
+        },
+    },
+    workflows::dispensing::types::{DispensingRecord, PatientReturn},
+};
+use medproof_basics::{code::Code, db::Table, error::NodeError, keyring::from_hex};
+use medproof_core::{
+    hash::Digest,
+    identity::{MemberId, PackId},
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::{
+    api::{invalid::parameter, problem::Problem},
+    submit::{
+        actor::{self, RequestActor},
+        call::MemberRequest,
+    },
+};
+use medproof_records::PatientRecordStore;
+use medproof_rules::{Rule, body::SiteId};
+use std::num::NonZeroU16;
+
+/// Books a return and updates the patient's record.
+pub fn book(
+    node: &Node,
+    records: &PatientRecordStore,
+    call: MemberRequest<'_>,
+    request: &PatientReturn,
+) -> Result<DispensingRecord, Problem> {
+    let id = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
+    let call = actor::ensure_request_id(call)?;
+    let reversal =
+        |_: &_, contents| Ok(Reversal::OnHold(request.quantity.map(|it| Amount::requested(it, contents)).transpose()?));
+    let named = (&id, request.code.as_str(), request.location.as_deref());
+    if let Some(done) = counted::reverse(node, records, (call, location::store(node)), named, reversal)? {
+        return Ok(done);
+    }
+    let pack = scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?;
+    let site = location::location(node, call.caller.member, request.location.as_deref())?;
+    RequestActor::save(node.db(), &call, true)?;
+    writer::commit(node, counted::booking(&call), EntryKind::PatientReturn, |journal| {
+        location::require_known(node, journal.tx, call.caller.member, site)?;
+        append(journal, (&pack, &id), site, request)
+    })?;
+    let done = completed(node, records, &pack, &id)?;
+    // Omit the record ID, because quality assurance staff can book a return but must not see the patient's record.
+    Ok(DispensingRecord { record: None, record_type: None, ..done })
+}
+
+/// Updates the records of returns that a crash may have left behind.
+pub(super) fn catch_up(node: &Node, records: &PatientRecordStore) -> Result<(), NodeError> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    for key in RECORDS_DUE.all(&view).keys() {
+        let key = key?;
+        let (member, pack, id, _) = &key;
+        if let Some(dispensing) = HistoryReader::new(&index).read(pack)?.find(id) {
+            sync::update_record(node, records, &index, pack, dispensing)?;
+        }
+        node.db().write(*member, |tx| RECORDS_DUE.remove(tx, &key))?;
+    }
+    Ok(())
+}
+
+fn append(
+    journal: &mut JournalWriter<'_>,
+    (pack, id): (&PackId, &Digest),
+    site: SiteId,
+    request: &PatientReturn,
+) -> Result<(), Problem> {
+    let (index, member) = (journal.index, journal.booking.member);
+    let history = HistoryReader::new(&index).read(pack)?;
+    let dispensing = history
+        .find(id)
+        .filter(|found| found.head.member == member)
+        .ok_or_else(|| Problem::new(Code::NodeUndoUnknown))?;
+    // The transaction may see a return that the view lacks.
+    let key = (pack.clone(), *id);
+    let loose = |found: Option<(u16, Digest)>| found.map_or(0, |(units, _)| units);
+    let earlier = loose(LOOSE_RETURNS.get(journal.tx, &key)?);
+    let outstanding =
+        dispensing.outstanding().saturating_add(loose(LOOSE_RETURNS.get(index.view(), &key)?)).saturating_sub(earlier);
+    let contents = own::pack_contents_of(&index, member, &pack.product, dispensing.full)?;
+    let wanted = request.quantity.map(|quantity| Amount::requested(quantity, contents)?.units(contents)).transpose()?;
+    let amount = u16::try_from(wanted.unwrap_or_else(|| outstanding.into())).unwrap_or(u16::MAX);
+    if outstanding == 0 || amount > outstanding {
+        return Err(Problem::new(if outstanding == 0 { Rule::UndoNothing } else { Rule::QuantityOver }));
+    }
+    let lot = index.lot_of(pack)?.ok_or_else(|| Problem::new(Rule::LotAbsent))?.lot;
+    let batch = Batch::find(&index, &pack.product, &lot)?;
+    if let Some(full) = NonZeroU16::new(dispensing.full).filter(|full| full.get() > 1) {
+        own::fix_pack_size(journal.tx, &batch.key(member), full)?;
+    }
+    // A pack that was registered as one unit comes back whole.
+    let factor = if dispensing.full == 1 { journal.stock(&batch, site)?.contents.size() } else { 1 };
+    let units = u64::from(amount) * factor;
+    journal.append(EntryKind::PatientReturn, &batch, site, signed(units), journal::details(id))?;
+    journal.hold(&batch, site, units, journal.new_hold(HoldReason::PatientReturn)?)?;
+    LOOSE_RETURNS.insert(journal.tx, &key, &(earlier + amount, journal.booking.request))?;
+    Ok(RECORDS_DUE.insert(journal.tx, &(member, pack.clone(), *id, earlier + amount), &())?)
+}
+
+/// The returns that the patient's record may not show yet: the pack, the dispensing and the units returned so far.
+const RECORDS_DUE: Table<(MemberId, PackId, Digest, u16), ()> = Table::new("loose-return-due");

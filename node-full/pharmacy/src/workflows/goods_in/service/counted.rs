@@ -1,0 +1,73 @@
+//! Books the counted lines of a delivery in the journal.
+
+use super::{
+    Source,
+    plan::{Plan, PlannedLine},
+};
+use crate::{
+    domain::{
+        restrictions::{stock_holds::StoredHold, types::HoldReason},
+        stock::counted::service::{
+            BookedLine, Delivery, append_receipt,
+            batch::{Amount, Batch},
+            writer::JournalWriter,
+        },
+    },
+    workflows::goods_in::types::ReceiptAction,
+};
+use medproof_basics::{alert::Alert, code::Code, identifiers::product_text, messages::Language};
+use medproof_ledger::node::Node;
+use medproof_platform::api::problem::Problem;
+use serde_json::json;
+use std::collections::HashMap;
+
+/// Appends the receipts, and puts on hold what a contract quarantines.
+pub(super) fn book(
+    node: &Node,
+    journal: &mut JournalWriter<'_>,
+    papers: &Delivery,
+    plan: &Plan,
+    source: Source,
+) -> Result<(), Problem> {
+    let mut lines = Vec::<BookedLine>::new();
+    let mut positions = HashMap::new();
+    let mut quarantined = Vec::new();
+    for (planned, line) in plan.lines.iter().filter_map(|planned| Some((planned, booked_line(planned)?))) {
+        quarantined.extend(planned.quarantine.as_ref().map(|sentence| (line.clone(), sentence)));
+        // Forty scans of one bag each are one entry, but the stock call answers with an entry for each of its lines.
+        let position = *positions.entry((line.product.clone(), line.lot.clone(), line.site.0)).or_insert(lines.len());
+        match lines.get_mut(position).filter(|_| source != Source::Stock) {
+            Some(known) => known.amount = known.amount.plus(line.amount),
+            None => lines.push(line),
+        }
+    }
+    append_receipt(node, journal, papers, &lines)?;
+    for (line, sentence) in quarantined {
+        let batch = Batch::find(&journal.index, &line.product, &line.lot)?;
+        let contents = journal.stock(&batch, line.site)?.contents;
+        let units = line.amount.units(contents)?.unsigned_abs();
+        let note = format!("{} / {}", sentence.get(Language::Chinese), sentence.get(Language::English));
+        journal.hold(
+            &batch,
+            line.site,
+            units,
+            StoredHold { note: Some(note), ..journal.new_hold(HoldReason::Contract)? },
+        )?;
+        let details = json!({
+            "item": { "product": product_text(&line.product), "lot": line.lot.as_str() },
+            "site": line.site.0,
+            "quantity": contents.quantity(units),
+        });
+        Alert::new("stock", Code::NodeStockHeld.as_str(), journal.now, details)?
+            .for_member(journal.booking.member)
+            .save(journal.tx)?;
+    }
+    Ok(())
+}
+
+fn booked_line(planned: &PlannedLine) -> Option<BookedLine> {
+    let (product, lot, packs) =
+        planned.contents.first().filter(|_| matches!(planned.outcome, Ok(ReceiptAction::Count)))?.clone();
+    let amount = Amount { packs: packs.into(), loose: planned.loose };
+    Some(BookedLine { product, lot, site: planned.site, amount, expiry: None, hold: None })
+}

@@ -1,0 +1,102 @@
+//! Puts stock of any kind on hold: packs and cases on the ledger, and everything else in the member's own books.
+
+use crate::{
+    domain::{
+        action::ActionParams,
+        restrictions::types::HoldReason,
+        scanned,
+        stock::{
+            counted::service::{Booking, checked_text, holds, location},
+            inventory::types::quarantine::{HoldLine, HoldRelease, HoldsPlaced, NewHolds},
+        },
+    },
+    workflows::packs::service::{self as packs, ActionRequest, RequestItem},
+};
+use medproof_basics::{caller::Caller, messages::Language};
+use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
+use medproof_platform::{
+    api::{invalid, problem::Problem},
+    submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
+};
+use medproof_rules::{
+    Rule,
+    body::{SiteId, number},
+};
+use tokio::task::block_in_place;
+
+/// Places the holds. A fault in a line of counted stock refuses the whole request, and a refused pack only its line.
+pub async fn place(
+    submitter: Submitter<'_>,
+    call: MemberRequest<'_>,
+    request: &NewHolds,
+    language: Language,
+) -> Result<HoldsPlaced, Problem> {
+    if !(1..=MAX_LINES).contains(&request.lines.len()) {
+        return Err(invalid::parameter("lines").because("invalid.stock-lines").with("max", MAX_LINES));
+    }
+    let (node, call) = (submitter.node, ensure_request_id(call)?);
+    let (serialised, counted): (Vec<_>, Vec<_>) =
+        block_in_place(|| request.lines.iter().enumerate().partition(|(_, line)| is_on_ledger(node, line)));
+    let booking = Booking { member: call.caller.member, staff: &call.caller.subject, request: call.id };
+    block_in_place(|| holds::place(node, booking, &counted, request.reason, request.note.as_deref()))?;
+    let mut problems = vec![None; request.lines.len()];
+    if serialised.is_empty() {
+        return Ok(HoldsPlaced { problems });
+    }
+    let items =
+        serialised.iter().map(|(_, line)| RequestItem { code: line.code.clone().unwrap_or_default(), amount: None });
+    let params = QuarantineParams { site: location::store(node), reason: request.reason };
+    let done = packs::act(
+        submitter,
+        ActionRequest { kind: number::QUARANTINE, call, capacity: None, params },
+        items.collect(),
+    )
+    .await?;
+    for ((position, _), problem) in serialised.iter().zip(done.left_out) {
+        // A pack that a recall had blocked is on hold for this reason too, although the ledger has no second event.
+        let problem = problem.filter(|problem| problem.known() != Some(Rule::HoldAlready.into()));
+        if let Some(slot) = problems.get_mut(*position) {
+            *slot = problem.map(|problem| problem.with_status().to_item(language));
+        }
+    }
+    Ok(HoldsPlaced { problems })
+}
+
+/// Ends one hold in the member's books. Other holds on the same stock stay.
+pub fn release(node: &Node, caller: &Caller, id: &str, request: &HoldRelease) -> Result<(), Problem> {
+    let reason = checked_text("reason", Some(&request.reason))?.ok_or_else(|| invalid::missing("reason"))?;
+    match holds::release_where(node, caller, Some(&reason), |_, hold| hold.id == id)? {
+        0 => Err(Problem::new(Rule::HoldNone)),
+        _ => Ok(()),
+    }
+}
+
+/// Returns true if the line is the scan of a case, or of a pack that is on the ledger.
+fn is_on_ledger(node: &Node, line: &HoldLine) -> bool {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    match line.code.as_deref().map(|code| scanned::subject(&index, code)) {
+        Some(Ok(ItemReference::Pack(pack))) => index.canonical_pack(&pack).is_ok_and(|found| found.is_some()),
+        Some(Ok(ItemReference::Unit(_))) => true,
+        _ => false,
+    }
+}
+
+struct QuarantineParams {
+    site: SiteId,
+    reason: HoldReason,
+}
+
+impl ActionParams for QuarantineParams {
+    type Error = Problem;
+
+    fn site(&self) -> Result<SiteId, Problem> {
+        Ok(self.site)
+    }
+
+    fn reason<T>(&self, decode: fn(u8) -> Option<T>) -> Result<Option<T>, Problem> {
+        Ok(decode(self.reason.to_ledger() as u8))
+    }
+}
+
+const MAX_LINES: usize = 1_000;

@@ -1,0 +1,399 @@
+//! Hands a list's quantities, and its packs of other companies, to goods-in.
+//!
+//! A list cannot say whether a new quantity corrects an old one or adds to it. So an import books a batch only if the
+//! member has never received it, and the same list imported again books nothing.
+
+use super::plan::{ImportPlan, MAX_ERRORS, OutcomeCounts, RowOutcome};
+use crate::{
+    domain::{
+        medicines::{
+            service::{own, pack_contents},
+            types::quantity::{BaseUnit, PackContents},
+        },
+        stock::counted::{
+            service::{
+                self as bulk,
+                batch::{Amount, Batch},
+                totals,
+            },
+            types::EntryKind,
+        },
+    },
+    workflows::{
+        goods_in::{
+            service as goods_in,
+            types::{DeliveryLine, MedicineDetails, NewDelivery, ReceiptAction},
+        },
+        lists::types::import::{ListedStock, ListedStockRow},
+    },
+};
+use medproof_basics::{clock::format_day, code::Code, identifiers::product_text, messages::Language};
+use medproof_core::{identity::MemberId, info::ProductInfo};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_lists::{Code as ListCode, ListError, ListedQuantity};
+use medproof_platform::{
+    api::{invalid, problem::Problem},
+    submit::{Submitter, call::MemberRequest},
+};
+use medproof_rules::Rule;
+use std::{collections::BTreeMap, num::NonZeroU32};
+use tokio::task::block_in_place;
+
+/// The quantity of one batch at one location, and its planned outcome.
+#[derive(Debug)]
+pub(super) struct PlannedQuantity {
+    row: u32,
+    /// The index of its lot in the list.
+    lot: usize,
+    location: Option<String>,
+    amount: Amount,
+    contents: PackContents,
+    outcome: RowOutcome,
+}
+
+/// The origin of a delivery line: the index of a pack or of a planned quantity.
+#[derive(Clone, Copy)]
+enum Entry {
+    Pack(usize),
+    Quantity(usize),
+}
+
+impl ImportPlan {
+    /// Plans the receipts, and adds the refused ones to the list's errors.
+    pub(super) fn plan_receiving(&mut self, node: &Node, member: MemberId) -> Result<(), Problem> {
+        self.plan_quantities(node, member)?;
+        for entries in self.deliveries() {
+            let outcomes = goods_in::outcomes(node, member, &self.delivery(&entries))?;
+            for (entry, outcome) in entries.into_iter().zip(outcomes) {
+                let Err(problem) = outcome else { continue };
+                // The import puts the member's own batch on the ledger before it is received.
+                let is_own_new = self
+                    .lot_of(entry)
+                    .is_some_and(|(lot, outcome)| outcome == RowOutcome::New && !self.is_outside(lot.product));
+                if !(is_own_new
+                    && matches!(
+                        problem.known(),
+                        Some(Code::Rule(Rule::LotAbsent | Rule::ProductOwned) | Code::AccessMemberRole)
+                    ))
+                {
+                    self.refuse(entry, problem);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Describes the planned receipts, with at most `max_rows` rows.
+    pub fn stock(&self, max_rows: usize) -> ListedStock {
+        let row = |planned: &PlannedQuantity| {
+            let lot = self.list.lots.get(planned.lot)?;
+            Some(ListedStockRow {
+                row: planned.row,
+                fate: planned.outcome,
+                product: product_text(self.codes.get(lot.product)?),
+                lot: lot.lot.as_str().to_owned(),
+                quantity: planned.packs(),
+                units: planned.contents.quantity(planned.units()),
+                location: planned.location.clone(),
+            })
+        };
+        ListedStock {
+            batches: OutcomeCounts::of(self.quantities.iter().map(|planned| planned.outcome)),
+            packs: self
+                .quantities
+                .iter()
+                .filter(|planned| planned.outcome == RowOutcome::New)
+                .map(PlannedQuantity::packs)
+                .sum(),
+            rows: self.quantities.iter().take(max_rows).filter_map(row).collect(),
+            outside_products: self.new_products(true),
+            own_products: self.new_products(false),
+            is_origin_assumed: self.is_origin_assumed,
+        }
+    }
+
+    /// Receives the planned goods, once the list's batches are on the ledger. Returns the numbers of packs with and without
+    /// serials, and adds the rows that are refused now to `refused`.
+    pub(super) async fn receive(
+        &self,
+        submitter: Submitter<'_>,
+        call: &MemberRequest<'_>,
+        language: Language,
+        refused: &mut Vec<(u32, Problem)>,
+    ) -> Result<[u64; 2], Problem> {
+        let mut counts = [0; 2];
+        for (number, entries) in self.deliveries().into_iter().enumerate() {
+            let outcomes =
+                block_in_place(|| goods_in::outcomes(submitter.node, call.caller.member, &self.delivery(&entries)))?;
+            let mut ready = Vec::new();
+            for (entry, outcome) in entries.into_iter().zip(outcomes) {
+                match outcome {
+                    Err(problem) if problem.is_server_error() => return Err(problem),
+                    Err(problem) => refused.push((self.row(entry), problem)),
+                    Ok(action) => ready.extend((action != ReceiptAction::InStock).then_some(entry)),
+                }
+            }
+            let Some(first) = ready.first() else { continue };
+            let step = call.step(format!("delivery {number}").as_bytes());
+            match goods_in::receive(submitter, step, &self.delivery(&ready), language).await {
+                Err(problem) if problem.is_server_error() => return Err(problem),
+                Err(problem) => refused.push((self.row(*first), problem)),
+                Ok(_) => ready.iter().for_each(|entry| match entry {
+                    Entry::Pack(_) => counts[0] += 1,
+                    Entry::Quantity(at) => counts[1] += self.quantities.get(*at).map_or(0, PlannedQuantity::packs),
+                }),
+            }
+        }
+        Ok(counts)
+    }
+
+    /// Sums the quantities by batch and location, and compares them with earlier receipts.
+    fn plan_quantities(&mut self, node: &Node, member: MemberId) -> Result<(), Problem> {
+        let view = node.view();
+        let index = LedgerIndex::new(&view);
+        let mut positions = BTreeMap::new();
+        for listed in self.listed_quantities() {
+            let Some((lot, outcome)) = self.list.lots.get(listed.lot).zip(self.lots.get(listed.lot).copied()) else {
+                continue;
+            };
+            let Some(product) = self.codes.get(lot.product).cloned() else { continue };
+            let contents =
+                match self.info(&product).filter(|_| self.products.get(lot.product) == Some(&RowOutcome::New)) {
+                    Some(info) => pack_contents(info),
+                    None => own::batch_contents(&view, &index, &(member, product.clone(), lot.lot.clone()))?,
+                };
+            let amount = amount(&listed, contents, self.list.quantities.contains_key(&listed.lot));
+            let read =
+                amount.and_then(|amount| Ok((amount, bulk::location(node, member, listed.location.as_deref())?)));
+            let key = read.as_ref().ok().map(|(_, site)| (product, lot.lot.clone(), site.0));
+            let position =
+                key.map_or(self.quantities.len(), |key| *positions.entry(key).or_insert(self.quantities.len()));
+            if position == self.quantities.len() {
+                let ListedQuantity { row, lot, location, .. } = listed;
+                let outcome = if outcome == RowOutcome::Refused { outcome } else { RowOutcome::New };
+                self.quantities.push(PlannedQuantity {
+                    row,
+                    lot,
+                    location,
+                    amount: Amount::default(),
+                    contents,
+                    outcome,
+                });
+            }
+            match (read, self.quantities.get_mut(position)) {
+                (Ok((amount, _)), Some(planned)) => planned.amount = planned.amount.plus(amount),
+                (Err(problem), _) => self.refuse(Entry::Quantity(position), problem),
+                (Ok(_), None) => {}
+            }
+        }
+        for ((product, lot, site), position) in positions {
+            let (Some(planned), Ok(batch)) = (self.quantities.get_mut(position), Batch::find(&index, &product, &lot))
+            else {
+                continue;
+            };
+            let code = match earlier_receipt(&index, member, (&batch, site), planned)? {
+                _ if planned.outcome == RowOutcome::Refused => continue,
+                Ok(outcome) => {
+                    planned.outcome = outcome;
+                    continue;
+                }
+                Err(code) => code,
+            };
+            let error =
+                ListError::new(code).with("lot", lot.as_str()).with("found", planned.packs()).in_row(planned.row);
+            planned.outcome = RowOutcome::Refused;
+            self.list.refused_rows += 1;
+            self.list.faults.extend((self.list.faults.len() < MAX_ERRORS).then_some(error));
+        }
+        Ok(())
+    }
+
+    /// Returns the list's quantities. A program may have filled in only the numbers of packs.
+    fn listed_quantities(&self) -> Vec<ListedQuantity> {
+        let of_packs = |(lot, quantity): (&usize, &u64)| {
+            Some(ListedQuantity {
+                row: self.list.lots.get(*lot)?.row,
+                lot: *lot,
+                quantity: *quantity,
+                unit: None,
+                location: None,
+            })
+        };
+        if self.list.stock.is_empty() {
+            self.list.quantities.iter().filter_map(of_packs).collect()
+        } else {
+            self.list.stock.clone()
+        }
+    }
+
+    /// Groups the new outside packs and the new quantities into deliveries.
+    fn deliveries(&self) -> Vec<Vec<Entry>> {
+        let packs = self.list.packs.iter().zip(&self.packs).enumerate();
+        let packs = packs.filter(|(_, (pack, outcome))| **outcome == RowOutcome::New && self.is_outside(pack.product));
+        let quantities = self.quantities.iter().enumerate().filter(|(_, planned)| planned.outcome == RowOutcome::New);
+        let entries: Vec<_> =
+            quantities.map(|(at, _)| Entry::Quantity(at)).chain(packs.map(|(at, _)| Entry::Pack(at))).collect();
+        entries.chunks(MAX_LINES).map(<[Entry]>::to_vec).collect()
+    }
+
+    fn delivery(&self, entries: &[Entry]) -> NewDelivery {
+        NewDelivery {
+            delivery_note: Some(DELIVERY_NOTE.to_owned()),
+            confirmed: true,
+            ask_later: true,
+            lines: entries.iter().map(|entry| self.line(*entry).unwrap_or_default()).collect(),
+            ..NewDelivery::default()
+        }
+    }
+
+    fn line(&self, entry: Entry) -> Option<DeliveryLine> {
+        let (lot, _) = self.lot_of(entry)?;
+        let is_new = self.products.get(lot.product) == Some(&RowOutcome::New);
+        let info =
+            self.list.products.get(lot.product)?.info.as_ref().filter(|_| is_new || self.is_outside(lot.product));
+        let line = DeliveryLine {
+            code: product_text(self.codes.get(lot.product)?),
+            lot: Some(lot.lot.as_str().to_owned()),
+            expiry: lot.expiry.map(format_day),
+            medicine: info.map(details),
+            ..DeliveryLine::default()
+        };
+        let count = |count: u64| u32::try_from(count).ok().and_then(NonZeroU32::new);
+        Some(match entry {
+            Entry::Pack(at) => DeliveryLine {
+                serial: Some(self.list.packs.get(at)?.serial.as_str().to_owned()),
+                units_per_pack: self.units.get(lot.product).copied().filter(|_| is_new),
+                location: self.list.pack_locations.get(&at).cloned(),
+                ..line
+            },
+            Entry::Quantity(at) => {
+                let planned = self.quantities.get(at)?;
+                let loose_units = count(planned.units() % planned.contents.size());
+                DeliveryLine {
+                    quantity: count(planned.packs()),
+                    loose_units,
+                    location: planned.location.clone(),
+                    ..line
+                }
+            }
+        })
+    }
+
+    fn lot_of(&self, entry: Entry) -> Option<(&medproof_lists::ListedLot, RowOutcome)> {
+        let position = match entry {
+            Entry::Pack(at) => self.list.packs.get(at)?.lot?,
+            Entry::Quantity(at) => self.quantities.get(at)?.lot,
+        };
+        self.list.lots.get(position).zip(self.lots.get(position).copied())
+    }
+
+    fn row(&self, entry: Entry) -> u32 {
+        match entry {
+            Entry::Pack(at) => self.list.packs.get(at).map_or(0, |pack| pack.row),
+            Entry::Quantity(at) => self.quantities.get(at).map_or(0, |planned| planned.row),
+        }
+    }
+
+    fn refuse(&mut self, entry: Entry, problem: Problem) {
+        let outcome = match entry {
+            Entry::Pack(at) => self.packs.get_mut(at),
+            Entry::Quantity(at) => self.quantities.get_mut(at).map(|planned| &mut planned.outcome),
+        };
+        if outcome.is_some_and(|outcome| std::mem::replace(outcome, RowOutcome::Refused) != RowOutcome::Refused) {
+            self.list.refused_rows += 1;
+            let row = self.row(entry);
+            self.problems.extend((self.problems.len() < MAX_ERRORS).then_some((row, problem)));
+        }
+    }
+}
+
+impl PlannedQuantity {
+    fn units(&self) -> u64 {
+        self.amount.packs.saturating_mul(self.contents.size()).saturating_add(self.amount.loose)
+    }
+
+    fn packs(&self) -> u64 {
+        self.units() / self.contents.size()
+    }
+}
+
+/// Reads a quantity in the unit that its row names. `counts_packs` is true if the list's own words say packs.
+fn amount(listed: &ListedQuantity, contents: PackContents, counts_packs: bool) -> Result<Amount, Problem> {
+    let Some(text) = listed.unit.as_deref() else { return Ok(Amount::packs(listed.quantity)) };
+    let unit = BaseUnit::from_word(&text.to_lowercase());
+    let word = |unit: BaseUnit| unit.name(1, Language::Chinese);
+    let is_container = |unit| matches!(unit, BaseUnit::Bottle | BaseUnit::Vial | BaseUnit::Bag | BaseUnit::Sachet);
+    match unit {
+        Some(BaseUnit::Pack) => Ok(Amount::packs(listed.quantity)),
+        _ if contents.per_pack.is_none() && !counts_packs => Err(Problem::new(Code::RequestPackSizeNeeded)),
+        Some(unit) if contents.size() > 1 && (word(unit) == word(contents.unit) || unit == BaseUnit::Unit) => {
+            Ok(Amount { packs: 0, loose: listed.quantity })
+        }
+        Some(unit) if contents.unit == BaseUnit::Unit && !is_container(unit) => {
+            Ok(Amount { packs: 0, loose: listed.quantity })
+        }
+        // A bottle of 100 tablets is a pack.
+        Some(unit)
+            if contents.size() == 1
+                || (is_container(unit) && !is_container(contents.unit) && contents.unit != BaseUnit::Unit) =>
+        {
+            Ok(Amount::packs(listed.quantity))
+        }
+        None if counts_packs => Ok(Amount::packs(listed.quantity)),
+        _ => {
+            Err(invalid::value("unit", text, "invalid.unit").with("expected", contents.unit.name(1, Language::English)))
+        }
+    }
+}
+
+/// Compares a quantity with what the member has received of its batch.
+fn earlier_receipt(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    (batch, site): (&Batch, u64),
+    planned: &PlannedQuantity,
+) -> Result<Result<RowOutcome, ListCode>, Problem> {
+    for entry in totals::of_batch(index.view(), batch.key(member)) {
+        let entry = entry?;
+        if entry.kind != EntryKind::Receipt {
+            break;
+        }
+        let is_import = entry.details.supplier.is_none()
+            && entry.details.delivery_note.as_deref().is_none_or(|note| note == DELIVERY_NOTE);
+        let is_same = entry.units.map_or_else(
+            || entry.change.unsigned_abs() == planned.packs(),
+            |units| units.change.unsigned_abs() == planned.units(),
+        );
+        if is_import && is_same && entry.site == site {
+            return Ok(Ok(RowOutcome::Known));
+        }
+    }
+    Ok(if batch.was_received(index.view(), member)? {
+        Err(ListCode::QuantityReceived)
+    } else if batch.has_serials(index)? && own::batch_recorder(index, &batch.product, &batch.lot)?.is_none() {
+        Err(ListCode::QuantitySerials)
+    } else {
+        Ok(RowOutcome::New)
+    })
+}
+
+/// Converts a list's details. An empty cell states nothing.
+fn details(info: &ProductInfo) -> MedicineDetails {
+    let text = |text: &String| Some(text.clone()).filter(|text| !text.is_empty());
+    MedicineDetails {
+        name_zh: text(&info.name_zh),
+        name_en: text(&info.name_en),
+        holder: text(&info.holder),
+        form: text(&info.form),
+        strength: text(&info.strength),
+        pack_size: text(&info.pack_size),
+        approval_number: text(&info.approval_number),
+        atc: text(&info.atc),
+        limits: info.limits.map(Into::into),
+    }
+}
+
+/// The delivery note of every import. It keeps two simultaneous imports from both receiving a batch.
+const DELIVERY_NOTE: &str = "IMPORT";
+/// Maximum number of lines in one delivery.
+const MAX_LINES: usize = 10_000;

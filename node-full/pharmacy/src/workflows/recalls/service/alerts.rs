@@ -1,0 +1,85 @@
+//! Raises alerts for other hospitals' recall reports and disputes.
+
+use crate::domain::{
+    medicines::{
+        service::{links, own},
+        types::MedicineInfo,
+    },
+    stock::has_had,
+};
+use medproof_basics::{
+    alert::Alert, clock::format_day, code::Code, db::Transaction, error::Result, identifiers::product_text, role::Role,
+};
+use medproof_core::{
+    identity::{Lot, MemberId, ProductCode},
+    log::LeafIndex,
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::{
+    history,
+    projection::{Cursor, Projection, events_of},
+};
+use medproof_rules::body::{Act, number};
+use serde_json::{Value, json};
+
+/// The projection from reports and disputes to alerts.
+pub struct HospitalAlerts<'a>(pub &'a Node);
+
+impl Projection for HospitalAlerts<'_> {
+    fn cursor(&self) -> Cursor {
+        Cursor::new("hospital-alert-cursor", "hospital-alerts")
+    }
+
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        events_of(index, &[number::LOT_REPORT, number::PRODUCT_DISPUTE], first, limit)
+    }
+
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        let event = history::event_at(index, LeafIndex(position))?;
+        let (sender, act) = (event.head().member, history::act_of(&event)?);
+        for member in self.0.author().members() {
+            let is_regulator = self.0.roles(member).is_ok_and(|roles| roles.contains(&Role::Regulator));
+            let Some((code, mut details)) = finding(index, &act, (member, sender), is_regulator)? else { continue };
+            if let (true, Value::Object(details)) = (is_regulator, &mut details) {
+                details.insert("reporter".into(), sender.0.into());
+            }
+            Alert::new("stock", code.as_str(), self.0.clock().now(), details)?.for_member(member).save(tx)?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns the alert for `member`, if it should get one.
+fn finding(
+    index: &LedgerIndex<'_>,
+    act: &Act,
+    (member, sender): (MemberId, MemberId),
+    is_regulator: bool,
+) -> Result<Option<(Code, Value)>> {
+    let item = |product: &ProductCode, lot: &Lot| json!({ "product": product_text(product), "lot": lot.as_str() });
+    Ok(match act {
+        Act::LotReport(report) if member != sender => {
+            let mut is_concerned =
+                is_regulator || index.lot(&report.product, &report.lot)?.is_some_and(|leaf| leaf.issuer == member);
+            for product in links::products(index, member, &report.product)? {
+                is_concerned |= has_had(index, member, &product, Some(&report.lot))?;
+            }
+            let details = json!({ "item": item(&report.product, &report.lot), "severity": report.severity as u8, "cause": report.reason as u8 });
+            is_concerned.then_some((Code::NodeRecallReported, details))
+        }
+        Act::ProductDispute(dispute) => {
+            let recorders = [
+                own::product_recorder(index, &dispute.product)?,
+                own::batch_recorder(index, &dispute.product, &dispute.lot)?,
+            ];
+            let details = json!({
+                "item": item(&dispute.product, &dispute.lot),
+                "disputed_expiry": dispute.expiry.map(format_day),
+                "disputed_details": dispute.info.as_ref().map(MedicineInfo::from),
+            });
+            (is_regulator || member == sender || recorders.contains(&Some(member)))
+                .then_some((Code::NodeDetailsDisputed, details))
+        }
+        _ => None,
+    })
+}

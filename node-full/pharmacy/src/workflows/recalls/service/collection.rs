@@ -1,0 +1,88 @@
+//! Tells the recalled packs that are only blocked from those that staff have collected, and from the missing ones.
+
+use crate::{
+    domain::{
+        restrictions::holds::{is_in_stock, is_only_blocked},
+        stock::{
+            counted::{
+                service::{batch::Batch, totals::totals},
+                types::EntryKind,
+            },
+            inventory::service::{book::StockBook, holds::missing_mark},
+        },
+    },
+    workflows::recalls::types::progress::{Collection, RecallCounts},
+};
+use medproof_core::{
+    custody::CustodyStep,
+    identity::{Lot, MemberId, ProductCode},
+    leaf::State,
+    log::LeafIndex,
+    state::Path,
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::api::problem::Problem;
+use medproof_rules::{ItemId, body::number};
+
+/// Counts a member's packs of these batches. Its counted stock is included only for the member itself.
+pub(super) fn of_member(
+    node: &Node,
+    member: MemberId,
+    batches: &[(ProductCode, Vec<Lot>)],
+    packs: RecallCounts,
+    is_own: bool,
+) -> Result<Collection, Problem> {
+    let book = StockBook::open(node, member)?;
+    let index = book.index();
+    let mut counts = Collection { collected: packs.returned + packs.destroyed, ..Collection::default() };
+    for (product, lots) in batches {
+        index.each_pack(product, lots, |path, leaf| {
+            let standing = index.pack_standing(path, leaf)?;
+            if !is_in_stock(&index, member, path, leaf)? {
+                counts.missing +=
+                    u64::from(standing.holder == member && is_lost(&index, path, standing.state.known())?);
+                return Ok(());
+            }
+            let is_held = matches!(standing.state.known(), Some(State::Quarantined | State::Locked));
+            match index.item(path)?.map(|row| row.name).filter(|_| is_held) {
+                Some(ItemId::Pack(pack)) if missing_mark(&book, member, &pack)?.is_some_and(|mark| !mark.is_found) => {
+                    counts.missing += 1
+                }
+                Some(ItemId::Pack(pack)) if !is_only_blocked(book.rows(), member, &pack)? => counts.collected += 1,
+                _ => counts.uncollected += 1,
+            }
+            Ok(())
+        })?;
+    }
+    if is_own {
+        add_counted(&index, member, batches, &mut counts)?;
+    }
+    Ok(counts)
+}
+
+fn is_lost(index: &LedgerIndex<'_>, path: &Path, state: Option<State>) -> medproof_basics::error::Result<bool> {
+    let is_loss = |(_, step): &(LeafIndex, CustodyStep)| step.entry().kind == number::LOST;
+    Ok(state == Some(State::Stolen) || index.custody(path)?.last().is_some_and(is_loss))
+}
+
+fn add_counted(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    batches: &[(ProductCode, Vec<Lot>)],
+    counts: &mut Collection,
+) -> Result<(), Problem> {
+    let sums = totals(index.view(), member, batches)?;
+    let removed = |kind| u64::try_from(-sums.get(&kind).copied().unwrap_or(0)).unwrap_or(0);
+    counts.collected += removed(EntryKind::SupplierReturn) + removed(EntryKind::WriteOff);
+    counts.missing += removed(EntryKind::Adjustment);
+    for (product, lot) in batches.iter().flat_map(|(product, lots)| lots.iter().map(move |lot| (product, lot))) {
+        let batch = Batch::find(index, product, lot)?;
+        for site in batch.sites(index.view(), member)? {
+            let stock = batch.stock(index.view(), index, member, site)?;
+            let on_shelf = stock.free().div_ceil(stock.contents.size());
+            counts.uncollected += on_shelf;
+            counts.collected += stock.packs() - on_shelf;
+        }
+    }
+    Ok(())
+}
