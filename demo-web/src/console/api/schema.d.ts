@@ -1310,6 +1310,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/dispensings/return": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Books medicine that a patient brings back, and puts it on hold */
+        post: operations["post_dispensings_return"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/dispensings/undo": {
         parameters: {
             query?: never;
@@ -1842,6 +1859,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/lots/distinct": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Declares that a batch is not the restricted one with a similar number */
+        post: operations["post_lots_distinct"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/lots/packs": {
         parameters: {
             query?: never;
@@ -1928,6 +1962,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/medicines/consent": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Allows a member to take a product over, or to give it up */
+        post: operations["post_medicines_consent"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/medicines/details": {
         parameters: {
             query?: never;
@@ -1945,6 +1996,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/medicines/give-up": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Turns a product that a hospital registered by mistake into a recorded one */
+        post: operations["post_medicines_give_up"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/medicines/history": {
         parameters: {
             query?: never;
@@ -1956,6 +2024,23 @@ export interface paths {
         get: operations["get_medicines_history"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/medicines/link": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Links two codes of one medicine for the member's own stock, or separates them */
+        post: operations["post_medicines_link"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2025,6 +2110,23 @@ export interface paths {
         put?: never;
         /** Registers, rotates or revokes a member's keys */
         post: operations["post_members_member_keys"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/my/batches": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Returns the hospital's own recalls and expiry dates for a patient's batches */
+        post: operations["post_my_batches"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2769,6 +2871,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/recalls/reports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the recalls that hospitals have reported */
+        get: operations["get_recalls_reports"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/recalls/reports/dismiss": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Dismisses hospitals' reports of a recall */
+        post: operations["post_recalls_reports_dismiss"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/reports": {
         parameters: {
             query?: never;
@@ -2959,6 +3095,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/stock/card": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns a medicine's stock card, newest first */
+        get: operations["get_stock_card"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/stock/counted": {
         parameters: {
             query?: never;
@@ -2987,6 +3140,40 @@ export interface paths {
         get: operations["get_stock_given"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/holds": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Puts packs, quantities, batches or medicines on hold */
+        post: operations["post_stock_holds"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/holds/{id}/release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Ends a hold on a quantity, a batch or a medicine */
+        post: operations["post_stock_holds_id_release"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3022,6 +3209,23 @@ export interface paths {
         put?: never;
         /** Sets a medicine's reorder level */
         post: operations["post_stock_levels"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/lines": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists all stock on hand by batch and location, in base units */
+        get: operations["get_stock_lines"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -3090,6 +3294,23 @@ export interface paths {
         put?: never;
         /** Returns stock without serials to the supplier */
         post: operations["post_stock_return"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/tasks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the questions that wait for a pharmacist */
+        get: operations["get_stock_tasks"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -3411,8 +3632,8 @@ export interface components {
         /** @description An incident that needs review. */
         Alert: {
             /**
-             * @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock`, `emergency` or
-             *     `contract`.
+             * @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock`, `emergency`,
+             *     `contract` or `return`.
              */
             cause: string;
             /** @description The alert's code in the message catalogue. */
@@ -3439,8 +3660,8 @@ export interface components {
         /** @description An alert with the state of the packs that it concerns. */
         AlertDetails: {
             /**
-             * @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock`, `emergency` or
-             *     `contract`.
+             * @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock`, `emergency`,
+             *     `contract` or `return`.
              */
             cause: string;
             /** @description The alert's code in the message catalogue. */
@@ -3710,6 +3931,14 @@ export interface components {
              */
             adjusted: number;
             /**
+             * @description The base unit and the pack size.
+             * @default {
+             *       "per_pack": null,
+             *       "unit": "pack"
+             *     }
+             */
+            contents: components["schemas"]["PackContents"];
+            /**
              * Format: int64
              * @description Dispensed. A pack counts when it is empty.
              */
@@ -3753,6 +3982,21 @@ export interface components {
             /** @description True for packs with serials, false for counted stock. */
             serialised: boolean;
             /**
+             * @description The same quantities in base units.
+             * @default {
+             *       "adjusted": 0,
+             *       "dispensed": 0,
+             *       "moved_in": 0,
+             *       "moved_out": 0,
+             *       "on_hand": 0,
+             *       "opening": 0,
+             *       "received": 0,
+             *       "returned": 0,
+             *       "written_off": 0
+             *     }
+             */
+            units: components["schemas"]["BalanceFigures"];
+            /**
              * Format: uint64
              * @description The ward's site number. Absent for the store.
              */
@@ -3763,6 +4007,8 @@ export interface components {
              */
             written_off: number;
         };
+        /** @description The smallest part of a medicine that is handed out. */
+        BaseUnit: "pack" | "unit" | "tablet" | "capsule" | "pill" | "patch" | "suppository" | "dose" | "ampoule" | "vial" | "syringe" | "pen" | "bottle" | "bag" | "sachet";
         /** @description A batch as the caller may see it. */
         BatchDetails: {
             /** @description The other actions that the caller may take now. */
@@ -3775,6 +4021,11 @@ export interface components {
             info: components["schemas"]["MedicineInfo"] | null;
             /** @description Whether the expiry date has passed. */
             is_expired: boolean;
+            /**
+             * @description Whether a hospital has reported a recall of it.
+             * @default false
+             */
+            is_reported: boolean;
             /** @description The member that released it. Null if a hospital recorded it. */
             issuer: components["schemas"]["MemberName"] | null;
             /** @description The batch number. */
@@ -3785,8 +4036,18 @@ export interface components {
             notice: string | null;
             /** @description The product's canonical code. */
             product: string;
+            /**
+             * @description The member's newest goods receipts of it.
+             * @default []
+             */
+            receipts: components["schemas"]["ReceiptReference"][];
             /** @description The day on which it was released or recorded, `YYYY-MM-DD`. */
             released: string;
+            /**
+             * @description The codes of the reasons why the caller's member must not use it, such as `node.stock.held`.
+             * @default []
+             */
+            restrictions: string[];
             /** @description The worse state of the batch and its product; `recalled` under one of the member's recall notices. */
             state: string;
             /** @description The member's packs on hand at each location. Null if the caller may not read the stock. */
@@ -3820,6 +4081,11 @@ export interface components {
             info: components["schemas"]["MedicineInfo"] | null;
             /** @description Whether the expiry date has passed. */
             is_expired: boolean;
+            /**
+             * @description Whether a hospital has reported a recall of it.
+             * @default false
+             */
+            is_reported: boolean;
             /** @description The batch number. */
             lot: string;
             /** @description The ID of that notice. */
@@ -3832,8 +4098,25 @@ export interface components {
             packs: number | null;
             /** @description The product's canonical code. */
             product: string;
+            /**
+             * @description The codes of the reasons why the caller's member must not use it, such as `node.stock.held`.
+             * @default []
+             */
+            restrictions: string[];
             /** @description The worse state of the batch and its product; `recalled` under one of the member's recall notices. */
             state: string;
+        };
+        /** @description A batch. */
+        BatchReference: {
+            /** @description The batch number. */
+            lot: string;
+            /** @description The product's code. */
+            product: string;
+        };
+        /** @description The batches that a patient asks about. */
+        BatchReferences: {
+            /** @description At most 200 batches. */
+            batches: components["schemas"]["BatchReference"][];
         };
         /** @description A batch with the details of its medicine. */
         BatchSummary: {
@@ -3843,12 +4126,22 @@ export interface components {
             info: components["schemas"]["MedicineInfo"] | null;
             /** @description Whether the expiry date has passed. */
             is_expired: boolean;
+            /**
+             * @description Whether a hospital has reported a recall of it.
+             * @default false
+             */
+            is_reported: boolean;
             /** @description The batch number. */
             lot: string;
             /** @description The ID of that notice. */
             notice: string | null;
             /** @description The product's canonical code. */
             product: string;
+            /**
+             * @description The codes of the reasons why the caller's member must not use it, such as `node.stock.held`.
+             * @default []
+             */
+            restrictions: string[];
             /** @description The worse state of the batch and its product; `recalled` under one of the member's recall notices. */
             state: string;
         };
@@ -4024,6 +4317,11 @@ export interface components {
             /** @description Its name. */
             name: string;
         };
+        /** @description The result of a change that applies either to the whole network or only to the member's own stock. */
+        ChangeResult: components["schemas"]["Recorded"] | {
+            /** @description Always true. */
+            is_own_only: boolean;
+        };
         /** @description A change to the ledger or the stock journal. It has no serials and nothing about patients. */
         ChangeSummary: {
             /** @description Whether the change concerns more medicines or lots than are listed. */
@@ -4096,6 +4394,15 @@ export interface components {
             order?: components["schemas"]["OrderComparison"] | null;
             /** @description Scanned items that were not sent, each with the reason. */
             over: unknown[];
+        };
+        /** @description A member's answer to the question whether two codes are one medicine. */
+        CodeLink: {
+            /** @description True links the codes. False removes their link, and the node does not ask about them again. */
+            is_same: boolean;
+            /** @description The other code, such as the shop barcode of a box that was recorded by its trace code. */
+            other: string;
+            /** @description A code of a medicine that is on the ledger. */
+            product: string;
         };
         /** @description One column, and how it is read. */
         ColumnReading: {
@@ -4400,6 +4707,17 @@ export interface components {
         CountedBalance: {
             /** @description The batch's expiry date, `YYYY-MM-DD`. */
             expiry: string;
+            /**
+             * @description The part of it that is on hold.
+             * @default {
+             *       "per_pack": null,
+             *       "text_en": "",
+             *       "text_zh": "",
+             *       "unit": "pack",
+             *       "value": 0
+             *     }
+             */
+            held: components["schemas"]["Quantity"];
             /** @description Whether the batch may be dispensed now. */
             is_usable: boolean;
             /** @description The batch number. */
@@ -4408,11 +4726,22 @@ export interface components {
             name_en: string;
             /** @description The product's name in Chinese. */
             name_zh: string;
+            /**
+             * @description The same stock in base units.
+             * @default {
+             *       "per_pack": null,
+             *       "text_en": "",
+             *       "text_zh": "",
+             *       "unit": "pack",
+             *       "value": 0
+             *     }
+             */
+            on_hand: components["schemas"]["Quantity"];
             /** @description The product's canonical code. */
             product: string;
             /**
              * Format: uint64
-             * @description The number of packs on hand.
+             * @description The number of packs on hand, including an opened one.
              */
             quantity: number;
             /**
@@ -4451,19 +4780,27 @@ export interface components {
              */
             site: number;
         };
-        /** @description A number of packs of one batch. It needs `code`, or `product` and `lot`. */
+        /** @description A quantity of one batch. It needs `code`, or `product` and `lot`. */
         CountedLine: {
             /** @description The scan of a pack without a serial. If it has no batch number, `lot` is needed too. */
             code?: string | null;
+            /** @description The ID of the hold that these units are under. Without it, units that are not on hold go first. */
+            hold?: string | null;
+            /**
+             * Format: uint32
+             * @description The number of further base units, such as tablets from an opened box.
+             */
+            loose_units?: number | null;
             /** @description The batch number. */
             lot?: string | null;
             /** @description The product's code: a GTIN, or `scheme:code`. */
             product?: string | null;
             /**
              * Format: uint64
-             * @description The number of packs, such as bags or bottles.
+             * @description The number of packs, such as bags or boxes.
+             * @default 0
              */
-            quantity: number;
+            quantity?: number;
         };
         /** @description A new API key with its secret. */
         CreatedApiKey: {
@@ -4493,6 +4830,15 @@ export interface components {
             code: string;
             /** @description The expiry date, `YYYY-MM-DD`, if neither the code nor the ledger has it. */
             expiry?: string | null;
+            /** @description True answers that `code` is not the medicine that it looks like. */
+            is_other_medicine?: boolean;
+            /** @description The location of this line, if it differs from the delivery's. */
+            location?: string | null;
+            /**
+             * Format: uint32
+             * @description The number of further base units, such as the tablets of an opened box.
+             */
+            loose_units?: number | null;
             /** @description The batch number, if the code has none. */
             lot?: string | null;
             /** @description The details of a medicine that is not on the ledger. One line for each medicine is enough. */
@@ -4502,12 +4848,18 @@ export interface components {
              * @description The number of packs, for a code without a serial.
              */
             quantity?: number | null;
+            /** @description A code of the known medicine that `code` is another code of. Goods-in links the two. */
+            same_as?: string | null;
+            /** @description The pack's serial, if `code` is a product code. */
+            serial?: string | null;
             /**
              * Format: uint16
              * @description The tablets or other units in an outside pack. Defaults to the medicine's pack size, and is needed if it has
              *     none.
              */
             units_per_pack?: number | null;
+            /** @description True ignores the serial in `code`, so that the scan of one box counts `quantity` boxes. */
+            without_serials?: boolean;
         };
         /** @description The result of checking a delivery. */
         DeliveryPreview: {
@@ -4515,6 +4867,11 @@ export interface components {
             is_ready: boolean;
             /** @description One entry for each line. */
             lines: components["schemas"]["LinePreview"][];
+            /**
+             * @description The numbers of the open orders that expect these goods, if the delivery names no order.
+             * @default []
+             */
+            open_orders: string[];
         };
         /** @description A request for a token without a password. */
         DemoLoginRequest: {
@@ -4529,21 +4886,28 @@ export interface components {
         /** @description Request to dispense from a pack and write the patient's record. */
         DispenseRequest: {
             /**
+             * @description True confirms a `quantity` of counted stock that is more than the books have. The node books the difference and
+             *     raises an alert.
+             */
+            allow_shortfall?: boolean;
+            /**
              * Format: uint16
              * @description Number of units, such as tablets. Defaults to all that is left in the pack. For stock without serials it is the
-             *     number of packs, and defaults to 1.
+             *     number of packs, and defaults to 1. Prefer `quantity`.
              */
             amount?: number | null;
             /** @description The scanned code of the pack. Stock without serials may be named by `product` and `lot` instead. */
             code?: string;
             /** @description A ward's name or a site number, for stock without serials. Defaults to the store. */
             location?: string | null;
-            /** @description The batch number, for stock without serials whose scan has none. */
+            /** @description The batch number, for counted stock whose scan has none. */
             lot?: string | null;
             /** @description The id of the FHIR `Patient`. */
             patient: string;
             /** @description The product's code, for stock without serials. */
             product?: string | null;
+            /** @description The quantity with its unit, instead of `amount`. It means the same for every kind of stock. */
+            quantity?: components["schemas"]["RequestedQuantity"] | null;
         };
         /** @description The member's dispensings from one pack. */
         DispensingList: {
@@ -4559,6 +4923,17 @@ export interface components {
              * @description The `before` value for the next page, if a batch without serials may have older dispensings.
              */
             next?: number | null;
+            /**
+             * @description The same in base units.
+             * @default {
+             *       "per_pack": null,
+             *       "text_en": "",
+             *       "text_zh": "",
+             *       "unit": "pack",
+             *       "value": 0
+             *     }
+             */
+            on_hand: components["schemas"]["Quantity"];
         };
         /** @description One dispensing from one pack. */
         DispensingRecord: {
@@ -4575,6 +4950,17 @@ export interface components {
             id: string;
             /** @description Set to `pending` while the validators have no quorum. The node stores the event and retries until they do. */
             ledger?: string | null;
+            /**
+             * @description The dispensed quantity in base units.
+             * @default {
+             *       "per_pack": null,
+             *       "text_en": "",
+             *       "text_zh": "",
+             *       "unit": "pack",
+             *       "value": 0
+             *     }
+             */
+            quantity: components["schemas"]["Quantity"];
             /** @description The ID of the FHIR record for this dispensing, if the node wrote one and the caller may read records. */
             record?: string | null;
             /** @description The type of that record: `Immunization` for a vaccine, and otherwise `MedicationDispense`. */
@@ -4584,6 +4970,17 @@ export interface components {
              * @description Number of those units that have been returned.
              */
             returned: number;
+            /**
+             * @description The part of it that has been returned.
+             * @default {
+             *       "per_pack": null,
+             *       "text_en": "",
+             *       "text_zh": "",
+             *       "unit": "pack",
+             *       "value": 0
+             *     }
+             */
+            returned_quantity: components["schemas"]["Quantity"];
             /** @description The person or client application that performed the dispensing. Only known if the request was made at this node. */
             staff?: string | null;
             /**
@@ -4591,6 +4988,28 @@ export interface components {
              * @description Time of the dispensing, Unix ms.
              */
             time_ms: number;
+            /** @description The reasons to check this dispensing. */
+            warnings?: components["schemas"]["RequestWarning"][];
+        };
+        /** @description The quantities of a journal entry in base units. */
+        EntryUnits: {
+            /**
+             * Format: uint64
+             * @description The location's balance after the change.
+             */
+            balance: number;
+            /**
+             * Format: int64
+             * @description The change.
+             */
+            change: number;
+            /**
+             * Format: uint16
+             * @description The number of base units in a pack. Null if the pack size is unknown; the unit is then `pack`.
+             */
+            per_pack: number | null;
+            /** @description The base unit. */
+            unit: components["schemas"]["BaseUnit"];
         };
         /** @description A request to correct a batch's expiry date. */
         ExpiryCorrection: {
@@ -4734,6 +5153,11 @@ export interface components {
             /** @description The SSCCs, 18 digits each. */
             ssccs: string[];
         };
+        /** @description A product that a hospital registered by mistake. */
+        GiveUpRequest: {
+            /** @description The product's code. */
+            product: string;
+        };
         /** @description The monthly totals of the caller's member. */
         Given: {
             /** @description The months with any activity, oldest first. */
@@ -4758,7 +5182,7 @@ export interface components {
             [key: string]: unknown;
         };
         /** @description An action on a batch or a medicine. */
-        GoodsAction: "shorten-expiry" | "extend-expiry" | "change" | "take-over" | "enter-notice";
+        GoodsAction: "shorten-expiry" | "extend-expiry" | "change" | "take-over" | "enter-notice" | "link" | "give-up" | "consent";
         /** @description The record of a received delivery. */
         GoodsReceipt: {
             /** @description The number of the delivery note. */
@@ -4913,10 +5337,44 @@ export interface components {
         };
         /** @description The kind of a hold. */
         HoldKind: "quarantine" | "excursion" | "lock";
+        /**
+         * @description A pack, a case, a quantity, a batch or a medicine. Without a location and a quantity, a batch or medicine is held as
+         *     a whole, including its packs with serials and later deliveries.
+         */
+        HoldLine: {
+            /** @description The scan of a pack, a case or a batch. */
+            code?: string | null;
+            /** @description A ward's name or a site number. Without a quantity, everything of the batch that is counted there. */
+            location?: string | null;
+            /**
+             * Format: uint32
+             * @description The number of further base units.
+             */
+            loose_units?: number | null;
+            /** @description The batch number. */
+            lot?: string | null;
+            /** @description The product's code, instead of a scan. */
+            product?: string | null;
+            /**
+             * Format: uint64
+             * @description The number of packs, by default in the store.
+             */
+            quantity?: number | null;
+        };
         /** @description The next step for a pack on hold. */
         HoldNextStep: "receive" | "search" | "release-found" | "await-regulator" | "await-issuer" | "assess-excursion" | "decide" | "unlock";
+        /** @description A request to end a hold. */
+        HoldRelease: {
+            /** @description The reason, at most 200 characters. */
+            reason: string;
+        };
         /** @description One member's part in a recall. */
         HolderProgress: {
+            /**
+             * @description The state of its shelves. Null for a member of another node, because only its own node can tell.
+             * @default null
+             */
+            collection: components["schemas"]["RecallCollection"] | null;
             /**
              * Format: uint32
              * @description The member.
@@ -4928,6 +5386,30 @@ export interface components {
             patients: components["schemas"]["PatientProgress"] | null;
             /** @description Its stock without serials. Null for other members, because that stock is not on the ledger. */
             without_serials: components["schemas"]["RecallCounts"] | null;
+        };
+        /** @description The result of putting stock on hold. */
+        HoldsPlaced: {
+            /** @description One entry for each line: null if it is on hold, and otherwise a problem document. */
+            problems: unknown[];
+        };
+        /** @description The hospital's own knowledge of one batch. */
+        HospitalFinding: {
+            /**
+             * Format: uint8
+             * @description The cause in the notice, numbered as for a recall; 0 means unspecified.
+             */
+            cause: number;
+            /** @description The hospital's expiry date, `YYYY-MM-DD`, if it is earlier than the ledger's. */
+            expiry: string | null;
+            /** @description Whether it is recalled: by the hospital's notice, or under any of its codes. */
+            is_recalled: boolean;
+            /** @description The notice's state on the ledger, if there is a notice. */
+            publication: components["schemas"]["NoticePublication"] | null;
+        };
+        /** @description The hospital's own knowledge of some batches. It is not proved. */
+        HospitalFindings: {
+            /** @description One entry for each batch. */
+            findings: components["schemas"]["HospitalFinding"][];
         };
         /** @description The members and packs affected by a restriction. */
         Impact: {
@@ -5014,6 +5496,11 @@ export interface components {
             mismatch: string | null;
             /** @description A pack's product. */
             product?: string | null;
+            /**
+             * @description The goods receipt under which the caller's member received the pack.
+             * @default null
+             */
+            receipt: components["schemas"]["ReceiptReference"] | null;
             /** @description A pack's serial. */
             serial?: string | null;
             /** @description A unit's SSCC. */
@@ -5111,7 +5598,7 @@ export interface components {
             balance: number;
             /**
              * Format: int64
-             * @description The change in packs: positive if stock arrives, negative if it leaves.
+             * @description The change in packs: positive if stock arrives, negative if it leaves. An opened pack counts until it is empty.
              */
             change: number;
             /** @description The number of the delivery note. */
@@ -5140,6 +5627,8 @@ export interface components {
             product: string;
             /** @description The reason for a write-off, a return or an adjustment. */
             reason?: string | null;
+            /** @description The serial of a counted pack that was scanned. */
+            serial?: string | null;
             /**
              * Format: uint64
              * @description The site number of the location whose balance changes.
@@ -5154,6 +5643,8 @@ export interface components {
              * @description The time of booking, Unix ms.
              */
             time_ms: number;
+            /** @description The change and the balance in base units. Entries of earlier releases have none, and count whole packs. */
+            units?: components["schemas"]["EntryUnits"] | null;
         };
         /** @description The kind of a journal entry. */
         JournalEntryKind: "receipt" | "move" | "dispense" | "undo" | "patient-return" | "write-off" | "supplier-return" | "adjustment";
@@ -5521,6 +6012,14 @@ export interface components {
         LinePreview: {
             /** @description The planned action, or null if the line has a problem. */
             action: components["schemas"]["ReceiptAction"] | null;
+            /**
+             * @description The medicine's base unit and pack size.
+             * @default {
+             *       "per_pack": null,
+             *       "unit": "pack"
+             *     }
+             */
+            contents: components["schemas"]["PackContents"];
             /** @description The expiry date, from the code, the line or the ledger. */
             expiry: string | null;
             /** @description The batch number, from the code, the line or the ledger. */
@@ -5551,6 +6050,11 @@ export interface components {
              * @default []
              */
             warnings: components["schemas"]["RequestWarning"][];
+        };
+        /** @description The codes that a member treats as one medicine. */
+        LinkedCodes: {
+            /** @description The codes, starting with the requested one. */
+            codes: string[];
         };
         /** @description The columns of a file. */
         ListLayout: {
@@ -5737,8 +6241,12 @@ export interface components {
             quantity?: number | null;
             /** Format: uint32 */
             row: number;
+            /** @description The same stock by unit and location, if the list names any. */
+            stock?: components["schemas"]["ListedQuantity"][];
         };
         ListedPack: {
+            /** @description A ward's name or a site number. */
+            location?: string | null;
             /**
              * Format: uint
              * @description The index of the pack's lot in this part. If the pack has no lot, `product` is set instead, and the import
@@ -5757,10 +6265,43 @@ export interface components {
             /** Format: uint32 */
             row: number;
         };
-        /** @description The quantities in a list, which an import receives into the store. */
+        ListedQuantity: {
+            /**
+             * @description A ward's name or a site number.
+             * @default null
+             */
+            location?: string | null;
+            /** Format: uint64 */
+            quantity: number;
+            /** Format: uint32 */
+            row: number;
+            /**
+             * @description The unit as the list writes it. Without one, the quantity counts packs.
+             * @default null
+             */
+            unit?: string | null;
+        };
+        /** @description The quantities in a list, which an import receives like a delivery. */
         ListedStock: {
             /** @description Counts of the lots with a quantity, by outcome. */
             batches: components["schemas"]["Count"];
+            /**
+             * @description True if the node had to guess whose goods the new medicines are. Ask the user, and pass `goods`.
+             * @default false
+             */
+            is_origin_assumed: boolean;
+            /**
+             * Format: uint
+             * @description The number of new medicines that count as another company's goods.
+             * @default 0
+             */
+            outside_products: number;
+            /**
+             * Format: uint
+             * @description The number of new medicines that the member registers as their manufacturer.
+             * @default 0
+             */
+            own_products: number;
             /**
              * Format: uint64
              * @description The number of packs that the import will receive or, in a result, has received.
@@ -5773,13 +6314,18 @@ export interface components {
         ListedStockRow: {
             /** @description The outcome. `known` means that an earlier import received this quantity. */
             fate: components["schemas"]["Fate"];
+            /**
+             * @description The location that the list names.
+             * @default null
+             */
+            location: string | null;
             /** @description The lot number. */
             lot: string;
             /** @description The product's code. */
             product: string;
             /**
              * Format: uint64
-             * @description The number of packs.
+             * @description The number of whole packs.
              */
             quantity: number;
             /**
@@ -5787,6 +6333,17 @@ export interface components {
              * @description The first row that mentions the lot.
              */
             row: number;
+            /**
+             * @description The whole quantity in base units.
+             * @default {
+             *       "per_pack": null,
+             *       "text_en": "",
+             *       "text_zh": "",
+             *       "unit": "pack",
+             *       "value": 0
+             *     }
+             */
+            units: components["schemas"]["Quantity"];
         };
         /** @description The liveness response: the process is running. */
         Live: {
@@ -6033,6 +6590,14 @@ export interface components {
             actions: components["schemas"]["GoodsAction"][];
             /** @description Its other codes. */
             aliases: string[];
+            /**
+             * @description The base unit and the pack size.
+             * @default {
+             *       "per_pack": null,
+             *       "unit": "pack"
+             *     }
+             */
+            contents: components["schemas"]["PackContents"];
             /** @description The events of the product, oldest first. */
             history: components["schemas"]["HistoryEntry"][];
             /** @description The details that should be printed on its box. */
@@ -6047,6 +6612,11 @@ export interface components {
              * @description The member responsible for it.
              */
             issuer: number;
+            /**
+             * @description The other codes that the caller's member treats as this medicine.
+             * @default []
+             */
+            linked_codes: string[];
             /** @description The restrictions that the caller may impose or lift now, with `POST /v1/recalls`. */
             measures: components["schemas"]["Measure"][];
             /** @description The ID of the member's recall notice for the whole product. */
@@ -6276,6 +6846,16 @@ export interface components {
             /** @description The key's staff roles, such as `machine`. The roles `admin` and `patient` are not allowed. */
             staff: string[];
         };
+        /** @description A regulator's consent to a change of a product's owner. */
+        NewConsent: {
+            /**
+             * Format: uint32
+             * @description The manufacturer that may take it over, or the hospital that may give it up.
+             */
+            member: number;
+            /** @description The product's code. */
+            product: string;
+        };
         /** @description A contract to switch on. */
         NewContract: {
             /** @description The code's name, or at least the first eight digits of its hash. */
@@ -6331,9 +6911,12 @@ export interface components {
              *     each, which tells the sender how many packs arrived.
              */
             advices?: string[];
+            /** @description True receives a new code that looks like a known medicine without asking. The question becomes a task. */
+            ask_later?: boolean;
             /**
              * @description True if the user has compared the new batches with their packs. Goods-in then accepts an expiry date that is
-             *     more than ten years away, and a batch number that differs from a known one only in case.
+             *     more than ten years away, a batch number that differs from a known one only in case, and details or a date that
+             *     differ from what another hospital recorded.
              * @default false
              */
             confirmed?: boolean;
@@ -6341,6 +6924,8 @@ export interface components {
             delivery_note?: string | null;
             /** @description The scanned or typed lines, at most 10,000. May be empty only if `refused` is not. */
             lines: components["schemas"]["DeliveryLine"][];
+            /** @description The ward's name or the site number that receives the goods. Defaults to the store. */
+            location?: string | null;
             /** @description The number of the order to compare the goods with. */
             order?: string | null;
             /** @description The reason for accepting goods that differ from the order. */
@@ -6349,6 +6934,15 @@ export interface components {
             refused?: string[];
             /** @description The supplier's name; it need not be a member. Defaults to the order's supplier. */
             supplier?: string | null;
+        };
+        /** @description A request to put stock on hold. */
+        NewHolds: {
+            /** @description The stock, in at most 1,000 lines. */
+            lines: components["schemas"]["HoldLine"][];
+            /** @description A note of at most 200 characters. It must not name a patient. */
+            note?: string | null;
+            /** @description The reason. `recall` counts the stock as collected. */
+            reason: components["schemas"]["PackHoldReason"];
         };
         /** @description An invoice that the caller's member issues as the seller of an order. */
         NewInvoice: {
@@ -6512,6 +7106,8 @@ export interface components {
         NewOrder: {
             /** @description The ISO 4217 code of the prices' currency, such as `CNY`. Required if a line has a price. */
             currency?: string | null;
+            /** @description The last day on which the goods should arrive, `YYYY-MM-DD`. Without it, they are due within 14 days. */
+            delivery_date?: string | null;
             /** @description The lines, one for each product. */
             lines: components["schemas"]["NewOrderLine"][];
             /** @description The order number, unique for the buyer. The node generates one if it is omitted. */
@@ -6654,6 +7250,8 @@ export interface components {
         NewStocktake: {
             /** @description A ward's name or site number. If omitted, the store is counted. */
             location?: string | null;
+            /** @description The codes of the medicines to count, at most 1,000. If empty, everything at the location is counted. */
+            products?: string[];
         };
         /** @description A staff member's report of a suspect pack. It has no free text, so that it cannot name a patient. */
         NewSuspicion: {
@@ -6812,6 +7410,8 @@ export interface components {
              */
             time_ms: number;
         };
+        /** @description The state of a recall notice on the ledger. */
+        NoticePublication: "unpublished" | "published" | "dismissed";
         /** @description A request to start a login with the member's OpenID provider. */
         OpenIdBegin: {
             /** @description The page that the provider redirects to afterwards. Its URL must be registered with the provider. */
@@ -6869,7 +7469,7 @@ export interface components {
             lines: components["schemas"]["InvoiceLine"][];
             /** @description Its number. */
             number: string;
-            /** @description The sum of the lines' amounts, if every line has a price. */
+            /** @description The sum of the lines' amounts, if every line has a price. Each is rounded to the currency's minor unit. */
             total: string | null;
         };
         /** @description The invoices of an order. */
@@ -6879,7 +7479,7 @@ export interface components {
         };
         /** @description The progress of one product of an order. All quantities count packs. */
         OrderLine: {
-            /** @description The price multiplied by the ordered quantity. */
+            /** @description The price multiplied by the ordered quantity, rounded to the currency's minor unit. */
             amount: string | null;
             /**
              * Format: uint64
@@ -6994,6 +7594,16 @@ export interface components {
              */
             ward?: number | null;
         };
+        /** @description The contents of one pack. */
+        PackContents: {
+            /**
+             * Format: uint16
+             * @description The number of base units in a pack. Null if the pack size is unknown; the unit is then `pack`.
+             */
+            per_pack: number | null;
+            /** @description The base unit. */
+            unit: components["schemas"]["BaseUnit"];
+        };
         /** @description One hold on a pack. */
         PackHold: {
             /** @description The kind of hold. */
@@ -7011,7 +7621,7 @@ export interface components {
             stocktake?: number | null;
         };
         /** @description The reason for a hold. */
-        PackHoldReason: "not-stated" | "quality" | "suspected-falsification" | "damaged" | "documents" | "recall-expected" | "temperature" | "inspection" | "missing" | "contract";
+        PackHoldReason: "not-stated" | "quality" | "suspected-falsification" | "damaged" | "documents" | "recall-expected" | "temperature" | "inspection" | "missing" | "contract" | "patient-return" | "recall";
         /** @description A scanned pack or unit, optionally with an amount to take from the pack. */
         PackItem: string | {
             /**
@@ -7066,6 +7676,17 @@ export interface components {
              * @description The affected patients whom staff have reached.
              */
             reached: number;
+        };
+        /** @description Medicine that a patient brings back. It goes on hold until a pharmacist decides. */
+        PatientReturn: {
+            /** @description The scanned code of the pack. Optional for stock without serials. */
+            code?: string;
+            /** @description The id of the dispensing. */
+            dispensing: string;
+            /** @description The ward's name or site number that takes it. */
+            location?: string | null;
+            /** @description The quantity. Defaults to all that the patient has. */
+            quantity?: components["schemas"]["RequestedQuantity"] | null;
         };
         /** @description A token for a patient's own records. */
         PatientToken: {
@@ -7240,8 +7861,23 @@ export interface components {
             currency: string | null;
             /** @description The day on which it was placed, `YYYY-MM-DD`. */
             day: string;
+            /**
+             * @description The last day on which the goods should arrive, `YYYY-MM-DD`, if the buyer gave one.
+             * @default null
+             */
+            delivery_date: string | null;
             /** @description Its ID. For an order between members, this is also the ID of its first trade step. */
             id: string;
+            /**
+             * @description True if goods are outstanding after the delivery date or, without one, more than 14 days after the order.
+             * @default false
+             */
+            is_overdue: boolean;
+            /**
+             * @description False for an order to an outside supplier. It stays on this node, so staff must send it themselves.
+             * @default false
+             */
+            is_sent: boolean;
             /** @description The ordered products, followed by any other products that were shipped or received under the order. */
             lines: components["schemas"]["OrderLine"][];
             /** @description Its number; null while this node lacks the order's document. */
@@ -7262,8 +7898,32 @@ export interface components {
             /** @description The orders on this page. With filters, a page can be short or empty although more pages follow. */
             orders: components["schemas"]["PurchaseOrder"][];
         };
+        /** @description A quantity in a response. */
+        Quantity: {
+            /**
+             * Format: uint16
+             * @description The number of base units in a pack. Null if the pack size is unknown; the unit is then `pack`.
+             */
+            per_pack: number | null;
+            /** @description The quantity for people, such as `2 packs + 6 tablets`. */
+            text_en: string;
+            /** @description The same in Chinese, such as `2 盒 + 6 片`. */
+            text_zh: string;
+            /** @description The base unit. */
+            unit: components["schemas"]["BaseUnit"];
+            /**
+             * Format: int64
+             * @description The number of base units. Negative for stock that left.
+             */
+            value: number;
+        };
         /** @description One page of the member's packs on hold. */
         QuarantineList: {
+            /**
+             * @description All holds on quantities, batches and medicines, oldest first.
+             * @default []
+             */
+            holds: components["schemas"]["StockHold"][];
             /** @description The packs, those that have waited longest first. */
             packs: components["schemas"]["HeldPack"][];
             /**
@@ -7303,7 +7963,7 @@ export interface components {
             dates?: string | null;
             /** @description The bytes of the file, in base64. At most 8 MB and 100,000 rows. */
             file: string;
-            /** @description Scans of up to 1,000 packs, cases or pallets. */
+            /** @description Scans of up to 1,000 packs, cases, pallets or batches. A batch stands for all of it that the member has. */
             items: string[];
             /** @description Ignores earlier rows. A time such as `2030-05-31 08:00`, in `zone` unless it has an offset. */
             since?: string | null;
@@ -7326,6 +7986,11 @@ export interface components {
              * @description Number of gaps in the measurements. The temperature during a gap is unknown.
              */
             gaps: number;
+            /**
+             * @description The batches whose counted stock is now on hold for the same reason.
+             * @default []
+             */
+            held_batches: components["schemas"]["BatchReference"][];
             /**
              * Format: uint
              * @description Number of measurements that were read.
@@ -7364,6 +8029,24 @@ export interface components {
             network: components["schemas"]["NetworkHealth"];
             /** @description Always `ready`. */
             status: string;
+        };
+        /** @description The packs of any kind that a member had left, by what staff have done with them. All are blocked. */
+        RecallCollection: {
+            /**
+             * Format: uint64
+             * @description Put on hold by staff, sent back or destroyed.
+             */
+            collected: number;
+            /**
+             * Format: uint64
+             * @description Not found at a stocktake, lost or stolen.
+             */
+            missing: number;
+            /**
+             * Format: uint64
+             * @description Still on a shelf or on the way: nobody has put them on hold by hand.
+             */
+            uncollected: number;
         };
         /** @description Numbers of packs, since the lot first arrived. */
         RecallCounts: {
@@ -7434,12 +8117,38 @@ export interface components {
             packs: number;
             /** @description The product's code. */
             product: string;
+            /** @description The quantity in base units. Receipts of earlier releases have none. */
+            quantity?: components["schemas"]["Quantity"] | null;
             /**
              * Format: uint16
              * @description The tablets or other units in each recorded pack.
              * @default null
              */
             units_per_pack: number | null;
+            /**
+             * Format: uint64
+             * @description The site number of the ward that received them. Absent for the store.
+             */
+            ward?: number | null;
+        };
+        /** @description The receipt under which goods arrived. */
+        ReceiptReference: {
+            /** @description The number of the delivery note. */
+            delivery_note: string | null;
+            /**
+             * Format: uint64
+             * @description The receipt's number.
+             */
+            number: number;
+            /** @description The number of the order. */
+            order: string | null;
+            /** @description The supplier's name. */
+            supplier: string | null;
+            /**
+             * Format: uint64
+             * @description The time of receiving, in Unix ms.
+             */
+            time_ms: number;
         };
         /** @description An event that was recorded on the ledger. */
         Recorded: {
@@ -7621,8 +8330,51 @@ export interface components {
             /** @description The ticket for one photo, valid for an hour. Absent if none was requested or the node has no room. */
             photo_ticket?: string | null;
         };
+        /** @description A reported batch. */
+        ReportedRecall: {
+            /**
+             * Format: uint8
+             * @description Its cause, numbered as for a recall.
+             */
+            cause: number;
+            /** @description Whether the caller's member is among the reporters. */
+            is_own: boolean;
+            /** @description The batch number. */
+            lot: string;
+            /** @description The product's names. */
+            names: components["schemas"]["Names"] | null;
+            /** @description The product's code. */
+            product: string;
+            /** @description The members that reported it. Empty unless the caller is a regulator. */
+            reporters: number[];
+            /**
+             * Format: uint8
+             * @description The recall class of the newest report: 1 is the most serious, 0 means unspecified.
+             */
+            severity: number;
+            /**
+             * Format: uint64
+             * @description Its time, in Unix ms.
+             */
+            time_ms: number;
+        };
+        /** @description The recalls that hospitals have reported and no regulator has decided. */
+        ReportedRecalls: {
+            /** @description The reported batches, newest first. */
+            reports: components["schemas"]["ReportedRecall"][];
+        };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "quarantined-by-contract" | "repeated-dispensing" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "open-order" | "part-on-hold" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock";
+        /** @description A quantity in a request. */
+        RequestedQuantity: {
+            /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
+            unit: components["schemas"]["BaseUnit"];
+            /**
+             * Format: uint32
+             * @description The number.
+             */
+            value: number;
+        };
         /** @description An organisation's role on the ledger. */
         Role: "regulator" | "manufacturer" | "wholesaler" | "hospital" | "pharmacy";
         /** @description The matches of a search. Each list has at most 20. */
@@ -7741,7 +8493,7 @@ export interface components {
         Step: "order" | "confirmation" | "sale" | "despatch-advice" | "delivery" | "discrepancy";
         /** @description The stock balance of the caller's member for a period. */
         StockBalance: {
-            /** @description The first day, `YYYY-MM-DD` in UTC. */
+            /** @description The first day, `YYYY-MM-DD` in the node's time zone. */
             from: string;
             /** @description One page of rows, sorted by product, lot and location. */
             rows: components["schemas"]["BalanceRow"][];
@@ -7754,6 +8506,45 @@ export interface components {
              * @description The number of rows on all pages.
              */
             total: number;
+        };
+        /** @description The movements of one medicine. */
+        StockCard: {
+            /** @description One page of movements, newest first. */
+            entries: components["schemas"]["StockCardEntry"][];
+            /**
+             * Format: uint
+             * @description The `offset` of the next page, if there is one.
+             */
+            next: number | null;
+        };
+        /** @description One movement of one batch at one location. */
+        StockCardEntry: {
+            /** @description The stock of everything on the card afterwards. Null if its batches have different units. */
+            balance: components["schemas"]["Quantity"] | null;
+            /** @description The change of the stock. Negative if stock left. */
+            change: components["schemas"]["Quantity"];
+            /** @description The supplier and the delivery note, or the reason. */
+            document: string | null;
+            /** @description The kind of movement, named like a column of the stock balance, such as `received` or `written_off`. */
+            kind: string;
+            /** @description The stock of this batch at this location afterwards. */
+            line_balance: components["schemas"]["Quantity"];
+            /** @description The batch number. */
+            lot: string;
+            /** @description The code under which the batch is booked. */
+            product: string;
+            /** @description The person or client application, if this node knows it. */
+            staff: string | null;
+            /**
+             * Format: uint64
+             * @description The time, in Unix ms.
+             */
+            time_ms: number;
+            /**
+             * Format: uint64
+             * @description The ward's site number, or null for the store.
+             */
+            ward: number | null;
         };
         /** @description A request to receive stock, or to return it to the supplier. */
         StockDeliveryRequest: {
@@ -7770,6 +8561,75 @@ export interface components {
             /** @description The supplier's name. */
             supplier?: string | null;
         };
+        /** @description A hold in the member's own books. */
+        StockHold: {
+            /** @description The ID. */
+            id: string;
+            /** @description The batch number, or null for the whole medicine. */
+            lot: string | null;
+            /** @description The product's name in English. */
+            name_en: string;
+            /** @description The product's name in Chinese. */
+            name_zh: string;
+            /** @description The staff's own words. */
+            note: string | null;
+            /** @description The product's code. */
+            product: string;
+            /** @description The quantity at that location. */
+            quantity: components["schemas"]["Quantity"] | null;
+            /** @description The reason. */
+            reason: components["schemas"]["PackHoldReason"];
+            /**
+             * Format: uint64
+             * @description The site number of the location, or null for a hold on everything that the member has or receives.
+             */
+            site: number | null;
+            /** @description The person or client application that placed it. */
+            staff: string;
+            /**
+             * Format: uint64
+             * @description The time at which it began, Unix ms.
+             */
+            time_ms: number;
+        };
+        /** @description The stock of one batch at one location, however it arrived. */
+        StockLine: {
+            /** @description The part of it that is counted. The rest is in packs with serials, which are handled by their scans. */
+            counted: components["schemas"]["Quantity"];
+            /** @description The expiry date that applies to the member, `YYYY-MM-DD`. */
+            expiry: string;
+            /** @description The batch number. */
+            lot: string;
+            /** @description The code that stands for the medicine. Lines under linked codes share it. */
+            medicine: string;
+            /** @description The medicine's names. */
+            names: components["schemas"]["Names"] | null;
+            /** @description The quantity on hand. */
+            on_hand: components["schemas"]["Quantity"];
+            /** @description The code under which the batch is booked. */
+            product: string;
+            /** @description The strength. */
+            strength: string;
+            /** @description The reasons why none of the batch may be handed out. */
+            unusable: components["schemas"]["UnusableReason"][];
+            /** @description The part of it that may be handed out. */
+            usable: components["schemas"]["Quantity"];
+            /**
+             * Format: uint64
+             * @description The ward's site number, or null for the store.
+             */
+            ward: number | null;
+        };
+        /** @description The member's stock on hand. */
+        StockLines: {
+            /** @description One page of lines, sorted by medicine, batch and location. */
+            lines: components["schemas"]["StockLine"][];
+            /**
+             * Format: uint
+             * @description The number of lines on all pages.
+             */
+            total: number;
+        };
         /** @description A request to move stock between two locations. */
         StockMoveRequest: {
             /** @description The ward's name or the site number that the stock leaves. Defaults to the store. */
@@ -7779,7 +8639,7 @@ export interface components {
             /** @description The ward's name or the site number at which it arrives. Defaults to the store. */
             to?: string | null;
         };
-        /** @description A recall notice. It concerns only the stock of the member that entered it. */
+        /** @description A recall notice. It blocks the stock of the member that entered it, and warns everybody else. */
         StockNotice: {
             /**
              * Format: uint8
@@ -7798,6 +8658,11 @@ export interface components {
             lot: string | null;
             /** @description The product's code. */
             product: string;
+            /**
+             * @description Its state on the ledger, while it is in force.
+             * @default unpublished
+             */
+            publication: components["schemas"]["NoticePublication"];
             /** @description The notice's own number. */
             reference: string | null;
             /**
@@ -7844,6 +8709,11 @@ export interface components {
             lot: string | null;
             /** @description The product's code. */
             product: string;
+            /**
+             * @description Its state on the ledger, while it is in force.
+             * @default unpublished
+             */
+            publication: components["schemas"]["NoticePublication"];
             /** @description The notice's own number. */
             reference: string | null;
             /**
@@ -7885,6 +8755,26 @@ export interface components {
              */
             ward?: number | null;
         };
+        /** @description One question for a pharmacist. */
+        StockTask: {
+            /** @description The question. */
+            kind: components["schemas"]["StockTaskKind"];
+            /** @description The batch number. */
+            lot: string | null;
+            /** @description The product's names. */
+            names: components["schemas"]["Names"] | null;
+            /** @description The other code, the similar batch number, the manufacturer's name or the order's number. */
+            other: string | null;
+            /** @description The product's code. */
+            product: string | null;
+        };
+        /** @description The kind of a task, with the call that settles it. */
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size";
+        /** @description The questions that wait for a pharmacist. */
+        StockTasks: {
+            /** @description The tasks. Each ends when its cause is gone. */
+            tasks: components["schemas"]["StockTask"][];
+        };
         /** @description A request to write off stock. */
         StockWriteOffRequest: {
             /** @description The batches and their quantities. */
@@ -7917,6 +8807,8 @@ export interface components {
              * @description The number of different packs scanned, including those in scanned cases.
              */
             packs_scanned: number;
+            /** @description The codes of the medicines that it covers. Empty if it covers the whole location. */
+            products?: string[];
             /** @description The start. */
             started: components["schemas"]["StocktakeSignOff"];
             /** @description Its status. */
@@ -7941,8 +8833,15 @@ export interface components {
             /** @description The reason, up to 150 characters. */
             reason: string;
         };
-        /** @description The whole quantity of one batch at the location. */
+        /** @description The quantity of one batch at the location. */
         StocktakeBatchCount: {
+            /** @description True adds this count to the earlier ones, such as a colleague's of another shelf. */
+            add?: boolean;
+            /**
+             * Format: uint32
+             * @description The base units in opened packs. With it, `quantity` counts only full packs.
+             */
+            loose_units?: number | null;
             /** @description The lot's number. */
             lot: string;
             /** @description The product's code. */
@@ -7956,10 +8855,12 @@ export interface components {
         /** @description Scans and counts to add to a stocktake: together at most 10,000. */
         StocktakeCount: {
             /**
-             * @description Quantities of batches without serials. A new count of a batch replaces the earlier one.
+             * @description Quantities of batches without serials. A new count of a batch replaces the earlier one, unless it has `add`.
              * @default []
              */
             batches?: components["schemas"]["StocktakeBatchCount"][];
+            /** @description Opened packs with serials, and what is left in them. Each also counts as scanned. */
+            opened?: components["schemas"]["StocktakeOpenedCount"][];
             /**
              * @description Scans of packs, cases and pallets. A pack counts once, however often it is scanned.
              * @default []
@@ -7989,6 +8890,8 @@ export interface components {
              * @description The number of different packs scanned, including those in scanned cases.
              */
             packs_scanned: number;
+            /** @description The codes of the medicines that it covers. Empty if it covers the whole location. */
+            products?: string[];
             /** @description The scans that were not counted. */
             rejected: components["schemas"]["StocktakeRejectedScan"][];
             /**
@@ -8007,6 +8910,8 @@ export interface components {
             ward?: number | null;
             /** @description The ward's name when the stocktake started. */
             ward_name?: string | null;
+            /** @description The reasons to check these counts. */
+            warnings?: components["schemas"]["RequestWarning"][];
             /** @description The write-off of the packs that stayed missing. */
             written_off?: components["schemas"]["StocktakeSignOff"] | null;
         };
@@ -8017,16 +8922,22 @@ export interface components {
              * @description The quantity in the books at this location. For counted stock, at the time of the count.
              */
             booked: number;
+            /** @description `booked` in base units, for counted stock and opened packs. */
+            booked_quantity?: components["schemas"]["Quantity"] | null;
             /**
              * Format: uint64
              * @description The ward in which the books have a misplaced pack. Absent for the store.
              */
             booked_ward?: number | null;
+            /** @description The people whose counts add up to the quantity found. */
+            counted_by?: string[];
             /**
              * Format: uint64
              * @description The quantity found.
              */
             found: number;
+            /** @description `found` in base units. */
+            found_quantity?: components["schemas"]["Quantity"] | null;
             /** @description The kind of difference. */
             kind: components["schemas"]["StocktakeDifferenceKind"];
             /** @description The lot's number, if it is known. */
@@ -8045,7 +8956,7 @@ export interface components {
             sscc?: string | null;
         };
         /** @description The kind of a difference. */
-        StocktakeDifferenceKind: "not-counted" | "quantity" | "misplaced" | "not-received" | "already-out" | "not-ours" | "unknown" | "missing";
+        StocktakeDifferenceKind: "not-counted" | "quantity" | "misplaced" | "not-received" | "already-out" | "not-ours" | "unknown" | "missing" | "contents";
         /** @description One page of the member's stocktakes. */
         StocktakeList: {
             /** @description The stocktakes, newest first. */
@@ -8055,6 +8966,16 @@ export interface components {
              * @description The number of stocktakes on all pages.
              */
             total: number;
+        };
+        /** @description The contents of an opened pack. */
+        StocktakeOpenedCount: {
+            /** @description The pack's scan. */
+            code: string;
+            /**
+             * Format: uint16
+             * @description The number of base units in it.
+             */
+            left: number;
         };
         /** @description The result of booking a difference. */
         StocktakeOutcome: "pending" | "adjusted" | "moved" | "quarantined" | "written-off" | "superseded" | "refused" | "follow-up";
@@ -8099,10 +9020,17 @@ export interface components {
              */
             number: number;
             /**
+             * @description The opened packs at the location whose contents nobody has counted yet.
+             * @default []
+             */
+            opened: components["schemas"]["OpenedPack"][];
+            /**
              * Format: uint64
              * @description The number of different packs scanned, including those in scanned cases.
              */
             packs_scanned: number;
+            /** @description The codes of the medicines that it covers. Empty if it covers the whole location. */
+            products?: string[];
             /**
              * Format: uint
              * @description The number of differences that could not be booked.
@@ -8375,6 +9303,13 @@ export interface components {
              * @description The number of items that are directly inside.
              */
             total: number;
+        };
+        /** @description A reason why a batch must not be used. */
+        UnusableReason: {
+            /** @description The code in the message catalogue, such as `node.notice.recalled`. */
+            code: string;
+            /** @description The reason in the caller's language. */
+            title: string;
         };
         /** @description A summary of the update that brings a client to the newest header. */
         UpdateView: {
@@ -11870,6 +12805,49 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    post_dispensings_return: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PatientReturn"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DispensingRecord"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DispensingRecord"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     post_dispensings_undo: {
         parameters: {
             query?: {
@@ -12228,6 +13206,8 @@ export interface operations {
                 "heading-row"?: string;
                 /** @description The supplier whose saved mapping to use. */
                 supplier?: string;
+                /** @description `outside` receives new medicines as other companies' goods; `own` registers them as the member's. */
+                goods?: string;
                 /** @description `true` skips rows that cannot be registered. */
                 proceed?: string;
                 /** @description The member role in which to act. */
@@ -12400,6 +13380,8 @@ export interface operations {
                 "heading-row"?: string;
                 /** @description The supplier whose saved mapping to use. */
                 supplier?: string;
+                /** @description `outside` receives new medicines as other companies' goods; `own` registers them as the member's. */
+                goods?: string;
                 /** @description `true` returns a question about the columns or dates in the preview, not as an error. */
                 ask?: string;
                 /** @description The maximum number of rows. */
@@ -13217,7 +14199,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Recorded"];
+                    "application/json": components["schemas"]["ChangeResult"];
                 };
             };
             /** @description Success. */
@@ -13226,7 +14208,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Recorded"];
+                    "application/json": components["schemas"]["ChangeResult"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -13262,6 +14244,46 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["BatchDetails"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_lots_distinct: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BatchReference"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BatchReference"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BatchReference"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -13458,7 +14480,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Recorded"];
+                    "application/json": components["schemas"]["ChangeResult"];
                 };
             };
             /** @description Success. */
@@ -13467,7 +14489,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Recorded"];
+                    "application/json": components["schemas"]["ChangeResult"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -13492,6 +14514,49 @@ export interface operations {
         requestBody: {
             content: {
                 "application/json": components["schemas"]["NewMedicine"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChangeResult"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChangeResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_medicines_consent: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewConsent"];
             };
         };
         responses: {
@@ -13549,6 +14614,49 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    post_medicines_give_up: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["GiveUpRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     get_medicines_history: {
         parameters: {
             query: {
@@ -13577,6 +14685,46 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["MedicineHistory"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_medicines_link: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CodeLink"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LinkedCodes"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LinkedCodes"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -13792,6 +14940,41 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Changed"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_my_batches: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BatchReferences"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HospitalFindings"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HospitalFindings"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -15967,6 +17150,79 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    get_recalls_reports: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ReportedRecalls"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ReportedRecalls"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_recalls_reports_dismiss: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BatchReference"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     post_reports: {
         parameters: {
             query?: never;
@@ -16477,6 +17733,45 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    get_stock_card: {
+        parameters: {
+            query: {
+                /** @description Any code of the medicine: GTIN-14, or scheme:code. */
+                product: string;
+                /** @description A batch number. */
+                lot?: string;
+                /** @description The number of movements to skip. */
+                offset?: string;
+                /** @description The maximum number of results. */
+                most?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StockCard"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StockCard"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     get_stock_counted: {
         parameters: {
             query?: {
@@ -16539,6 +17834,91 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Given"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_holds: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewHolds"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HoldsPlaced"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HoldsPlaced"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_holds_id_release: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["HoldRelease"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["QuarantineList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["QuarantineList"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -16653,6 +18033,43 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    get_stock_lines: {
+        parameters: {
+            query?: {
+                /** @description Any code of one medicine: GTIN-14, or scheme:code. */
+                product?: string;
+                /** @description The number of lines to skip. */
+                offset?: string;
+                /** @description The maximum number of results. */
+                most?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StockLines"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StockLines"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     post_stock_move: {
         parameters: {
             query?: never;
@@ -16730,7 +18147,10 @@ export interface operations {
     };
     post_stock_receive: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -16803,6 +18223,36 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["JournalPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_stock_tasks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StockTasks"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StockTasks"];
                 };
             };
             default: components["responses"]["Problem"];
