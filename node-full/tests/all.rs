@@ -77,6 +77,7 @@ mod network_faults;
 mod node_contracts;
 mod notices;
 mod one_node;
+mod one_stock;
 mod openid;
 mod operate_page;
 mod operations;

@@ -1,7 +1,8 @@
-"""Checks that a released verifier never presents a hospital's record as the manufacturer's.
+"""Checks that a released verifier is cautious about what it does not know.
 
 Usage: `python3 tests/conformance/released_verifier.py COMMIT`. The Python verifier of that commit is taken from the
-git history and answers today's vectors named `recorded/…`.
+git history and answers today's vectors. 22be789 must never present a hospital's record as the manufacturer's, and
+6fa3dd4 must never accept a pack whose recall a hospital has reported.
 """
 
 from __future__ import annotations
@@ -15,22 +16,25 @@ from pathlib import Path
 from typing import Any
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-RELEASED_FOLDER = "tests/python"
-FILES = ("verify.json", "settle.json", "bucket.json", "bundle.json")
+# For each commit: the folder of its verifier, the start of the cases' names, and their files.
+RELEASES = {
+    "22be789": ("tests/python", "recorded/", ("verify.json", "settle.json", "bucket.json", "bundle.json")),
+    "6fa3dd4": ("tests/conformance/python", "reported/", ("verify.json",)),
+}
 
 
 def extract(commit: str, folder: str) -> None:
     """Writes the commit's Python verifier into `folder`."""
-    git = ["git", "-C", str(REPOSITORY), "archive", f"{commit}:{RELEASED_FOLDER}"]
+    git = ["git", "-C", str(REPOSITORY), "archive", f"{commit}:{RELEASES[commit][0]}"]
     archive = subprocess.run(git, check=True, stdout=subprocess.PIPE).stdout
     subprocess.run(["tar", "-x", "-C", folder], check=True, input=archive)
 
 
-def is_cautious(answer: dict[str, Any]) -> bool:
-    """Returns true if the answer neither accepts the pack nor names an issuer."""
+def is_cautious(answer: dict[str, Any], *, may_name_issuer: bool) -> bool:
+    """Returns true if the answer does not accept the pack, and names no issuer unless it may."""
     verdict = answer.get("verdict", answer)
     has_issuer = verdict["axes"]["issuer"] is not None or answer.get("issuer") is not None
-    return verdict["overall"] in ("cannot-tell", "do-not-use") and not has_issuer
+    return verdict["overall"] in ("cannot-tell", "do-not-use") and (may_name_issuer or not has_issuer)
 
 
 def main(commit: str) -> int:
@@ -39,14 +43,15 @@ def main(commit: str) -> int:
         sys.path.insert(0, folder)
         answers = importlib.import_module("cases").ANSWERS
     passed = failed = 0
-    for file in FILES:
+    _, prefix, files = RELEASES[commit]
+    for file in files:
         cases = json.loads((REPOSITORY / "tests/vectors" / file).read_text(encoding="utf-8"))["cases"]
-        recorded = [case for case in cases if case["name"].startswith("recorded/")]
+        recorded = [case for case in cases if case["name"].startswith(prefix)]
         if not recorded:
-            sys.exit(f"{file} has no recorded pack")
+            sys.exit(f"{file} has no case named {prefix}")
         for case in recorded:
             answer = answers[file](case)
-            if is_cautious(answer):
+            if is_cautious(answer, may_name_issuer=prefix == "reported/"):
                 passed += 1
             else:
                 failed += 1

@@ -226,14 +226,17 @@ fn vectors_python(run: &mut TestRun) -> Result<StageOutcome> {
     run.check(setup::python()?.arg(script).arg(paths::vectors()))
 }
 
-/// Gives the vectors of recorded packs to the last released verifier that does not know them.
+/// Gives the vectors of recorded packs and of reported recalls to the last released verifiers that do not know them.
 fn released_verifier(run: &mut TestRun) -> Result<StageOutcome> {
-    const COMMIT: &str = "22be789";
-    if !command::succeeds(command::program("git").args(["cat-file", "-e", COMMIT])) {
-        return Ok(StageOutcome::Skipped(format!("commit {COMMIT} is not in this checkout's git history")));
-    }
     let script = paths::root().join("tests/conformance/released_verifier.py");
-    run.check(setup::python()?.arg(script).arg(COMMIT))
+    
+    for commit in ["22be789", "6fa3dd4"] {
+        if !command::succeeds(command::program("git").args(["cat-file", "-e", commit])) {
+            return Ok(StageOutcome::Skipped(format!("commit {commit} is not in this checkout's git history")));
+        }
+        run.check(setup::python()?.arg(&script).arg(commit))?;
+    }
+    Ok(StageOutcome::Passed)
 }
 
 #[cfg(test)]

@@ -18,6 +18,7 @@ mod packs;
 mod proofs;
 mod recorded;
 mod refusals;
+mod reports;
 mod returns;
 mod spec;
 mod spec_conformance;

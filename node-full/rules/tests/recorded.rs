@@ -66,7 +66,7 @@ fn recall(lot: &str) -> Act {
     Act::LotRecall(LotRestriction { product: product(1), lot: lot_name(lot), severity, depth })
 }
 
-fn change(new_issuer: Option<u32>) -> Act {
+pub(crate) fn change(new_issuer: Option<u32>) -> Act {
     let ProductRecord { product, info } = details();
     Act::ProductChange(ProductChange { product, info, random_serials: false, new_issuer: new_issuer.map(MemberId) })
 }

@@ -1,5 +1,7 @@
 //! Runs the current binary on a pharmacy's whole year, as commit 6fa3dd4 left it when it was killed.
 
+use serde_json::json;
+use crate::testnet::wait_until;
 use super::{
     api::ApiClient,
     data::{ReleaseFixture, text},
@@ -23,6 +25,34 @@ fn the_year_opens_from_its_write_ahead_log_and_continues() {
     fixture.json(&["stock", "verify"]);
     node.stop();
     fixture.assert_fsck_clean();
+}
+
+#[test]
+fn a_pharmacist_repairs_the_two_codes_and_the_mistaken_import() {
+    let Some(release) = suites::find(RELEASE) else { return };
+    let fixture = ReleaseFixture::unpack(release);
+    let _node = fixture.upgrade_and_run();
+    let api = ApiClient::new(&fixture);
+    let task = |kind: &str| api.get("/v1/stock/tasks")["tasks"].as_array().unwrap().iter().find(|task| task["kind"] == kind).cloned();
+    let notice = api.get("/v1/recalls/notices")["notices"].as_array().unwrap().iter().find(|it| it["lot"] == "B2501").cloned().unwrap();
+    assert_eq!(notice["publication"], "unpublished");
+
+    let duplicate = task("duplicate").expect("a task");
+    let codes = ["product", "other"].map(|field| text(&duplicate[field]));
+    fixture.json(&["medicine", "link", "--product", &codes[0], "--other", &codes[1]]);
+    let lines = api.get(&format!("/v1/stock/lines?product={}", codes[0]))["lines"].as_array().unwrap().clone();
+    assert!(lines.len() == 2 && lines.iter().all(|line| line["usable"]["value"] == 0), "{lines:?}");
+    let batches = json!({ "batches": codes.each_ref().map(|code| json!({ "product": code, "lot": "B2501" })) });
+    let findings = api.post("/v1/my/batches", "findings", &batches);
+    assert!(findings["findings"].as_array().unwrap().iter().all(|found| found["is_recalled"] == true), "{findings}");
+
+    fixture.json(&["parameters", "change", "--rules-version", "4", "--yes"]);
+    let imported = text(&task("owned-by-mistake").expect("a task")["product"]);
+    fixture.json(&["medicine", "consent", "--product", &imported, "--member", "13"]);
+    fixture.json(&["medicine", "give-up", "--product", &imported]);
+    fixture.json(&["goods-in", "receive", &format!("(01)09504000059101(17){}(10)NEXT(21)A1", calendar::expiry_yymmdd())]);
+    assert_eq!((task("duplicate"), task("owned-by-mistake")), (None, None));
+    wait_until("the notice is published", || api.get("/v1/recalls/reports")["reports"].as_array().unwrap().len() == 2);
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! Test vectors for products, lots and packs that a hospital recorded.
 //!
-//! Only the cases named `manufacturer/…` find a lot that a member released. All others are named `recorded/…`, which
-//! `tests/conformance/released_verifier.py` relies on.
+//! Only the cases named `manufacturer/…` find a lot that a member released, and those named `reported/…` a lot whose
+//! recall a hospital has reported. All others are named `recorded/…`. `tests/conformance/released_verifier.py` relies on this.
+
+mod reported;
 
 use super::case::VectorCase;
 use crate::{
@@ -55,8 +57,8 @@ const BAD: &str = "do-not-use";
 
 pub(super) fn cases() -> Vec<Value> {
     let fixture = Fixture::new();
-    let groups: [fn(&Fixture) -> Vec<Value>; 9] =
-        [purposes, packs, unrecorded, cancelled, lots_and_products, takeover, several_codes, forms, refused];
+    let groups: [fn(&Fixture) -> Vec<Value>; 10] =
+        [purposes, packs, unrecorded, cancelled, lots_and_products, takeover, several_codes, forms, refused, reported::cases];
     groups.into_iter().flat_map(|group| group(&fixture)).collect()
 }
 
@@ -94,7 +96,9 @@ fn packs(fixture: &Fixture) -> Vec<Value> {
         case("other-lot-printed", scan(OUTSIDE, "ACTIVE", RECALLED_LOT, ""))
             .gives(BAD, &["agreement.lot-mismatch", ACTIVE, RECORDED]),
         case("other-expiry-printed", scan(OUTSIDE, "ACTIVE", LOT, "290531"))
-            .gives(BAD, &["agreement.expiry-mismatch", ACTIVE, RECORDED]),
+            .gives("warn", &["agreement.expiry-differs", ACTIVE, RECORDED]),
+case("earlier-expiry-printed", scan(OUTSIDE, "ACTIVE", LOT, "251231")).gives(BAD, &["agreement.expiry-differs", ACTIVE, "expiry.expired-on-pack", RECORDED]),
+case("lot-in-other-case", scan(OUTSIDE, "ACTIVE", &LOT.to_lowercase(), "")).gives("ok", &[ACTIVE, RECORDED]),
     ]
 }
 
