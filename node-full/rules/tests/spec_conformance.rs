@@ -50,7 +50,7 @@ fn capacities_match_spec() {
         assert_eq!(kind.is_packs_only, row[3].contains("items (packs)"), "{}", kind.name);
         seen += 1;
     }
-    assert_eq!(seen, 6 + 10 + 4);
+    assert_eq!(seen, 6 + 11 + 6);
 }
 
 #[test]

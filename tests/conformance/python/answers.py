@@ -42,9 +42,9 @@ def answer_scan(client: Client, text: str, proof: bytes, policy: Policy, now: in
 
 
 def fits(verdict: Verdict) -> bool:
-    """Whether a reading is on the ledger, with the lot and expiry that the code names."""
-    axes = verdict.axes
-    return bool(axes["identifier"] == "registered" and "mismatch" not in (axes["lot"], axes["expiry"]))
+    """Whether a reading is on the ledger, and the ledger does not contradict its lot or expiry."""
+    contradictions = {"agreement.lot-mismatch", "agreement.expiry-mismatch"}
+    return verdict.axes["identifier"] == "registered" and contradictions.isdisjoint(verdict.reasons)
 
 
 def answer_scans(

@@ -16,6 +16,7 @@ MAX_RESTRICTED = 40
 MAX_CONTRACT_VALUE = 900
 ACTIVE, EXPORTED, DESTROYED = 1, 6, 12
 LAST_STATE = 12
+REPORTED, DISPUTED = 128, 129
 STATE_NAMES = {
     1: "active", 2: "in-transit", 3: "partly-dispensed", 4: "dispensed", 5: "sample", 6: "exported",
     7: "locked", 8: "quarantined", 9: "withdrawn", 10: "recalled", 11: "stolen", 12: "destroyed",
@@ -124,7 +125,7 @@ class ProductLeaf:
 
 @dataclass(frozen=True)
 class RecordedProduct(ProductLeaf):
-    """A product that a hospital recorded. `restricted` pairs a state with a lot."""
+    """A product that a hospital recorded. `restricted` pairs a state, `REPORTED` or `DISPUTED` with a lot."""
 
     taken_over: bool
     last_expiry_day: int
@@ -146,6 +147,7 @@ class LotLeaf:
     release_day: int
     lot: str
     recorded: bool = False
+    reported_cause: int | None = None
 
 
 @dataclass(frozen=True)
@@ -307,6 +309,10 @@ def _read_recorded_lot(reader: Reader) -> LotLeaf:
     return replace(_read_lot(reader), recorded=True)
 
 
+def _read_reported_lot(reader: Reader) -> LotLeaf:
+    return replace(_read_lot(reader), recorded=reader.flag(), reported_cause=reader.u8())
+
+
 def _read_lot_moved(reader: Reader) -> OtherLeaf:
     reader.flag()
     return OtherLeaf(19)
@@ -436,10 +442,16 @@ def _read_leaflet_file(reader: Reader) -> OtherLeaf:
     return OtherLeaf(25)
 
 
+def _read_rule_data(reader: Reader) -> OtherLeaf:
+    reader.sized(2, 0, MAX_LEAF - 4)
+    return OtherLeaf(27)
+
+
 _READERS: dict[int, Callable[[Reader], LeafValue]] = {
     1: _read_product_leaf, 2: _read_product_alias, 3: _read_lot, 4: _read_pack_leaf, 5: _read_pack_alias,
     6: _read_retired, 7: _read_head, 8: _read_unit, 9: _read_exposure, 10: _read_member, 11: _read_key,
     12: _read_record, 13: _read_validators, 14: _read_parameters, 15: _read_rules, 16: _read_counter,
     17: _read_recorded_product, 18: _read_recorded_lot, 19: _read_lot_moved, 20: _read_frozen, 21: _read_contract,
     22: _read_contract_value, 23: _read_contract_data, 24: _read_leaflets, 25: _read_leaflet_file,
+    26: _read_reported_lot, 27: _read_rule_data,
 }

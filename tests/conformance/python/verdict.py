@@ -9,14 +9,15 @@ from certificate import Header
 from client import Head
 from identities import Product
 from leaves import (
-    ACTIVE, ADMITTED, DISSOLVED, LAST_STATE, MEMBER_STATES, STATE_NAMES, LotLeaf, NewerLeaf, PackLeaf, Prior,
-    ProductLeaf, RecordedProduct, RetiredPack,
+    ACTIVE, ADMITTED, DISPUTED, DISSOLVED, LAST_STATE, MEMBER_STATES, REPORTED, STATE_NAMES, LotLeaf, NewerLeaf,
+    PackLeaf, Prior, ProductLeaf, RecordedProduct, RetiredPack,
 )
 from required import Findings, Issuer
 from wire import Fault
 
 DAY_MS = 86_400_000
 MINUTE_MS = 60_000
+RECALL_CAUSES = range(1, 9)
 LEVELS = ("pack", "unit", "lot", "product")
 
 OK, WARN, DO_NOT_USE, UNKNOWN, CANNOT_TELL = "ok", "warn", "do-not-use", "unknown", "cannot-tell"
@@ -132,6 +133,7 @@ class Judgement:
         self._identifier_row()
         self._agreement_row()
         self._state_rows()
+        self._report_rows()
         self._expiry_row()
         self._issuer_row()
         self._recorded_row()
@@ -203,16 +205,22 @@ class Judgement:
         return self.scanned.expiry_day <= product.last_expiry_day
 
     def _listed_states(self) -> list[int]:
-        """Returns the first state that a recorded product lists for the scan's lot, if any."""
-        listed = [entry for product in self.recorded_products for entry in product.restricted]
-        printed = self.scanned.lot
-        return [state for state, lot in listed if printed is not None and lot.lower() == printed.lower()][:1]
+        """Returns the highest state that a recorded product lists for the lot, if any."""
+        return sorted(state for state in self._listed() if state not in (REPORTED, DISPUTED))[-1:]
+
+    def _listed(self) -> list[int]:
+        """Returns the states and marks that recorded products list for the first lot found, or else the scan's."""
+        number = self.lots[0].lot if self.lots else self.scanned.lot
+        return [state for state, lot in self._entries() if number is not None and lot.lower() == number.lower()]
+
+    def _entries(self) -> list[tuple[int, str]]:
+        return [entry for product in self.recorded_products for entry in product.restricted]
 
     def _states(self) -> dict[str, list[int]]:
         return {
             "pack": [pack.state for pack in self.packs if not self._cancelled(pack)],
             "unit": [unit.leaf.state for unit in self.found.units.values()],
-            "lot": [lot.state for lot in self.lots] or self._listed_states(),
+            "lot": [lot.state for lot in self.lots] + self._listed_states(),
             "product": [product.state for product in self.found.products.values()],
         }
 
@@ -277,7 +285,8 @@ class Judgement:
         scanned = self.scanned
         self.axes["lot_ledger"] = self.lots[0].lot if self.lots else None
         if scanned.lot is not None and self.lots:
-            same = all(lot.lot == scanned.lot for lot in self.lots)
+            fold = str.lower if self.has_recorded_lot else str
+            same = all(fold(lot.lot) == fold(scanned.lot) for lot in self.lots)
             self._agreement("lot", same)
         if scanned.expiry_day is not None and self.lots:
             same = all(lot.expiry_day == scanned.expiry_day for lot in self.lots)
@@ -289,7 +298,11 @@ class Judgement:
 
     def _agreement(self, axis: str, same: bool) -> None:
         self.axes[axis] = "match" if same else "mismatch"
-        if not same:
+        if same:
+            return
+        if axis == "expiry" and self.has_recorded_lot:
+            self._warn("agreement.expiry-differs")
+        else:
             self._bad(f"agreement.{axis}-mismatch")
 
     def _state_rows(self) -> None:
@@ -329,19 +342,28 @@ class Judgement:
         elif cell == WARN:
             self._lower_to_warn()
 
+    def _report_rows(self) -> None:
+        causes = [lot.reported_cause for lot in self.lots if lot.reported_cause is not None]
+        if causes or REPORTED in self._listed():
+            self._warn("state.recall-reported")
+        if causes and causes[-1] in RECALL_CAUSES:
+            self._note(f"recall.reason.{causes[-1]}")
+        if any(state == DISPUTED for state, _ in self._entries()):
+            self._warn("issuer.details-disputed")
+
     def _expiry_row(self) -> None:
-        now = self.latest_ms
-        if not self.lots:
-            printed = self.scanned.expiry_day
-            if printed is not None and now >= (printed + 1) * DAY_MS:
-                self.reasons.append("expiry.expired-on-pack")
-                self.overall = DO_NOT_USE
-            return
-        day = min(lot.expiry_day for lot in self.lots)
-        expired = now >= (day + 1) * DAY_MS
-        self.axes |= {"expiry_day": day, "expired": expired}
-        if expired:
+        if self.lots:
+            day = min(lot.expiry_day for lot in self.lots)
+            self.axes |= {"expiry_day": day, "expired": self._has_passed(day)}
+        printed = self.scanned.expiry_day
+        if self.axes["expired"]:
             self._bad("expiry.expired")
+        elif (self.has_recorded_lot or not self.lots) and printed is not None and self._has_passed(printed):
+            self.reasons.append("expiry.expired-on-pack")
+            self.overall = DO_NOT_USE
+
+    def _has_passed(self, day: int) -> bool:
+        return self.latest_ms >= (day + 1) * DAY_MS
 
     def _issuer_row(self) -> None:
         if not self.found.issuers:
