@@ -38,7 +38,8 @@ fn an_own_preparation_reaches_its_patient_and_survives_a_restore() {
 
     let (balances, journal) = (text(&cli, "stock list"), text(&cli, "stock journal"));
     let has = |place: &str, packs: &str| balances.lines().any(|line| line.contains(place) && line.contains(packs));
-    assert!(has("Store", " 27 ") && has("Dermatology", " 3 "), "{balances}");
+    // One of the three packs that came back was never on the books.
+    assert!(has("Store", " 27 ") && has("Dermatology", " 2 "), "{balances}");
     assert!(journal.contains("Patient return") && !journal.contains("entry."), "{journal}");
     json(&cli, &format!("backup {}", cli.file("copy")));
     node.stop();
@@ -59,7 +60,7 @@ fn importing_bags_shows_them_and_receives_them_once() {
     let import = |option: &str| text(&cli, &format!("import {} {option}", cli.file("bags.csv")));
     for (option, packs) in [("--dry-run", 600), ("--yes", 600), ("--yes", 0)] {
         let output = import(option);
-        assert!(output.contains(&format!("Packs without serials for the store: {packs}.")), "{output}");
+        assert!(output.contains(&format!("Packs without serials to receive: {packs}.")), "{output}");
     }
     assert_eq!(json(&cli, "stock list")["balances"][0]["quantity"], 600);
 }

@@ -198,6 +198,7 @@ fn a_serial_at_two_hospitals_reaches_the_regulator_and_the_manufacturer_takes_ov
     regulator.json(&format!(
         "member add 31 --role manufacturer --name-zh 示例制药 --name-en Maker --key {key} --signature {signature}"
     ));
+    regulator.json(&format!("medicine consent --product {AMOXICILLIN} --member 31"));
     net.send_command("stop 4");
     let config = joiner.data.join("config.toml");
     fs::write(&config, fs::read_to_string(&config).unwrap().replace("number = 4", "number = 31")).unwrap();

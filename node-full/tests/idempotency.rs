@@ -251,6 +251,44 @@ async fn outside_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     ]
 }
 
+/// Builds the requests about holds, links, a patient's return, a reported recall and a change of owner.
+async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let prepare = async |uri: &str, body: Value| {
+        let response = server.call("POST", uri, Some(token), &body.to_string()).await;
+        assert!(response.status.is_success(), "{uri} {}", response.text());
+        response
+    };
+    let (product, own) = (gtin(720), gtin(721));
+    let batch = json!({ "product": product, "lot": "H1" });
+    let line = json!({ "code": product, "lot": "H1", "expiry": calendar::expiry_date(), "quantity": 9, "medicine": { "name_en": "Held" } });
+    prepare("/v1/wards", json!({ "name": "Holds" })).await;
+    prepare("/v1/goods-in", json!({ "lines": [line], "location": "Holds" })).await;
+    let patient = prepare("/fhir/Patient", json!({ "resourceType": "Patient" })).await;
+    let patient = patient.headers["location"].to_str().expect("a place").split('/').nth(3).expect("an id");
+    let given =
+        prepare("/v1/dispensings", json!({ "patient": patient, "product": product, "lot": "H1", "location": "Holds" }))
+            .await;
+    let hold = json!({ "reason": "quality", "lines": [batch] });
+    prepare("/v1/stock/holds", hold.clone()).await;
+    let held = server.call("GET", "/v1/stock/quarantine", Some(token), "").await.json();
+    prepare("/v1/recalls/notices", json!({ "product": product, "lot": "H1", "issuer": "Example Pharma" })).await;
+    server.product(&own, false).await;
+    let release = "/v1/stock/holds/{id}/release";
+    vec![
+        json_request("/v1/stock/holds", "", hold),
+        TestRequest {
+            uri: release.replace("{id}", held["holds"][0]["id"].as_str().expect("an ID")),
+            ..json_request(release, "", json!({ "reason": "Checked" }))
+        },
+        json_request("/v1/dispensings/return", "", json!({ "dispensing": given.json()["id"] })),
+        json_request("/v1/medicines/link", "", json!({ "product": product, "other": "3:8123456", "is_same": true })),
+        json_request("/v1/lots/distinct", "", batch.clone()),
+        json_request("/v1/recalls/reports/dismiss", "", batch),
+        json_request("/v1/medicines/consent", "", json!({ "product": own, "member": ME.0 })),
+        json_request("/v1/medicines/give-up", "", json!({ "product": own })),
+    ]
+}
+
 /// Builds the requests that generate codes, and that add and remove a catalogue and a column mapping.
 fn code_requests() -> Vec<TestRequest> {
     let list = format!("GTIN,Name\n{GTIN},Amoxicillin\n").into_bytes();
@@ -462,6 +500,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
     calls.extend(contract_requests(&server, &token).await);
     calls.extend(inventory_requests());
     calls.extend(outside_requests(&server, &token).await);
+    calls.extend(stock_requests(&server, &token).await);
     calls.extend(code_requests());
     calls.extend(epcis_requests(&server, &token).await);
     calls.extend(validator_requests(&server, &token).await);
@@ -500,6 +539,8 @@ async fn every_change_that_is_sent_three_times_counts_once() {
                 "/v1/stocktakes" | "/v1/stocktakes/{number}/count" | "/v1/stocktakes/{number}/cancel"
             )
             || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
+            || matches!(call.route, "/v1/medicines/link" | "/v1/lots/distinct" | "/v1/dispensings/return")
+            || call.route.starts_with("/v1/stock/holds")
             || call.route.starts_with("/v1/import/mappings")
             || call.route.starts_with("/epcis/queries");
         let is_secret = matches!(call.route, "/v1/accounts" | "/v1/accounts/{name}" | "/v1/api-keys");
@@ -515,10 +556,10 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         assert_eq!(state(&server).await, after, "{}", call.uri);
         assert_eq!(after.1, alerts, "{}: no alert", call.uri);
         // Skip the lost-response check for alerts, imports, counts and EPCIS, where the response can differ. For example, a
-        // repeated import reports its rows as already known. SSCCs, catalogues and mappings are not on the ledger.
+        // repeated import reports its rows as already known. SSCCs, catalogues, mappings and holds are not on the ledger.
         if ["/v1/alerts/{id}", "/v1/import", "/v1/readings/import", "/v1/stocktakes/{number}/count"]
             .contains(&call.route)
-            || ["/epcis", "/v1/ssccs", "/v1/catalogues", "/v1/import/"]
+            || ["/epcis", "/v1/ssccs", "/v1/catalogues", "/v1/import/", "/v1/stock/holds/"]
                 .iter()
                 .any(|start| call.route.starts_with(start))
         {

@@ -139,7 +139,7 @@ async fn batch_has_its_history_actions_and_own_packs() {
     for (member, measures, actions) in [
         (MAKER, "recall withdraw quarantine", "shorten-expiry"),
         (AUTHORITY, "recall withdraw lock", "shorten-expiry extend-expiry"),
-        (HOSPITAL, "", "enter-notice"),
+        (HOSPITAL, "", "shorten-expiry enter-notice"),
         (OTHER_MAKER, "", ""),
     ] {
         let batch = chain.get(member, &details).await;
@@ -182,14 +182,15 @@ async fn recorded_medicine_can_be_taken_over_and_hides_the_hospital() {
     let uri = format!("/v1/medicines/details?product={OUTSIDE}");
     let (own, maker) = (chain.get(HOSPITAL, &uri).await, chain.get(MAKER, &uri).await);
     assert_eq!((&own["on_hand"], &own["history"][0]["member"]["member"]), (&json!(3), &json!(HOSPITAL.0)));
-    assert_eq!(own["actions"], json!(["change", "enter-notice"]));
-    assert_eq!((&maker["actions"], &maker["owner"]), (&json!(["take-over"]), &Value::Null));
+    assert_eq!(own["actions"], json!(["change", "enter-notice", "link"]));
+    assert_eq!((&maker["actions"], &maker["owner"]), (&json!(["take-over", "link"]), &Value::Null));
     assert_eq!(column(&maker["history"], "/member/member"), "-");
     let mut medicine = maker["info"].clone();
     medicine["product"] = OUTSIDE.into();
+    chain.ok(AUTHORITY, "/v1/medicines/consent", &json!({ "product": OUTSIDE, "member": MAKER.0 })).await;
     chain.ok(MAKER, "/v1/medicines/take-over", &medicine).await;
     let taken = chain.get(MAKER, &uri).await;
-    assert_eq!((&taken["actions"], &taken["owner"]["member"]), (&json!(["change"]), &json!(MAKER.0)));
-    assert_eq!(column(&taken["history"], "/kind"), "product-record product-take-over");
-    assert_eq!(chain.get(HOSPITAL, &uri).await["actions"], json!(["enter-notice"]));
+    assert_eq!((&taken["actions"], &taken["owner"]["member"]), (&json!(["change", "link"]), &json!(MAKER.0)));
+    assert_eq!(column(&taken["history"], "/kind"), "product-record product-consent product-take-over");
+    assert_eq!(chain.get(HOSPITAL, &uri).await["actions"], json!(["enter-notice", "link"]));
 }

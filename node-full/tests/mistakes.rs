@@ -61,7 +61,7 @@ fn chinese_codes_name_their_product_and_an_unknown_batch_is_not_zero_patients() 
     let cli = CliFixture::new();
     let _node = cli.run();
     cli.run_line(&format!("{RECEIVE} {TRACE_CODE} --lot 2501 --expiry {}", calendar::expiry_date()));
-    cli.run_line(&format!("{RECEIVE} {}", pack(AMOXICILLIN, "A", "A1")));
+    cli.run_line(&format!("{RECEIVE} --other-medicine {}", pack(AMOXICILLIN, "A", "A1")));
     let patient = cli.new_patient();
     for code in [TRACE_CODE, &pack(AMOXICILLIN, "A", "A1")] {
         cli.run_line(&format!("patient dispense {patient} {code}"));
@@ -106,7 +106,7 @@ fn a_delivery_note_books_each_batch_once() {
         }
     }
     assert_eq!(cli.run_line("stock list")["balances"][0]["quantity"], 20);
-    assert_eq!(cli.run_line("goods-in list")["receipts"].as_array().unwrap().len(), 1);
+    assert_eq!(cli.run_line("goods-in list")["receipts"].as_array().unwrap().len(), 2);
     cli.run_line(&format!("goods-in receive --delivery-note DN-1 --quantity 10 {}", batch(SALINE, "C")));
 }
 
@@ -236,6 +236,8 @@ async fn refusals_between_members_name_the_next_step() {
         "product": OUTSIDE, "name_zh": "", "name_en": "Outside", "holder": "Maker", "form": "", "strength": "",
         "pack_size": "1",
     });
+    refused(MAKER, "/v1/medicines/take-over", medicine.clone(), "Ask the regulator").await;
+    chain.ok(AUTHORITY, "/v1/medicines/consent", &json!({ "product": OUTSIDE, "member": MAKER.0 })).await;
     chain.ok(MAKER, "/v1/medicines/take-over", &medicine).await;
     refused(MAKER, "/v1/medicines/take-over", medicine, "already has a manufacturer").await;
     let older = json!({ "lines": [{ "code": pack(OUTSIDE, "B0", "OLD") }] });

@@ -84,6 +84,7 @@ fn every_public_type_has_its_name() {
     values::<leaf::Product>();
     values::<leaf::PatientRecordLeaf>();
     values::<leaf::RecordedProduct>();
+    values::<leaf::ReportedLot>();
     values::<leaf::RetiredPack>();
     values::<leaf::StorageLimits>();
     values::<leaf::LogisticUnitLeaf>();

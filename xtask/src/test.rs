@@ -229,7 +229,7 @@ fn vectors_python(run: &mut TestRun) -> Result<StageOutcome> {
 /// Gives the vectors of recorded packs and of reported recalls to the last released verifiers that do not know them.
 fn released_verifier(run: &mut TestRun) -> Result<StageOutcome> {
     let script = paths::root().join("tests/conformance/released_verifier.py");
-    
+
     for commit in ["22be789", "6fa3dd4"] {
         if !command::succeeds(command::program("git").args(["cat-file", "-e", commit])) {
             return Ok(StageOutcome::Skipped(format!("commit {commit} is not in this checkout's git history")));

@@ -154,7 +154,7 @@ impl<'a> LeafPathBuilder<'a> {
         with_kind(lot, 5)
     }
 
-    /// Returns the path of the flag that says that several hospitals have recorded packs of the lot at `lot`.
+    /// Returns the path of the flag that says whether several hospitals have recorded packs of the lot at `lot`.
     pub const fn lot_shared(lot: &Path) -> Path {
         with_kind(lot, 6)
     }

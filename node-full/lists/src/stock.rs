@@ -72,10 +72,10 @@ pub(crate) const UNIT_HEADINGS: [&[&str]; 2] = [
     &["unit", "uom", "unitofmeasure", "单位", "计量单位"],
 ];
 
-/// Headings of wards, then stores, then shelves. A list that has several means a shelf within the ward or store.
+/// Headings of wards, then stores, then places in a store. A shelf (货位) is never a ward, so its column is not used.
 const LOCATION_HEADINGS: [&[&str]; 4] = [
     &["ward", "wardname", "病区", "病区名称"],
     &["department", "dept", "科室", "科室名称"],
     &["location", "storagelocation", "stocklocation", "库房", "库房名称", "仓库", "存放地点", "存放位置"],
-    &["库位", "货位"],
+    &["库位"],
 ];

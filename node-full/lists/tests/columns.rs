@@ -82,7 +82,7 @@ fn values_decide_between_headings_or_raise_a_question() {
         ("GTIN,Lot,Qty,Unit\n@,B1,6,tablet", "gtin lot quantity unit"),
         ("GTIN,Name,Unit,Location\n@,Examplol,box,A1", "gtin name ignore ignore"),
         ("条形码,批号,数量,货位,科室\n@,B1,6,A-1,急诊科", "gtin lot quantity ignore location"),
-        ("条形码,批号,数量,货位,库位\n@,B1,6,A-1,B-2", "gtin lot quantity ?heading-twice ?heading-twice"),
+        ("条形码,批号,数量,货位,库位\n@,B1,6,A-1,B-2", "gtin lot quantity ignore location"),
         ("GTIN,Lot,Qty,Location\n@,B1,6,Quarantine", "gtin lot quantity ?column-unused"),
         ("GTIN,Lot,Qty (x1000)\n@,B1,6", "gtin lot ignore"),
         ("@,B1,2035-05-31", "gtin ?columns expiry"),

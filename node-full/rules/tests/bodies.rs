@@ -2,11 +2,13 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::ledger::{
-    HOSPITAL, LIMITS, SITE, TestLedger, lot_name, member_info, pack, product, product_info, public_key, set_of,
-    signing_key, unit,
+use crate::{
+    contracts, leaflets,
+    ledger::{
+        HOSPITAL, LIMITS, SITE, TestLedger, lot_name, member_info, pack, product, product_info, public_key, set_of,
+        signing_key, unit,
+    },
 };
-use crate::{contracts, leaflets};
 use medproof_core::{
     certificate::SignerSet,
     hash::Digest,
@@ -21,11 +23,12 @@ use medproof_rules::{
         DestroyReason, DisaggregationBody, DispenseReturn, DispensedPortion, Dissolve, DocumentStore, EventBody,
         EventItems, EventSalt, Export, HoldReason, ItemsAtSite, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate,
         Lock, LotHold, LotRecallReason, LotRelease, LotRestriction, MemberAdmit, MemberChange, MemberReason,
-        MemberRoles, MemberStatusChange, NewKey, PackAlias, PackHoldReason, PackIdList, PackRegister, ParametersChange,
-        PartialDispenseBody, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister,
-        ProductRestriction, Quarantine, Reading, RecallDepth, RecallReason, Receive, RecordCommit, Release, Return,
-        ReturnOutside, ReturnReason, RulesVersion, Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack,
-        TemperatureRangeOverTime, TradeId, TradeStep, Undo, Unlock, ValidatorSetChangeBody, idempotency, number,
+        MemberRoles, MemberStatusChange, NewKey, PackAlias, PackHoldReason, PackIdList, PackRecall, PackRegister,
+        ParametersChange, PartialDispenseBody, ProductAlias, ProductChange, ProductConsent, ProductDispute,
+        ProductGiveUp, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction, Quarantine, Reading,
+        RecallDepth, RecallReason, Receive, RecordCommit, Release, Return, ReturnOutside, ReturnReason, RulesVersion,
+        Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack, TemperatureRangeOverTime, TradeId, TradeStep,
+        Undo, Unlock, ValidatorSetChangeBody, idempotency, number,
     },
     kind::KINDS,
 };
@@ -170,6 +173,17 @@ fn samples() -> Vec<EventBody> {
         Act::LotRecallReason(LotRecallReason { measure: lot_measure, reason: RecallReason::SideEffects }),
         Act::ProductRecord(crate::recorded::details()),
         Act::ProductTakeOver(crate::recorded::details()),
+        Act::ProductDispute(ProductDispute {
+            product: product(1),
+            lot: lot.clone(),
+            expiry: Some(Day(30_000)),
+            info: Some(product_info(None)),
+        }),
+        Act::ProductConsent(ProductConsent { product: product(1), member: MemberId(HOSPITAL) }),
+        Act::ProductGiveUp(ProductGiveUp { product: product(1), lot: Some(lot.clone()) }),
+        crate::reports::report(),
+        Act::LotReportWithdraw(crate::reports::lot()),
+        Act::LotReportDismiss(crate::reports::lot()),
         Act::LotRecord(LotRelease { product: product(1), lot: lot.clone(), expiry: Day(30_000) }),
         Act::PackRecord(PackRegister { product: product(1), lot: lot.clone(), quantity, serials: serials.clone() }),
         crate::recorded::correct(30_000, 30_001),
@@ -198,6 +212,9 @@ fn samples() -> Vec<EventBody> {
         Act::Export(Export { country: CountryCode::new(*b"CN").expect("letters"), site, items: items(holder) }),
         Act::Destroy(Destroy { reason: DestroyReason::Order, site, items: items(Capacity::Regulator) }),
         Act::Stolen(at(packs(Capacity::Issuer))),
+        Act::Lost(at(packs(holder))),
+        Act::PackRecall(PackRecall { items: packs(holder) }),
+        Act::PackRecallLift(PackRecall { items: packs(holder) }),
         Act::Undo(Undo { undone: number::SAMPLE, site, items: items(Capacity::Shipper) }),
         Act::TakeBack(TakeBack { items: packs(holder) }),
         Act::DispenseReturn(DispenseReturn {

@@ -23,8 +23,12 @@ pub(crate) const EXPIRY: u32 = 20_819;
 
 /// Creates a chain on which the hospital has recorded product 1, its lot `L1` and the pack `S1`.
 pub(crate) fn recorded() -> TestLedger {
+    recorded_under(3)
+}
+
+pub(crate) fn recorded_under(rules_version: u32) -> TestLedger {
     let mut ledger = TestLedger::new();
-    ledger.force_rules(3);
+    ledger.force_rules(rules_version);
     for act in [Act::ProductRecord(details()), record_lot("L1"), record_packs("L1", &["S1"])] {
         ledger.apply_ok(HOSPITAL, act);
     }

@@ -6,11 +6,13 @@ mod contracts;
 mod governance;
 mod leaflets;
 
-use crate::ledger;
-use crate::ledger::{
-    ALL_ROLES, CLINIC, DAY_MS, HOSPITAL, LIMITS, MANUFACTURER, PHARMACY, REGULATOR, SITE, TestLedger, WHOLESALER,
-    at_site, lot_name, pack, product, product_info, receive, register_packs, register_product, release_lot, ship_to,
-    sign, signing_key, unit,
+use crate::{
+    ledger,
+    ledger::{
+        ALL_ROLES, CLINIC, DAY_MS, HOSPITAL, LIMITS, MANUFACTURER, PHARMACY, REGULATOR, SITE, TestLedger, WHOLESALER,
+        at_site, lot_name, pack, product, product_info, receive, register_packs, register_product, release_lot,
+        ship_to, sign, signing_key, unit,
+    },
 };
 use governance::{approval_expiry, approvals, governance, keys, members, stolen_key_recovery};
 use medproof_core::{
@@ -294,6 +296,9 @@ fn recorded_goods(coverage: &mut TriggeredRefusalCodes) {
     coverage.expect_code("rules.lot.expiry", ledger.refusal_code(HOSPITAL, correct(EXPIRY + 1, EXPIRY + 2)));
     ledger.apply_ok(HOSPITAL, Act::WardIssue(at_site(ledger.held(&["S1"]))));
     coverage.expect_code("rules.lot.moved", ledger.refusal_code(HOSPITAL, correct(EXPIRY, EXPIRY + 1)));
+    ledger.force_rules(4);
+    coverage.expect_code("rules.product.consent", ledger.refusal_code(MANUFACTURER, Act::ProductTakeOver(details())));
+    ledger.force_rules(3);
     ledger.apply_ok(MANUFACTURER, Act::ProductTakeOver(details()));
     coverage.expect_code("rules.product.owned", ledger.refusal_code(MANUFACTURER, Act::ProductTakeOver(details())));
 }

@@ -1,13 +1,20 @@
 //! Tests for reported recalls, disputes and changes of a product's owner (rules version 4).
 
 use crate::{
-    ledger::{CLINIC, HOSPITAL, MANUFACTURER, REGULATOR, TestLedger, WHOLESALER, at_site, lot_name, product, product_info, register_packs, register_product, release_lot},
+    ledger::{
+        CLINIC, HOSPITAL, MANUFACTURER, REGULATOR, TestLedger, WHOLESALER, at_site, lot_name, product, product_info,
+        register_packs, register_product, release_lot,
+    },
     proofs::verify_scan,
     recorded::{EXPIRY, correct, details, recorded},
 };
-use medproof_core::{identity::MemberId, verdict::{Overall, Purpose, codes}};
+use medproof_core::{
+    identity::MemberId,
+    verdict::{Overall, Purpose, codes},
+};
 use medproof_rules::body::{
-    Act, HoldReason, LotHold, LotReport, LotRestriction, PackRecall, ProductConsent, ProductDispute, ProductGiveUp, RecallDepth, RecallReason, Severity,
+    Act, HoldReason, LotHold, LotReport, LotRestriction, PackRecall, ProductConsent, ProductDispute, ProductGiveUp,
+    RecallDepth, RecallReason, Severity,
 };
 
 fn ledger() -> TestLedger {
@@ -16,16 +23,26 @@ fn ledger() -> TestLedger {
     ledger
 }
 
-fn report() -> Act {
-    Act::LotReport(LotReport { product: product(1), lot: lot_name("L1"), severity: Severity::One, reason: RecallReason::NotStated })
+pub(crate) fn report() -> Act {
+    Act::LotReport(LotReport {
+        product: product(1),
+        lot: lot_name("L1"),
+        severity: Severity::One,
+        reason: RecallReason::NotStated,
+    })
 }
 
-fn lot() -> LotHold {
+pub(crate) fn lot() -> LotHold {
     LotHold { product: product(1), lot: lot_name("L1"), reason: HoldReason::Cleared }
 }
 
 fn recall() -> Act {
-    Act::LotRecall(LotRestriction { product: product(1), lot: lot_name("L1"), severity: Severity::One, depth: RecallDepth::Patients })
+    Act::LotRecall(LotRestriction {
+        product: product(1),
+        lot: lot_name("L1"),
+        severity: Severity::One,
+        depth: RecallDepth::Patients,
+    })
 }
 
 fn consent(member: u32) -> Act {
@@ -74,7 +91,10 @@ fn only_the_dispenser_marks_a_dispensed_pack() {
     assert_eq!(ledger.refusal_code(CLINIC, Act::PackRecall(fields(&ledger))), "rules.holder.other");
     ledger.apply_ok(HOSPITAL, Act::PackRecall(fields(&ledger)));
     assert_eq!(overall(&ledger, "S1", Purpose::Holder), Overall::DoNotUse);
-    assert_eq!(ledger.refusal_code(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"])))), "rules.state.dispensed-pack");
+    assert_eq!(
+        ledger.refusal_code(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"])))),
+        "rules.state.dispensed-pack"
+    );
     ledger.apply_ok(HOSPITAL, Act::PackRecallLift(fields(&ledger)));
     assert_eq!(overall(&ledger, "S1", Purpose::Holder), Overall::Ok);
     ledger.check_chains();
@@ -103,12 +123,18 @@ fn a_product_that_is_given_up_keeps_its_recalls() {
     assert_eq!(ledger.refusal_code(CLINIC, give_up(None)), "rules.issuer.other");
     ledger.apply_ok(HOSPITAL, give_up(None));
     ledger.apply_ok(HOSPITAL, give_up(Some("L1")));
-    assert_eq!([overall(&ledger, "S1", Purpose::Holder), overall(&ledger, "S9", Purpose::Holder)], [Overall::DoNotUse, Overall::Unknown]);
+    assert_eq!(
+        [overall(&ledger, "S1", Purpose::Holder), overall(&ledger, "S9", Purpose::Holder)],
+        [Overall::DoNotUse, Overall::Unknown]
+    );
 }
 
 #[test]
 fn the_recorder_shortens_a_date_only_while_nobody_else_has_packs() {
-    let mut ledger = ledger();
+    let mut earlier = ledger();
+    earlier.apply_ok(HOSPITAL, Act::Dispense(at_site(earlier.held(&["S1"]))));
+    assert_eq!(earlier.refusal_code(HOSPITAL, correct(EXPIRY, EXPIRY - 1)), "rules.lot.moved");
+    let mut ledger = crate::recorded::recorded_under(4);
     ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"]))));
     assert_eq!(ledger.refusal_code(HOSPITAL, correct(EXPIRY, EXPIRY + 1)), "rules.lot.moved");
     ledger.apply_ok(HOSPITAL, correct(EXPIRY, EXPIRY - 1));
@@ -120,7 +146,8 @@ fn the_recorder_shortens_a_date_only_while_nobody_else_has_packs() {
 #[test]
 fn a_dispute_warns_until_the_details_are_corrected() {
     let mut ledger = ledger();
-    let dispute = |info| Act::ProductDispute(ProductDispute { product: product(1), lot: lot_name("L1"), expiry: None, info });
+    let dispute =
+        |info| Act::ProductDispute(ProductDispute { product: product(1), lot: lot_name("L1"), expiry: None, info });
     assert_eq!(ledger.refusal_code(CLINIC, dispute(None)), "rules.event.body");
     ledger.apply_ok(CLINIC, dispute(Some(product_info(None))));
     assert_eq!(overall(&ledger, "S1", Purpose::Dispenser), Overall::Warn);

@@ -2,8 +2,10 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::spec;
-use crate::spec::{column, numbers, section_text, states, tables};
+use crate::{
+    spec,
+    spec::{column, numbers, section_text, states, tables},
+};
 use medproof_core::{event::EventKind, leaf::State};
 use medproof_rules::{
     CODES, RefusedObjectKind, Rule,

@@ -211,7 +211,7 @@ impl VerdictAudience {
     }
 }
 
-/// Returns the error code if the scanned item is under a recall notice, or has an event that is still queued in the
+/// Returns the error code if the scanned item is under a recall notice or a hold, or has an event that is still queued in the
 /// node's outbox. Proofs can show neither, because they are not on the ledger.
 fn local_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
     let verdicts = match node.post("/v1/packs/verify", &[("lookup", "true")], &[scan]) {
@@ -219,8 +219,12 @@ fn local_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
         Err(CommandError::Refused(problem)) if ProblemDetails::read(&problem).status == Some(403) => return Ok(None),
         answer => typed::<VerdictList>(&answer?)?.verdicts,
     };
-    if verdicts.iter().any(|answer| answer.verdict.contains_key("recall_notice")) {
-        return Ok(Some(Code::NodeNoticeRecalled));
+    let reasons = verdicts.iter().filter_map(|answer| answer.verdict.get("reasons")?.as_array()).flatten();
+    let is_reason = |code: &Code| reasons.clone().any(|reason| reason == code.as_str());
+    if let Some(code) =
+        [Code::NodeNoticeRecalled, Code::NodeStockSimilarLot, Code::NodeStockHeld].into_iter().find(is_reason)
+    {
+        return Ok(Some(code));
     }
     Ok(verdicts.first().and_then(|verdict| verdict.waiting).map(|kind| outbox::refusal(EventKind(kind)).code()))
 }

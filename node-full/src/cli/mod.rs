@@ -178,7 +178,7 @@ enum Command {
     /// Count the stock at a location, and book the differences.
     #[command(subcommand)]
     Stocktake(stocktake::StocktakeCommand),
-    /// Report on stock, and manage stock without serials, such as infusion bags.
+    /// Report on stock, put it on hold, and book counted stock.
     #[command(subcommand)]
     Stock(stock::StockCommand),
     Capture(capture::CaptureCommand),

@@ -99,6 +99,7 @@ fn list(output: &Printer, found: Value) -> Result<CommandOutput> {
     let cells = |notice: StockNotice| {
         let state = match notice.lifted {
             None if notice.publication == Publication::Unpublished => output.phrase("word.notice-unpublished", &[]),
+            None if notice.publication == Publication::Dismissed => output.phrase("word.notice-dismissed", &[]),
             None => output.phrase("word.notice-in-force", &[]),
             Some(lifting) => output.phrase("word.notice-lifted", &[("reason", &lifting.reason)]),
         };

@@ -27,10 +27,8 @@ pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallT
     for holder in progress.holders {
         notes.extend(holder.collection.map(|Collection { uncollected, collected, missing, .. }| {
             let name = labels.member(holder.member);
-            output.phrase(
-                "note.recall-collection",
-                &[("name", &name), ("left", &uncollected), ("done", &collected), ("missing", &missing)],
-            )
+            let key = if uncollected > 0 { "note.recall-uncollected" } else { "note.recall-collection" };
+            output.phrase(key, &[("name", &name), ("left", &uncollected), ("done", &collected), ("missing", &missing)])
         }));
         let patients = holder.patients.map(|patients| format!("{}/{}", patients.reached, patients.affected));
         let patients = patients.unwrap_or_else(|| output.phrase("word.not-reported", &[]));

@@ -97,7 +97,10 @@ fn card(context: &CommandContext, node: &NodeClient, query: &[(&str, &str)], pag
             entry.change.text(output.language()).to_owned(),
             entry.balance.map(|balance| balance.text(output.language()).to_owned()).unwrap_or_default(),
             entry.staff.unwrap_or_default(),
-            entry.document.unwrap_or_default(),
+            entry
+                .document
+                .map(|text| if text == "shortfall" { output.phrase("entry.shortfall", &[]) } else { text })
+                .unwrap_or_default(),
         ]
     };
     let mut lines = table(output, "stock-report.card", entries.into_iter().map(row));

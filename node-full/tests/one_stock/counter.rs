@@ -1,6 +1,9 @@
 //! Counted stock at the counter and on the shelf: units, scanned boxes, returns, holds and stocktakes.
 
-use super::{HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin, pack_code, region, tablets, trace_code, units, warnings};
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin, pack_code, region, tablets, trace_code, units,
+    warnings,
+};
 use crate::{stock_balance::fields, test_node::TestNode};
 use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use medproof_core::identity::MemberId;
@@ -8,7 +11,9 @@ use serde_json::{Value, json};
 
 /// Receives three counted boxes of ten tablets, and returns their product and a patient.
 async fn three_boxes(staff: Staff<'_>) -> (String, String) {
-    staff.receive(json!([{ "code": batch_code(&gtin(1), "L1"), "quantity": 3, "medicine": tablets("Examplol") }])).await;
+    staff
+        .receive(json!([{ "code": batch_code(&gtin(1), "L1"), "quantity": 3, "medicine": tablets("Examplol") }]))
+        .await;
     (gtin(1), staff.patient().await)
 }
 
@@ -25,11 +30,15 @@ async fn a_quantity_has_a_unit_and_more_than_the_books_needs_a_confirmation() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
     let (product, patient) = three_boxes(staff).await;
-    let request = |quantity: Value| json!({ "patient": patient, "code": batch_code(&product, "L1"), "quantity": quantity });
+    let request =
+        |quantity: Value| json!({ "patient": patient, "code": batch_code(&product, "L1"), "quantity": quantity });
     let given = staff.post("/v1/dispensings", request(units(4))).await;
     assert_eq!((&given["quantity"]["text_en"], &given["quantity"]["text_zh"]), (&json!("4 tablets"), &json!("4 片")));
     assert_eq!(staff.get("/v1/stock/lines").await["lines"][0]["on_hand"]["text_zh"], "2 盒 + 6 片");
-    assert_eq!(staff.refusal("/v1/dispensings", request(json!({ "value": 1, "unit": "ampoule" }))).await, "request.parameter");
+    assert_eq!(
+        staff.refusal("/v1/dispensings", request(json!({ "value": 1, "unit": "ampoule" }))).await,
+        "request.parameter"
+    );
     let mut too_many = request(units(30));
     assert_eq!(staff.refusal("/v1/dispensings", too_many.clone()).await, "request.stock-short");
     too_many["allow_shortfall"] = json!(true);
@@ -38,8 +47,11 @@ async fn a_quantity_has_a_unit_and_more_than_the_books_needs_a_confirmation() {
     staff.post("/v1/dispensings/undo", json!({ "dispensing": short["id"] })).await;
     assert_eq!(staff.balanced_units(&product).await, 26);
 
-    staff.receive(json!([{ "code": batch_code(&gtin(2), "L1"), "quantity": 3, "medicine": { "name_en": "No size" } }])).await;
-    let unsized_box = json!({ "patient": patient, "code": batch_code(&gtin(2), "L1"), "quantity": { "value": 1, "unit": "unit" } });
+    staff
+        .receive(json!([{ "code": batch_code(&gtin(2), "L1"), "quantity": 3, "medicine": { "name_en": "No size" } }]))
+        .await;
+    let unsized_box =
+        json!({ "patient": patient, "code": batch_code(&gtin(2), "L1"), "quantity": { "value": 1, "unit": "unit" } });
     assert_eq!(staff.refusal("/v1/dispensings", unsized_box).await, "request.pack-size-needed");
     assert_eq!(fields(&staff.get("/v1/stock/tasks").await["tasks"], &["kind"]), json!([["unknown-pack-size"]]));
 }
@@ -52,15 +64,27 @@ async fn a_counted_box_is_recorded_at_the_counter_and_counted_once() {
     staff.post("/v1/medicines/link", json!({ "product": product, "other": trace_code(1, 0).0, "is_same": true })).await;
     let code = trace_code(1, 1).1;
     assert_eq!(staff.verdict(&code, "dispenser").await["counted_lots"][0]["lot"], "L1");
-    assert_eq!(staff.refusal("/v1/dispensings", json!({ "patient": patient, "code": code })).await, "request.batch-needed");
+    assert_eq!(
+        staff.refusal("/v1/dispensings", json!({ "patient": patient, "code": code })).await,
+        "request.batch-needed"
+    );
     staff.post("/v1/dispensings", json!({ "patient": patient, "code": code, "lot": "L1" })).await;
-    assert_eq!((staff.balanced_units(&product).await, &staff.verdict(&code, "holder").await["overall"]), (20, &json!("ok")));
-    assert_eq!(staff.refusal("/v1/dispensings", json!({ "patient": patient, "code": code, "lot": "L1" })).await, "rules.state.dispensed-pack");
+    assert_eq!(
+        (staff.balanced_units(&product).await, &staff.verdict(&code, "holder").await["overall"]),
+        (20, &json!("ok"))
+    );
+    assert_eq!(
+        staff.refusal("/v1/dispensings", json!({ "patient": patient, "code": code, "lot": "L1" })).await,
+        "rules.state.dispensed-pack"
+    );
 
     let copied = pack_code(&product, "L1", "COPY");
     other.receive(json!([{ "code": copied }])).await;
     other.post("/v1/dispensings", json!({ "patient": other.patient().await, "code": copied })).await;
-    assert_eq!(staff.refusal("/v1/dispensings", json!({ "patient": patient, "code": copied })).await, "rules.state.dispensed-pack");
+    assert_eq!(
+        staff.refusal("/v1/dispensings", json!({ "patient": patient, "code": copied })).await,
+        "rules.state.dispensed-pack"
+    );
     for serial in ["A", "B"] {
         staff.post("/v1/dispensings", json!({ "patient": patient, "code": pack_code(&product, "L1", serial) })).await;
     }
@@ -92,7 +116,9 @@ async fn returns_and_holds_stack_until_each_is_released() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
     let (product, patient) = three_boxes(staff).await;
-    let given = staff.post("/v1/dispensings", json!({ "patient": patient, "code": batch_code(&product, "L1"), "amount": 1 })).await;
+    let given = staff
+        .post("/v1/dispensings", json!({ "patient": patient, "code": batch_code(&product, "L1"), "amount": 1 }))
+        .await;
     let returned = |count| json!({ "dispensing": given["id"], "quantity": units(count) });
     staff.post("/v1/dispensings/return", returned(8)).await;
     assert_eq!(staff.refusal("/v1/dispensings/return", returned(3)).await, "rules.quantity.over");
@@ -102,7 +128,9 @@ async fn returns_and_holds_stack_until_each_is_released() {
     staff.post("/v1/stock/holds", json!({ "reason": "documents", "lines": [{ "product": product }] })).await;
     let mut usable = Vec::new();
     for hold in holds(staff).await {
-        staff.post(&format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap()), json!({ "reason": "Checked" })).await;
+        staff
+            .post(&format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap()), json!({ "reason": "Checked" }))
+            .await;
         usable.push(staff.units(&product, "usable").await);
     }
     assert_eq!(usable, [0, 28]);
@@ -116,13 +144,20 @@ async fn a_recall_tells_blocked_from_collected_and_missing() {
     let packs = ["A", "B", "C"].map(|serial| pack_code(&product, "L1", serial));
     staff.receive(packs.iter().map(|code| json!({ "code": code })).collect()).await;
     staff.notice(&product, "L1").await;
-    let collection = async || fields(&json!([staff.progress(&product, "L1").await["collection"]]), &["uncollected", "collected", "missing"]);
+    let collection = async || {
+        fields(&json!([staff.progress(&product, "L1").await["collection"]]), &["uncollected", "collected", "missing"])
+    };
     assert_eq!(collection().await, json!([[6, 0, 0]]));
     let lines = json!([{ "code": packs[0] }, { "code": batch_code(&product, "L1"), "quantity": 2 }]);
     staff.post("/v1/stock/holds", json!({ "reason": "recall", "lines": lines })).await;
     assert_eq!(collection().await, json!([[3, 3, 0]]));
     staff.post("/v1/stocktakes", json!({})).await;
-    staff.post("/v1/stocktakes/1/count", json!({ "scans": packs[..2], "batches": [{ "product": product, "lot": "L1", "quantity": 2 }] })).await;
+    staff
+        .post(
+            "/v1/stocktakes/1/count",
+            json!({ "scans": packs[..2], "batches": [{ "product": product, "lot": "L1", "quantity": 2 }] }),
+        )
+        .await;
     staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Recall" })).await;
     assert_eq!(collection().await, json!([[1, 3, 2]]));
     staff.post("/v1/stocktakes/1/write-off", json!({ "reason": "Not found" })).await;
@@ -137,7 +172,11 @@ async fn a_stocktake_covers_some_medicines_adds_counts_and_looks_into_opened_pac
     let staff = Staff::of(&node, HOSPITAL);
     let (product, patient) = three_boxes(staff).await;
     let opened = pack_code(&product, "L1", "A");
-    staff.receive(json!([{ "code": opened }, { "code": pack_code(&gtin(2), "L1", "A"), "medicine": tablets("Elsewhere") }])).await;
+    staff
+        .receive(
+            json!([{ "code": opened }, { "code": pack_code(&gtin(2), "L1", "A"), "medicine": tablets("Elsewhere") }]),
+        )
+        .await;
     staff.post("/v1/dispensings", json!({ "patient": patient, "code": opened, "amount": 3 })).await;
     staff.post("/v1/stocktakes", json!({ "products": [product] })).await;
     assert_eq!(fields(&staff.get("/v1/stocktakes/1").await["opened"], &["serial", "left"]), json!([["A", 7]]));
@@ -147,7 +186,10 @@ async fn a_stocktake_covers_some_medicines_adds_counts_and_looks_into_opened_pac
     };
     assert_eq!(count("anna", json!({ "product": product, "lot": "L1", "quantity": 1 })).await, "");
     assert_eq!(count("ben", json!({ "product": product, "lot": "L1", "quantity": 2 })).await, "count-replaced");
-    assert_eq!(count("anna", json!({ "product": product, "lot": "L1", "quantity": 0, "loose_units": 6, "add": true })).await, "");
+    assert_eq!(
+        count("anna", json!({ "product": product, "lot": "L1", "quantity": 0, "loose_units": 6, "add": true })).await,
+        ""
+    );
     staff.post("/v1/stocktakes/1/count", json!({ "opened": [{ "code": opened, "left": 5 }] })).await;
     let report = staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
     let expected = json!([["quantity", "adjusted", ["ben", "anna"]], ["contents", "adjusted", null]]);
@@ -166,7 +208,9 @@ async fn a_deceased_patient_is_a_warning_and_a_suspended_member_receives_nothing
     let patient = created.headers["location"].to_str().unwrap().split('/').nth(3).unwrap();
     let given = staff.send("/v1/dispensings", &json!({ "patient": patient, "product": product, "lot": "L1" })).await;
     assert_eq!((given.status.as_u16(), warnings(&given)), (201, "deceased-patient"));
-    Staff::of(&node, REGULATOR).post(&format!("/v1/members/{HOSPITAL}"), json!({ "change": "suspend", "reason": 3 })).await;
+    Staff::of(&node, REGULATOR)
+        .post(&format!("/v1/members/{HOSPITAL}"), json!({ "change": "suspend", "reason": 3 }))
+        .await;
     staff.refusal("/v1/stock/receive", json!({ "lines": [{ "product": product, "lot": "L1", "quantity": 1 }] })).await;
     staff.refusal("/v1/goods-in", json!({ "lines": [{ "code": batch_code(&product, "L1"), "quantity": 1 }] })).await;
     assert_eq!(staff.balanced_units(&product).await, 20);

@@ -89,27 +89,36 @@ async fn arrive(node: &TestNode, arrival: Arrival, number: u32) -> Stock {
             }
             maker.post(&format!("/v1/packs/ship?consignee={HOSPITAL}"), json!(shipped)).await;
             if arrival == Arrival::Epcis {
-                let epcs: Vec<_> = serials.iter().map(|serial| format!("https://id.gs1.org/01/{product}/21/{serial}")).collect();
+                let epcs: Vec<_> =
+                    serials.iter().map(|serial| format!("https://id.gs1.org/01/{product}/21/{serial}")).collect();
                 hospital.post("/epcis/events", epcis_event(hospital, "receiving", &epcs)).await;
             } else {
                 hospital.receive(shipped.iter().map(|code| json!({ "code": code })).collect()).await;
             }
         }
-        Arrival::ScannedPack => drop(hospital.receive(packs.iter().map(|code| json!({ "code": code, "medicine": details })).collect()).await),
+        Arrival::ScannedPack => drop(
+            hospital.receive(packs.iter().map(|code| json!({ "code": code, "medicine": details })).collect()).await,
+        ),
         Arrival::TraceCode => {
             product = trace_code(number, 0).0;
             packs = (0..PACKS).map(|serial| trace_code(number, serial as u32).1).collect();
-            let line = |code| json!({ "code": code, "lot": lot, "expiry": calendar::expiry_date(), "medicine": details });
+            let line =
+                |code| json!({ "code": code, "lot": lot, "expiry": calendar::expiry_date(), "medicine": details });
             hospital.receive(packs.iter().map(line).collect()).await;
         }
         Arrival::Counted => {
             packs.clear();
-            hospital.receive(json!([{ "code": batch_code(&product, lot), "quantity": PACKS, "medicine": details }])).await;
+            hospital
+                .receive(json!([{ "code": batch_code(&product, lot), "quantity": PACKS, "medicine": details }]))
+                .await;
         }
         Arrival::Imported => {
             packs.clear();
             let (name, expiry) = (details["name_en"].as_str().unwrap(), calendar::expiry_date());
-            let list = format!("GTIN,Name,Holder,Pack size,Lot,Expiry,Qty,Unit\n{product},{name},Outside Pharma,10 tablets,{lot},{expiry},{},tablet\n", PACKS * 10);
+            let list = format!(
+                "GTIN,Name,Holder,Pack size,Lot,Expiry,Qty,Unit\n{product},{name},Outside Pharma,10 tablets,{lot},{expiry},{},tablet\n",
+                PACKS * 10
+            );
             let imported = hospital.send_bytes("/v1/import", "text/csv", list.into_bytes()).await;
             assert_eq!(imported.status, 201, "{}", imported.text());
         }
@@ -123,7 +132,9 @@ async fn spoil(node: &TestNode, stock: &Stock, fault: Fault, number: u32) {
         Fault::None => {}
         Fault::Recall => {
             let lot = if stock.is_of_member { lot.clone() } else { lot.to_lowercase() };
-            Staff::of(node, REGULATOR).post("/v1/recalls", json!({ "measure": "recall", "product": product, "lot": lot })).await;
+            Staff::of(node, REGULATOR)
+                .post("/v1/recalls", json!({ "measure": "recall", "product": product, "lot": lot }))
+                .await;
         }
         Fault::Notice => drop(hospital.notice(product, &lot.to_lowercase()).await),
         Fault::NoticeUnderOtherCode => {
@@ -131,7 +142,11 @@ async fn spoil(node: &TestNode, stock: &Stock, fault: Fault, number: u32) {
             hospital.notice(&other, lot).await;
             hospital.post("/v1/medicines/link", json!({ "product": product, "other": other, "is_same": true })).await;
         }
-        Fault::Hold => drop(hospital.post("/v1/stock/holds", json!({ "reason": "quality", "lines": [{ "product": product, "lot": lot }] })).await),
+        Fault::Hold => drop(
+            hospital
+                .post("/v1/stock/holds", json!({ "reason": "quality", "lines": [{ "product": product, "lot": lot }] }))
+                .await,
+        ),
         Fault::Expired => {
             let expiry = format_day(Day(calendar::today().0 - 2));
             hospital.post("/v1/lots/correct", json!({ "product": product, "lot": lot, "expiry": expiry })).await;
@@ -141,13 +156,19 @@ async fn spoil(node: &TestNode, stock: &Stock, fault: Fault, number: u32) {
 
 /// Counts the alerts that mention a product.
 async fn alert_count(hospital: Staff<'_>, product: &str) -> usize {
-    hospital.get("/v1/alerts").await["alerts"].as_array().unwrap().iter().filter(|alert| alert.to_string().contains(product)).count()
+    hospital.get("/v1/alerts").await["alerts"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|alert| alert.to_string().contains(product))
+        .count()
 }
 
 async fn check_routes(hospital: Staff<'_>, stock: &Stock, (is_opened, fault): (bool, Fault), case: &str) {
     for (position, (route, effect)) in TRIED.into_iter().enumerate() {
         let position = if is_opened { FIRST_USED } else { position };
-        let (before, alerts) = (hospital.units(&stock.product, "on_hand").await, alert_count(hospital, &stock.product).await);
+        let (before, alerts) =
+            (hospital.units(&stock.product, "on_hand").await, alert_count(hospital, &stock.product).await);
         let Some(response) = try_route(hospital, route, stock, position).await else { continue };
         let case = format!("{case} {route}: {} {}", response.status, response.text());
         let is_accepted = matches!(response.status.as_u16(), 200..=202);
@@ -156,7 +177,12 @@ async fn check_routes(hospital: Staff<'_>, stock: &Stock, (is_opened, fault): (b
             continue;
         }
         if route.starts_with("/fhir") {
-            assert!(is_accepted && warnings(&response) == "unusable-stock" && alert_count(hospital, &stock.product).await > 0, "{case}");
+            assert!(
+                is_accepted
+                    && warnings(&response) == "unusable-stock"
+                    && alert_count(hospital, &stock.product).await > 0,
+                "{case}"
+            );
         } else if effect == Effect::Report {
             let mut polls = 0..300;
             while alert_count(hospital, &stock.product).await == alerts && !(alerts > 0 && route == "/epcis/capture") {
@@ -178,7 +204,8 @@ async fn check(node: &TestNode, arrival: Arrival, (is_opened, fault): (bool, Fau
     let taken = if is_opened { 2 } else { 10 };
     let given = hospital.post("/v1/dispensings", stock.dispensing(FIRST_USED, units(taken))).await;
     assert_eq!(hospital.balanced_units(product).await, (PACKS as u64 * 10 - taken) as i64, "{case}");
-    let others_pack = if arrival == Arrival::TraceCode { trace_code(number, 77).1 } else { pack_code(product, lot, "OTHER") };
+    let others_pack =
+        if arrival == Arrival::TraceCode { trace_code(number, 77).1 } else { pack_code(product, lot, "OTHER") };
     if !stock.is_of_member {
         other.receive(json!([{ "code": others_pack, "lot": lot }])).await;
     }
@@ -194,13 +221,19 @@ async fn check(node: &TestNode, arrival: Arrival, (is_opened, fault): (bool, Fau
     if matches!(fault, Fault::Recall | Fault::Notice | Fault::NoticeUnderOtherCode) {
         let progress = hospital.progress(product, lot).await;
         assert_eq!(progress["patients"]["affected"], 1, "{case}");
-        assert_eq!(progress["collection"], json!({ "uncollected": (on_hand + 9) / 10, "collected": 0, "missing": 0 }), "{case}");
-        let findings = hospital.post("/v1/my/batches", json!({ "batches": [{ "product": product, "lot": lot }] })).await;
+        assert_eq!(
+            progress["collection"],
+            json!({ "uncollected": (on_hand + 9) / 10, "collected": 0, "missing": 0 }),
+            "{case}"
+        );
+        let findings =
+            hospital.post("/v1/my/batches", json!({ "batches": [{ "product": product, "lot": lot }] })).await;
         assert_eq!(findings["findings"][0]["is_recalled"], true, "{case}");
         // A pharmacy that has no notice of its own computes the patient's answer from the ledger alone.
         let code = stock.packs.get(FIRST_USED).cloned().unwrap_or_else(|| batch_code(product, lot));
         let answer = Staff::of(node, super::PHARMACY).verdict(&code, "holder").await;
-        let is_warned = stock.packs.is_empty() && answer["reasons"].as_array().unwrap().contains(&json!("state.recall-reported"));
+        let is_warned =
+            stock.packs.is_empty() && answer["reasons"].as_array().unwrap().contains(&json!("state.recall-reported"));
         assert!(answer["overall"] == "do-not-use" || is_warned, "{case}: {answer}");
     }
     if !stock.is_of_member && fault != Fault::Recall {
@@ -208,8 +241,14 @@ async fn check(node: &TestNode, arrival: Arrival, (is_opened, fault): (bool, Fau
         other.post("/v1/dispensings", json!({ "patient": other.patient().await, "code": others_pack })).await;
     }
     let code = stock.packs.get(FIRST_USED).cloned().unwrap_or_default();
-    hospital.post("/v1/dispensings/return", json!({ "dispensing": given["id"], "code": code, "quantity": units(1) })).await;
-    assert_eq!((hospital.balanced_units(product).await, hospital.units(product, "usable").await), (on_hand + 1, 0), "{case}");
+    hospital
+        .post("/v1/dispensings/return", json!({ "dispensing": given["id"], "code": code, "quantity": units(1) }))
+        .await;
+    assert_eq!(
+        (hospital.balanced_units(product).await, hospital.units(product, "usable").await),
+        (on_hand + 1, 0),
+        "{case}"
+    );
 }
 
 async fn check_all(arrival: Arrival) {

@@ -1,15 +1,22 @@
 //! A medicine's codes, other hospitals' entries, reported recalls and changes of owner.
 
-use super::{HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, PHARMACY, REGULATOR, Staff, batch_code, gtin, pack_code, region, tablets, trace_code, warnings};
+use super::{
+    HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, PHARMACY, REGULATOR, Staff, batch_code, gtin, pack_code, region, tablets,
+    trace_code, warnings,
+};
 use crate::{stock_balance::fields, test_node::TestNode};
-use medproof_pharmacy::workflows::recalls::service::alerts::HospitalAlerts;
-use medproof_platform::projection;
 use medproof_tests::calendar;
 use serde_json::{Value, json};
+use std::{sync::Arc, time::Duration};
 
 /// Lists the members that have an alert with this code.
 async fn alerted(node: &TestNode, code: &str) -> Vec<u32> {
-    tokio::task::block_in_place(|| projection::catch_up(&node.node, &HospitalAlerts(&node.node))).unwrap();
+    let task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let mut polls = 0..600;
+    while Staff::of(node, REGULATOR).alerts(code).await.is_empty() && polls.next().is_some() {
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+    task.abort();
     let mut members = Vec::new();
     for member in [REGULATOR, HOSPITAL, OTHER_HOSPITAL, PHARMACY] {
         members.extend((!Staff::of(node, member).alerts(code).await.is_empty()).then_some(member));
@@ -28,13 +35,16 @@ async fn a_second_code_is_a_question_and_its_link_can_be_undone() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
     let (barcode, traced) = (gtin(1), trace_code(1, 1).0);
-    staff.receive(json!([{ "code": batch_code(&barcode, "L1"), "quantity": 5, "medicine": tablets("Examplol") }])).await;
+    staff
+        .receive(json!([{ "code": batch_code(&barcode, "L1"), "quantity": 5, "medicine": tablets("Examplol") }]))
+        .await;
     assert_eq!(staff.refusal("/v1/goods-in", by_trace_code(json!({}))).await, "request.same-medicine");
     staff.post("/v1/goods-in", by_trace_code(json!({ "same_as": barcode }))).await;
     assert_eq!(staff.balanced_units(&traced).await, 60);
     staff.notice(&traced, "L1").await;
     assert_eq!(staff.units(&barcode, "usable").await, 0);
-    let reasons = Staff::of(&node, PHARMACY).verdict(&batch_code(&barcode, "L1"), "holder").await["reasons"].to_string();
+    let reasons =
+        Staff::of(&node, PHARMACY).verdict(&batch_code(&barcode, "L1"), "holder").await["reasons"].to_string();
     assert!(reasons.contains("state.recall-reported"), "{reasons}");
     staff.post("/v1/medicines/link", json!({ "product": barcode, "other": traced, "is_same": false })).await;
     assert_eq!((staff.units(&barcode, "usable").await, staff.units(&traced, "usable").await), (50, 0));
@@ -45,10 +55,15 @@ async fn a_second_code_is_a_question_and_its_link_can_be_undone() {
 async fn a_number_with_other_hyphens_waits_for_a_person() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
-    staff.receive(json!([{ "code": batch_code(&gtin(1), "AB-12"), "quantity": 5, "medicine": tablets("Examplol") }])).await;
+    staff
+        .receive(json!([{ "code": batch_code(&gtin(1), "AB-12"), "quantity": 5, "medicine": tablets("Examplol") }]))
+        .await;
     let recall = json!({ "measure": "recall", "product": gtin(1), "lot": "AB12" });
     assert_eq!(warnings(&Staff::of(&node, REGULATOR).send("/v1/recalls", &recall).await), "unknown-lot");
-    assert_eq!(fields(&staff.get("/v1/stock/tasks").await["tasks"], &["kind", "other"]), json!([["similar-lot", "AB12"]]));
+    assert_eq!(
+        fields(&staff.get("/v1/stock/tasks").await["tasks"], &["kind", "other"]),
+        json!([["similar-lot", "AB12"]])
+    );
     assert_eq!(staff.units(&gtin(1), "usable").await, 0);
     staff.post("/v1/lots/distinct", json!({ "product": gtin(1), "lot": "AB-12" })).await;
     assert_eq!(staff.units(&gtin(1), "usable").await, 50);
@@ -60,10 +75,12 @@ async fn a_recall_before_the_first_receipt_leaves_no_made_up_details() {
     let (staff, regulator) = (Staff::of(&node, HOSPITAL), Staff::of(&node, REGULATOR));
     let measure = |measure: &str| json!({ "measure": measure, "product": gtin(1), "lot": "L1" });
     assert_eq!(warnings(&regulator.send("/v1/recalls", &measure("recall")).await), "unknown-product");
-    let delivery = json!({ "lines": [{ "code": batch_code(&gtin(1), "L1"), "quantity": 5, "medicine": tablets("Examplol") }] });
+    let delivery =
+        json!({ "lines": [{ "code": batch_code(&gtin(1), "L1"), "quantity": 5, "medicine": tablets("Examplol") }] });
     assert_eq!(staff.refusal("/v1/goods-in", delivery.clone()).await, "rules.state.recalled-lot");
     regulator.post("/v1/recalls", measure("lift")).await;
-    let preview = staff.post("/v1/goods-in/preview", json!({ "lines": [{ "code": gtin(1), "lot": "L1", "quantity": 5 }] })).await;
+    let preview =
+        staff.post("/v1/goods-in/preview", json!({ "lines": [{ "code": gtin(1), "lot": "L1", "quantity": 5 }] })).await;
     assert_eq!(preview["lines"][0]["missing"], json!(["medicine", "expiry"]));
     staff.post("/v1/goods-in", delivery).await;
     let line = &staff.get("/v1/stock/lines").await["lines"][0];
@@ -73,13 +90,19 @@ async fn a_recall_before_the_first_receipt_leaves_no_made_up_details() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_notice_warns_others_until_it_is_dismissed_or_lifted() {
     let node = region().await;
-    let [staff, other, regulator, public] = [HOSPITAL, OTHER_HOSPITAL, REGULATOR, PHARMACY].map(|member| Staff::of(&node, member));
+    let [staff, other, regulator, public] =
+        [HOSPITAL, OTHER_HOSPITAL, REGULATOR, PHARMACY].map(|member| Staff::of(&node, member));
     let [own, others] = ["A", "B"].map(|serial| pack_code(&gtin(1), "L1", serial));
     for (staff, code) in [(staff, &own), (other, &others)] {
         staff.receive(json!([{ "code": code, "medicine": tablets("Examplol") }])).await;
         staff.post("/v1/dispensings", json!({ "patient": staff.patient().await, "code": code })).await;
     }
-    let answers = async || [public.verdict(&own, "holder").await["overall"].clone(), public.verdict(&others, "holder").await["overall"].clone()];
+    let answers = async || {
+        [
+            public.verdict(&own, "holder").await["overall"].clone(),
+            public.verdict(&others, "holder").await["overall"].clone(),
+        ]
+    };
     let notice = staff.notice(&gtin(1), "L1").await;
     assert_eq!((&notice["publication"], answers().await), (&json!("published"), [json!("do-not-use"), json!("warn")]));
     assert_eq!(alerted(&node, "node.recall-reported").await, [REGULATOR, OTHER_HOSPITAL]);
@@ -90,7 +113,9 @@ async fn a_notice_warns_others_until_it_is_dismissed_or_lifted() {
     staff.refusal("/v1/recalls/reports/dismiss", batch.clone()).await;
     regulator.post("/v1/recalls/reports/dismiss", batch).await;
     assert_eq!(answers().await, [json!("do-not-use"), json!("ok")]);
-    staff.post(&format!("/v1/recalls/notices/{}/lift", notice["id"].as_str().unwrap()), json!({ "reason": "Mistake" })).await;
+    staff
+        .post(&format!("/v1/recalls/notices/{}/lift", notice["id"].as_str().unwrap()), json!({ "reason": "Mistake" }))
+        .await;
     assert_eq!(answers().await, [json!("ok"), json!("ok")]);
 }
 
@@ -104,7 +129,10 @@ async fn a_disputed_name_is_a_warning_and_each_hospital_keeps_its_own() {
     for (staff, name) in [(staff, "Hydroxyzine"), (other, "Hydralazine")] {
         assert_eq!(staff.get("/v1/stock/lines").await["lines"][0]["names"]["name_en"], name);
         let verdict = staff.verdict(&pack_code(&gtin(1), "L1", name), "dispenser").await;
-        assert!(verdict["overall"] == "warn" && verdict["reasons"].to_string().contains("issuer.details-disputed"), "{verdict}");
+        assert!(
+            verdict["overall"] == "warn" && verdict["reasons"].to_string().contains("issuer.details-disputed"),
+            "{verdict}"
+        );
     }
     assert_eq!(alerted(&node, "node.details-disputed").await, [REGULATOR, HOSPITAL, OTHER_HOSPITAL]);
 }
@@ -113,11 +141,17 @@ async fn a_disputed_name_is_a_warning_and_each_hospital_keeps_its_own() {
 async fn a_product_changes_its_owner_only_with_the_regulators_consent() {
     let node = region().await;
     let [staff, maker, regulator] = [HOSPITAL, MANUFACTURER, REGULATOR].map(|member| Staff::of(&node, member));
-    let list = format!("GTIN,Name,Holder,Pack size,Lot,Expiry,Serial\n{},Examplol,Outside Pharma,10,L1,{},A1X\n", gtin(1), calendar::expiry_date());
+    let list = format!(
+        "GTIN,Name,Holder,Pack size,Lot,Expiry,Serial\n{},Examplol,Outside Pharma,10,L1,{},A1X\n",
+        gtin(1),
+        calendar::expiry_date()
+    );
     assert_eq!(staff.send_bytes("/v1/import?goods=own", "text/csv", list.into_bytes()).await.status, 201);
     assert_eq!(fields(&staff.get("/v1/stock/tasks").await["tasks"], &["kind"]), json!([["owned-by-mistake"]]));
     let details = json!({ "product": gtin(1), "name_zh": "示例片", "name_en": "Examplol", "holder": "Maker", "form": "tablet", "strength": "5 mg", "pack_size": "10" });
-    for (staff, path, body) in [(staff, "/v1/medicines/give-up", json!({ "product": gtin(1) })), (maker, "/v1/medicines/take-over", details)] {
+    for (staff, path, body) in
+        [(staff, "/v1/medicines/give-up", json!({ "product": gtin(1) })), (maker, "/v1/medicines/take-over", details)]
+    {
         assert_eq!(staff.refusal(path, body.clone()).await, "rules.product.consent");
         regulator.post("/v1/medicines/consent", json!({ "product": gtin(1), "member": staff.member })).await;
         staff.post(path, body).await;

@@ -40,7 +40,11 @@ impl<'a> Staff<'a> {
 
     fn token(self) -> String {
         use StaffRole::{Admin, GoodsIn, Machine, Pharmacist, Qa, Records, Regulator};
-        let roles: &[_] = if self.member == REGULATOR { &[Regulator, Qa] } else { &[Pharmacist, GoodsIn, Qa, Records, Machine, Admin] };
+        let roles: &[_] = if self.member == REGULATOR {
+            &[Regulator, Qa]
+        } else {
+            &[Pharmacist, GoodsIn, Qa, Records, Machine, Admin]
+        };
         self.node.token_of(MemberId(self.member), roles, PurposeOfUse::Treat)
     }
 
@@ -49,7 +53,9 @@ impl<'a> Staff<'a> {
     }
 
     async fn send_bytes(self, path: &str, media_type: &str, body: Vec<u8>) -> TestResponse {
-        self.node.call_bytes("POST", path, &[("authorization", &self.token()), ("content-type", media_type)], body).await
+        self.node
+            .call_bytes("POST", path, &[("authorization", &self.token()), ("content-type", media_type)], body)
+            .await
     }
 
     async fn post(self, path: &str, body: Value) -> Value {
@@ -71,7 +77,8 @@ impl<'a> Staff<'a> {
     }
 
     async fn patient(self) -> String {
-        let response = self.send("/fhir/Patient", &json!({ "resourceType": "Patient", "name": [{ "text": "Example" }] })).await;
+        let response =
+            self.send("/fhir/Patient", &json!({ "resourceType": "Patient", "name": [{ "text": "Example" }] })).await;
         response.headers["location"].to_str().unwrap().split('/').nth(3).unwrap().to_owned()
     }
 
@@ -80,11 +87,16 @@ impl<'a> Staff<'a> {
     }
 
     async fn notice(self, product: &str, lot: &str) -> Value {
-        self.post("/v1/recalls/notices", json!({ "product": product, "lot": lot, "issuer": "Example Pharma", "cause": 2 })).await
+        self.post(
+            "/v1/recalls/notices",
+            json!({ "product": product, "lot": lot, "issuer": "Example Pharma", "cause": 2 }),
+        )
+        .await
     }
 
     async fn verdict(self, code: &str, purpose: &str) -> Value {
-        self.post(&format!("/v1/packs/verify?lookup=true&purpose={purpose}"), json!([code])).await["verdicts"][0].clone()
+        self.post(&format!("/v1/packs/verify?lookup=true&purpose={purpose}"), json!([code])).await["verdicts"][0]
+            .clone()
     }
 
     /// Sums a field of a medicine's stock lines, in base units.
@@ -101,7 +113,8 @@ impl<'a> Staff<'a> {
         assert!(rows.iter().all(|row| row["units"]["opening"] == 0), "{balance}");
         assert_eq!(rows.iter().map(|row| row["units"]["on_hand"].as_i64().unwrap()).sum::<i64>(), on_hand, "{balance}");
         let card = self.get(&format!("/v1/stock/card?most=10000&product={product}")).await;
-        let changes = card["entries"].as_array().unwrap().iter().map(|entry| entry["change"]["value"].as_i64().unwrap());
+        let changes =
+            card["entries"].as_array().unwrap().iter().map(|entry| entry["change"]["value"].as_i64().unwrap());
         assert_eq!(changes.sum::<i64>(), on_hand, "{card}");
         on_hand
     }
@@ -113,12 +126,21 @@ impl<'a> Staff<'a> {
     }
 
     async fn alerts(self, code: &str) -> Vec<Value> {
-        self.get("/v1/alerts").await["alerts"].as_array().unwrap().iter().filter(|alert| alert["code"] == code).cloned().collect()
+        self.get("/v1/alerts").await["alerts"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter(|alert| alert["code"] == code)
+            .cloned()
+            .collect()
     }
 }
 
 fn gtin(number: u32) -> String {
-    (0..10).map(|check| format!("095040{:07}{check}", 7_000_000 + number)).find(|code| ProductCode::from_gtin14(code).is_ok()).unwrap()
+    (0..10)
+        .map(|check| format!("095040{:07}{check}", 7_000_000 + number))
+        .find(|code| ProductCode::from_gtin14(code).is_ok())
+        .unwrap()
 }
 
 /// Returns the product code and the scan of a Chinese trace code.

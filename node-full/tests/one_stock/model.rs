@@ -3,14 +3,24 @@
 //! In each round several people work at once. The node then restarts from a copy of its folder that was taken after a
 //! random write, and everybody sends their request again.
 
-use super::{HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, Staff, batch_code, gtin, pack_code, region, tablets, trace_code, units};
-use crate::{jobs::{copy_folder, unlimited}, rng::{SeededRng, env_or}, test_node::TestNode};
+use super::{
+    HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, Staff, batch_code, gtin, pack_code, region, tablets, trace_code, units,
+};
+use crate::{
+    jobs::{copy_folder, unlimited},
+    rng::{SeededRng, env_or},
+    test_node::TestNode,
+};
 use futures_util::future::join_all;
 use medproof_basics::clock::Clock;
 use medproof_store::{StoreError, StoreView, WriteBarrier};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
-use std::{collections::{BTreeMap, BTreeSet}, path::PathBuf, sync::{Arc, Mutex}};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::PathBuf,
+    sync::{Arc, Mutex},
+};
 use tempfile::TempDir;
 
 const HOSPITALS: [u32; 2] = [HOSPITAL, OTHER_HOSPITAL];
@@ -93,8 +103,14 @@ async fn stock_up(node: &TestNode) -> Model {
         lines.extend(codes(Kind::Scanned).map(|code| json!({ "code": code, "medicine": tablets("Scanned") })));
         lines.push(json!({ "code": batch_code(&barcode, LOT), "quantity": PACKS, "medicine": tablets("Two codes") }));
         staff.receive(json!(lines)).await;
-        staff.post("/v1/medicines/link", json!({ "product": barcode, "other": trace_code(1, 0).0, "is_same": true })).await;
-        let row = format!("{},Imported,Outside Pharma,10 tablets,{LOT},{},{PACKS}", gtin(Kind::Imported as u32), calendar::expiry_date());
+        staff
+            .post("/v1/medicines/link", json!({ "product": barcode, "other": trace_code(1, 0).0, "is_same": true }))
+            .await;
+        let row = format!(
+            "{},Imported,Outside Pharma,10 tablets,{LOT},{},{PACKS}",
+            gtin(Kind::Imported as u32),
+            calendar::expiry_date()
+        );
         let list = format!("GTIN,Name,Holder,Pack size,Lot,Expiry,Qty\n{row}\n");
         assert_eq!(staff.send_bytes("/v1/import", "text/csv", list.into_bytes()).await.status, 201);
         staff.post("/v1/wards", json!({ "name": "ICU" })).await;
@@ -110,10 +126,17 @@ impl Model {
         let (product, amount) = (gtin(kind as u32), 1 + rng.below(7));
         let patient = &self.patients[&member][rng.below(12) as usize];
         let lines = json!([{ "product": product, "lot": LOT, "loose_units": amount }]);
-        let dispense = |code: String| ("/v1/dispensings", json!({ "patient": patient, "code": code, "lot": LOT, "quantity": units(amount) }), -(amount as i64));
+        let dispense = |code: String| {
+            (
+                "/v1/dispensings",
+                json!({ "patient": patient, "code": code, "lot": LOT, "quantity": units(amount) }),
+                -(amount as i64),
+            )
+        };
         let (path, body, change) = match (kind, rng.below(8)) {
             (_, 0) if !self.returnable.is_empty() => {
-                let (member, kind, body) = self.returnable.swap_remove(rng.below(self.returnable.len() as u64) as usize);
+                let (member, kind, body) =
+                    self.returnable.swap_remove(rng.below(self.returnable.len() as u64) as usize);
                 return Operation { member, kind, path: "/v1/dispensings/return", body, change: 1 };
             }
             (Kind::Shipped | Kind::Scanned, _) => dispense(pack_code(&product, LOT, &serial(member, rng.below(PACKS)))),
@@ -154,7 +177,8 @@ async fn books_balance_and_a_recall_finds_exactly_the_models_patients() {
     let (mut crashes, mut accepted) = (0, 0);
     for round in 0..env_or("MEDPROOF_ROUNDS", 12) {
         let operations: Vec<_> = (0..8).map(|_| model.operation(&mut rng)).collect();
-        let crash = Arc::new(Crash { folder: node.node.folder().path().into(), state: Mutex::new((1 + rng.below(16), None)) });
+        let crash =
+            Arc::new(Crash { folder: node.node.folder().path().into(), state: Mutex::new((1 + rng.below(16), None)) });
         node.node.ledger().store().set_barrier(crash.clone());
         let mut responses = send_all(&node, round, &operations).await;
         let (_, image) = std::mem::take(&mut *crash.state.lock().unwrap());
@@ -174,7 +198,11 @@ async fn books_balance_and_a_recall_finds_exactly_the_models_patients() {
             }
         }
         for ((member, kind), units) in &model.units {
-            assert_eq!(Staff::of(&node, *member).balanced_units(&gtin(*kind as u32)).await, *units, "round {round}, member {member}, {kind:?}");
+            assert_eq!(
+                Staff::of(&node, *member).balanced_units(&gtin(*kind as u32)).await,
+                *units,
+                "round {round}, member {member}, {kind:?}"
+            );
         }
     }
     assert!(crashes >= 6 && accepted >= 60, "{crashes} crashes, {accepted} accepted requests");
@@ -183,9 +211,15 @@ async fn books_balance_and_a_recall_finds_exactly_the_models_patients() {
         let product = if kind == Kind::TwoCodes { trace_code(1, 0).0 } else { gtin(kind as u32) };
         staff.notice(&product, LOT).await;
         let found = staff.get(&format!("/fhir/MedicationDispense?code={product}&lot-number={LOT}&_count=200")).await;
-        let subject = |entry: &Value| Some(entry["resource"]["subject"]["reference"].as_str()?.strip_prefix("Patient/")?.to_owned());
+        let subject = |entry: &Value| {
+            Some(entry["resource"]["subject"]["reference"].as_str()?.strip_prefix("Patient/")?.to_owned())
+        };
         let found: BTreeSet<_> = found["entry"].as_array().into_iter().flatten().filter_map(subject).collect();
-        let expected = model.treated.iter().filter(|(of, treated, _)| (*of, *treated) == (member, kind)).map(|(.., patient)| patient.clone());
+        let expected = model
+            .treated
+            .iter()
+            .filter(|(of, treated, _)| (*of, *treated) == (member, kind))
+            .map(|(.., patient)| patient.clone());
         assert_eq!(found, expected.collect(), "member {member}, {kind:?}");
         assert_eq!(staff.progress(&product, LOT).await["patients"]["affected"], found.len());
         assert_eq!(staff.units(&product, "usable").await, 0);

@@ -3,10 +3,10 @@
 use super::{OTHER_HOSPITAL, Staff, guarantees::Stock, region, units};
 use crate::test_node::TestResponse;
 use medproof_basics::{clock::format_time, role::Role};
-use medproof_core::{hash::Digest, identity::{MemberId, SiteId}};
+use medproof_core::{hash::Digest, identity::MemberId};
 use medproof_ledger::{index::LedgerIndex, items};
 use medproof_pharmacy::domain::scanned;
-use medproof_rules::body::{Act, Capacity, EventBody, ItemsAtSite};
+use medproof_rules::body::{Act, Capacity, EventBody, ItemsAtSite, SiteId};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 
@@ -58,7 +58,11 @@ const NO_STOCK: &str = "/demo /epcis/queries /fhir/$ /fhir/Patient/ /fhir/{kind}
 #[tokio::test(flavor = "multi_thread")]
 async fn every_route_that_changes_something_is_classified() {
     let api = region().await.call("GET", "/openapi.json", None, "").await.json();
-    let changing = api["paths"].as_object().unwrap().iter().filter(|(_, methods)| methods.get("post").or(methods.get("put")).is_some());
+    let changing = api["paths"]
+        .as_object()
+        .unwrap()
+        .iter()
+        .filter(|(_, methods)| methods.get("post").or(methods.get("put")).is_some());
     let is_classified = |path: &&String| {
         TRIED.iter().any(|(tried, _)| tried == path)
             || OTHER_STOCK_ROUTES.split_whitespace().any(|other| other == *path)
@@ -80,9 +84,15 @@ pub(super) async fn try_route(staff: Staff<'_>, route: &str, stock: &Stock, posi
         "/v1/packs/dispense-partly" => (route.to_owned(), json!([{ "code": pack?, "amount": 1 }])),
         "/v1/packs/ward-issue" => (format!("{route}?ward=ICU"), json!([pack?])),
         "/v1/packs/ship" => (format!("{route}?consignee={OTHER_HOSPITAL}"), json!([pack?])),
-        "/v1/events" => return Some(staff.send_bytes(route, "application/vnd.medproof.event", signed_dispensing(staff, pack?)).await),
+        "/v1/events" => {
+            return Some(
+                staff.send_bytes(route, "application/vnd.medproof.event", signed_dispensing(staff, pack?)).await,
+            );
+        }
         "/v1/stock/move" if pack.is_none() => (route.to_owned(), json!({ "to": "ICU", "lines": line })),
-        "/v1/goods-in" if is_outside => (route.to_owned(), json!({ "lines": [{ "code": product, "lot": lot, "serial": "0000000000099" }] })),
+        "/v1/goods-in" if is_outside => {
+            (route.to_owned(), json!({ "lines": [{ "code": product, "lot": lot, "serial": "0000000000099" }] }))
+        }
         "/v1/stock/receive" if is_outside => (route.to_owned(), json!({ "lines": line })),
         "/v1/import" if is_outside && !product.contains(':') => {
             let list = format!("GTIN,Lot,Serial\n{product},{lot},K98X\n");

@@ -13,19 +13,14 @@ pub(super) struct ApiClient {
 
 impl ApiClient {
     pub(super) fn new(fixture: &ReleaseFixture) -> Self {
+        Self::with_token(fixture, &["--staff", "machine", "--staff", "pharmacist", "--purpose", "TREAT"])
+    }
+
+    /// Connects with a token that has these options.
+    pub(super) fn with_token(fixture: &ReleaseFixture, options: &[&str]) -> Self {
         let run: Value =
             serde_json::from_slice(&fs::read(fixture.data().join("run.json")).expect("read")).expect("JSON");
-        let token = fixture.json(&[
-            "token",
-            "--subject",
-            "his",
-            "--staff",
-            "machine",
-            "--staff",
-            "pharmacist",
-            "--purpose",
-            "TREAT",
-        ]);
+        let token = fixture.json(&[&["token", "--subject", "his"], options].concat());
         Self {
             agent: ureq::Agent::config_builder().http_status_as_error(false).proxy(None).build().into(),
             url: text(&run["api"]),

@@ -1,12 +1,12 @@
 //! Runs the current binary on a pharmacy's whole year, as commit 6fa3dd4 left it when it was killed.
 
-use serde_json::json;
-use crate::testnet::wait_until;
 use super::{
     api::ApiClient,
     data::{ReleaseFixture, text},
 };
+use crate::testnet::wait_until;
 use medproof_tests::{calendar, suites};
+use serde_json::json;
 
 const RELEASE: &str = "../released-pharmacy/6fa3dd4";
 
@@ -33,8 +33,16 @@ fn a_pharmacist_repairs_the_two_codes_and_the_mistaken_import() {
     let fixture = ReleaseFixture::unpack(release);
     let _node = fixture.upgrade_and_run();
     let api = ApiClient::new(&fixture);
-    let task = |kind: &str| api.get("/v1/stock/tasks")["tasks"].as_array().unwrap().iter().find(|task| task["kind"] == kind).cloned();
-    let notice = api.get("/v1/recalls/notices")["notices"].as_array().unwrap().iter().find(|it| it["lot"] == "B2501").cloned().unwrap();
+    let task = |kind: &str| {
+        api.get("/v1/stock/tasks")["tasks"].as_array().unwrap().iter().find(|task| task["kind"] == kind).cloned()
+    };
+    let notice = api.get("/v1/recalls/notices")["notices"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .find(|it| it["lot"] == "B2501")
+        .cloned()
+        .unwrap();
     assert_eq!(notice["publication"], "unpublished");
 
     let duplicate = task("duplicate").expect("a task");
@@ -46,11 +54,19 @@ fn a_pharmacist_repairs_the_two_codes_and_the_mistaken_import() {
     let findings = api.post("/v1/my/batches", "findings", &batches);
     assert!(findings["findings"].as_array().unwrap().iter().all(|found| found["is_recalled"] == true), "{findings}");
 
-    fixture.json(&["parameters", "change", "--rules-version", "4", "--yes"]);
+    let request = fixture.file("rules.json");
+    fixture.json(&["parameters", "change", "--rules-version", "4", "--for-approval", &request]);
+    fixture.json(&["approval", "sign", &request, "--yes"]);
+    fixture.json(&["approval", "send", &request]);
     let imported = text(&task("owned-by-mistake").expect("a task")["product"]);
-    fixture.json(&["medicine", "consent", "--product", &imported, "--member", "13"]);
+    let regulator = ApiClient::with_token(&fixture, &["--member", "1", "--staff", "regulator"]);
+    regulator.post("/v1/medicines/consent", "consent", &json!({ "product": imported, "member": 13 }));
     fixture.json(&["medicine", "give-up", "--product", &imported]);
-    fixture.json(&["goods-in", "receive", &format!("(01)09504000059101(17){}(10)NEXT(21)A1", calendar::expiry_yymmdd())]);
+    fixture.json(&[
+        "goods-in",
+        "receive",
+        &format!("(01)09504000059101(17){}(10)NEXT(21)A1", calendar::expiry_yymmdd()),
+    ]);
     assert_eq!((task("duplicate"), task("owned-by-mistake")), (None, None));
     wait_until("the notice is published", || api.get("/v1/recalls/reports")["reports"].as_array().unwrap().len() == 2);
 }

@@ -208,12 +208,18 @@ impl TestNode {
 
     /// Issues a token whose subject (the user name) is `subject`.
     pub(crate) fn token_named(&self, subject: &str, staff: &[StaffRole], purpose: PurposeOfUse) -> String {
-self.token_as(ME, subject, staff, purpose)
-}
+        self.token_as(ME, subject, staff, purpose)
+    }
 
-/// Like [`Self::token_named`], for any member.
-pub(crate) fn token_as(&self, member: MemberId, subject: &str, staff: &[StaffRole], purpose: PurposeOfUse) -> String {
-let caller = Caller { subject: subject.into(), member, staff: staff.to_vec(), purpose: Some(purpose) };
+    /// Like [`Self::token_named`], for any member.
+    pub(crate) fn token_as(
+        &self,
+        member: MemberId,
+        subject: &str,
+        staff: &[StaffRole],
+        purpose: PurposeOfUse,
+    ) -> String {
+        let caller = Caller { subject: subject.into(), member, staff: staff.to_vec(), purpose: Some(purpose) };
         format!("Bearer {}", self.issuer.issue(&caller, Clock::wall().now(), 1).expect("a token"))
     }
 

@@ -120,8 +120,8 @@ pub(crate) fn correct(context: &mut ExecutionContext<'_, '_>, fields: &LotCorrec
         let is_issuer = context.lot_issuers(&fields.product, &path)?.contains(&context.sender());
         require(is_issuer || before.issuer == context.sender(), Rule::IssuerOther)?;
         // The hospital that recorded a lot may shorten its date only if that cannot block another hospital's packs.
-        let is_only_holder =
-            context.rules_version()? >= 4 && context.leaves.leaf(&LeafPathBuilder::lot_shared(&path))?.is_none();
+        let is_only_holder = context.rules_version()? >= 4
+            && context.leaves.leaf(&LeafPathBuilder::lot_shared(&path))? == Some(&recorded::shared_flag(false));
         let is_unmoved = context.moved_at(&LeafPathBuilder::lot_moved(&path))? == Some(false);
         require(is_unmoved || ((is_issuer || is_only_holder) && fields.expiry < before.expiry), Rule::LotMoved)?;
     }

@@ -85,6 +85,9 @@ pub(crate) fn record_lot(context: &mut ExecutionContext<'_, '_>, fields: &LotRel
     }
     context.put(path, Leaf::RecordedLot(lot.clone()));
     lots::mark_unmoved(context, &path)?;
+    if context.rules_version()? >= 4 {
+        context.put(LeafPathBuilder::lot_shared(&path), shared_flag(false));
+    }
     lots::put(context, &fields.product, path, None, lot)
 }
 
@@ -98,7 +101,7 @@ pub(crate) fn record_packs(
         // A second hospital has read the same date from its packs, so the first may no longer change it.
         lots::mark_moved(context, &path)?;
         if context.rules_version()? >= 4 {
-            context.put(LeafPathBuilder::lot_shared(&path), Leaf::RuleData(Vec::new()));
+            context.put(LeafPathBuilder::lot_shared(&path), shared_flag(true));
         }
     }
     let template = packs::new_pack(context, fields);
@@ -167,6 +170,11 @@ pub(super) fn update_product(
     }
     put_with_list(context, product, leaf);
     Ok(())
+}
+
+/// Returns the leaf that says whether a second hospital has recorded packs of a lot. A lot without it counts as shared.
+pub(super) fn shared_flag(is_shared: bool) -> Leaf {
+    Leaf::RuleData(vec![is_shared.into()])
 }
 
 /// Writes a product's leaf after one entry was added to its list.

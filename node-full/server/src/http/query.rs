@@ -158,9 +158,18 @@ impl<'de> Deserializer<'de> for ParamValue<'_> {
         deserialize_u32 => visit_u32, deserialize_u64 => visit_u64
     }
 
+    fn deserialize_enum<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        _: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, QueryError> {
+        visitor.visit_enum(de::IntoDeserializer::<QueryError>::into_deserializer(self.text))
+    }
+
     forward_to_deserialize_any! {
         i8 i16 i32 i64 f32 f64 char str string bytes byte_buf unit unit_struct newtype_struct seq tuple
-        tuple_struct map struct enum identifier ignored_any
+        tuple_struct map struct identifier ignored_any
     }
 }
 

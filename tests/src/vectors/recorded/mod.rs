@@ -57,8 +57,18 @@ const BAD: &str = "do-not-use";
 
 pub(super) fn cases() -> Vec<Value> {
     let fixture = Fixture::new();
-    let groups: [fn(&Fixture) -> Vec<Value>; 10] =
-        [purposes, packs, unrecorded, cancelled, lots_and_products, takeover, several_codes, forms, refused, reported::cases];
+    let groups: [fn(&Fixture) -> Vec<Value>; 10] = [
+        purposes,
+        packs,
+        unrecorded,
+        cancelled,
+        lots_and_products,
+        takeover,
+        several_codes,
+        forms,
+        refused,
+        reported::cases,
+    ];
     groups.into_iter().flat_map(|group| group(&fixture)).collect()
 }
 
@@ -97,8 +107,9 @@ fn packs(fixture: &Fixture) -> Vec<Value> {
             .gives(BAD, &["agreement.lot-mismatch", ACTIVE, RECORDED]),
         case("other-expiry-printed", scan(OUTSIDE, "ACTIVE", LOT, "290531"))
             .gives("warn", &["agreement.expiry-differs", ACTIVE, RECORDED]),
-case("earlier-expiry-printed", scan(OUTSIDE, "ACTIVE", LOT, "251231")).gives(BAD, &["agreement.expiry-differs", ACTIVE, "expiry.expired-on-pack", RECORDED]),
-case("lot-in-other-case", scan(OUTSIDE, "ACTIVE", &LOT.to_lowercase(), "")).gives("ok", &[ACTIVE, RECORDED]),
+        case("earlier-expiry-printed", scan(OUTSIDE, "ACTIVE", LOT, "251231"))
+            .gives(BAD, &["agreement.expiry-differs", ACTIVE, "expiry.expired-on-pack", RECORDED]),
+        case("lot-in-other-case", scan(OUTSIDE, "ACTIVE", &LOT.to_lowercase(), "")).gives("ok", &[ACTIVE, RECORDED]),
     ]
 }
 

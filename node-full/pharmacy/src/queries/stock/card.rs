@@ -45,7 +45,7 @@ pub fn read(
             *balances.entry((key.product, key.lot, key.location)).or_default() += signed(on_hand);
         }
         let card = book.card(&code).filter(|row| row.as_ref().map_or(true, |row| is_listed(&row.key.lot)));
-        rows.extend(card.take(page.end() + 1).collect::<Result<Vec<_>, _>>()?);
+        rows.extend(card.take(page.end().saturating_add(1)).collect::<Result<Vec<_>, _>>()?);
     }
     rows.sort_by_key(|row| Reverse(row.time));
     let next = (rows.len() > page.end()).then_some(page.end());

@@ -6,7 +6,7 @@ use crate::domain::{
         service::{links, own},
         types::{BilingualNames, quantity::PackContents},
     },
-    restrictions::usability::Usability,
+    restrictions::usability::{Restriction, Usability},
     stock::{
         counted::service::{batch::Batch, location},
         inventory::service::{
@@ -74,7 +74,9 @@ pub fn list(
     let total = lines.len();
     let describe =
         |((medicine, product, lot, location, _), (contents, units)): (LineKey, (PackContents, LineUnits))| {
-            let restrictions = Usability::new(node, index, member).restrictions(&product, &lot)?;
+            let mut restrictions = Usability::new(node, index, member).restrictions(&product, &lot)?;
+            let usable = if restrictions.is_empty() { units.on_hand.saturating_sub(units.held) } else { 0 };
+            restrictions.extend((restrictions.is_empty() && units.held > 0).then_some(Restriction::Hold));
             let info = own::info(&index, member, &product)?;
             Ok(StockLineView {
                 product: product_text(&product),
@@ -85,11 +87,7 @@ pub fn list(
                 expiry: format_day(Batch::find(&index, &product, &lot)?.expiry(&index, member)?),
                 ward: location.ward(),
                 on_hand: contents.quantity(units.on_hand),
-                usable: contents.quantity(if restrictions.is_empty() {
-                    units.on_hand.saturating_sub(units.held)
-                } else {
-                    0
-                }),
+                usable: contents.quantity(usable),
                 counted: contents.quantity(units.counted),
                 unusable: restrictions.iter().map(|restriction| restriction.describe(language)).collect(),
             })

@@ -42,7 +42,7 @@ pub struct StockLineView {
     pub usable: Quantity,
     /// The part of it that is counted. The rest is in packs with serials, which are handled by their scans.
     pub counted: Quantity,
-    /// The reasons why none of the batch may be handed out.
+    /// The reasons why the rest may not.
     pub unusable: Vec<UnusableReason>,
 }
 

@@ -9,7 +9,11 @@ use medproof_core::identity::MemberId;
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::{
     api::problem::Problem,
-    submit::{Submitter, call::MemberRequest, types::LedgerReceipt},
+    submit::{
+        Submitter,
+        call::{MemberRequest, recorded},
+        types::LedgerReceipt,
+    },
 };
 use medproof_rules::{
     Rule,
@@ -40,10 +44,12 @@ pub async fn give_up(
         let itself = own::product_recorder(&index, &product)?.is_none().then_some(None);
         (product, itself.into_iter().chain(lots.map(|leaf| Some(leaf.lot))).collect::<Vec<_>>())
     };
-    let mut last = Err(Problem::new(Rule::IssuerOther));
+    let mut first = call.step(b"").sent_before(submitter.node)?.map(|(_, receipt)| recorded(&receipt));
     for lot in steps {
         let step = call.step(lot.as_ref().map_or("", |lot| lot.as_str()).as_bytes());
-        last = Ok(step.submit(submitter, Act::ProductGiveUp(ProductGiveUp { product: product.clone(), lot })).await?);
+        first.get_or_insert(
+            step.submit(submitter, Act::ProductGiveUp(ProductGiveUp { product: product.clone(), lot })).await?,
+        );
     }
-    last
+    first.ok_or_else(|| Problem::new(Rule::IssuerOther))
 }

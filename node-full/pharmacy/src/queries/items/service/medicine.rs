@@ -14,7 +14,10 @@ use medproof_platform::{
     api::{names::product_text, problem::Problem},
     permission::{CHANGE_PRODUCT, GIVE_UP_PRODUCT, LINK_CODES, REGULATE, TAKE_OVER_PRODUCT},
 };
-use medproof_rules::body::{Act, ProductChange, ProductRecord};
+use medproof_rules::{
+    Rule,
+    body::{Act, ProductChange, ProductRecord},
+};
 
 /// Describes the product that `code` names, directly or as an alias.
 pub fn details(viewer: &Viewer<'_>, code: &ProductCode) -> Result<MedicineOverview, Problem> {
@@ -30,7 +33,14 @@ pub fn details(viewer: &Viewer<'_>, code: &ProductCode) -> Result<MedicineOvervi
         actions.push(GoodsAction::Change);
     }
     let take_over = Act::ProductTakeOver(ProductRecord { product: product.clone(), info });
-    if viewer.has(TAKE_OVER_PRODUCT) && viewer.accepts(take_over)? {
+    // Without the regulator's consent, the refusal says how to get it.
+    let lacks_consent = || {
+        viewer
+            .call
+            .check(node, take_over.clone())
+            .is_err_and(|problem| problem.known() == Some(Rule::ProductConsent.into()))
+    };
+    if viewer.has(TAKE_OVER_PRODUCT) && (viewer.accepts(take_over.clone())? || lacks_consent()) {
         actions.push(GoodsAction::TakeOver);
     }
     actions.extend(viewer.notice_action(notice.as_ref()));

@@ -299,7 +299,12 @@ impl Planner<'_> {
             Some(_) => return Err(Problem::new(Rule::PackRetired)),
         };
         let lot = self.index.item(&path)?.and_then(|row| row.lot);
-        if goods.lot.is_some() && goods.lot != lot {
+        let is_same = |(printed, known): (&Lot, &Lot)| {
+            printed == known
+                || (printed.as_str().eq_ignore_ascii_case(known.as_str())
+                    && self.index.is_recorded(&self.index.paths().lot(&goods.product, known)).unwrap_or(false))
+        };
+        if goods.lot.is_some() && !goods.lot.as_ref().zip(lot.as_ref()).is_some_and(is_same) {
             let text = |lot: &Option<Lot>| lot.as_ref().map_or_else(String::new, |lot| lot.as_str().to_owned());
             return Err(Problem::new(Rule::LotMismatch)
                 .with("lot_ledger", text(&lot))
