@@ -47,7 +47,7 @@ fn an_own_preparation_reaches_its_patient_and_survives_a_restore() {
     json(&cli, &format!("restore {}", cli.file("copy")));
     let _node = cli.run();
     assert_eq!((text(&cli, "stock list"), text(&cli, "stock journal")), (balances, journal));
-    assert!(text(&cli, "stock verify").contains("Entries: 8. Of these, anchored on the ledger: 8."));
+    assert!(text(&cli, "stock verify").contains("Entries: 9. Of these, anchored on the ledger: 9."));
     assert!(text(&cli, "patient with-lot 4:CN-H001-0007 260301").contains(&patient));
 }
 

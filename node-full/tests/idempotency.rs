@@ -258,12 +258,12 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
         assert!(response.status.is_success(), "{uri} {}", response.text());
         response
     };
-    let (product, own) = (gtin(720), gtin(721));
+    let (product, own) = (gtin(760), gtin(761));
     let batch = json!({ "product": product, "lot": "H1" });
     let line = json!({ "code": product, "lot": "H1", "expiry": calendar::expiry_date(), "quantity": 9, "medicine": { "name_en": "Held" } });
     prepare("/v1/wards", json!({ "name": "Holds" })).await;
     prepare("/v1/goods-in", json!({ "lines": [line], "location": "Holds" })).await;
-    let patient = prepare("/fhir/Patient", json!({ "resourceType": "Patient" })).await;
+    let patient = prepare("/fhir/Patient", json!({ "resourceType": "Patient", "name": [{ "text": "Example" }] })).await;
     let patient = patient.headers["location"].to_str().expect("a place").split('/').nth(3).expect("an id");
     let given =
         prepare("/v1/dispensings", json!({ "patient": patient, "product": product, "lot": "H1", "location": "Holds" }))

@@ -53,7 +53,7 @@ fn a_batch_in_another_case_needs_confirmation_and_never_escapes_a_recall() {
     assert_eq!(cli.warnings_of(&added), json!(["distant-expiry", "similar-lot"]));
     let distant = format!("{RECEIVE} {TRACE_CODE} --lot 1 --expiry {}-05-31", calendar::expiry_year() + 50);
     cli.assert_refused(&distant, "more than ten years");
-    cli.run_line(&format!("{distant} --confirmed"));
+    cli.run_line(&format!("{distant} --confirmed --other-medicine"));
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn chinese_codes_name_their_product_and_an_unknown_batch_is_not_zero_patients() 
     assert_eq!(cli.warnings_of("patient with-lot 8123456 2510"), json!(["unknown-lot"]));
     assert_eq!(cli.warnings_of("patient with-lot 8123465 2501"), json!(["unknown-product"]));
     let screen = cli.screen("patient with-lot 8123456 2510");
-    assert!(screen.contains("Cannot tell") && screen.contains("no such batch"), "{screen}");
+    assert!(screen.contains("Cannot tell") && screen.contains("did not know this batch"), "{screen}");
     for code in ["8123456", TRACE_CODE] {
         assert_eq!(
             cli.run_line(&format!("order create --supplier Example --line {code}=2"))["lines"][0]["product"],

@@ -104,8 +104,9 @@ pub(crate) async fn checked_rows(node: &TestNode, member: MemberId, period: &str
 
 /// Deletes everything that the node derived from the log, as on a node that has just been upgraded.
 pub(crate) fn forget_derived_rows(node: &TestNode) {
-    let books = ["book-cursor", "book-journal", "book-pack", "book-location", "book-total", "book-day", "book-month"];
-    for table in books.into_iter().chain(["hold-cursor", "hold-note"]) {
+    let tables = "book2-batch book2-card book2-cursor book2-day book2-full-pack book2-journal book2-location book2-month \
+        book2-pack book2-total book2-zone hold-cursor hold-note";
+    for table in tables.split_whitespace() {
         let rows = node.app.rows.from(table, &[], usize::MAX).unwrap().into_iter();
         node.app.rows.put(rows.map(|(key, _)| RowChange { table, key, value: None }).collect()).unwrap();
     }

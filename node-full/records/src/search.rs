@@ -147,7 +147,7 @@ impl FhirSearch {
             {
                 return Err(invalid_parameter(name));
             }
-            "medication.code" | "vaccine-code" if is_record => self.code = Some(value.to_owned()),
+            "medication.code" | "vaccine-code" | "code" if is_record => self.code = Some(value.to_owned()),
             "medication.lot-number" | "lot-number" if is_record => self.lot = Some(value.to_owned()),
             _ => return self.add_criterion(name, value),
         }

@@ -204,7 +204,12 @@ async fn a_deceased_patient_is_a_warning_and_a_suspended_member_receives_nothing
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
     let (product, _) = three_boxes(staff).await;
-    let created = staff.send("/fhir/Patient", &json!({ "resourceType": "Patient", "deceasedBoolean": true })).await;
+    let created = staff
+        .send(
+            "/fhir/Patient",
+            &json!({ "resourceType": "Patient", "name": [{ "text": "Example" }], "deceasedBoolean": true }),
+        )
+        .await;
     let patient = created.headers["location"].to_str().unwrap().split('/').nth(3).unwrap();
     let given = staff.send("/v1/dispensings", &json!({ "patient": patient, "product": product, "lot": "L1" })).await;
     assert_eq!((given.status.as_u16(), warnings(&given)), (201, "deceased-patient"));

@@ -48,6 +48,7 @@ pub(super) struct Stock {
     /// The scans of its packs. Empty for counted stock.
     pub(super) packs: Vec<String>,
     pub(super) is_of_member: bool,
+    pub(super) is_in_case: bool,
     pub(super) patient: String,
 }
 
@@ -64,7 +65,7 @@ impl Stock {
     }
 
     pub(super) fn epc(&self, position: usize) -> Option<String> {
-        let is_gs1 = !self.packs.is_empty() && !self.product.contains(':');
+        let is_gs1 = !self.packs.is_empty() && !self.is_in_case && !self.product.contains(':');
         is_gs1.then(|| format!("https://id.gs1.org/01/{}/21/S{position}X", self.product))
     }
 }
@@ -123,7 +124,14 @@ async fn arrive(node: &TestNode, arrival: Arrival, number: u32) -> Stock {
             assert_eq!(imported.status, 201, "{}", imported.text());
         }
     }
-    Stock { product, lot: lot.to_owned(), packs, is_of_member, patient: hospital.patient().await }
+    Stock {
+        product,
+        lot: lot.to_owned(),
+        packs,
+        is_of_member,
+        is_in_case: arrival == Arrival::Case,
+        patient: hospital.patient().await,
+    }
 }
 
 async fn spoil(node: &TestNode, stock: &Stock, fault: Fault, number: u32) {
@@ -173,7 +181,7 @@ async fn check_routes(hospital: Staff<'_>, stock: &Stock, (is_opened, fault): (b
         let case = format!("{case} {route}: {} {}", response.status, response.text());
         let is_accepted = matches!(response.status.as_u16(), 200..=202);
         if fault == Fault::None || (fault, effect) == (Fault::Hold, Effect::Receive) {
-            assert!(is_accepted && warnings(&response).is_empty(), "{case}");
+            assert!(is_accepted && ["", "repeated-dispensing"].contains(&warnings(&response)), "{case}");
             continue;
         }
         if route.starts_with("/fhir") {

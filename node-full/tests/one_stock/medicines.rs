@@ -78,7 +78,9 @@ async fn a_recall_before_the_first_receipt_leaves_no_made_up_details() {
     let delivery =
         json!({ "lines": [{ "code": batch_code(&gtin(1), "L1"), "quantity": 5, "medicine": tablets("Examplol") }] });
     assert_eq!(staff.refusal("/v1/goods-in", delivery.clone()).await, "rules.state.recalled-lot");
-    regulator.post("/v1/recalls", measure("lift")).await;
+    for step in ["lift", "release-quarantine"] {
+        regulator.post("/v1/recalls", measure(step)).await;
+    }
     let preview =
         staff.post("/v1/goods-in/preview", json!({ "lines": [{ "code": gtin(1), "lot": "L1", "quantity": 5 }] })).await;
     assert_eq!(preview["lines"][0]["missing"], json!(["medicine", "expiry"]));

@@ -84,7 +84,8 @@ pub(super) async fn try_route(staff: Staff<'_>, route: &str, stock: &Stock, posi
         "/v1/packs/dispense-partly" => (route.to_owned(), json!([{ "code": pack?, "amount": 1 }])),
         "/v1/packs/ward-issue" => (format!("{route}?ward=ICU"), json!([pack?])),
         "/v1/packs/ship" => (format!("{route}?consignee={OTHER_HOSPITAL}"), json!([pack?])),
-        "/v1/events" => {
+        // The other routes take a pack out of its case first.
+        "/v1/events" if !stock.is_in_case => {
             return Some(
                 staff.send_bytes(route, "application/vnd.medproof.event", signed_dispensing(staff, pack?)).await,
             );

@@ -65,7 +65,7 @@ fn a_pharmacist_repairs_the_two_codes_and_the_mistaken_import() {
     fixture.json(&[
         "goods-in",
         "receive",
-        &format!("(01)09504000059101(17){}(10)NEXT(21)A1", calendar::expiry_yymmdd()),
+        &format!("(01)09504000059101(17){}(10)NEXT(21)N1", calendar::expiry_yymmdd()),
     ]);
     assert_eq!((task("duplicate"), task("owned-by-mistake")), (None, None));
     wait_until("the notice is published", || api.get("/v1/recalls/reports")["reports"].as_array().unwrap().len() == 2);

@@ -26,12 +26,12 @@ pub(super) fn cases(before: &Fixture) -> Vec<Value> {
     let held = |name: &str, scan: String| case(name, scan).policy("holder", "online");
     let mut cases = vec![
         held("marked-pack", pack_scan(OUTSIDE, "MARKED"))
-            .gives(BAD, &["state.recalled-pack", RECORDED, REPORTED, CAUSE]),
+            .gives(BAD, &["state.recalled-pack", REPORTED, CAUSE, RECORDED]),
         held("dispensed-elsewhere", pack_scan(OUTSIDE, "DISPENSED"))
-            .gives("warn", &["state.dispensed-pack", RECORDED, REPORTED, CAUSE]),
-        case("pack-in-stock", pack_scan(OUTSIDE, "ACTIVE")).gives("warn", &[ACTIVE, RECORDED, REPORTED, CAUSE]),
+            .gives("warn", &["state.dispensed-pack", REPORTED, CAUSE, RECORDED]),
+        case("pack-in-stock", pack_scan(OUTSIDE, "ACTIVE")).gives("warn", &[ACTIVE, REPORTED, CAUSE, RECORDED]),
         case("batch-code", scan(OUTSIDE, "", LOT, ""))
-            .gives("warn", &["identifier.lot-only", RECORDED, REPORTED, CAUSE]),
+            .gives("warn", &["identifier.lot-only", REPORTED, CAUSE, RECORDED]),
         case("unrecorded-serial", pack_scan(OUTSIDE, "NONE")).gives("unknown", &[NOT_RECORDED, REPORTED]),
         case("members-pack", pack_scan(MEMBERS, "ACTIVE")).gives("warn", &[ACTIVE, REPORTED, CAUSE]),
         held("members-marked-pack", pack_scan(MEMBERS, "MARKED")).gives(BAD, &["state.recalled-pack", REPORTED, CAUSE]),
@@ -65,7 +65,7 @@ fn hidden(before: &Fixture, after: &Fixture) -> Vec<Value> {
         ..before.case("", &scan)
     };
     vec![
-        forged("earlier-leaves", before, vec![product, lot, pack]).fails("trust.proof.root"),
+        forged("earlier-leaves", before, vec![product, lot, pack]).fails("trust.state.root"),
         forged("without-the-lot", after, vec![product, pack]).fails("trust.proof.incomplete"),
         replayed
             .policy("holder", "online")
@@ -82,7 +82,7 @@ fn listed(before: &Fixture) -> Vec<Value> {
     };
     vec![
         with_entry("disputed", RecordedProduct::DISPUTED, "OTHER")
-            .gives("warn", &[ACTIVE, RECORDED, "issuer.details-disputed"]),
+            .gives("warn", &[ACTIVE, "issuer.details-disputed", RECORDED]),
         with_entry("recalled-in-other-case", State::Recalled.into(), &LOT.to_lowercase())
             .gives(BAD, &[LOT_RECALLED, RECORDED]),
     ]

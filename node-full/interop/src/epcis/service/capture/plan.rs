@@ -362,7 +362,13 @@ impl From<NodeError> for PlanError {
     fn from(error: NodeError) -> Self {
         let is_about_event = matches!(
             error.code(),
-            Code::Rule(_) | Code::Epcis(_) | Code::AccessStaffRole | Code::NodeItemTwice | Code::NodeNoticeRecalled
+            Code::Rule(_)
+                | Code::Epcis(_)
+                | Code::AccessStaffRole
+                | Code::NodeItemTwice
+                | Code::NodeNoticeRecalled
+                | Code::NodeStockHeld
+                | Code::NodeStockSimilarLot
         );
         if is_about_event { Self::Refused(error) } else { Self::Internal(error) }
     }

@@ -1,5 +1,6 @@
 //! Tells the recalled packs that are only blocked from those that staff have collected, and from the missing ones.
 
+use super::journeys::Journeys;
 use crate::{
     domain::{
         restrictions::holds::{is_in_stock, is_only_blocked},
@@ -13,16 +14,13 @@ use crate::{
     },
     workflows::recalls::types::progress::{Collection, RecallCounts},
 };
-use medproof_core::{
-    custody::CustodyStep,
-    identity::{Lot, MemberId, ProductCode},
-    leaf::State,
-    log::LeafIndex,
-    state::Path,
-};
+use medproof_core::identity::Lot;
+use medproof_core::identity::MemberId;
+use medproof_core::identity::ProductCode;
+use medproof_core::leaf::State;
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
-use medproof_rules::{ItemId, body::number};
+use medproof_rules::ItemId;
 
 /// Counts a member's packs of these batches. Its counted stock is included only for the member itself.
 pub(super) fn of_member(
@@ -34,13 +32,17 @@ pub(super) fn of_member(
 ) -> Result<Collection, Problem> {
     let book = StockBook::open(node, member)?;
     let index = book.index();
+    let mut journeys = Journeys::new(&index);
     let mut counts = Collection { collected: packs.returned + packs.destroyed, ..Collection::default() };
     for (product, lots) in batches {
         index.each_pack(product, lots, |path, leaf| {
             let standing = index.pack_standing(path, leaf)?;
             if !is_in_stock(&index, member, path, leaf)? {
-                counts.missing +=
-                    u64::from(standing.holder == member && is_lost(&index, path, standing.state.known())?);
+                let is_lost = match standing.state.known().filter(|_| standing.holder == member) {
+                    Some(State::Destroyed) => journeys.read(path)?.is_lost,
+                    state => state == Some(State::Stolen),
+                };
+                counts.missing += u64::from(is_lost);
                 return Ok(());
             }
             let is_held = matches!(standing.state.known(), Some(State::Quarantined | State::Locked));
@@ -58,11 +60,6 @@ pub(super) fn of_member(
         add_counted(&index, member, batches, &mut counts)?;
     }
     Ok(counts)
-}
-
-fn is_lost(index: &LedgerIndex<'_>, path: &Path, state: Option<State>) -> medproof_basics::error::Result<bool> {
-    let is_loss = |(_, step): &(LeafIndex, CustodyStep)| step.entry().kind == number::LOST;
-    Ok(state == Some(State::Stolen) || index.custody(path)?.last().is_some_and(is_loss))
 }
 
 fn add_counted(

@@ -16,6 +16,8 @@ pub(super) struct Journey {
     pub(super) returned_by: BTreeSet<MemberId>,
     /// True if its last event is a return to a supplier that is not a member.
     pub(super) is_returned_outside: bool,
+    /// True if it was written off as lost. Its state then says "destroyed".
+    pub(super) is_lost: bool,
 }
 
 /// A reader of journeys. It caches the custody steps of units, which many packs share.
@@ -42,6 +44,7 @@ impl<'a> Journeys<'a> {
     pub(super) fn read(&mut self, path: &Path) -> Result<Journey> {
         let mut events = self.events(path)?;
         let is_returned_outside = events.last().is_some_and(|(_, kind)| *kind == number::RETURN_OUTSIDE);
+        let is_lost = events.iter().any(|(_, kind)| *kind == number::LOST);
         events.retain(|(_, kind)| matches!(*kind, number::SHIP | number::RETURN | number::SHIP_CANCEL));
         let mut returned_by = BTreeSet::new();
         for (at, (position, kind)) in events.iter().enumerate() {
@@ -50,7 +53,7 @@ impl<'a> Journeys<'a> {
                 returned_by.insert(self.index.sender(*kind, *position)?);
             }
         }
-        Ok(Journey { returned_by, is_returned_outside })
+        Ok(Journey { returned_by, is_returned_outside, is_lost })
     }
 
     /// Collects the events of an item within `period`, and those of each unit while the item was inside it.

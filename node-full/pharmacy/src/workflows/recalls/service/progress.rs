@@ -1,6 +1,9 @@
 //! The progress of a recall: where the packs are, and how many patients have been reached.
 
-use super::{collection, journeys::Journeys};
+use super::{
+    collection,
+    journeys::{Journey, Journeys},
+};
 use crate::{
     domain::{
         medicines::service::{links, own},
@@ -134,7 +137,7 @@ fn count_packs(
         for member in journey.returned_by.iter().filter(|member| **member != standing.holder) {
             counts.entry(*member).or_default().returned += 1;
         }
-        *counts.entry(standing.holder).or_default().column(standing, journey.is_returned_outside) += 1;
+        *counts.entry(standing.holder).or_default().column(standing, &journey) += 1;
         Ok(())
     })?;
     Ok(())
@@ -142,7 +145,7 @@ fn count_packs(
 
 impl RecallCounts {
     /// Returns the figure under which its holder counts a pack.
-    fn column(&mut self, standing: PackStanding, is_returned_outside: bool) -> &mut u64 {
+    fn column(&mut self, standing: PackStanding, journey: &Journey) -> &mut u64 {
         match (standing.status, standing.state.known()) {
             (StockStatus::Held | StockStatus::InTransit, Some(State::Quarantined | State::Locked)) => {
                 &mut self.quarantined
@@ -150,8 +153,8 @@ impl RecallCounts {
             (StockStatus::Held, _) => &mut self.on_hand,
             (StockStatus::InTransit, _) => &mut self.in_transit,
             (StockStatus::Dispensed, _) => &mut self.dispensed,
-            (StockStatus::Out, Some(State::Destroyed)) => &mut self.destroyed,
-            (StockStatus::Out, _) if is_returned_outside => &mut self.returned,
+            (StockStatus::Out, Some(State::Destroyed)) if !journey.is_lost => &mut self.destroyed,
+            (StockStatus::Out, _) if journey.is_returned_outside => &mut self.returned,
             (StockStatus::Out, _) => &mut self.other,
         }
     }
