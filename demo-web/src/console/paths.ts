@@ -18,6 +18,11 @@ export const paths = {
     `/recalls/${encode(product)}${lot ? `/${encode(lot)}` : ""}`,
   newRecall: (product: string, lot?: string | null): string =>
     `/recalls/new?product=${encode(product)}${lot ? `&lot=${encode(lot)}` : ""}`,
+  stockCard: (product: string, lot?: string | null): string =>
+    `/stock/card?product=${encode(product)}${lot ? `&lot=${encode(lot)}` : ""}`,
+  /** The form that puts a batch on hold, or without `lot` the whole medicine. */
+  newHold: (product: string, lot?: string | null): string =>
+    `/quarantine/new?product=${encode(product)}${lot ? `&lot=${encode(lot)}` : ""}`,
   temperature: (code: string): string => `/temperature?code=${encode(code)}`,
   alert: (id: string | number): string => `/alerts/${encode(id)}`,
   contract: (id: string | number): string => `/contracts/${encode(id)}`,
