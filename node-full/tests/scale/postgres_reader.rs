@@ -136,7 +136,7 @@ impl ThreeNodeFixture {
                     .extend(["medicines", "lots", "stock"].map(|list| path.replace("{list}", list) + "?format=csv")),
                 "medicines" => requests.extend(["", "?q=amox", "?lot=R1"].map(|query| path.to_owned() + query)),
                 "stock" => requests.extend(["", "?wards=true"].map(|query| path.to_owned() + query)),
-                "medicines/history" | "medicines/details" | "lots" => {
+                "medicines/history" | "medicines/details" | "lots" | "stock/card" => {
                     requests.push(format!("{path}?product={}", random::GTIN))
                 }
                 "stock/balance" => requests.push(format!("{path}?from=2000-01-01&most=10000")),
