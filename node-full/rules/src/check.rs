@@ -316,7 +316,7 @@ const fn undoable_kind_for(state: State) -> Option<u16> {
     }
 }
 
-fn refuse_unless_active(state: StateCode, level: RefusedObjectKind) -> Result<(), ExecutionError> {
+pub(crate) fn refuse_unless_active(state: StateCode, level: RefusedObjectKind) -> Result<(), ExecutionError> {
     match state.known() {
         Some(State::Active) => Ok(()),
         Some(state) => refuse(Rule::State(state, level)),

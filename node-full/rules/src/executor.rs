@@ -220,6 +220,7 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::PackRegister(fields) => packs::register(context, fields),
         Act::PackAlias(fields) => packs::add_aliases(context, fields),
         Act::PackRecord(fields) => recorded::record_packs(context, fields),
+        Act::PackLotCorrect(fields) => recorded::correct_lot(context, fields),
         Act::Aggregate(fields) => units::aggregate(context, fields),
         Act::Disaggregate(fields) => units::disaggregate(context, fields),
         Act::Dissolve(fields) => units::dissolve(context, fields),

@@ -151,6 +151,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(600, "pack-register", ISSUER),
     plain(601, "pack-alias", ISSUER),
     plain(602, "pack-record", ["", "", "", "•", ""]).since(3),
+    packs(603, "pack-lot-correct", ["", "", "", "h", ""], AS_HOLDER).since(4),
     items(700, "aggregate", HOLDER, AS_HOLDER),
     items(701, "disaggregate", HOLDER, AS_HOLDER),
     plain(702, "dissolve", HOLDER),

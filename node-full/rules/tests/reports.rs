@@ -9,12 +9,12 @@ use crate::{
     recorded::{EXPIRY, correct, details, recorded},
 };
 use medproof_core::{
-    identity::MemberId,
+    identity::{Day, MemberId},
     verdict::{Overall, Purpose, codes},
 };
 use medproof_rules::body::{
-    Act, HoldReason, LotHold, LotReport, LotRestriction, PackRecall, ProductConsent, ProductDispute, ProductGiveUp,
-    RecallDepth, RecallReason, Severity,
+    Act, HoldReason, LotHold, LotRelease, LotReport, LotRestriction, PackLotCorrection, PackRecall, ProductConsent,
+    ProductDispute, ProductGiveUp, RecallDepth, RecallReason, Severity,
 };
 
 fn ledger() -> TestLedger {
@@ -97,6 +97,31 @@ fn only_the_dispenser_marks_a_dispensed_pack() {
     );
     ledger.apply_ok(HOSPITAL, Act::PackRecallLift(fields(&ledger)));
     assert_eq!(overall(&ledger, "S1", Purpose::Holder), Overall::Ok);
+    ledger.check_chains();
+}
+
+#[test]
+fn a_pack_moves_into_a_recalled_lot_but_not_out_of_one() {
+    let mut ledger = ledger();
+    let move_to = |ledger: &TestLedger, lot| {
+        Act::PackLotCorrect(PackLotCorrection { lot: lot_name(lot), items: ledger.held(&["S1"]) })
+    };
+    assert_eq!(ledger.refusal_code(HOSPITAL, move_to(&ledger, "L2")), "rules.lot.absent");
+    ledger.apply_ok(
+        HOSPITAL,
+        Act::LotRecord(LotRelease { product: product(1), lot: lot_name("L2"), expiry: Day(EXPIRY) }),
+    );
+    ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"]))));
+    assert_eq!(ledger.refusal_code(CLINIC, move_to(&ledger, "L2")), "rules.holder.other");
+    ledger.apply_ok(CLINIC, report());
+    assert_eq!(ledger.refusal_code(HOSPITAL, move_to(&ledger, "L2")), "rules.state.recalled-lot");
+    ledger.apply_ok(CLINIC, Act::LotReportWithdraw(lot()));
+    ledger.apply_ok(HOSPITAL, move_to(&ledger, "L2"));
+    ledger.apply_ok(REGULATOR, recall());
+    assert_eq!(overall(&ledger, "S1", Purpose::Holder), Overall::Ok);
+    ledger.apply_ok(HOSPITAL, move_to(&ledger, "L1"));
+    assert_eq!(overall(&ledger, "S1", Purpose::Holder), Overall::DoNotUse);
+    assert_eq!(ledger.refusal_code(HOSPITAL, move_to(&ledger, "L2")), "rules.state.recalled-lot");
     ledger.check_chains();
 }
 

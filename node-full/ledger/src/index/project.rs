@@ -157,6 +157,7 @@ impl<'a> IndexProjection<'a> {
     }
 
     fn pack(&mut self, index: LeafIndex, sender: MemberId, effect: &PackEffect) -> Result {
+        self.change_lot(effect)?;
         let held = effect.held.map(|held| CommitmentOpening { member: held.member, index });
         let row = ItemRow {
             name: ItemId::Pack(effect.pack.clone()),
@@ -171,6 +172,25 @@ impl<'a> IndexProjection<'a> {
             // and delete the second step of the old custody chain.
             self.change_stock(&effect.pack.product, &lot, (held.member, StockStatus::Out), 1, false)?;
             self.rows.insert((tables::STEP, tables::step_key(&effect.path, 1)), None);
+        }
+        Ok(())
+    }
+
+    /// Moves the counts of a pack whose lot was corrected, before its row changes.
+    fn change_lot(&mut self, effect: &PackEffect) -> Result {
+        let Some(before) = effect.before.as_ref().filter(|before| before.lot != effect.after.lot) else {
+            return Ok(());
+        };
+        let old = self.item_row(&effect.path)?.and_then(|row| row.lot);
+        let old = old.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::ITEM))?;
+        let holding = self.pack_holding(&effect.path, before)?;
+        for (lot, is_increase) in [(old, false), (effect.lot.clone(), true)] {
+            self.change_stock(&effect.pack.product, &lot, holding, 1, is_increase)?;
+            // A pack stays in the counts of a dissolved unit until its next event, which is this one.
+            if let Some(unit) = pack_parent(before) {
+                let one = LotPackCount { product: effect.pack.product.clone(), lot, count: 1 };
+                self.change_contents_upward(unit, &[one], is_increase)?;
+            }
         }
         Ok(())
     }

@@ -38,7 +38,7 @@ pub use crate::kinds::{
         HoldReason, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction,
         RecallDepth, RecallReason, Severity,
     },
-    recorded::{ProductRecord, ReturnOutside},
+    recorded::{PackLotCorrection, ProductRecord, ReturnOutside},
     records::{AuditLogCommitment, DocumentStore, RecordCommit, Suspicion, SuspicionReason},
     reports::{LotReport, PackRecall},
     returns::DispenseReturn,
@@ -245,6 +245,7 @@ acts! {
     600 PACK_REGISTER PackRegister(PackRegister),
     601 PACK_ALIAS PackAlias(PackAlias),
     602 PACK_RECORD PackRecord(PackRegister),
+    603 PACK_LOT_CORRECT PackLotCorrect(PackLotCorrection),
     700 AGGREGATE Aggregate(AggregationBody),
     701 DISAGGREGATE Disaggregate(DisaggregationBody),
     702 DISSOLVE Dissolve(Dissolve),
@@ -315,6 +316,7 @@ impl Act {
             | Self::WardIssue(ItemsAtSite { items, .. })
             | Self::Dispense(ItemsAtSite { items, .. })
             | Self::Sample(ItemsAtSite { items, .. })
+            | Self::PackLotCorrect(PackLotCorrection { items, .. })
             | Self::PackRecall(PackRecall { items })
             | Self::PackRecallLift(PackRecall { items })
             | Self::Lost(ItemsAtSite { items, .. })

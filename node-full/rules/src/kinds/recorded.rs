@@ -9,14 +9,15 @@ use super::{
     ownership,
     packs::{self, PackRegister},
     products,
+    reports::RecallReports,
 };
 use crate::{
     body::{EventItems, SiteId, field::fields},
-    check::ItemRequirements,
+    check::{ItemRequirements, refuse_unless_active},
     context::ExecutionContext,
     hold,
     item::ItemLeaf,
-    refusal::{ExecutionError, Rule, refuse, require},
+    refusal::{ExecutionError, RefusedObjectKind, Rule, refuse, require},
     table::ItemColumn,
 };
 use medproof_core::{
@@ -24,6 +25,7 @@ use medproof_core::{
     identity::{Day, Lot, PackId, ProductCode},
     info::ProductInfo,
     leaf::{self, Leaf, LeafPathBuilder, Product, RecordedProduct, State, StateCode},
+    state::Path,
 };
 use std::num::NonZeroU16;
 
@@ -44,6 +46,16 @@ fields! {
         reason: ReturnReason,
         /// The site that the packs leave.
         site: SiteId,
+        /// The packs.
+        items: EventItems,
+    }
+}
+
+fields! {
+    /// The holder of recorded packs corrects their lot (rules version 4).
+    PackLotCorrection {
+        /// The lot that is printed on the packs.
+        lot: Lot,
         /// The packs.
         items: EventItems,
     }
@@ -97,13 +109,7 @@ pub(crate) fn record_packs(
 ) -> Result<(), ExecutionError> {
     let (path, lot) = packs::open_lot(context, fields)?;
     require(context.is_recorded_lot(&path)?, Rule::ProductOwned)?;
-    if lot.issuer != context.sender() {
-        // A second hospital has read the same date from its packs, so the first may no longer change it.
-        lots::mark_moved(context, &path)?;
-        if context.rules_version()? >= 4 {
-            context.put(LeafPathBuilder::lot_shared(&path), shared_flag(true));
-        }
-    }
+    note_second_hospital(context, &path, &lot)?;
     let template = packs::new_pack(context, fields);
     for (index, serial) in fields.serials.iter().enumerate() {
         let pack = PackId { product: fields.product.clone(), serial: serial.clone() };
@@ -114,6 +120,44 @@ pub(crate) fn record_packs(
             _ => packs::register_one(context, pack, &fields.lot, &template),
         };
         recorded.map_err(|error| error.at_item(index))?;
+    }
+    Ok(())
+}
+
+/// Moves recorded packs to another recorded lot. They cannot leave a restricted, reported or expired one.
+pub(crate) fn correct_lot(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &PackLotCorrection,
+) -> Result<(), ExecutionError> {
+    let check = ItemRequirements::new(ItemColumn::Destroy, fields.items.capacity);
+    context.update_items(&fields.items, check, |context, item| {
+        let ItemLeaf::Pack { pack, lot, leaf, before } = &mut item.leaf else { return refuse(Rule::EventBody) };
+        let (old_path, old) = lots::find(context, &pack.product, lot)?;
+        let (path, new) = lots::find(context, &pack.product, &fields.lot)?;
+        require(context.is_recorded_lot(&old_path)? && context.is_recorded_lot(&path)?, Rule::ProductOwned)?;
+        refuse_unless_active(old.state, RefusedObjectKind::Lot)?;
+        let is_reported = RecallReports::load(context, &old_path)?.open().next().is_some();
+        let is_marked = before.state == State::Recalled.into();
+        require(!is_reported && !is_marked, Rule::State(State::Recalled, RefusedObjectKind::Lot))?;
+        require(context.now.0 < old.expiry.end_ms(), Rule::Expired)?;
+        leaf.lot = context.paths.lot_ref(&pack.product, &fields.lot);
+        *lot = fields.lot.clone();
+        lots::mark_moved(context, &path)?;
+        note_second_hospital(context, &path, &new)
+    })
+}
+
+/// Notes that a second hospital has read the lot's date from its packs, so that the first may no longer change it.
+fn note_second_hospital(
+    context: &mut ExecutionContext<'_, '_>,
+    path: &Path,
+    lot: &leaf::Lot,
+) -> Result<(), ExecutionError> {
+    if lot.issuer != context.sender() {
+        lots::mark_moved(context, path)?;
+        if context.rules_version()? >= 4 {
+            context.put(LeafPathBuilder::lot_shared(path), shared_flag(true));
+        }
     }
     Ok(())
 }
