@@ -61,7 +61,7 @@ pub(crate) fn is_own_correction(
     let index = LedgerIndex::new(&view);
     let Some(leaf) = index.lot(&fields.product, &fields.lot)? else { return Ok(false) };
     let is_care_provider = node.roles(member)?.iter().any(|role| CARE_PROVIDERS.contains(role));
-    let is_change = fields.expiry != own::expiry(&index, member, &fields.product, &leaf)?;
+    let is_change = fields.expiry != own::expiry_under_code(&index, member, &fields.product, &leaf)?;
     if !is_care_provider || !is_change || fields.expiry > leaf.expiry || role::is_regulator(node, call.caller)? {
         return Ok(false);
     }

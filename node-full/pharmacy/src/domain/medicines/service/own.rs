@@ -5,7 +5,7 @@
 
 use super::{
     super::types::{MedicineInfo, quantity::PackContents},
-    pack_contents,
+    links, pack_contents,
 };
 use medproof_basics::{
     db::{Json, Readable, Table, Transaction},
@@ -21,7 +21,7 @@ use medproof_core::{
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::history::{act_of, event_at};
 use medproof_rules::body::{Act, number};
-use std::num::NonZeroU16;
+use std::{collections::BTreeSet, num::NonZeroU16};
 
 /// Returns a product's details as `member` sees them. A manufacturer's details win over its own.
 pub fn info(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode) -> Result<Option<ProductInfo>> {
@@ -85,9 +85,33 @@ pub(crate) fn fix_pack_size(tx: &Transaction<'_>, batch: &BatchKey, size: NonZer
 
 /// Returns the expiry date that applies to the member's stock of a batch.
 ///
-/// The earlier of its own date and the ledger's counts. A later correction on the ledger replaces its own date, unless
-/// another hospital made it.
+/// A date that the member has entered under a linked code, or for the number in upper or lower case, counts too.
 pub fn expiry(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode, leaf: &leaf::Lot) -> Result<Day> {
+    let mut earliest = expiry_under_code(index, member, product, leaf)?;
+    let number = leaf.lot.as_str();
+    let spellings = BTreeSet::from([number.to_owned(), number.to_ascii_uppercase(), number.to_ascii_lowercase()]);
+    for code in links::products(index, member, product)? {
+        let lots = spellings.iter().filter_map(|text| Lot::new(text).ok());
+        for lot in lots.filter(|lot| (&code, lot) != (product, &leaf.lot)) {
+            let Some(other) = index.lot(&code, &lot)? else { continue };
+            if batch_recorder(index, &code, &lot)?.is_none_or(|recorder| recorder == member)
+                || EXPIRY_DATES.contains(index.view(), &(member, code.clone(), lot))?
+            {
+                earliest = earliest.min(expiry_under_code(index, member, &code, &other)?);
+            }
+        }
+    }
+    Ok(earliest)
+}
+
+/// Returns the earlier of the member's own date and the ledger's. A later correction by the issuer or a regulator
+/// replaces its own date, unless the member had shortened it.
+pub(super) fn expiry_under_code(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    leaf: &leaf::Lot,
+) -> Result<Day> {
     Ok(match own_expiry(index, member, product, leaf)? {
         OwnExpiry::Same => leaf.expiry,
         OwnExpiry::Stated(own) => own.min(leaf.expiry),
@@ -155,16 +179,23 @@ fn own_expiry(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode, 
     let stored = EXPIRY_DATES.get(index.view(), &(member, product.clone(), leaf.lot.clone()))?;
     let Some((own, since)) = stored.filter(|(own, _)| *own != leaf.expiry) else { return Ok(OwnExpiry::Same) };
     let mut result = OwnExpiry::Stated(own);
+    // The ledger's date at the time when the member stated its own.
+    let mut ledger_date = None;
     for position in index.of_kinds_since(&[number::LOT_CORRECT], since, usize::MAX)? {
         let event = event_at(index, position)?;
-        if !matches!(act_of(&event)?, Act::LotCorrect(fields) if fields.product == *product && fields.lot == leaf.lot) {
+        let Act::LotCorrect(fields) = act_of(&event)? else { continue };
+        if fields.product != *product || fields.lot != leaf.lot {
             continue;
         }
+        let is_shortened = own < *ledger_date.get_or_insert(fields.previous);
         let is_other_hospital = event.head().member != member && event.head().role.0 == Role::Hospital as u8;
-        if !is_other_hospital || batch_recorder(index, product, &leaf.lot)?.is_none() {
+        result = if is_other_hospital && batch_recorder(index, product, &leaf.lot)?.is_some() {
+            OwnExpiry::Kept(own)
+        } else if is_shortened && event.head().member != member {
+            OwnExpiry::Stated(own)
+        } else {
             return Ok(OwnExpiry::Same);
-        }
-        result = OwnExpiry::Kept(own);
+        };
     }
     Ok(result)
 }
