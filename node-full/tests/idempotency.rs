@@ -273,6 +273,9 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let held = server.call("GET", "/v1/stock/quarantine", Some(token), "").await.json();
     prepare("/v1/recalls/notices", json!({ "product": product, "lot": "H1", "issuer": "Example Pharma" })).await;
     server.product(&own, false).await;
+    let traced = "87654320000000000017";
+    let line = json!({ "code": traced, "lot": "T1", "expiry": calendar::expiry_date(), "medicine": { "name_en": "Traced", "pack_size": "10" } });
+    prepare("/v1/goods-in", json!({ "lines": [line], "location": "Holds" })).await;
     let release = "/v1/stock/holds/{id}/release";
     vec![
         json_request("/v1/stock/holds", "", hold),
@@ -282,6 +285,11 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
         },
         json_request("/v1/dispensings/return", "", json!({ "dispensing": given.json()["id"] })),
         json_request("/v1/medicines/link", "", json!({ "product": product, "other": "3:8123456", "is_same": true })),
+        json_request(
+            "/v1/packs/correct-batch",
+            "",
+            json!({ "code": traced, "lot": "T2", "expiry": calendar::expiry_date() }),
+        ),
         json_request("/v1/lots/distinct", "", batch.clone()),
         json_request("/v1/recalls/reports/dismiss", "", batch),
         json_request("/v1/medicines/consent", "", json!({ "product": own, "member": ME.0 })),

@@ -174,6 +174,46 @@ async fn a_stocktake_is_booked_after_a_crash() {
     assert_eq!(result["held"], json!([["S00002", "search"]]));
 }
 
+/// Counts two boxes in each of the batches A and B, and returns the request that dispenses one of A by its trace code.
+async fn counted_boxes(node: &TestNode) -> Value {
+    let line = |lot| {
+        let medicine = json!({ "name_en": "Examplol", "pack_size": "10 tablets" });
+        json!({ "code": TRACE_CODE, "without_serials": true, "quantity": 2, "lot": lot, "expiry": calendar::expiry_date(), "medicine": medicine })
+    };
+    post(node, ME, "/v1/goods-in", json!({ "lines": [line("A"), line("B")] })).await;
+    let created = node.call("POST", "/fhir/Patient", Some(&token(node, ME)), r#"{"resourceType":"Patient"}"#).await;
+    json!({ "patient": created.headers["location"].to_str().unwrap().split('/').nth(3), "code": TRACE_CODE, "lot": "A" })
+}
+
+const TRACE_CODE: &str = "81234560000000000017";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_counted_box_gets_its_serial_after_a_crash() {
+    let node = stocked(1).await;
+    let request = counted_boxes(&node).await;
+    // A crash can lose the dispensing, which nobody was told of. The box is then in stock under its serial.
+    let state = async |node: &TestNode| {
+        let balance = get(node, ME, "/v1/stock/balance?product=3:8123456").await;
+        fields(&balance["rows"], &["lot", "serialised", "received"])
+    };
+    let result = crash_after_each_write(&node, "/v1/dispensings", request, state).await;
+    assert_eq!(result, json!([["A", false, 1], ["A", true, 1], ["B", false, 2]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_corrected_batch_reaches_the_record_and_the_books_after_a_crash() {
+    let node = stocked(1).await;
+    let given = post(&node, ME, "/v1/dispensings", counted_boxes(&node).await).await;
+    let record = format!("/fhir/MedicationDispense/{}", given["record"].as_str().unwrap());
+    let state = async |node: &TestNode| {
+        let lines = get(node, ME, "/v1/stock/lines?product=3:8123456").await;
+        let units: Vec<_> = lines["lines"].as_array().unwrap().iter().map(|line| &line["on_hand"]["value"]).collect();
+        json!([units, get(node, ME, &record).await["contained"][0]["batch"]["lotNumber"]])
+    };
+    let request = json!({ "code": TRACE_CODE, "lot": "B" });
+    assert_eq!(crash_after_each_write(&node, "/v1/packs/correct-batch", request, state).await, json!([[20, 10], "B"]));
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_confirmed_suspicion_is_reported_and_quarantined_after_a_crash() {
     let node = stocked(2).await;

@@ -34,8 +34,16 @@ pub fn event_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Event> {
 
 /// Decodes the action of an event from the log.
 pub fn act_of(event: &Event) -> Result<Act> {
-    let body = EventBody::decode(event.head().kind, event.body());
-    Ok(body.map_err(|cause| damaged().with_source(cause))?.act)
+    Ok(body_of(event)?.act)
+}
+
+/// Returns the body of the event at `position`, which also has its request's ID.
+pub fn body_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<EventBody> {
+    body_of(&event_at(index, position)?)
+}
+
+fn body_of(event: &Event) -> Result<EventBody> {
+    EventBody::decode(event.head().kind, event.body()).map_err(|cause| damaged().with_source(cause))
 }
 
 /// Returns the action of the event at `position`.

@@ -112,6 +112,9 @@ pub const WRITE_RECORDS: Permission =
 /// Permission to reverse a dispensing.
 pub const UNDO_DISPENSING: Permission = Permission::staff(&[Nurse, Pharmacist, Qa, Machine]).members(CARE_PROVIDERS);
 
+/// Permission to correct the batch of a recorded pack.
+pub const CORRECT_BATCH: Permission = Permission::staff(&[Pharmacist, Qa, Machine]).members(&[Role::Hospital]);
+
 /// Permission to change a product's details.
 pub const CHANGE_PRODUCT: Permission = Permission::staff(&[Pharmacist, Qa, Admin, Regulator, Machine]).members(ISSUERS);
 

@@ -15,12 +15,17 @@ use crate::{
     tables::{EpochSealed, LockedStore},
 };
 use medproof_basics::{
+    clock::format_day,
     code::Code,
     db::{Codec, Readable, Table},
     error::{NodeError, Result},
     struct_codec,
 };
-use medproof_core::{hash::Digest, identity::MemberId, state::Path};
+use medproof_core::{
+    hash::Digest,
+    identity::{Day, MemberId},
+    state::Path,
+};
 use serde_json::{Value, json};
 
 /// The key of a dispensing: member u32 ‖ request id 32 ‖ path of the pack 32.
@@ -119,12 +124,21 @@ impl PatientRecordStore {
             let Some(link) = storage.read_link(storage.tx, key)?.filter(|link| link.returned < returned) else {
                 return Ok(());
             };
-            let meta = storage.metadata(link.record)?.filter(|meta| meta.member == context.caller.member);
-            let meta = meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
-            let (newest, _) = storage.version(link.record, &meta, meta.version)?;
-            let resource = with_outstanding(&newest.resource, outstanding, unit)?;
-            self.write(storage, context, (link.record, ResourceMeta { version: meta.version + 1, ..meta }), resource)?;
+            let (newest, next) = storage.revision(context, link.record)?;
+            self.write(storage, context, (link.record, next), with_outstanding(&newest, outstanding, unit)?)?;
             storage.save_link(key, &DispensingRecordRef { returned, ..link })
+        })
+    }
+
+    /// Writes a new version of the record with a corrected batch, unless the record already names that lot.
+    pub fn correct_batch(&self, context: AccessContext<'_>, key: &DispensingKey, lot: &str, expiry: Day) -> Result {
+        self.transaction(|storage| {
+            let Some(link) = storage.read_link(storage.tx, key)? else { return Ok(()) };
+            let (newest, next) = storage.revision(context, link.record)?;
+            if !newest.has_lot(lot) {
+                self.write(storage, context, (link.record, next), with_batch(&newest, lot, expiry)?)?;
+            }
+            Ok(())
         })
     }
 
@@ -166,6 +180,14 @@ impl LockedStore<'_> {
             newest = Some(key);
         }
         Ok(newest)
+    }
+
+    /// Returns the newest version of one of the caller's records, and the metadata for the next.
+    fn revision(&mut self, context: AccessContext<'_>, record: ResourceId) -> Result<(FhirResource, ResourceMeta)> {
+        let meta = self.metadata(record)?.filter(|meta| meta.member == context.caller.member);
+        let meta = meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
+        let (newest, _) = self.version(record, &meta, meta.version)?;
+        Ok((newest.resource, ResourceMeta { version: meta.version + 1, ..meta }))
     }
 
     fn save_link(&mut self, key: &DispensingKey, link: &DispensingRecordRef) -> Result {
@@ -211,6 +233,19 @@ fn with_outstanding(record: &FhirResource, outstanding: Option<u16>, unit: Optio
         quantity.extend(unit.map(|unit| ("unit".into(), unit.into())));
     }
     FhirResource::stored(record.kind(), &Value::Object(members).to_string())
+}
+
+/// Returns the record with another batch. A vaccination states it twice: itself, and in its pack.
+fn with_batch(record: &FhirResource, lot: &str, expiry: Day) -> Result<FhirResource> {
+    let mut resource: Value = serde_json::from_str(record.text()).map_err(|_| damaged())?;
+    let own = (record.kind() == FhirResourceType::Immunization).then_some("");
+    for pointer in own.into_iter().chain(["/contained/0/batch"]) {
+        if let Some(Value::Object(batch)) = resource.pointer_mut(pointer) {
+            batch.insert("lotNumber".into(), lot.into());
+            batch.insert("expirationDate".into(), format_day(expiry).into());
+        }
+    }
+    FhirResource::stored(record.kind(), &resource.to_string())
 }
 
 const LINKS: Table<DispensingKey, EpochSealed> = Table::new("record-dispensing");

@@ -13,7 +13,7 @@ use medproof_core::identity::MemberId;
 pub struct GivenBatch {
     /// The product codes, as a GTIN or as `scheme:code`.
     pub codes: Vec<String>,
-    /// The batch number.
+    /// The batch number. Empty if the record has none.
     pub lot: String,
     /// The identifiers of the medicine, such as a pack's code.
     pub identifiers: Vec<String>,
@@ -38,7 +38,7 @@ impl PatientRecordStore {
         }
         let standalone = record.medicine().map(|id| self.newest(member, id)).transpose()?.flatten();
         let medicine = standalone.as_ref().unwrap_or(record);
-        let Some(lot) = medicine.elements().find(|element| is_lot(&element.path)) else { return Ok(None) };
+        let lot = medicine.elements().find(|element| is_lot(&element.path));
         let code = |(system, code): (&str, &str)| match system.strip_prefix("urn:medproof:product:") {
             Some(scheme) => format!("{scheme}:{code}"),
             None => code.to_owned(),
@@ -49,7 +49,7 @@ impl PatientRecordStore {
         let date = record.value("whenHandedOver").or_else(|| record.value("occurrenceDateTime"));
         Ok(Some(GivenBatch {
             codes: medicine.medicine_codings().filter(|(system, _)| is_pack_system(system)).map(code).collect(),
-            lot: lot.value.clone(),
+            lot: lot.map(|lot| lot.value.clone()).unwrap_or_default(),
             identifiers: identifiers.map(|element| element.value.clone()).collect(),
             date: date.map(|time| time.chars().take("YYYY-MM-DD".len()).collect()),
         }))

@@ -24,7 +24,7 @@ use medproof_pharmacy::{
     },
     queries::explorer::service::hashes,
     workflows::{
-        dispensing::service::{counted, counted_box::Identification},
+        dispensing::service::{batch_correction::BatchCorrection, counted, counted_box::Identification},
         goods_in::service::execution::Receiving,
         readings::service::lookup::ReadingEvents,
         recalls::service::alerts::HospitalAlerts,
@@ -239,7 +239,13 @@ impl Services {
         let receiving = Receiving::new(self.submitter());
         let booking = booking::StocktakeBooking(self.submitter());
         let boxes = Identification(self.submitter());
-        tokio::join!(job::resume_all(db, &receiving), job::resume_all(db, &booking), job::resume_all(db, &boxes));
+        let corrections = BatchCorrection::new(self.submitter(), &self.records);
+        tokio::join!(
+            job::resume_all(db, &receiving),
+            job::resume_all(db, &booking),
+            job::resume_all(db, &boxes),
+            job::resume_all(db, &corrections)
+        );
     }
 
     /// Reads new events into the projections that are in use, so that the next query has little to catch up on.

@@ -1,4 +1,4 @@
-//! `medproof medicine correct`, `take-over` and `history`, and `medproof lot correct`.
+//! `medproof medicine correct`, `take-over` and `history`, `medproof lot correct` and `medproof pack correct-batch`.
 
 use super::{
     CommandContext,
@@ -12,6 +12,7 @@ use super::{
 use clap::Args;
 use medproof_basics::{clock, code::Code, error::NodeError};
 use medproof_core::header::UnixMillis;
+use medproof_pharmacy::workflows::dispensing::types::BatchCorrectionRequest;
 use medproof_rules::Rule;
 use medproof_server::medicines::types::{
     MedicineInfo, MedicineSearchResults, NewMedicine,
@@ -48,6 +49,19 @@ pub(crate) struct CorrectLotArgs {
     /// The role to act in, such as `hospital`; defaults to the first permitted role.
     #[arg(long = "as", value_name = "ROLE")]
     role: Option<String>,
+}
+
+/// A recorded pack and the batch that is printed on it.
+#[derive(Debug, Args)]
+pub(crate) struct CorrectBatchArgs {
+    /// The code, as a scanner reads it or as printed on the pack.
+    scan: String,
+    /// The lot's number.
+    #[arg(long)]
+    lot: String,
+    /// The expiry date, `YYYY-MM-DD`.
+    #[arg(long)]
+    expiry: Option<String>,
 }
 
 impl ChangeMedicineArgs {
@@ -97,6 +111,14 @@ impl CorrectLotArgs {
             node.post("/v1/lots/correct", role.as_deref().map(|role| ("as", role)).as_slice(), &correction)?;
         let lot = DisplayNameResolver::new(context).lot(&correction.product, Some(&correction.lot));
         context.output.recorded("done.lot-correct", &[("lot", &lot), ("expiry", &correction.expiry)], receipt)
+    }
+}
+
+impl CorrectBatchArgs {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
+        let request = BatchCorrectionRequest { code: self.scan, lot: self.lot, expiry: self.expiry };
+        let receipt = NodeClient::new(context)?.post("/v1/packs/correct-batch", &[], &request)?;
+        context.output.recorded("done.correct-batch", &[("lot", &request.lot)], receipt)
     }
 }
 

@@ -4,6 +4,7 @@ use super::{
     CommandContext,
     choices::{DESTROY_REASON, PACK_HOLD_REASON, RETURN_REASON, UNDO_KIND},
     confirm::ConfirmationArgs,
+    corrections::CorrectBatchArgs,
     dispensing,
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
@@ -63,6 +64,12 @@ pub(crate) enum PackCommand {
     },
     /// Return recorded packs to a supplier that is not a member.
     ReturnOutside {
+        /// The supplier's name; it need not be a member.
+        #[arg(long)]
+        supplier: Option<String>,
+        /// The number of the delivery note.
+        #[arg(long)]
+        delivery_note: Option<String>,
         /// The reason: 1 wrong goods, 2 recall, 3 expired, 4 damaged, 5 surplus, 6 quality.
         #[arg(long, value_parser = RETURN_REASON)]
         reason: Option<u8>,
@@ -142,6 +149,8 @@ pub(crate) enum PackCommand {
     },
     /// Deregister packs that were registered by mistake and have not moved; their serials can be reused.
     TakeBack(PackActionArgs),
+    /// Correct the batch of a recorded pack, also after dispensing.
+    CorrectBatch(CorrectBatchArgs),
     /// Lock packs or units.
     Lock(ActionWithReasonArgs),
     /// Unlock packs or units.
@@ -212,7 +221,11 @@ impl PackCommand {
                 shipment_params(to, trade).into_iter().chain(optional_param("reason", reason)).collect(),
                 args,
             ),
-            Self::ReturnOutside { reason, args } => ("return-outside", optional_param("reason", reason), args),
+            Self::ReturnOutside { supplier, delivery_note, reason, args } => {
+                let papers =
+                    [optional_param("supplier", supplier), optional_param("delivery_note", delivery_note)].concat();
+                ("return-outside", [papers, optional_param("reason", reason)].concat(), args)
+            }
             Self::Receive { trade, order, args } => ("receive", order.added_to(optional_param("trade", trade)), args),
             Self::PutAway(args) => ("put-away", Vec::new(), args),
             Self::WardIssue { ward, args } => ("ward-issue", optional_param("ward", ward), args),
@@ -227,6 +240,7 @@ impl PackCommand {
                 question = Some((confirmation, "ask.stolen"));
                 ("stolen", Vec::new(), args)
             }
+            Self::CorrectBatch(args) => return args.perform(context),
             Self::Dispensings { scan } => return dispensing::list(&context.output, &NodeClient::new(context)?, &scan),
             Self::Undo { dispensing: Some(id), amount, args, .. } => return args.undo_dispensing(context, id, amount),
             Self::Undo { kind, args, .. } => ("undo", optional_param("kind", kind), args),

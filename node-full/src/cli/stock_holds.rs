@@ -87,9 +87,11 @@ impl HoldCommand {
         match self {
             Self::Hold(args) => {
                 let view = node.post("/v1/stock/holds", &[], &args.request())?;
-                let refusals: Vec<_> = typed::<HoldsPlaced>(&view)?.problems.iter().flatten().map(item_text).collect();
+                let placed: HoldsPlaced = typed(&view)?;
+                let done = if placed.is_pending { "done.stock-hold-pending" } else { "done.stock-hold" };
+                let refusals: Vec<_> = placed.problems.iter().flatten().map(item_text).collect();
                 let exit = u8::from(!refusals.is_empty());
-                let lines = if refusals.is_empty() { vec![output.phrase("done.stock-hold", &[])] } else { refusals };
+                let lines = if refusals.is_empty() { vec![output.phrase(done, &[])] } else { refusals };
                 Ok(CommandOutput { exit, ..CommandOutput::lines(lines, view) })
             }
             Self::Release { id, reason } => {

@@ -93,6 +93,49 @@ async fn a_counted_box_is_recorded_at_the_counter_and_counted_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_stock_card_names_people_and_papers_and_shows_a_counted_box_once() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let (product, patient) = three_boxes(staff).await;
+    let scanned = pack_code(&product, "L1", "A");
+    staff
+        .post("/v1/goods-in", json!({ "supplier": "Example", "delivery_note": "DN-1", "lines": [{ "code": scanned }] }))
+        .await;
+    let counted = pack_code(&product, "L1", "B");
+    staff.post("/v1/dispensings", json!({ "patient": patient, "code": counted, "quantity": units(4) })).await;
+    staff.post("/v1/packs/return-outside?supplier=Example&delivery_note=R-1", json!([scanned])).await;
+    let mut rows = Vec::new();
+    for offset in 0..4 {
+        let card = staff.get(&format!("/v1/stock/card?product={product}&most=1&offset={offset}")).await;
+        let entry = &card["entries"][0];
+        assert!(entry["staff"].is_string(), "{entry}");
+        rows.push(json!([entry["kind"], entry["document"], entry["balance"]["value"], card["next"]]));
+    }
+    let expected = json!([
+        ["returned", "Example · R-1", 26, 1],
+        ["dispensed", "B", 36, 2],
+        ["received", "Example · DN-1", 40, 3],
+        ["received", null, 30, null],
+    ]);
+    assert_eq!(json!(rows), expected);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_notice_reaches_records_with_a_spaced_number_or_none() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let (product, _) = three_boxes(staff).await;
+    let recalled = async || {
+        let batches = ["l 1", ""].map(|lot| json!({ "product": product, "lot": lot }));
+        fields(&staff.post("/v1/my/batches", json!({ "batches": batches })).await["findings"], &["is_recalled"])
+    };
+    staff.notice(&product, "L1").await;
+    assert_eq!(recalled().await, json!([[true], [false]]));
+    staff.post("/v1/recalls/notices", json!({ "product": product, "issuer": "Example Pharma" })).await;
+    assert_eq!(recalled().await, json!([[true], [true]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn without_a_quorum_a_counted_box_is_dispensed_and_recorded_later() {
     let mut node = region().await;
     let (product, patient) = three_boxes(Staff::of(&node, HOSPITAL)).await;
@@ -180,6 +223,9 @@ async fn a_stocktake_covers_some_medicines_adds_counts_and_looks_into_opened_pac
     staff.post("/v1/dispensings", json!({ "patient": patient, "code": opened, "amount": 3 })).await;
     staff.post("/v1/stocktakes", json!({ "products": [product] })).await;
     assert_eq!(fields(&staff.get("/v1/stocktakes/1").await["opened"], &["serial", "left"]), json!([["A", 7]]));
+    let scanned =
+        staff.post("/v1/stocktakes/1/count", json!({ "scans": [pack_code(&product, "L1", "COUNTED")] })).await;
+    assert_eq!((&scanned["packs_scanned"], &scanned["rejected"][0]["item"]), (&json!(0), &json!(0)));
     let count = async |name: &str, batch: Value| {
         let body = json!({ "batches": [batch] }).to_string();
         warnings(&node.call("POST", "/v1/stocktakes/1/count", Some(&as_person(&node, name)), &body).await).to_owned()

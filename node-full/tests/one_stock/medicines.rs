@@ -41,6 +41,7 @@ async fn a_second_code_is_a_question_and_its_link_can_be_undone() {
     assert_eq!(staff.refusal("/v1/goods-in", by_trace_code(json!({}))).await, "request.same-medicine");
     staff.post("/v1/goods-in", by_trace_code(json!({ "same_as": barcode }))).await;
     assert_eq!(staff.balanced_units(&traced).await, 60);
+    assert_eq!(fields(&staff.get("/v1/stock/lines").await["lines"], &["product"]), json!([[barcode]]));
     staff.notice(&traced, "L1").await;
     assert_eq!(staff.units(&barcode, "usable").await, 0);
     let reasons =
@@ -49,6 +50,25 @@ async fn a_second_code_is_a_question_and_its_link_can_be_undone() {
     staff.post("/v1/medicines/link", json!({ "product": barcode, "other": traced, "is_same": false })).await;
     assert_eq!((staff.units(&barcode, "usable").await, staff.units(&traced, "usable").await), (50, 0));
     assert_eq!(staff.get("/v1/stock/tasks").await["tasks"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn trace_codes_fill_a_first_order_by_barcode() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let lines = json!([{ "product": gtin(1), "quantity": 1 }]);
+    staff
+        .post("/v1/purchase-orders", json!({ "number": "PO-1", "supplier": { "name": "Example" }, "lines": lines }))
+        .await;
+    let delivery = |answer| json!({ "order": "PO-1", "lines": by_trace_code(answer)["lines"] });
+    assert_eq!(staff.post("/v1/goods-in/preview", delivery(json!({}))).await["is_ready"], false);
+    let linked = delivery(json!({ "same_as": gtin(1) }));
+    assert_eq!(staff.post("/v1/goods-in/preview", linked.clone()).await["lines"][0]["order_product"], gtin(1));
+    staff.post("/v1/goods-in", linked).await;
+    let order = staff.get("/v1/purchase-orders/PO-1").await;
+    assert_eq!(fields(&order["lines"], &["product", "received"]), json!([[gtin(1), 1]]));
+    staff.notice(&gtin(1), "L1").await;
+    assert_eq!((staff.units(&gtin(1), "on_hand").await, staff.units(&gtin(1), "usable").await), (10, 0));
 }
 
 #[tokio::test(flavor = "multi_thread")]

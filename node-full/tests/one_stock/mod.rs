@@ -1,5 +1,6 @@
 //! Tests that every kind of stock follows the same rules.
 
+mod corrections;
 mod counter;
 mod guarantees;
 mod medicines;

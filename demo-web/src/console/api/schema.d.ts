@@ -2254,6 +2254,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/packs/correct-batch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Corrects the batch of a recorded pack, and its patients' records */
+        post: operations["post_packs_correct_batch"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/packs/destroy": {
         parameters: {
             query?: never;
@@ -4009,6 +4026,15 @@ export interface components {
         };
         /** @description The smallest part of a medicine that is handed out. */
         BaseUnit: "pack" | "unit" | "tablet" | "capsule" | "pill" | "patch" | "suppository" | "dose" | "ampoule" | "vial" | "syringe" | "pen" | "bottle" | "bag" | "sachet";
+        /** @description A request to correct the batch of a recorded pack. */
+        BatchCorrectionRequest: {
+            /** @description The scanned code of the pack. */
+            code: string;
+            /** @description The expiry date, `YYYY-MM-DD`. Needed for a batch that the node does not know. */
+            expiry?: string | null;
+            /** @description The batch number that is printed on it. */
+            lot: string;
+        };
         /** @description A batch as the caller may see it. */
         BatchDetails: {
             /** @description The other actions that the caller may take now. */
@@ -5389,6 +5415,8 @@ export interface components {
         };
         /** @description The result of putting stock on hold. */
         HoldsPlaced: {
+            /** @description True if the packs are blocked on this node, and their hold waits for the validators. */
+            is_pending: boolean;
             /** @description One entry for each line: null if it is on hold, and otherwise a problem document. */
             problems: unknown[];
         };
@@ -5480,6 +5508,11 @@ export interface components {
             actions: components["schemas"]["AllowedItemAction"][];
             /** @description A pack's batch. */
             batch: components["schemas"]["BatchSummary"] | null;
+            /**
+             * @description Whether the caller may correct the pack's batch with `POST /v1/packs/correct-batch`.
+             * @default false
+             */
+            can_correct_batch: boolean;
             /** @description A scan that names the item. Null for a pack whose product has only a national code. */
             code: string | null;
             /** @description The contents of a case or pallet. Null for a pack, and if the caller may not see the holder. */
@@ -5496,6 +5529,11 @@ export interface components {
             mismatch: string | null;
             /** @description A pack's product. */
             product?: string | null;
+            /**
+             * @description The same with its unit.
+             * @default null
+             */
+            quantity_left: components["schemas"]["Quantity"] | null;
             /**
              * @description The goods receipt under which the caller's member received the pack.
              * @default null
@@ -6028,6 +6066,11 @@ export interface components {
             medicine: components["schemas"]["MedicineInfo"] | null;
             /** @description The fields that the line still needs: `medicine`, `lot`, `expiry`, `quantity` or `units_per_pack`. */
             missing: string[];
+            /**
+             * @description The product of the order line that the goods count for, which may be a linked code.
+             * @default null
+             */
+            order_product: string | null;
             /** @description The reason why the line cannot be received, as a problem document. */
             problem: unknown;
             /** @description The product's code, if the line names one. */
@@ -7438,6 +7481,17 @@ export interface components {
             lot: string | null;
             /** @description Its product's code. */
             product: string;
+            /**
+             * @description The same with its unit.
+             * @default {
+             *       "per_pack": null,
+             *       "text_en": "",
+             *       "text_zh": "",
+             *       "unit": "pack",
+             *       "value": 0
+             *     }
+             */
+            quantity: components["schemas"]["Quantity"];
             /** @description Its serial. */
             serial: string;
             /** @description The date on which doses were last taken from the pack. */
@@ -7963,7 +8017,10 @@ export interface components {
             dates?: string | null;
             /** @description The bytes of the file, in base64. At most 8 MB and 100,000 rows. */
             file: string;
-            /** @description Scans of up to 1,000 packs, cases, pallets or batches. A batch stands for all of it that the member has. */
+            /**
+             * @description Scans of up to 1,000 packs, cases, pallets or batches. A batch stands for all of it that the member has,
+             *     and can also be written as its product code, a space and its number.
+             */
             items: string[];
             /** @description Ignores earlier rows. A time such as `2030-05-31 08:00`, in `zone` unless it has an offset. */
             since?: string | null;
@@ -8525,7 +8582,10 @@ export interface components {
             change: components["schemas"]["Quantity"];
             /** @description The supplier and the delivery note, or the reason. */
             document: string | null;
-            /** @description The kind of movement, named like a column of the stock balance, such as `received` or `written_off`. */
+            /**
+             * @description The kind of movement, named like a column of the stock balance, such as `received` or `written_off`, or
+             *     `batch_corrected`.
+             */
             kind: string;
             /** @description The stock of this batch at this location afterwards. */
             line_balance: components["schemas"]["Quantity"];
@@ -8610,7 +8670,7 @@ export interface components {
             product: string;
             /** @description The strength. */
             strength: string;
-            /** @description The reasons why none of the batch may be handed out. */
+            /** @description The reasons why the rest may not. */
             unusable: components["schemas"]["UnusableReason"][];
             /** @description The part of it that may be handed out. */
             usable: components["schemas"]["Quantity"];
@@ -15328,6 +15388,49 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    post_packs_correct_batch: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BatchCorrectionRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     post_packs_destroy: {
         parameters: {
             query?: {
@@ -15933,6 +16036,10 @@ export interface operations {
                 site?: string;
                 /** @description A reason number from events.md. */
                 reason?: string;
+                /** @description The supplier's name, up to 200 characters. */
+                supplier?: string;
+                /** @description The number of the delivery note. */
+                delivery_note?: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */

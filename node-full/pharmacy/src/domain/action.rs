@@ -41,6 +41,11 @@ pub trait ActionParams {
         None
     }
 
+    /// Returns the outside supplier and the delivery note of a return, as far as they are given.
+    fn papers(&self) -> Result<Vec<String>, Self::Error> {
+        Ok(Vec::new())
+    }
+
     /// Returns the reason for the action, using the given function to decode its numeric code.
     fn reason<T>(&self, _: fn(u8) -> Option<T>) -> Result<Option<T>, Self::Error> {
         Ok(None)

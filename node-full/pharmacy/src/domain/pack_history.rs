@@ -1,5 +1,6 @@
 //! A pack's dispensings and returns, derived from its events on the ledger.
 
+use super::medicines::{service::own, types::quantity::Quantity};
 use medproof_basics::{
     caller::Caller,
     code::Code,
@@ -9,7 +10,7 @@ use medproof_basics::{
 use medproof_core::{
     event::{EventHeader, EventKind},
     hash::Digest,
-    identity::PackId,
+    identity::{MemberId, PackId},
     leaf::{self, Leaf, PriorState},
     log::LeafIndex,
 };
@@ -240,6 +241,12 @@ impl<'a> HistoryReader<'a> {
         self.events.insert(index.0, Rc::clone(&decoded));
         Ok(decoded)
     }
+}
+
+/// Returns what is left in a pack, in the unit that `member` knows for it.
+pub(crate) fn quantity_left(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Quantity> {
+    let history = HistoryReader::new(index).read(pack)?;
+    Ok(own::pack_contents_of(index, member, &pack.product, history.full)?.quantity(history.leaf.quantity_left))
 }
 
 fn index_error() -> NodeError {

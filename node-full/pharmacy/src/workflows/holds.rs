@@ -13,7 +13,11 @@ use crate::{
     workflows::packs::service::{self as packs, ActionRequest, RequestItem},
 };
 use medproof_basics::{caller::Caller, messages::Language};
-use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::ItemReference,
+    node::{Node, SubmitStatus},
+};
 use medproof_platform::{
     api::{invalid, problem::Problem},
     submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
@@ -41,7 +45,7 @@ pub async fn place(
     block_in_place(|| holds::place(node, booking, &counted, request.reason, request.note.as_deref()))?;
     let mut problems = vec![None; request.lines.len()];
     if serialised.is_empty() {
-        return Ok(HoldsPlaced { problems });
+        return Ok(HoldsPlaced { problems, is_pending: false });
     }
     let items =
         serialised.iter().map(|(_, line)| RequestItem { code: line.code.clone().unwrap_or_default(), amount: None });
@@ -59,7 +63,7 @@ pub async fn place(
             *slot = problem.map(|problem| problem.with_status().to_item(language));
         }
     }
-    Ok(HoldsPlaced { problems })
+    Ok(HoldsPlaced { problems, is_pending: matches!(done.acted, Some(SubmitStatus::Waiting(_))) })
 }
 
 /// Ends one hold in the member's books. Other holds on the same stock stay.

@@ -1,4 +1,4 @@
-//! Records which staff member made each dispensing and each undo.
+//! Records which staff member made each movement of packs.
 //!
 //! The ledger records only the member organization, not the person. So before signing an event, the node stores who
 //! made the request. The row's key is the request ID, which is also in the event's body.
@@ -47,7 +47,8 @@ impl RequestActor {
         db.append(|tx| Self::insert(tx, call, is_return)).await
     }
 
-    fn insert(tx: &Transaction<'_>, call: &MemberRequest<'_>, is_return: bool) -> Result {
+    /// Like [`Self::save`], as a part of a transaction.
+    pub fn insert(tx: &Transaction<'_>, call: &MemberRequest<'_>, is_return: bool) -> Result {
         let Caller { subject, member, purpose, .. } = call.caller;
         if ACTORS.contains(tx, &(*member, call.id))? {
             return Ok(());

@@ -98,3 +98,17 @@ pub struct PurchaseOrder {
     pub cancellation: Option<OrderNote>,
     pub overrides: Vec<OrderNote>,
 }
+
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct OpenedPacks {
+    pub opened: Vec<OpenedPack>,
+}
+
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct OpenedPack {
+    pub product: String,
+    pub serial: String,
+    pub lot: Option<String>,
+    pub left: u16,
+    pub since: String,
+}

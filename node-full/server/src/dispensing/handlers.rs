@@ -39,11 +39,7 @@ pub(crate) async fn create(
     let params = ActionQueryParams::new(&app, context.caller()?.member).at_site(query.site);
     let done = service::dispense(app.submitter(), &app.records, member_request(&context)?, params, &request).await?;
     let status = if done.ledger.is_some() { StatusCode::ACCEPTED } else { StatusCode::CREATED };
-    let member = context.caller()?.member;
-    // The dispensing is booked, so a failure to look for a repeat must not fail the request.
-    let warning = block_in_place(|| counted::repeat_warning(&app.node, &app.records, member, &done)).ok().flatten();
-    let mut response =
-        warnings::attach(response::with_status(status, &done), done.warnings.iter().copied().chain(warning));
+    let mut response = warnings::attach(response::with_status(status, &done), done.warnings.iter().copied());
     // Keep this response out of the idempotency cache. It links a patient to a pack, and a cached copy would survive
     // erasure of the patient's data.
     response.extensions_mut().insert(DoNotCache);
@@ -98,4 +94,15 @@ pub(crate) async fn patient_return(
 ) -> Result<Response, Problem> {
     let (request, call) = (request::json(&context, &bytes)?, member_request(&context)?);
     Ok(response::json(&block_in_place(|| service::returns::book(&app.node, &app.records, call, &request))?))
+}
+
+/// Corrects the batch of a recorded pack.
+pub(crate) async fn correct_batch(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    let call = member_request(&context)?;
+    Ok(response::json(&service::batch_correction::correct(app.submitter(), &app.records, call, &request).await?))
 }

@@ -6,9 +6,12 @@ use crate::{
     http::{handler::on, query::describe, route::Route},
 };
 use medproof_pharmacy::workflows::dispensing::types::{
-    DispenseRequest, DispensingList, DispensingRecord, PatientReturn, UndoDispensingRequest,
+    BatchCorrectionRequest, DispenseRequest, DispensingList, DispensingRecord, PatientReturn, UndoDispensingRequest,
 };
-use medproof_platform::permission::{CARE_PROVIDERS, TREATMENT, UNDO_DISPENSING};
+use medproof_platform::{
+    permission::{CARE_PROVIDERS, CORRECT_BATCH, TREATMENT, UNDO_DISPENSING},
+    submit::types::LedgerReceipt,
+};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/dispensings", |method| on(method, handlers::create))
@@ -33,4 +36,9 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow(UNDO_DISPENSING)
         .body::<PatientReturn>()
         .returns::<DispensingRecord>(),
+    Route::post("/v1/packs/correct-batch", |method| on(method, handlers::correct_batch))
+        .summary("Corrects the batch of a recorded pack, and its patients' records")
+        .allow(CORRECT_BATCH)
+        .body::<BatchCorrectionRequest>()
+        .returns::<LedgerReceipt>(),
 ];

@@ -3,4 +3,8 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 
-pub use medproof_pharmacy::workflows::packs::types;
+/// Requests and responses.
+pub mod types {
+    pub use crate::compat::bodies::{OpenedPack, OpenedPacks};
+    pub use medproof_pharmacy::workflows::packs::types::*;
+}

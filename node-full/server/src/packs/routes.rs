@@ -11,8 +11,8 @@ use crate::{
         handlers,
         handlers::{
             action_params::{
-                ExportParams, NoParams, PackParams, ReceiveParams, ReleaseParams, ReturnParams, ShipParams, UndoParams,
-                UnlockParams, WardParams,
+                ExportParams, NoParams, OutsideReturnParams, PackParams, ReceiveParams, ReleaseParams, ReturnParams,
+                ShipParams, UndoParams, UnlockParams, WardParams,
             },
             goods, verify,
         },
@@ -84,7 +84,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<MovementResult>(),
     action!("/v1/packs/ship-cancel", number::SHIP_CANCEL).summary("Cancels a shipment"),
     action!("/v1/packs/return", number::RETURN, ReturnParams).summary("Returns packs to a supplier"),
-    action!("/v1/packs/return-outside", number::RETURN_OUTSIDE)
+    action!("/v1/packs/return-outside", number::RETURN_OUTSIDE, OutsideReturnParams)
         .summary("Returns recorded packs to a supplier that is not a member"),
     action!("/v1/packs/put-away", number::PUT_AWAY).summary("Puts packs into storage"),
     action!("/v1/packs/ward-issue", number::WARD_ISSUE, WardParams).summary("Issues packs to a ward"),

@@ -89,9 +89,7 @@ impl<'a> Usability<'a> {
                     Likeness::Different => None,
                 });
             }
-            let state = self.index.product(product)?.map(|(_, leaf)| leaf.state).filter(|state| !is_active(*state));
-            let level = RefusedObjectKind::Product;
-            found.extend(state.map(|state| Restriction::Ledger { state, level, is_direct: position == 0 }));
+            found.extend(self.product_state(product, position == 0)?);
         }
         for (number, id) in notices::of_products(&self.index, self.member, &products)? {
             found.extend(match compare(lot, &number) {
@@ -108,9 +106,27 @@ impl<'a> Usability<'a> {
         Ok(found)
     }
 
+    /// Like [`Self::restrictions`], for a patient's record. Without a batch, only those of the whole medicine apply.
+    pub fn restrictions_of_record(&self, product: &ProductCode, lot: Option<&Lot>) -> Result<Vec<Restriction>> {
+        if let Some(lot) = lot {
+            return self.restrictions(product, lot);
+        }
+        let mut found = Vec::new();
+        for (position, product) in links::products(&self.index, self.member, product)?.iter().enumerate() {
+            found.extend(self.product_state(product, position == 0)?);
+        }
+        found.extend(notices::covering(&self.index, self.member, (product, None))?.map(Restriction::Notice));
+        Ok(found)
+    }
+
     /// Returns true if the date has passed, locally or in UTC.
     pub fn has_passed(&self, expiry: Day) -> bool {
         expiry < self.node.earliest_valid_expiry()
+    }
+
+    fn product_state(&self, product: &ProductCode, is_direct: bool) -> Result<Option<Restriction>> {
+        let state = self.index.product(product)?.map(|(_, leaf)| leaf.state).filter(|state| !is_active(*state));
+        Ok(state.map(|state| Restriction::Ledger { state, level: RefusedObjectKind::Product, is_direct }))
     }
 
     fn require_admitted(&self) -> std::result::Result<(), Problem> {
@@ -163,6 +179,11 @@ impl<'a> Usability<'a> {
         let is_expired = self.has_passed(own::expiry(&self.index, self.member, product, &leaf)?);
         Ok(is_expired.then_some(Restriction::Expired { is_direct }))
     }
+}
+
+/// Reads the batch number in a patient's record. Another system may write it with spaces, which the ledger never has.
+pub fn lot_in_record(text: &str) -> Option<Lot> {
+    Lot::new(&text.split_whitespace().collect::<String>()).ok()
 }
 
 /// Stores that a batch is none of the restricted ones whose numbers are now similar to its own.

@@ -2,6 +2,7 @@
 
 pub mod counted;
 pub mod inventory;
+pub(crate) mod notes;
 
 mod history;
 

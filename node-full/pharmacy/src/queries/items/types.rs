@@ -2,7 +2,10 @@
 
 use crate::{
     domain::{
-        medicines::types::{MedicineInfo, Product, quantity::PackContents},
+        medicines::types::{
+            MedicineInfo, Product,
+            quantity::{PackContents, Quantity},
+        },
         scanned::ItemIdentifier,
         stock::inventory::types::Ward,
     },
@@ -20,9 +23,15 @@ pub struct ItemDetails {
     pub item: ItemSummary,
     /// The number of units, such as tablets, left in a pack.
     pub units_left: Option<u16>,
+    /// The same with its unit.
+    #[serde(default)]
+    pub quantity_left: Option<Quantity>,
     /// The goods receipt under which the caller's member received the pack.
     #[serde(default)]
     pub receipt: Option<ReceiptReference>,
+    /// Whether the caller may correct the pack's batch with `POST /v1/packs/correct-batch`.
+    #[serde(default)]
+    pub can_correct_batch: bool,
     /// The member that has the item, had it last or is to receive it. Null if the caller may not know.
     pub holder: Option<MemberName>,
     /// Whether the item is on hand at the caller's member.

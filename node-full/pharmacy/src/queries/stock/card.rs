@@ -7,26 +7,32 @@ use crate::domain::{
         types::quantity::PackContents,
     },
     stock::{
-        counted::service::{batch::signed, journal},
+        counted::{
+            service::{batch::signed, journal},
+            types::{EntryKind, JournalEntry},
+        },
         inventory::{
-            service::book::{CardRow, StockBook},
+            service::book::{CardRow, Location, StockBook, StockKey},
             types::balance::StockFlows,
         },
+        notes::{BATCH_CORRECTED, MovementNote},
     },
 };
 use medproof_basics::identifiers::product_text;
 use medproof_core::{
-    hash::Digest,
     identity::{Lot, MemberId},
     log::LeafIndex,
 };
-use medproof_ledger::node::Node;
+use medproof_ledger::{
+    items::{self, CanonicalItem},
+    node::Node,
+};
 use medproof_platform::{
     api::{page::Page, problem::Problem},
     history,
     submit::actor::RequestActor,
 };
-use medproof_rules::body::EventBody;
+use medproof_rules::body::Act;
 use std::{cmp::Reverse, collections::BTreeMap};
 
 /// Returns a page of the movements of a medicine, or of one of its batches, under all of its codes.
@@ -41,57 +47,99 @@ pub fn read(
     let (mut rows, mut balances, mut units) = (Vec::new(), BTreeMap::<_, i64>::new(), Vec::<PackContents>::new());
     for code in links::products(&book.index(), member, &canonical(&book.index(), product)?)? {
         for (key, _, on_hand) in book.amounts(Some(&code))?.into_iter().filter(|(key, ..)| is_listed(&key.lot)) {
-            units.push(book.contents(&key)?);
-            *balances.entry((key.product, key.lot, key.location)).or_default() += signed(on_hand);
+            let contents = book.contents(&key)?;
+            units.push(contents);
+            *balances.entry(line(&key, contents)).or_default() += signed(on_hand);
         }
-        let card = book.card(&code).filter(|row| row.as_ref().map_or(true, |row| is_listed(&row.key.lot)));
-        rows.extend(card.take(page.end().saturating_add(1)).collect::<Result<Vec<_>, _>>()?);
+        let mut shown = 0;
+        for row in book.card(&code).filter(|row| row.as_ref().map_or(true, |row| is_listed(&row.key.lot))) {
+            let row = row?;
+            let origin = origin(&book, member, &row)?;
+            shown += usize::from(origin.is_some());
+            units.push(book.contents(&row.key)?);
+            rows.push((row, origin));
+            if shown > page.end() {
+                break;
+            }
+        }
     }
-    rows.sort_by_key(|row| Reverse(row.time));
-    let next = (rows.len() > page.end()).then_some(page.end());
-    rows.iter().try_for_each(|row| book.contents(&row.key).map(|contents| units.push(contents)))?;
+    rows.sort_by_key(|(row, _)| Reverse(row.time));
     let has_one_unit = units.iter().all(|contents| Some(contents.unit) == units.first().map(|first| first.unit));
     let mut total: i64 = balances.values().sum();
     let mut movements = Vec::new();
-    for row in rows {
+    for (row, origin) in rows {
         let contents = book.contents(&row.key)?;
         let flows = row.movements.units(&row.key, contents);
-        let balance = balances.entry((row.key.product.clone(), row.key.lot.clone(), row.key.location)).or_default();
-        movements.push((row, flows, contents, *balance, total));
+        let balance = balances.entry(line(&row.key, contents)).or_default();
+        movements.extend(origin.map(|origin| (row, origin, flows, contents, *balance, total)));
         *balance -= flows.net();
         total -= flows.net();
     }
+    let next = (movements.len() > page.end()).then_some(page.end());
     let mut entries = Vec::new();
-    for (row, flows, contents, balance, total) in page.of(movements) {
-        let (staff, document) = origin(&book, member, &row)?;
+    for (row, origin, flows, contents, balance, total) in page.of(movements) {
         entries.push(CardEntry {
             time_ms: row.time.0,
-            kind: kind(flows).to_owned(),
+            kind: if origin.is_correction { "batch_corrected" } else { kind(flows) }.to_owned(),
             product: product_text(&row.key.product),
             lot: row.key.lot.as_str().to_owned(),
             ward: row.key.location.ward(),
             change: contents.quantity(flows.net()),
             line_balance: contents.quantity(balance),
             balance: has_one_unit.then(|| contents.quantity(total)),
-            staff,
-            document,
+            staff: origin.staff,
+            document: (!origin.papers.is_empty()).then(|| origin.papers.join(" · ")),
         });
     }
     Ok(StockCard { entries, next })
 }
 
-/// Returns the person and the document of a movement.
-fn origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<(Option<String>, Option<String>), Problem> {
+/// Identifies a batch at a location across the codes of its medicine. Stock in another pack size stays apart.
+fn line(key: &StockKey, contents: PackContents) -> (String, Location, u64) {
+    (key.lot.as_str().to_ascii_uppercase(), key.location, contents.size())
+}
+
+/// The person and the papers behind a movement.
+struct Origin {
+    staff: Option<String>,
+    papers: Vec<String>,
+    is_correction: bool,
+}
+
+/// Returns the origin of a row, or `None` if it only rebooks stock that stays where it is.
+fn origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Origin>, Problem> {
     if row.key.is_serialised {
-        let event = history::event_at(&book.index(), LeafIndex(row.position))?;
-        let request = EventBody::decode(event.head().kind, event.body()).map_or(Digest::ZERO, |body| body.idempotency);
-        return Ok((RequestActor::find(book.rows(), member, &request)?.map(|actor| actor.subject), None));
+        return event_origin(book, member, row);
     }
-    let entry = journal::entry(book.rows(), member, row.position)?;
-    let details = entry.details;
-    let texts: Vec<_> =
-        [details.supplier, details.delivery_note, details.reason, details.serial].into_iter().flatten().collect();
-    Ok((Some(entry.staff), (!texts.is_empty()).then(|| texts.join(" · "))))
+    let JournalEntry { kind, staff, details, .. } = journal::entry(book.rows(), member, row.position)?;
+    if kind == EntryKind::Receipt && details.serial.is_some() {
+        let is_correction = details.reason.as_deref() == Some(BATCH_CORRECTED);
+        return Ok(is_correction.then(|| Origin {
+            staff: Some(staff),
+            papers: Vec::from_iter(details.serial),
+            is_correction,
+        }));
+    }
+    let papers = [details.supplier, details.delivery_note, details.reason, details.serial].into_iter().flatten();
+    Ok(Some(Origin { staff: Some(staff), papers: papers.collect(), is_correction: false }))
+}
+
+fn event_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Origin>, Problem> {
+    let body = history::body_at(&book.index(), LeafIndex(row.position))?;
+    let is_correction = matches!(body.act, Act::PackLotCorrect(_));
+    if is_correction && row.movements.packs.net() == 0 {
+        return Ok(None);
+    }
+    let papers = match MovementNote::find(book.rows(), member, &body.idempotency)? {
+        Some(MovementNote::Identification) => return Ok(None),
+        Some(MovementNote::Document(papers)) => papers,
+        None => match items::affected_by(&body.act).as_slice() {
+            [CanonicalItem::Pack(pack)] => vec![pack.serial.as_str().to_owned()],
+            _ => Vec::new(),
+        },
+    };
+    let staff = RequestActor::find(book.rows(), member, &body.idempotency)?.map(|actor| actor.subject);
+    Ok(Some(Origin { staff, papers, is_correction }))
 }
 
 fn kind(flows: StockFlows) -> &'static str {

@@ -17,21 +17,25 @@ use crate::domain::{
 };
 use medproof_basics::{clock::format_day, identifiers::product_text, messages::Language};
 use medproof_core::identity::{Lot, MemberId, ProductCode};
-use medproof_ledger::node::Node;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{page::Page, problem::Problem};
 use medproof_rules::body::SiteId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// The base units of one line.
-#[derive(Default)]
-struct LineUnits {
+/// The stock of one line, in base units.
+struct Line {
+    /// The code and spelling that the line shows, under which its counted stock is booked.
+    batch: (ProductCode, Lot),
+    /// All codes and spellings of its stock.
+    names: BTreeSet<(ProductCode, Lot)>,
+    contents: PackContents,
     on_hand: u64,
     held: u64,
     counted: u64,
 }
 
-/// A batch at a location, with its unit and pack size. Stock in different units stays apart.
-type LineKey = (ProductCode, ProductCode, Lot, Location, u64);
+/// A medicine, a batch number in upper case, a location and a pack size.
+type LineKey = (ProductCode, String, Location, u64);
 
 /// Returns a page of the member's lines, of all medicines or of one under any of its codes.
 pub fn list(
@@ -42,6 +46,19 @@ pub fn list(
     language: Language,
 ) -> Result<StockLines, Problem> {
     let book = StockBook::open(node, member)?;
+    let groups = collect(node, &book, member, product)?;
+    let lines: Vec<_> = groups.iter().flat_map(|(key, lines)| lines.iter().map(move |line| (key, line))).collect();
+    let describe = |(key, line)| describe(node, book.index(), member, (key, line), language);
+    Ok(StockLines { total: lines.len(), lines: page.of(lines).map(describe).collect::<Result<_, _>>()? })
+}
+
+/// Sums the stock by line. Stock that was counted under two codes stays in two lines, because a booking names one code.
+fn collect(
+    node: &Node,
+    book: &StockBook,
+    member: MemberId,
+    product: Option<&ProductCode>,
+) -> Result<BTreeMap<LineKey, Vec<Line>>, Problem> {
     let index = book.index();
     let mut held = BTreeMap::<_, u64>::new();
     for pack in holds::packs_on_hold(node, book.rows(), member)? {
@@ -49,7 +66,7 @@ pub fn list(
             *held.entry((pack.pack.product, booked.lot, booked.location)).or_default() += u64::from(booked.units);
         }
     }
-    let amounts = match product {
+    let mut amounts = match product {
         None => book.amounts(None)?,
         Some(code) => links::products(&index, member, code)?
             .iter()
@@ -57,11 +74,26 @@ pub fn list(
             .collect::<Result<Vec<_>, _>>()?
             .concat(),
     };
-    let mut lines = BTreeMap::<LineKey, (PackContents, LineUnits)>::new();
+    amounts.sort_by_key(|(key, ..)| key.is_serialised);
+    let mut groups = BTreeMap::<LineKey, Vec<Line>>::new();
     for (key, _, units) in amounts {
-        let (contents, medicine) = (book.contents(&key)?, links::main_code(&index, member, &key.product)?);
-        let line_key = (medicine, key.product.clone(), key.lot.clone(), key.location, contents.size());
-        let (_, line) = lines.entry(line_key).or_insert_with(|| (contents, LineUnits::default()));
+        let contents = book.contents(&key)?;
+        let medicine = links::main_code(&index, member, &key.product)?;
+        let lines =
+            groups.entry((medicine, key.lot.as_str().to_ascii_uppercase(), key.location, contents.size())).or_default();
+        let batch = (key.product.clone(), key.lot.clone());
+        if lines.is_empty() || !key.is_serialised {
+            lines.push(Line {
+                batch: batch.clone(),
+                names: BTreeSet::new(),
+                contents,
+                on_hand: 0,
+                held: 0,
+                counted: 0,
+            });
+        }
+        let Some(line) = lines.last_mut() else { continue };
+        line.names.insert(batch);
         line.on_hand += units;
         if key.is_serialised {
             line.held += held.get(&(key.product, key.lot, key.location)).copied().unwrap_or(0);
@@ -71,26 +103,37 @@ pub fn list(
             line.held += Batch::find(&index, &key.product, &key.lot)?.stock(book.rows(), &index, member, site)?.held;
         }
     }
-    let total = lines.len();
-    let describe =
-        |((medicine, product, lot, location, _), (contents, units)): (LineKey, (PackContents, LineUnits))| {
-            let mut restrictions = Usability::new(node, index, member).restrictions(&product, &lot)?;
-            let usable = if restrictions.is_empty() { units.on_hand.saturating_sub(units.held) } else { 0 };
-            restrictions.extend((restrictions.is_empty() && units.held > 0).then_some(Restriction::Hold));
-            let info = own::info(&index, member, &product)?;
-            Ok(StockLineView {
-                product: product_text(&product),
-                medicine: product_text(&medicine),
-                names: info.as_ref().map(BilingualNames::from),
-                strength: info.map(|info| info.strength).unwrap_or_default(),
-                lot: lot.as_str().to_owned(),
-                expiry: format_day(Batch::find(&index, &product, &lot)?.expiry(&index, member)?),
-                ward: location.ward(),
-                on_hand: contents.quantity(units.on_hand),
-                usable: contents.quantity(usable),
-                counted: contents.quantity(units.counted),
-                unusable: restrictions.iter().map(|restriction| restriction.describe(language)).collect(),
-            })
-        };
-    Ok(StockLines { total, lines: page.of(lines).map(describe).collect::<Result<_, Problem>>()? })
+    Ok(groups)
+}
+
+fn describe(
+    node: &Node,
+    index: LedgerIndex<'_>,
+    member: MemberId,
+    ((medicine, _, location, _), line): (&LineKey, &Line),
+    language: Language,
+) -> Result<StockLineView, Problem> {
+    let mut restrictions = Vec::new();
+    for (product, lot) in &line.names {
+        restrictions.extend(Usability::new(node, index, member).restrictions(product, lot)?);
+    }
+    let usable = if restrictions.is_empty() { line.on_hand.saturating_sub(line.held) } else { 0 };
+    restrictions.extend((line.held > 0).then_some(Restriction::Hold));
+    let mut codes = BTreeSet::new();
+    restrictions.retain(|restriction| codes.insert(restriction.code().as_str()));
+    let (product, lot) = &line.batch;
+    let info = own::info(&index, member, product)?;
+    Ok(StockLineView {
+        product: product_text(product),
+        medicine: product_text(medicine),
+        names: info.as_ref().map(BilingualNames::from),
+        strength: info.map(|info| info.strength).unwrap_or_default(),
+        lot: lot.as_str().to_owned(),
+        expiry: format_day(Batch::find(&index, product, lot)?.expiry(&index, member)?),
+        ward: location.ward(),
+        on_hand: line.contents.quantity(line.on_hand),
+        usable: line.contents.quantity(usable),
+        counted: line.contents.quantity(line.counted),
+        unusable: restrictions.iter().map(|restriction| restriction.describe(language)).collect(),
+    })
 }

@@ -63,7 +63,8 @@ pub struct StockCard {
 pub struct CardEntry {
     /// The time, in Unix ms.
     pub time_ms: u64,
-    /// The kind of movement, named like a column of the stock balance, such as `received` or `written_off`.
+    /// The kind of movement, named like a column of the stock balance, such as `received` or `written_off`, or
+    /// `batch_corrected`.
     pub kind: String,
     /// The code under which the batch is booked.
     pub product: String,

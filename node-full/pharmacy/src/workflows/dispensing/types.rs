@@ -71,6 +71,19 @@ pub struct PatientReturn {
     pub location: Option<String>,
 }
 
+/// A request to correct the batch of a recorded pack.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct BatchCorrectionRequest {
+    /// The scanned code of the pack.
+    pub code: String,
+    /// The batch number that is printed on it.
+    pub lot: String,
+    /// The expiry date, `YYYY-MM-DD`. Needed for a batch that the node does not know.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expiry: Option<String>,
+}
+
 /// One dispensing from one pack.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]

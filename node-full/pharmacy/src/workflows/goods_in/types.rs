@@ -164,6 +164,9 @@ pub struct LinePreview {
     pub action: Option<ReceiptAction>,
     /// The product's code, if the line names one.
     pub product: Option<String>,
+    /// The product of the order line that the goods count for, which may be a linked code.
+    #[serde(default)]
+    pub order_product: Option<String>,
     /// The batch number, from the code, the line or the ledger.
     pub lot: Option<String>,
     /// The expiry date, from the code, the line or the ledger.

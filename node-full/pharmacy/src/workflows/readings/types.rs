@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReadingsImport {
-    /// Scans of up to 1,000 packs, cases, pallets or batches. A batch stands for all of it that the member has.
+    /// Scans of up to 1,000 packs, cases, pallets or batches. A batch stands for all of it that the member has,
+    /// and can also be written as its product code, a space and its number.
     pub items: Vec<String>,
     /// The bytes of the file, in base64. At most 8 MB and 100,000 rows.
     pub file: String,

@@ -80,8 +80,13 @@ pub(crate) async fn hold(
 ) -> Result<Response, Problem> {
     let (request, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
     let placed = holds::place(app.submitter(), call, &request, context.language).await?;
-    let status =
-        if placed.problems.iter().all(Option::is_none) { StatusCode::CREATED } else { StatusCode::MULTI_STATUS };
+    let status = if placed.problems.iter().any(Option::is_some) {
+        StatusCode::MULTI_STATUS
+    } else if placed.is_pending {
+        StatusCode::ACCEPTED
+    } else {
+        StatusCode::CREATED
+    };
     Ok(response::with_status(status, &placed))
 }
 

@@ -21,6 +21,8 @@ pub(crate) struct ActionQueryParams<'a> {
     trade: Option<&'a str>,
     order: Option<&'a str>,
     override_reason: Option<&'a str>,
+    supplier: Option<&'a str>,
+    delivery_note: Option<&'a str>,
     country: Option<&'a str>,
     /// The event kind to undo.
     kind: Option<u16>,
@@ -41,6 +43,8 @@ impl<'a> ActionQueryParams<'a> {
             trade: None,
             order: None,
             override_reason: None,
+            supplier: None,
+            delivery_note: None,
             country: None,
             kind: None,
             allowance_minutes: 0,
@@ -89,6 +93,11 @@ impl ActionParams for ActionQueryParams<'_> {
 
     fn override_reason(&self) -> Option<&str> {
         self.override_reason
+    }
+
+    fn papers(&self) -> Result<Vec<String>, Problem> {
+        let supplier = bulk::checked_text("supplier", self.supplier)?;
+        Ok(supplier.into_iter().chain(bulk::checked_text("delivery_note", self.delivery_note)?).collect())
     }
 
     fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Problem> {
@@ -196,6 +205,21 @@ pub(crate) struct ReturnParams {
 impl OwnParams for ReturnParams {
     fn add_to<'a>(&'a self, params: ActionQueryParams<'a>) -> ActionQueryParams<'a> {
         ActionQueryParams { consignee: Some(self.consignee), trade: self.trade.as_deref(), ..params }
+    }
+}
+
+/// The parameters of a return to a supplier that is not a member. They stay on this node.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct OutsideReturnParams {
+    /// The supplier's name, up to 200 characters.
+    supplier: Option<String>,
+    /// The number of the delivery note.
+    delivery_note: Option<String>,
+}
+
+impl OwnParams for OutsideReturnParams {
+    fn add_to<'a>(&'a self, params: ActionQueryParams<'a>) -> ActionQueryParams<'a> {
+        ActionQueryParams { supplier: self.supplier.as_deref(), delivery_note: self.delivery_note.as_deref(), ..params }
     }
 }
 

@@ -3,13 +3,13 @@
 use super::{Viewer, journey::Journey, kind_name};
 use crate::{
     domain::{
-        scanned,
+        pack_history, scanned,
         scanned::printed_data_mismatch,
         stock::inventory::service::book::{Location, StockBook},
     },
     queries::items::types::{AllowedItemAction, BatchQuantity, ItemAction, ItemDetails, ItemSummary, UnitContentsView},
     workflows::{
-        dispensing::service::has_reversible,
+        dispensing::service::{batch_correction, has_reversible},
         goods_in::service::receipts,
         packs::service::{allowed, allowed::Trial, units},
     },
@@ -24,7 +24,11 @@ use medproof_ledger::{
     index::{StockStatus, project::unit_stock_status},
     items::{self, CanonicalItem},
 };
-use medproof_platform::{api::problem::Problem, permission::UNDO_DISPENSING, submit::unpacking::enclosing};
+use medproof_platform::{
+    api::problem::Problem,
+    permission::{CORRECT_BATCH, UNDO_DISPENSING},
+    submit::unpacking::enclosing,
+};
 use medproof_rules::{
     ItemId,
     body::{Capacity, number},
@@ -58,12 +62,20 @@ pub fn details(viewer: &Viewer<'_>, code: &str) -> Result<ItemDetails, Problem> 
     for (action, kind) in ACTIONS.into_iter().filter(|(action, _)| has_effect(*action)) {
         actions.extend(try_action(viewer, (&item, code), action, kind)?);
     }
+    let pack = if let CanonicalItem::Pack(pack) = &item { Some(pack) } else { None };
     Ok(ItemDetails {
         item: ItemSummary { ward: viewer.ward(location), ..viewer.item_with_batch(&item)? },
         units_left,
-        receipt: match &item {
-            CanonicalItem::Pack(pack) => receipts::of_pack(&viewer.view, viewer.member(), pack)?,
-            CanonicalItem::Unit(_) => None,
+        quantity_left: pack
+            .filter(|_| units_left.is_some())
+            .map(|pack| pack_history::quantity_left(&index, viewer.member(), pack))
+            .transpose()?,
+        receipt: pack.map(|pack| receipts::of_pack(&viewer.view, viewer.member(), pack)).transpose()?.flatten(),
+        can_correct_batch: match pack {
+            Some(pack) if reading.lot.is_none() && viewer.has(CORRECT_BATCH) => {
+                allowed::is_accepted(batch_correction::check(viewer.submitter.node, &viewer.call, pack).map(drop))?
+            }
+            _ => false,
         },
         holder: journey.name(holder)?,
         is_on_hand,

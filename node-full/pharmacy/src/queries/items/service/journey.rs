@@ -5,13 +5,14 @@
 
 use super::Viewer;
 use crate::{
-    domain::stock::inventory::service::book::Location,
+    domain::stock::{inventory::service::book::Location, notes::MovementNote},
     queries::items::types::{HistoryEntry, MemberName},
     workflows::{packs::service::notes, recalls::service::journeys::Journeys},
 };
 use medproof_basics::error::Result;
 use medproof_core::{event::EventKind, identity::MemberId, log::LeafIndex};
 use medproof_ledger::{genesis_file::Role, items::CanonicalItem};
+use medproof_platform::history::body_at;
 use medproof_rules::body::{Act, number};
 use std::collections::BTreeSet;
 
@@ -79,6 +80,12 @@ impl<'a> Journey<'a> {
         entry.consignee = step.consignee.map(|consignee| self.name(consignee)).transpose()?.flatten();
         if matches!(step.kind, number::RELEASE | number::UNLOCK) {
             entry.note = notes::read(&viewer.submitter.node.view(), own, step.position.0)?;
+        }
+        if step.kind == number::RETURN_OUTSIDE && step.sender == own {
+            let request = body_at(&viewer.index(), step.position)?.idempotency;
+            if let Some(MovementNote::Document(papers)) = MovementNote::find(&viewer.view, own, &request)? {
+                entry.note = Some(papers.join(" · "));
+            }
         }
         // Decode only these kinds. A registration can be large, and may be in the archive.
         if !DETAILED_KINDS.contains(&step.kind) || !(self.sees_all || own == step.sender || own == holder) {

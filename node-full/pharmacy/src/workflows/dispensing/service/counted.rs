@@ -93,7 +93,7 @@ pub(super) fn book(handout: &Handout<'_>, demand: Demand<'_>) -> Result<Dispensi
 
 /// Warns if the patient of `done` got packs of the same batch just before. Without serials, the node cannot tell a
 /// second dose from a request that was entered twice.
-pub fn repeat_warning(
+pub(super) fn repeat_warning(
     node: &Node,
     records: &PatientRecordStore,
     member: MemberId,

@@ -149,7 +149,9 @@ fn begin(handout: &Handout<'_>, CountedBox { pack, named }: &CountedBox) -> Resu
         if Identification::PENDING.contains(journal.tx, &key)? {
             return Ok(());
         }
-        journal.append(EntryKind::Receipt, batch, site, -signed(stock.contents.size()), serial_details(pack))?;
+        let entry =
+            journal.append(EntryKind::Receipt, batch, site, -signed(stock.contents.size()), serial_details(pack))?;
+        BOX_ENTRIES.insert(journal.tx, &key, &entry)?;
         Ok(Identification::PENDING.insert(journal.tx, &key, &intent)?)
     })?;
     Ok(None)
@@ -341,6 +343,7 @@ impl Identification<'_> {
 fn put_back(journal: &mut JournalWriter<'_>, pack: &PackId, intent: &Intent) -> Result<(), Problem> {
     let (batch, site) = (intent.batch(&journal.index)?, SiteId(intent.site));
     journal.append(EntryKind::Receipt, &batch, site, signed(intent.contents.size()), serial_details(pack))?;
+    BOX_ENTRIES.remove(journal.tx, &(journal.booking.member, pack.clone()))?;
     for (id, amount, _) in &intent.late {
         let details = EntryDetails { serial: serial_details(pack).serial, ..journal::details(&Digest(*id)) };
         journal.append(EntryKind::Dispense, &batch, site, -i64::from(*amount), details)?;
@@ -351,6 +354,9 @@ fn put_back(journal: &mut JournalWriter<'_>, pack: &PackId, intent: &Intent) -> 
 fn serial_details(pack: &PackId) -> EntryDetails {
     EntryDetails { serial: Some(pack.serial.as_str().to_owned()), ..EntryDetails::default() }
 }
+
+/// The number of the journal entry that took each box out of the counted stock.
+pub(super) const BOX_ENTRIES: Table<(MemberId, PackId), u64> = Table::new("counted-box");
 
 /// The time that the counter waits for the ledger.
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(3);

@@ -8,6 +8,7 @@
 //! The ledger is authoritative: the stored link between a dispensing and a patient has no effect unless the event
 //! reaches the ledger or the outbox.
 
+pub mod batch_correction;
 pub mod counted;
 pub mod counted_box;
 mod record;
@@ -137,10 +138,12 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
         return Err(invalid::parameter("amount").because("invalid.amount-and-quantity"));
     }
     let mut done = hand_out(submitter, records, (call, patient), params, request).await?;
-    // The dispensing is booked, so a failure to read the patient must not fail the request.
+    // The dispensing is booked, so a failure to find its warnings must not fail the request.
     if block_in_place(|| records.is_deceased(call.caller.member, patient)).unwrap_or(false) {
         done.warnings.push(Warning::DeceasedPatient);
     }
+    let repeat = block_in_place(|| counted::repeat_warning(submitter.node, records, call.caller.member, &done));
+    done.warnings.extend(repeat.ok().flatten());
     Ok(done)
 }
 

@@ -82,6 +82,10 @@ pub(super) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafInd
         let is_reversal = matches!(head.kind, number::UNDO | number::DISPENSE_RETURN);
         for item in items::affected_by(&body.act) {
             let CanonicalItem::Pack(pack) = item else { continue };
+            if head.kind == number::PACK_LOT_CORRECT {
+                correct_records(node, records, &index, &pack, &body.idempotency)?;
+                continue;
+            }
             let key = DispensingKey::new(head.member, &body.idempotency, &index.paths().pack(&pack));
             if !is_reversal && !records.is_linked(&key)? {
                 continue;
@@ -92,6 +96,28 @@ pub(super) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafInd
                 update_record(node, records, &index, &pack, dispensing)?;
             }
         }
+    }
+    Ok(())
+}
+
+/// Writes a pack's batch into the records of all its dispensings.
+fn correct_records(
+    node: &Node,
+    records: &PatientRecordStore,
+    index: &LedgerIndex<'_>,
+    pack: &PackId,
+    request: &Digest,
+) -> Result {
+    let leaf = index.lot_of(pack)?.ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "lot"))?;
+    for dispensing in HistoryReader::new(index).read(pack)?.dispensings {
+        if update_record(node, records, index, pack, &dispensing)?.is_none() {
+            continue;
+        }
+        let member = dispensing.head.member;
+        let caller = actor_of(node, member, request)?.caller(member);
+        let context = AccessContext { caller: &caller, now: node.clock().now() };
+        let key = DispensingKey::new(member, &dispensing.id, &index.paths().pack(pack));
+        records.correct_batch(context, &key, leaf.lot.as_str(), own::expiry(index, member, &pack.product, &leaf)?)?;
     }
     Ok(())
 }
@@ -146,7 +172,8 @@ pub(super) fn actor_of(node: &Node, member: MemberId, request: &Digest) -> Resul
     Ok(RequestActor::find(&node.view(), member, request)?.unwrap_or_else(unknown))
 }
 
-const KINDS: [EventKind; 4] = [number::DISPENSE, number::DISPENSE_PARTLY, number::UNDO, number::DISPENSE_RETURN];
+const KINDS: [EventKind; 5] =
+    [number::PACK_LOT_CORRECT, number::DISPENSE, number::DISPENSE_PARTLY, number::UNDO, number::DISPENSE_RETURN];
 
 /// The number of events after which a node without patients moves the cursor to the end of the log.
 const MIN_SKIPPED_EVENTS: u64 = 1_000;

@@ -2,9 +2,12 @@
 
 use super::{Source, contracts, events, plan::Plan, receive_from};
 use crate::{
-    domain::stock::counted::{
-        service::{Booking, batch::Batch, received_under, requests},
-        types::{JournalEntry, RequestLine, StockDeliveryRequest},
+    domain::stock::{
+        counted::{
+            service::{Booking, batch::Batch, received_under, requests},
+            types::{JournalEntry, RequestLine, StockDeliveryRequest},
+        },
+        notes::MovementNote,
     },
     workflows::goods_in::types::{DeliveryLine, NewDelivery, ReceiptAction},
 };
@@ -75,6 +78,6 @@ pub(crate) async fn record(
     delivery: &NewDelivery,
 ) -> Result<(), Problem> {
     let plan = block_in_place(|| Plan::new(submitter.node, call.caller.member, delivery, Source::GoodsIn));
-    events::record_outside_goods(submitter, call, delivery, Language::English).await?;
-    events::issue_to_wards(submitter, call, &plan).await
+    events::record_outside_goods(submitter, call, delivery, Language::English, &MovementNote::Identification).await?;
+    events::issue_to_wards(submitter, call, &plan, &MovementNote::Identification).await
 }

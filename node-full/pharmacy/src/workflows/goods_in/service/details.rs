@@ -181,10 +181,16 @@ impl Planner<'_> {
             return Ok(());
         }
         if let Some(other) = same_as.filter(|_| matches!(answer, Some(Some(_)))) {
-            if !self.plan.new_products.contains_key(&other) {
-                links::check_link(&self.index, self.member, &other, Some(medicine))?;
+            let is_planned = self.plan.new_products.contains_key(&other);
+            if !is_planned && self.delivery.order.is_some() && self.index.product(&other)?.is_none() {
+                // The code is only on the order, and a main code must be on the ledger.
+                self.plan.own.links.push((product.clone(), other, true));
+            } else {
+                if !is_planned {
+                    links::check_link(&self.index, self.member, &other, Some(medicine))?;
+                }
+                self.plan.own.links.push((other, product.clone(), true));
             }
-            self.plan.own.links.push((other, product.clone(), true));
         } else if let Some((other, info)) = self.lookalike((product, lot), medicine)? {
             if answer.is_none() {
                 let name = if info.name_zh.is_empty() { &info.name_en } else { &info.name_zh };

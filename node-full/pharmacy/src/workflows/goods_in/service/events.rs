@@ -6,7 +6,10 @@ use super::{
     record, require_ready,
 };
 use crate::{
-    domain::{action::ReceiptParams, stock::counted::service::location},
+    domain::{
+        action::ReceiptParams,
+        stock::{counted::service::location, notes::MovementNote},
+    },
     workflows::{
         goods_in::types::{NewDelivery, ReceiptAction},
         packs::{
@@ -35,9 +38,9 @@ use tokio::task::block_in_place;
 pub(super) async fn confirm_shipments(
     submitter: Submitter<'_>,
     call: MemberRequest<'_>,
-
     delivery: &NewDelivery,
     plan: &Plan,
+    note: &MovementNote,
 ) -> Result<(), Problem> {
     let shipped = |line: &(&PlannedLine, _)| matches!(line.0.outcome, Ok(ReceiptAction::Receive));
     let lines = plan.lines.iter().zip(&delivery.lines).filter(shipped);
@@ -53,6 +56,7 @@ pub(super) async fn confirm_shipments(
         override_reason: delivery.override_reason.as_deref(),
     };
     let request = ActionRequest { kind: number::RECEIVE, call: call.step(codes.as_bytes()), capacity: None, params };
+    note.save(submitter.node.db(), &request.call).await?;
     packs::act(submitter, request, items).await?.left_out.into_iter().flatten().next().map_or(Ok(()), Err)
 }
 
@@ -63,6 +67,7 @@ pub(super) async fn record_outside_goods(
     call: MemberRequest<'_>,
     delivery: &NewDelivery,
     language: Language,
+    note: &MovementNote,
 ) -> Result<(), Problem> {
     for _ in 0..MAX_STAGES {
         let events = block_in_place(|| {
@@ -76,13 +81,16 @@ pub(super) async fn record_outside_goods(
         let send = |act| async move {
             let body = EventBody::new(Digest::ZERO, act);
             let call = call.step(&body.to_bytes());
-            call.send(submitter, EventBody { idempotency: call.id, ..body }, None).await.err()
+            if body.kind() == number::PACK_RECORD {
+                note.save(submitter.node.db(), &call).await?;
+            }
+            call.send(submitter, EventBody { idempotency: call.id, ..body }, None).await
         };
-        let problems: Vec<_> = stream::iter(events).map(send).buffer_unordered(MAX_IN_FLIGHT).collect().await;
+        let results: Vec<_> = stream::iter(events).map(send).buffer_unordered(MAX_IN_FLIGHT).collect().await;
         let is_race = |problem: &Problem| {
             matches!(problem.known(), Some(Code::Rule(Rule::ProductPresent | Rule::LotPresent | Rule::PackPresent)))
         };
-        if let Some(problem) = problems.into_iter().flatten().find(|problem| !is_race(problem)) {
+        if let Some(problem) = results.into_iter().filter_map(Result::err).find(|problem| !is_race(problem)) {
             return Err(problem);
         }
     }
@@ -94,6 +102,7 @@ pub(super) async fn issue_to_wards(
     submitter: Submitter<'_>,
     call: MemberRequest<'_>,
     plan: &Plan,
+    note: &MovementNote,
 ) -> Result<(), Problem> {
     let mut by_ward = BTreeMap::<u64, BTreeSet<ItemReference>>::new();
     for line in
@@ -108,6 +117,7 @@ pub(super) async fn issue_to_wards(
             items::resolve(&LedgerIndex::new(&submitter.node.view()), Capacity::Holder, &Vec::from_iter(items))?.items;
         let call = call.step(format!("ward {site}").as_bytes());
         let body = EventBody::new(call.id, Act::WardIssue(ItemsAtSite { site: SiteId(site), items }));
+        note.save(submitter.node.db(), &call).await?;
         call.send(submitter, body, Some(Capacity::Holder)).await?;
     }
     Ok(())

@@ -16,7 +16,10 @@ use super::{
 };
 use crate::{
     domain::{
-        stock::counted::{service as bulk, types::EntryKind},
+        stock::{
+            counted::{service as bulk, types::EntryKind},
+            notes::MovementNote,
+        },
         trade::service::orders::receipts::Purchase,
     },
     workflows::goods_in::types::{GoodsReceipt, NewDelivery},
@@ -189,12 +192,13 @@ impl<'a> Receiving<'a> {
         let mut plan = block_in_place(|| Plan::new(submitter.node, call.caller.member, delivery, intent.source));
         block_in_place(|| contracts::check(submitter.node, call.caller.member, &mut plan))?;
         require_ready(&plan, language)?;
-        events::confirm_shipments(submitter, call, delivery, &plan).await?;
+        let note = MovementNote::Document(delivery.supplier.iter().chain(&delivery.delivery_note).cloned().collect());
+        events::confirm_shipments(submitter, call, delivery, &plan, &note).await?;
         if intent.source != Source::Stock {
-            events::record_outside_goods(submitter, call, delivery, language).await?;
+            events::record_outside_goods(submitter, call, delivery, language, &note).await?;
         }
         plan.own.dispute(submitter, call).await?;
-        events::issue_to_wards(submitter, call, &plan).await?;
+        events::issue_to_wards(submitter, call, &plan, &note).await?;
         advices::acknowledge(submitter, call, delivery).await?;
         Ok(plan)
     }

@@ -39,7 +39,7 @@ use medproof_basics::{
 use medproof_core::{
     hash::{Digest, sha256},
     header::UnixMillis,
-    identity::MemberId,
+    identity::{MemberId, ProductCode},
 };
 use medproof_ledger::{node::Node, proofs::check_scan_count};
 use medproof_platform::{
@@ -57,7 +57,7 @@ use receipt_lines::{preview_line, warnings};
 use receipts::StoredReceipt;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use tokio::task::block_in_place;
 
 /// The call through which a delivery came.
@@ -77,7 +77,7 @@ pub fn preview(
     language: Language,
 ) -> Result<DeliveryPreview, Problem> {
     let plan = previewed_plan(node, member, delivery)?;
-    let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(line, language)).collect();
+    let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(&plan, line, language)).collect();
     let open_orders = open_orders(node, member, delivery, &plan)?;
     Ok(DeliveryPreview { is_ready: lines.iter().all(|line| line.problem.is_none()), lines, open_orders })
 }
@@ -104,11 +104,12 @@ fn previewed_plan(node: &Node, member: MemberId, delivery: &NewDelivery) -> Resu
 /// Lists the supplier's open orders for the goods, unless the delivery names an order or a shipment covers them.
 fn open_orders(node: &Node, member: MemberId, delivery: &NewDelivery, plan: &Plan) -> Result<Vec<String>, Problem> {
     let lines = plan.lines.iter().filter(|line| line.outcome.as_ref().map_or(true, |action| is_off_ledger(*action)));
-    let products: BTreeSet<_> = lines.filter_map(|line| Some(line.goods.as_ref()?.product.clone())).collect();
+    let products: BTreeSet<_> = lines.filter_map(|line| Some(&line.goods.as_ref()?.product)).collect();
     if delivery.order.is_some() || products.is_empty() {
         return Ok(Vec::new());
     }
-    orders::suggest(node, member, delivery.supplier.as_deref(), &Vec::from_iter(products))
+    let codes = products.into_iter().flat_map(|product| plan.own.linked_to(product).chain([product]));
+    orders::suggest(node, member, delivery.supplier.as_deref(), &Vec::from_iter(codes.cloned()))
 }
 
 /// Receives every line of a delivery.
@@ -291,9 +292,11 @@ fn compare_with_order(
     plan: &mut Plan,
 ) -> Result<Option<String>, Problem> {
     let Some(purchase) = purchase else { return Ok(None) };
+    plan.ordered_as = ordered_as(purchase, plan)?;
+    let as_ordered = |product| plan.ordered_as.get(product).unwrap_or(product).clone();
     let mut lines: Vec<_> =
         plan.lines.iter_mut().filter(|line| line.outcome.as_ref().is_ok_and(|action| is_off_ledger(*action))).collect();
-    let goods = lines.iter().flat_map(|line| &line.contents).map(|(product, _, packs)| (product.clone(), *packs));
+    let goods = lines.iter().flat_map(|line| &line.contents).map(|(product, _, packs)| (as_ordered(product), *packs));
     let check = purchase.check(rows, request, &goods.collect::<Vec<_>>())?;
     if !check.is_compared && delivery.override_reason.is_none() {
         return Err(parameter("order").because("invalid.order-unread"));
@@ -304,6 +307,23 @@ fn compare_with_order(
         }
     }
     Ok(check.supplier.name)
+}
+
+/// Finds the order line that each product counts for, also under a link that this delivery makes.
+fn ordered_as(purchase: &Purchase, plan: &Plan) -> Result<BTreeMap<ProductCode, ProductCode>, Problem> {
+    let ordered = purchase.products()?;
+    let goods = plan.lines.iter().filter_map(|line| Some((&line.goods.as_ref()?.product, line.medicine.as_ref()?)));
+    let mut found = BTreeMap::new();
+    for (product, medicine) in goods.collect::<BTreeMap<_, _>>() {
+        for code in [product].into_iter().chain(plan.own.linked_to(product)) {
+            if let Some(line) = ordered.get(&purchase.key(code)?)
+                && (code == product || purchase.has_pack_size_of(code, medicine)?)
+            {
+                found.entry(product.clone()).or_insert_with(|| line.clone());
+            }
+        }
+    }
+    Ok(found)
 }
 
 /// Returns true if no shipment on the ledger covers the goods, so that goods-in must count them for the order.

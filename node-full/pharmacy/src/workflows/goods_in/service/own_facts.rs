@@ -30,6 +30,12 @@ pub(super) struct OwnFacts {
 }
 
 impl OwnFacts {
+    /// Lists the codes that the delivery links to `product`.
+    pub(super) fn linked_to<'a>(&'a self, product: &'a ProductCode) -> impl Iterator<Item = &'a ProductCode> {
+        let pairs = self.links.iter().filter(|link| link.2).flat_map(|(one, other, _)| [(one, other), (other, one)]);
+        pairs.filter(move |(code, _)| *code == product).map(|(_, other)| other)
+    }
+
     /// Stores the facts. The goods must be on the ledger.
     pub(super) fn save(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, member: MemberId) -> Result<(), Problem> {
         let key = |(product, lot): &(ProductCode, Lot)| (member, product.clone(), lot.clone());

@@ -51,6 +51,8 @@ pub(super) struct Plan {
     pub(super) overridden: Vec<(NodeError, Option<String>)>,
     /// The member's own facts to store.
     pub(super) own: OwnFacts,
+    /// The product of the order line that each product counts for.
+    pub(super) ordered_as: BTreeMap<ProductCode, ProductCode>,
 }
 
 /// The planned handling of one line.

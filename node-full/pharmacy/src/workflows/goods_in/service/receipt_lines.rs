@@ -49,11 +49,12 @@ pub(super) fn warnings(line: &PlannedLine) -> impl Iterator<Item = Warning> {
 }
 
 /// Describes one line.
-pub(super) fn preview_line(line: &PlannedLine, language: Language) -> LinePreview {
+pub(super) fn preview_line(plan: &Plan, line: &PlannedLine, language: Language) -> LinePreview {
     let goods = line.goods.as_ref();
     LinePreview {
         action: line.outcome.as_ref().ok().copied(),
         product: goods.map(|goods| product_text(&goods.product)),
+        order_product: goods.and_then(|goods| plan.ordered_as.get(&goods.product)).map(product_text),
         lot: goods.and_then(|goods| Some(goods.lot.as_ref()?.as_str().to_owned())),
         expiry: goods.and_then(|goods| goods.expiry).map(format_day),
         serial: goods.and_then(|goods| Some(goods.serial.as_ref()?.as_str().to_owned())),

@@ -13,7 +13,13 @@ pub(crate) mod undoable;
 pub(crate) mod units;
 pub mod verdicts;
 
-use crate::domain::{action, action::ActionParams, restrictions::holds, trade::service::orders::movement::OrderCheck};
+use crate::domain::{
+    action,
+    action::ActionParams,
+    restrictions::holds,
+    stock::{inventory::service::book::MOVEMENT_KINDS, notes::MovementNote},
+    trade::service::orders::movement::OrderCheck,
+};
 use entry::ParsedItem;
 pub use entry::RequestItem;
 use medproof_basics::{
@@ -77,10 +83,13 @@ pub async fn act<S: ActionParams<Error = Problem>>(
         return Err(Problem::new(Code::ProofKeys).with("most", MAX_ITEMS));
     }
     let ActionRequest { kind, mut call, capacity: named, params } = request;
-    if matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::UNDO) {
+    if MOVEMENT_KINDS.contains(&kind) {
         call = actor::ensure_request_id(call)?;
         let is_return = kind == number::UNDO && items.iter().any(|item| item.amount.is_some());
-        RequestActor::save_async(submitter.node.db(), &call, is_return).await?;
+        match params.papers()? {
+            papers if papers.is_empty() => RequestActor::save_async(submitter.node.db(), &call, is_return).await?,
+            papers => MovementNote::Document(papers).save(submitter.node.db(), &call).await?,
+        }
     }
     let action = PackAction { submitter, kind, call, capacity: capacity(kind, call.caller, named)?, params };
     let mut entries = action.entries(items);

@@ -2,11 +2,8 @@
 
 pub mod goods;
 
+pub use crate::domain::scanned::ItemIdentifier;
 use crate::domain::trade::types::orders::OrderComparison;
-pub use crate::domain::{
-    scanned::ItemIdentifier,
-    stock::inventory::types::stock::{OpenedPack, OpenedPacks},
-};
 use schemars::JsonSchema;
 use serde::{
     Deserialize, Deserializer, Serialize,

@@ -12,15 +12,23 @@ use crate::domain::{
 use medproof_basics::{
     db::{Readable, Table},
     error,
+    identifiers::parse_product,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId, leaf::StorageLimits};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
-use medproof_rules::body::TemperatureRangeOverTime;
+use medproof_rules::body::{SiteId, TemperatureRangeOverTime};
 
-/// Returns the batch that a scan without a serial names.
+/// Returns the batch that a scan without a serial, the scan of a counted box, or the text `PRODUCT LOT` names.
 pub(super) fn find_batch(index: &LedgerIndex<'_>, member: MemberId, scan: &str) -> Result<Option<Batch>, Problem> {
-    Ok(BatchName { code: Some(scan), product: None, lot: None }.find(index, member)?.map(|named| named.batch))
+    let name = match scan.split_once(' ').filter(|(product, _)| parse_product(product).is_some()) {
+        Some((product, lot)) => BatchName { code: None, product: Some(product), lot: Some(lot.trim()) },
+        None => BatchName { code: Some(scan), product: None, lot: None },
+    };
+    if let Some(found) = name.find_box(index, member, SiteId(0))? {
+        return Ok(Some(found.named.batch));
+    }
+    Ok(name.find(index, member)?.map(|named| named.batch))
 }
 
 /// Stores the readings that the batch lacks, and returns them. If they take it beyond its limits, holds its stock.

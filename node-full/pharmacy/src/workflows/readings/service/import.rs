@@ -9,10 +9,7 @@ use crate::{
         medicines::service::links,
         restrictions::{holds, notices, types::BatchReference},
         scanned::item_name,
-        stock::counted::{
-            service::{Booking, batch::Batch, scan},
-            types::BatchName,
-        },
+        stock::counted::service::{Booking, batch::Batch, scan},
     },
     workflows::readings::types::{ReadingsImport, ReadingsImportResult, TemperaturePeriod},
 };
@@ -37,7 +34,7 @@ use medproof_platform::{
 };
 use medproof_rules::{
     Rule,
-    body::{self, Act, Capacity, EventBody, Reading, SiteId, TemperatureRangeOverTime, number},
+    body::{self, Act, Capacity, EventBody, Reading, TemperatureRangeOverTime, number},
 };
 use std::collections::{BTreeMap, BTreeSet};
 use tokio::task::block_in_place;
@@ -133,12 +130,7 @@ fn stock_of(
 ) -> Result<Vec<CanonicalItem>, Problem> {
     let named = match find_item(index, scan) {
         Ok(item) => return Ok(vec![item]),
-        Err(problem) => {
-            let counted_box =
-                BatchName { code: Some(scan), product: None, lot: None }.find_box(index, member, SiteId(0))?;
-            let of_box = counted_box.map(|found| found.named.batch);
-            if of_box.is_some() { of_box } else { counted::find_batch(index, member, scan)? }.ok_or(problem)?
-        }
+        Err(problem) => counted::find_batch(index, member, scan)?.ok_or(problem)?,
     };
     let in_books = scan::in_stock(index, member, &named.product, Some(&named.lot))?;
     let mut packs = Vec::new();

@@ -6,7 +6,7 @@ use crate::{
         restrictions::{
             notices,
             types::BatchReference,
-            usability::{Restriction, Usability},
+            usability::{Restriction, Usability, lot_in_record},
         },
     },
     workflows::recalls::types::reports::{HospitalFinding, HospitalFindings},
@@ -24,18 +24,18 @@ pub fn findings(node: &Node, member: MemberId, batches: &[BatchReference]) -> Re
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let finding = |batch: &BatchReference| -> Result<HospitalFinding, Problem> {
-        // Another system may have written a record whose code or number the ledger cannot have.
-        let (Ok(product), Ok(lot)) = (names::product(&batch.product), names::lot(batch.lot.trim())) else {
+        // Another system may have written a record whose code the ledger cannot have.
+        let Ok(product) = names::product(&batch.product) else {
             return Ok(HospitalFinding::default());
         };
         let product = links::canonical(&index, &product)?;
-        let restrictions = Usability::new(node, index, member).restrictions(&product, &lot)?;
+        let lot = lot_in_record(&batch.lot);
+        let restrictions = Usability::new(node, index, member).restrictions_of_record(&product, lot.as_ref())?;
         let id =
             restrictions.iter().find_map(|found| if let Restriction::Notice(id) = found { Some(id) } else { None });
         let notice = id.map(|id| notices::find(node, member, id)).transpose()?;
-        let expiry = index
-            .lot(&product, &lot)?
-            .map(|leaf| Ok::<_, Problem>((own::expiry(&index, member, &product, &leaf)?, leaf.expiry)));
+        let leaf = lot.map(|lot| index.lot(&product, &lot)).transpose()?.flatten();
+        let expiry = leaf.map(|leaf| Ok::<_, Problem>((own::expiry(&index, member, &product, &leaf)?, leaf.expiry)));
         Ok(HospitalFinding {
             is_recalled: restrictions.iter().any(Restriction::is_recall),
             cause: notice.as_ref().map_or(0, |notice| notice.cause),

@@ -19,6 +19,7 @@ use crate::{
                 holds,
                 holds::{EffectiveState, MissingMark},
             },
+            notes::MovementNote,
         },
     },
     workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, SignOff, StocktakeStatus},
@@ -143,7 +144,7 @@ async fn book_pending(submitter: Submitter<'_>, id: StocktakeId) -> Result<(), P
 impl BookingRun<'_> {
     fn adjust(&self, lines: Vec<KeyedLine>) -> Result<(), Problem> {
         let site = journal_site(self.submitter.node, self.record.stocktake.ward).ok_or_else(|| LINES.damaged())?;
-        let reason = format!("#{} {}", self.id.number, self.reason);
+        let reason = self.document();
         let mut finished = Vec::new();
         for (key, line) in lines {
             let Difference { product, lot, booked, found, booked_quantity, found_quantity, .. } = &line.difference;
@@ -201,7 +202,17 @@ impl BookingRun<'_> {
             None => self.loss(ItemsAtSite { site, items }),
         };
         mark_as_adjustment(node, self.id.member, call.id)?;
+        self.send(call, act).await
+    }
+
+    async fn send(&self, call: MemberRequest<'_>, act: Act) -> Result<(), Problem> {
+        MovementNote::Document(vec![self.document()]).save(self.submitter.node.db(), &call).await?;
         call.send(self.submitter, EventBody::new(call.id, act), Some(Capacity::Holder)).await.map(drop)
+    }
+
+    /// Returns the stocktake's number and reason, for the stock card.
+    fn document(&self) -> String {
+        format!("#{} {}", self.id.number, self.reason)
     }
 
     /// Writes packs off as lost. Nobody saw them destroyed, and older rules have only theft for that.
@@ -228,7 +239,7 @@ impl BookingRun<'_> {
             let id = self.request(&[&act.kind().0.to_be_bytes()[..], &keys].concat());
             let call = MemberRequest { caller: &self.caller, role: None, id };
             match call.sent_before(self.submitter.node)? {
-                None => drop(call.send(self.submitter, EventBody::new(id, act), Some(Capacity::Holder)).await?),
+                None => self.send(call, act).await?,
                 // An attempt from before a restart arrived after the book was read.
                 Some((_, receipt)) if receipt.index.0 >= book.position() => {}
                 // The event took effect, and somebody has reversed it since.

@@ -9,7 +9,11 @@ use crate::{
         scanned,
         stock::{
             counted::{
-                service::{batch::LineStock, journal},
+                service::{
+                    batch::LineStock,
+                    journal,
+                    scan::{batches_of_box, unrecorded_pack},
+                },
                 types::BatchName,
             },
             inventory::service::{
@@ -24,7 +28,7 @@ use crate::{
 use medproof_basics::{code::Code, db::Transaction, messages::Language};
 use medproof_core::{
     hash::Digest,
-    identity::{PackId, Sscc},
+    identity::{MemberId, PackId, Sscc},
     leaf::{Leaf, UnitLocation},
 };
 use medproof_ledger::{
@@ -55,7 +59,7 @@ pub fn add(
     let mut scans = ScannedPacks::default();
     let mut rejected = Vec::new();
     for (item, scan) in request.scans.iter().enumerate() {
-        match scans.add(&book.index(), scan) {
+        match scans.add(&book.index(), id.member, scan) {
             Err(problem) if problem.is_server_error() => return Err(problem),
             Err(problem) => rejected.push(RejectedScan { item, problem: problem.to_item(language) }),
             Ok(()) => {}
@@ -64,7 +68,7 @@ pub fn add(
     let mut contents = BTreeMap::new();
     for (item, opened) in request.opened.iter().enumerate() {
         let (pack, booked) = opened_pack(&book, &opened.code).map_err(|problem| problem.extra("item", item))?;
-        scans.add(&book.index(), &opened.code)?;
+        scans.add(&book.index(), id.member, &opened.code)?;
         contents.insert(pack, (booked, opened.left));
     }
     node.db().write(SCOPE, |tx| {
@@ -106,7 +110,12 @@ struct ScannedPacks {
 }
 
 impl ScannedPacks {
-    fn add(&mut self, index: &LedgerIndex<'_>, scan: &str) -> Result<(), Problem> {
+    fn add(&mut self, index: &LedgerIndex<'_>, member: MemberId, scan: &str) -> Result<(), Problem> {
+        if let Some((pack, reading)) = unrecorded_pack(index, scan)?
+            && !batches_of_box(index, member, &pack, reading.lot.as_ref())?.is_empty()
+        {
+            return Err(invalid::parameter("scans").because("invalid.count-box"));
+        }
         match scanned::subject(index, scan)? {
             ItemReference::Pack(pack) => {
                 self.packs.entry(index.canonical_pack(&pack)?.unwrap_or(pack)).or_default();

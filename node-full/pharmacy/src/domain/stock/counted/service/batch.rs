@@ -71,8 +71,7 @@ impl Batch {
         let Some(printed) = printed_expiry.filter(|printed| *printed != self.leaf.expiry) else { return Ok(()) };
         let expected = own::printed_expiry(&index, member, &self.product, &self.leaf)?;
         if printed != expected {
-            let problem = Problem::new(Rule::ExpiryMismatch).with("expiry_pack", format_day(printed));
-            return Err(problem.with("expiry_ledger", format_day(expected)));
+            return Err(expiry_mismatch(printed, expected));
         }
         Ok(())
     }
@@ -178,6 +177,13 @@ impl Amount {
         }
         Ok(signed((self.packs * contents.size()).saturating_add(self.loose)))
     }
+}
+
+/// Builds the refusal of a printed expiry date that is not the batch's.
+pub(crate) fn expiry_mismatch(printed: Day, expected: Day) -> Problem {
+    Problem::new(Rule::ExpiryMismatch)
+        .with("expiry_pack", format_day(printed))
+        .with("expiry_ledger", format_day(expected))
 }
 
 /// Converts a number of units, which is always far below the limit of either type.

@@ -141,7 +141,7 @@ pub(super) const BALANCES: Table<(MemberId, ProductCode, Lot, SiteId), u64> = Ta
 /// The number of base units that the opened pack of a balance lacks, if there is one.
 pub(super) const OPENED: Table<(MemberId, ProductCode, Lot, SiteId), u64> = Table::new("stock-opened");
 /// The numbers of each batch's entries.
-pub(super) const BATCH_ENTRIES: Table<(MemberId, ProductCode, Lot, u64), ()> = Table::new("stock-batch-entry");
+pub(crate) const BATCH_ENTRIES: Table<(MemberId, ProductCode, Lot, u64), ()> = Table::new("stock-batch-entry");
 
 /// The batches that have a receipt.
 pub(super) const RECEIVED: Table<(MemberId, ProductCode, Lot), ()> = Table::new("stock-received");

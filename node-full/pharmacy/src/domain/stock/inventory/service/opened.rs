@@ -1,6 +1,9 @@
 //! The packs from which some doses have been dispensed.
 
-use crate::domain::stock::inventory::types::stock::{OpenedPack, OpenedPacks};
+use crate::domain::{
+    pack_history,
+    stock::inventory::types::stock::{OpenedPack, OpenedPacks},
+};
 use medproof_basics::{
     clock::format_day,
     db::{Table, Transaction},
@@ -79,6 +82,7 @@ fn opened_pack(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Resu
         serial: pack.serial.as_str().to_owned(),
         lot: lot.map(|lot| lot.as_str().to_owned()),
         left: leaf.quantity_left,
+        quantity: pack_history::quantity_left(index, member, pack)?,
         since: format_day(leaf.since),
     }))
 }

@@ -90,6 +90,8 @@ pub struct HoldLine {
 pub struct HoldsPlaced {
     /// One entry for each line: null if it is on hold, and otherwise a problem document.
     pub problems: Vec<Option<serde_json::Value>>,
+    /// True if the packs are blocked on this node, and their hold waits for the validators.
+    pub is_pending: bool,
 }
 
 /// A request to end a hold.

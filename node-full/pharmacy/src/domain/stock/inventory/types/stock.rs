@@ -1,5 +1,6 @@
 //! Stock counts and other statistics.
 
+use crate::domain::medicines::types::quantity::Quantity;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -95,6 +96,9 @@ pub struct OpenedPack {
     pub lot: Option<String>,
     /// The number of doses, such as tablets, left in the pack.
     pub left: u16,
+    /// The same with its unit.
+    #[serde(default)]
+    pub quantity: Quantity,
     /// The date on which doses were last taken from the pack.
     pub since: String,
 }

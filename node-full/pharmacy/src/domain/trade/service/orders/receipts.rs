@@ -12,7 +12,10 @@ use super::{
     store::{self, BOOKINGS, Booking, RecordedPacks},
     tally::Tally,
 };
-use crate::domain::trade::types::orders::Supplier;
+use crate::domain::{
+    medicines::service::{own, pack_contents},
+    trade::types::orders::Supplier,
+};
 use medproof_basics::{
     clock,
     db::{Readable, Transaction},
@@ -21,6 +24,7 @@ use medproof_basics::{
 use medproof_core::{
     hash::Digest,
     identity::{MemberId, ProductCode},
+    info::ProductInfo,
 };
 use medproof_ledger::{local_changes::LocalChange, node::Node};
 use medproof_platform::api::{invalid, names, names::product_text, problem::Problem};
@@ -122,13 +126,30 @@ impl Purchase {
         Ok(ReceiptCheck { supplier: self.order.supplier.clone(), is_compared: self.order.lines().is_some(), problems })
     }
 
+    /// Returns the product of each order line, by the code under which goods are compared with it.
+    pub(crate) fn products(&self) -> Result<BTreeMap<ProductCode, ProductCode>, Problem> {
+        let codes = self.order.lines().into_iter().flatten().map(|line| names::product(&line.product));
+        codes.map(|code| code.and_then(|code| Ok((self.key(&code)?, code)))).collect()
+    }
+
+    /// Returns the code under which goods with `code` are compared with the order.
+    pub(crate) fn key(&self, code: &ProductCode) -> Result<ProductCode, Problem> {
+        product_key(&self.orders.index(), self.order.head.buyer, code)
+    }
+
+    /// Returns true unless the buyer knows `code` with another pack size than `medicine` has.
+    pub(crate) fn has_pack_size_of(&self, code: &ProductCode, medicine: &ProductInfo) -> Result<bool, Problem> {
+        let known = own::contents(&self.orders.index(), self.order.head.buyer, code)?.per_pack;
+        Ok(known.zip(pack_contents(medicine).per_pack).is_none_or(|(known, other)| known == other))
+    }
+
     /// Fails if the order has received fewer of these goods without serials, so that they cannot be returned under it.
     /// Packs with serials are returned on the ledger, and would otherwise count twice.
     pub(crate) fn check_return(&self, rows: &impl Readable, goods: Goods<'_>) -> Result<(), Problem> {
         let returnable = self.returnable(rows)?;
         let mut returned = BTreeMap::<ProductCode, i64>::new();
         for (item, (code, quantity)) in goods.iter().enumerate() {
-            let product = product_key(&self.orders.index(), self.order.head.buyer, code)?;
+            let product = self.key(code)?;
             let received = returnable.get(&product).copied().unwrap_or(0).max(0);
             let total = returned.entry(product).or_default();
             *total += i64::from(*quantity);
@@ -157,7 +178,7 @@ impl Purchase {
         }
         let mut returnable = BTreeMap::new();
         for (code, packs) in by_code {
-            let product = product_key(&self.orders.index(), self.order.head.buyer, &names::product(code)?)?;
+            let product = self.key(&names::product(code)?)?;
             *returnable.entry(product).or_default() += packs;
         }
         Ok(returnable)

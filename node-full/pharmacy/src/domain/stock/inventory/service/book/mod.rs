@@ -29,6 +29,7 @@ use medproof_platform::{
     api::page::Page,
     projection::{Cursor, Projected, Projection, refresh_if_used},
 };
+pub(crate) use replay::KINDS as MOVEMENT_KINDS;
 pub(crate) use rows::{BookedPack, Flow, Location, Movements, StockKey};
 
 /// A member's stock book and the packs on hold, at one view of the ledger.

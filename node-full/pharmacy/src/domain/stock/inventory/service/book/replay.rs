@@ -137,6 +137,9 @@ impl EventPosting<'_> {
                 let flow = if is_adjustment { Flow::Adjusted } else { Flow::Dispensed };
                 fields.portions.iter().try_for_each(|it| self.apply(&it.pack, Effect::Take(flow, it.amount.get())))?;
             }
+            Act::PackLotCorrect(fields) => {
+                fields.items.packs.iter().try_for_each(|item| self.change_lot(&item.pack, &fields.lot))?;
+            }
             Act::Return(returned) if returned.consignee == self.member => self.accept_return(&act)?,
             _ => {}
         }
@@ -148,6 +151,23 @@ impl EventPosting<'_> {
         self.flows
             .into_iter()
             .try_for_each(|(key, moved)| add_movements(self.tx, (node, self.member), moment, key, moved))
+    }
+
+    /// Moves a pack to another batch, together with its receipt and the units that have left it.
+    fn change_lot(&mut self, pack: &PackId, lot: &Lot) -> Result {
+        let Some(wrong) = PACKS.get(self.tx, &(self.member, pack.clone()))? else { return Ok(()) };
+        let right = BookedPack { lot: lot.clone(), ..wrong.clone() };
+        let (full, _) = self.past.read(&self.index, pack, self.position)?;
+        FULL_PACKS.insert(self.tx, &(self.member, pack.product.clone(), lot.clone()), &full)?;
+        for (booked, change) in [(&wrong, -1), (&right, 1)] {
+            let movements = self.movements(pack, booked);
+            movements.book(Flow::Received, change, change * i64::from(full));
+            movements.book(Flow::Dispensed, 0, -change * (i64::from(full) - i64::from(booked.units)));
+            if let Some(flow) = booked.left_by {
+                movements.book(flow, -change, -change * i64::from(booked.units));
+            }
+        }
+        self.save(pack, right)
     }
 
     fn accept_return(&mut self, act: &Act) -> Result {
@@ -286,9 +306,11 @@ fn effect_of(act: &Act, is_own: bool) -> Option<Effect> {
     })
 }
 
-const KINDS: [EventKind; 19] = [
+/// The kinds of event that move stock.
+pub(crate) const KINDS: [EventKind; 20] = [
     number::PACK_REGISTER,
     number::PACK_RECORD,
+    number::PACK_LOT_CORRECT,
     number::SHIP,
     number::SHIP_CANCEL,
     number::RETURN,

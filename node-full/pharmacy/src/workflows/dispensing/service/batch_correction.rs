@@ -1,0 +1,281 @@
+//! Corrects the batch of a recorded pack whose code names none, before or after dispensing.
+//!
+//! ```text
+//! store the job ─► record the batch if it is new ─► move the pack ─► update the records ─► rebook a counted box
+//! ```
+//!
+//! A pack can move into a recalled batch, but never out of a restricted one.
+
+use super::{counted_box::BOX_ENTRIES, scanned_pack, sync};
+use crate::{
+    domain::{
+        medicines::service::{links, own},
+        restrictions::{
+            enforcement, notices,
+            usability::{Purpose, Usability},
+        },
+        scanned,
+        stock::{
+            counted::{
+                service::{
+                    batch::{Batch, expiry_mismatch, signed},
+                    journal::{self, BATCH_ENTRIES},
+                    scan,
+                    writer::{self, Booking, JournalWriter},
+                },
+                types::{EntryDetails, EntryKind, JournalEntry},
+            },
+            notes::BATCH_CORRECTED,
+        },
+    },
+    workflows::dispensing::types::BatchCorrectionRequest,
+};
+use medproof_basics::{
+    caller::{Caller, StaffRole},
+    code::Code,
+    db::{Json, Scope, Table, Transaction},
+};
+use medproof_core::{
+    hash::Digest,
+    identity::{Day, Lot, MemberId, PackId, ProductCode},
+};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{self, ItemReference},
+    local_changes::LocalChange,
+    node::Node,
+};
+use medproof_platform::{
+    api::{invalid, names, problem::Problem},
+    job::{self, Job},
+    submit::{
+        Submitter,
+        actor::{self, RequestActor},
+        call::{MemberRequest, recorded},
+        types::LedgerReceipt,
+    },
+};
+use medproof_records::PatientRecordStore;
+use medproof_rules::{
+    Rule,
+    body::{Act, Capacity, EventBody, LotRelease, PackLotCorrection, SiteId},
+};
+use serde::{Deserialize, Serialize};
+use std::sync::OnceLock;
+use tokio::task::block_in_place;
+
+/// The job.
+pub struct BatchCorrection<'a> {
+    submitter: Submitter<'a>,
+    records: &'a PatientRecordStore,
+    /// The reason why the job ended without a correction.
+    refusal: OnceLock<Problem>,
+}
+
+/// The right batch, with the authority under which the pack moves there.
+#[derive(Clone, Deserialize, Serialize)]
+pub struct Intent {
+    lot: String,
+    /// The expiry day, for a batch that the ledger lacks under the pack's code.
+    expiry: u32,
+    subject: String,
+    staff: Vec<StaffRole>,
+}
+
+/// Moves a pack to the batch that is printed on it.
+pub async fn correct(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    call: MemberRequest<'_>,
+    request: &BatchCorrectionRequest,
+) -> Result<LedgerReceipt, Problem> {
+    let node = submitter.node;
+    let call = actor::ensure_request_id(call)?;
+    let member = call.caller.member;
+    let key = (member, scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?, call.id);
+    if call.sent_before(node)?.is_none() {
+        let intent = block_in_place(|| plan(node, &call, &key.1, request))?;
+        node.db().write(member, |tx| {
+            RequestActor::insert(tx, &call, false)?;
+            BatchCorrection::PENDING.insert(tx, &key, &intent)
+        })?;
+    }
+    let job = BatchCorrection::new(submitter, records);
+    job::run(node.db(), &job, &key).await?;
+    let Some((_, receipt)) = call.sent_before(node)? else {
+        return Err(job.refusal.into_inner().unwrap_or_else(|| Problem::new(Code::NodeBusy).retry_after_s(1)));
+    };
+    enforcement::enforce_now(submitter, member).await;
+    Ok(recorded(&receipt))
+}
+
+/// Checks that the caller's member may take the pack out of its batch, and returns that batch's number.
+pub(crate) fn check(node: &Node, call: &MemberRequest<'_>, pack: &PackId) -> Result<Lot, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let lot = index.lot_of(pack)?.ok_or_else(|| Problem::new(Rule::PackAbsent))?.lot;
+    let usable = Usability::new(node, index, call.caller.member).require(&pack.product, &lot, Purpose::HandOut);
+    usable.map_err(|problem| problem.advise("advice.restricted-batch"))?;
+    call.check(node, act(&index, pack, &lot)?)?;
+    Ok(lot)
+}
+
+fn plan(
+    node: &Node,
+    call: &MemberRequest<'_>,
+    pack: &PackId,
+    request: &BatchCorrectionRequest,
+) -> Result<Intent, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let typed = names::lot(request.lot.trim())?;
+    if scanned::read(&index, &request.code)?.1.lot.is_some_and(|printed| printed != typed) {
+        return Err(invalid::parameter("lot").because("invalid.scan-and-lot"));
+    }
+    if check(node, call, pack)?.as_str().eq_ignore_ascii_case(typed.as_str()) {
+        return Err(invalid::value("lot", typed.as_str(), "invalid.same-batch"));
+    }
+    let typed_expiry = request.expiry.as_deref().map(names::day).transpose()?;
+    let (lot, expiry) = match (known_batch(&index, call.caller.member, &pack.product, &typed)?, typed_expiry) {
+        (Some((_, known)), Some(typed)) if known != typed && known != own::UNKNOWN_EXPIRY => {
+            return Err(expiry_mismatch(typed, known));
+        }
+        (Some(known), _) => known,
+        (None, Some(expiry)) => (typed, expiry),
+        (None, None) => return Err(invalid::parameter("expiry").because("invalid.new-batch-expiry")),
+    };
+    let Caller { subject, staff, .. } = call.caller.clone();
+    Ok(Intent { lot: lot.as_str().to_owned(), expiry: expiry.0, subject, staff })
+}
+
+/// Finds a batch's spelling and expiry date under any code of the medicine.
+fn known_batch(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    typed: &Lot,
+) -> Result<Option<(Lot, Day)>, Problem> {
+    for code in links::products(index, member, product)? {
+        let spellings = notices::matching_lots(index, &code, Some(typed))?;
+        let Some(lot) = spellings.iter().find(|lot| *lot == typed).or(spellings.first()) else { continue };
+        let leaf = index.lot(&code, lot)?.ok_or_else(|| Problem::new(Rule::LotAbsent))?;
+        return Ok(Some((lot.clone(), own::printed_expiry(index, member, &code, &leaf)?)));
+    }
+    Ok(None)
+}
+
+fn act(index: &LedgerIndex<'_>, pack: &PackId, lot: &Lot) -> Result<Act, Problem> {
+    let items = items::resolve(index, Capacity::Holder, &[ItemReference::Pack(pack.clone())])?.items;
+    Ok(Act::PackLotCorrect(PackLotCorrection { lot: lot.clone(), items }))
+}
+
+impl<'a> BatchCorrection<'a> {
+    /// Creates the job.
+    pub const fn new(submitter: Submitter<'a>, records: &'a PatientRecordStore) -> Self {
+        Self { submitter, records, refusal: OnceLock::new() }
+    }
+
+    async fn send(&self, call: MemberRequest<'_>, pack: &PackId, intent: &Intent) -> Result<(), Problem> {
+        let node = self.submitter.node;
+        let lot = names::lot(&intent.lot)?;
+        if call.sent_before(node)?.is_none() {
+            // A notice may have arrived while the job waited.
+            block_in_place(|| check(node, &call, pack))?;
+        }
+        if LedgerIndex::new(&node.view()).lot(&pack.product, &lot)?.is_none() {
+            let fields = LotRelease { product: pack.product.clone(), lot: lot.clone(), expiry: Day(intent.expiry) };
+            call.step(b"lot").submit(self.submitter, Act::LotRecord(fields)).await?;
+        }
+        let body = EventBody::new(call.id, act(&LedgerIndex::new(&node.view()), pack, &lot)?);
+        let receipt = call.send(self.submitter, body, Some(Capacity::Holder)).await?;
+        Ok(block_in_place(|| sync::apply(node, self.records, &[receipt.index]))?)
+    }
+}
+
+impl Job for BatchCorrection<'_> {
+    /// The member, the pack and the request's ID.
+    type Key = (MemberId, PackId, Digest);
+    type Intent = Json<Intent>;
+    type Output = Result<Intent, Problem>;
+
+    const PENDING: Table<Self::Key, Json<Intent>> = Table::new("batch-correction-job");
+
+    fn scope((member, ..): &Self::Key) -> Scope {
+        (*member).into()
+    }
+
+    async fn advance(&self, (member, pack, id): &Self::Key, intent: &Intent) -> Result<Option<Self::Output>, Problem> {
+        let caller =
+            Caller { subject: intent.subject.clone(), member: *member, staff: intent.staff.clone(), purpose: None };
+        match self.send(MemberRequest { caller: &caller, role: None, id: *id }, pack, intent).await {
+            Err(problem) if problem.is_server_error() => Err(problem),
+            result => Ok(Some(result.map(|()| intent.clone()))),
+        }
+    }
+
+    fn finish(
+        &self,
+        tx: &Transaction<'_>,
+        (member, pack, id): &Self::Key,
+        result: Self::Output,
+    ) -> Result<(), Problem> {
+        match result {
+            Ok(intent) => {
+                let booking = Booking { member: *member, staff: &intent.subject, request: *id };
+                let lot = names::lot(&intent.lot)?;
+                writer::append_once(tx, self.submitter.node, booking, EntryKind::Receipt, |journal| {
+                    rebook(journal, pack, &lot)
+                })?;
+            }
+            Err(refusal) => {
+                tracing::warn!(code = refusal.code(), "a pack's batch was not corrected");
+                self.refusal.get_or_init(|| refusal);
+            }
+        }
+        Ok(())
+    }
+
+    fn after_commit(&self, (member, ..): &Self::Key) {
+        self.submitter.node.local_changes().note(*member, LocalChange::Stock);
+    }
+}
+
+/// Gives a counted box back to the wrong batch, and takes it from the right one.
+///
+/// Does nothing if the right batch has no such box on the books, or if a stocktake has already found the difference.
+fn rebook(journal: &mut JournalWriter<'_>, pack: &PackId, lot: &Lot) -> Result<(), Problem> {
+    let member = journal.booking.member;
+    let key = (member, pack.clone());
+    let Some(number) = BOX_ENTRIES.get(journal.tx, &key)? else { return Ok(()) };
+    let taken = journal::entry(journal.tx, member, number)?;
+    let site = SiteId(taken.site);
+    let wrong = Batch::find(&journal.index, &names::product(&taken.product)?, &names::lot(&taken.lot)?)?;
+    for right in scan::in_stock(&journal.index, member, &pack.product, Some(lot))? {
+        let stock = journal.stock(&right, site)?;
+        if stock.free() < stock.contents.size()
+            || is_adjusted_since(journal, &wrong, &taken)?
+            || is_adjusted_since(journal, &right, &taken)?
+        {
+            continue;
+        }
+        let details = EntryDetails { reason: Some(BATCH_CORRECTED.to_owned()), ..taken.details.clone() };
+        let returned = signed(journal.stock(&wrong, site)?.contents.size());
+        journal.append(EntryKind::Receipt, &wrong, site, returned, details.clone())?;
+        let number = journal.append(EntryKind::Receipt, &right, site, -signed(stock.contents.size()), details)?;
+        return Ok(BOX_ENTRIES.insert(journal.tx, &key, &number)?);
+    }
+    Ok(())
+}
+
+/// Returns true if the batch has an adjustment at the location of `earlier`, after that entry.
+fn is_adjusted_since(journal: &JournalWriter<'_>, batch: &Batch, earlier: &JournalEntry) -> Result<bool, Problem> {
+    let member = journal.booking.member;
+    let start = (member, batch.product.clone(), batch.lot.clone(), earlier.number);
+    for key in BATCH_ENTRIES.under(journal.tx, &batch.key(member)).after(Some(&start)).keys() {
+        let entry = journal::entry(journal.tx, member, key?.3)?;
+        if entry.kind == EntryKind::Adjustment && entry.site == earlier.site {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

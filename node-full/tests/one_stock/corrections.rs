@@ -1,0 +1,110 @@
+//! Corrections of what staff typed: a pack's batch, and a batch's expiry date.
+
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, PHARMACY, REGULATOR, Staff, batch_code, gtin, pack_code, region, tablets, trace_code,
+    units,
+};
+use crate::stock_balance::fields;
+use medproof_basics::clock::format_day;
+use medproof_core::identity::Day;
+use medproof_tests::calendar;
+use serde_json::{Value, json};
+
+const CORRECT: &str = "/v1/packs/correct-batch";
+
+/// Counts three boxes of each of the batches A and B by barcode, and dispenses from one as A, by its trace code.
+async fn dispense_as_a(staff: Staff<'_>, tablet_count: u64) -> String {
+    let line = |lot| json!({ "code": batch_code(&gtin(1), lot), "quantity": 3, "medicine": tablets("Examplol") });
+    staff.receive(json!([line("A"), line("B")])).await;
+    let (traced, code) = trace_code(1, 1);
+    staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": traced, "is_same": true })).await;
+    let request =
+        json!({ "patient": staff.patient().await, "code": code, "lot": "A", "quantity": units(tablet_count) });
+    staff.post("/v1/dispensings", request).await;
+    code
+}
+
+/// Sums a column of the stock balance for the batches A and B, in tablets.
+async fn balance(staff: Staff<'_>, column: &str) -> [i64; 2] {
+    let balance = staff.get(&format!("/v1/stock/balance?from=2020-01-01&product={}", gtin(1))).await;
+    let rows = balance["rows"].as_array().unwrap();
+    ["A", "B"]
+        .map(|lot| rows.iter().filter(|row| row["lot"] == lot).map(|row| row["units"][column].as_i64().unwrap()).sum())
+}
+
+fn expiring_in(days: i32, lot: &str) -> Value {
+    let expiry = format_day(Day(calendar::today().0.checked_add_signed(days).unwrap()));
+    json!({ "product": gtin(1), "lot": lot, "expiry": expiry })
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recall_finds_the_patient_of_a_corrected_pack() {
+    for taken in [4, 10] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let code = dispense_as_a(staff, taken as u64).await;
+        staff.notice(&gtin(1), "B").await;
+        let is_offered = async || staff.get(&format!("/v1/items?code={code}")).await["can_correct_batch"] == true;
+        assert!(is_offered().await);
+        staff.post(CORRECT, json!({ "code": code, "lot": "b" })).await;
+        for (lot, patients) in [("A", 0), ("B", 1)] {
+            assert_eq!(staff.progress(&gtin(1), lot).await["patients"]["affected"], patients);
+        }
+        assert_eq!(Staff::of(&node, PHARMACY).verdict(&code, "holder").await["overall"], "do-not-use");
+        assert_eq!(staff.balanced_units(&gtin(1)).await, 60 - taken);
+        assert_eq!([balance(staff, "received").await, balance(staff, "dispensed").await], [[30, 30], [0, taken]]);
+        let indexed = staff.get(&format!("/v1/stock?product={}", trace_code(1, 1).0)).await;
+        assert_eq!(fields(&indexed["stock"], &["lot", "packs"]), json!([["B", 1]]));
+        assert!(!is_offered().await);
+        assert_eq!(staff.refusal(CORRECT, json!({ "code": code, "lot": "A" })).await, "node.notice.recalled");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_correction_names_mistakes_and_does_not_repeat_a_stocktake() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let code = dispense_as_a(staff, 10).await;
+    for (member, request, refusal) in [
+        (OTHER_HOSPITAL, json!({ "code": code, "lot": "B" }), "rules.holder.other"),
+        (HOSPITAL, json!({ "code": code, "lot": "a" }), "request.parameter"),
+        (HOSPITAL, json!({ "code": code, "lot": "TYPO" }), "request.parameter"),
+        (HOSPITAL, json!({ "code": trace_code(1, 2).1, "lot": "B" }), "rules.pack.absent"),
+    ] {
+        assert_eq!(Staff::of(&node, member).refusal(CORRECT, request).await, refusal);
+    }
+    staff.post("/v1/stocktakes", json!({})).await;
+    let counts = [("A", 3), ("B", 2)].map(|(lot, packs)| json!({ "product": gtin(1), "lot": lot, "quantity": packs }));
+    staff.post("/v1/stocktakes/1/count", json!({ "batches": counts })).await;
+    staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+    staff.post(CORRECT, json!({ "code": code, "lot": "B" })).await;
+    assert_eq!(balance(staff, "on_hand").await, [30, 20]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_shortened_date_applies_under_every_code() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let code = dispense_as_a(staff, 4).await;
+    let correction = expiring_in(-2, "A");
+    staff.post("/v1/lots/correct", correction.clone()).await;
+    assert_eq!(staff.units(&gtin(1), "usable").await, 30);
+    let request = json!({ "patient": staff.patient().await, "code": code });
+    assert_eq!(staff.refusal("/v1/dispensings", request).await, "rules.expired");
+    let batches = json!({ "batches": [{ "product": trace_code(1, 1).0, "lot": "A" }] });
+    assert_eq!(staff.post("/v1/my/batches", batches).await["findings"][0]["expiry"], correction["expiry"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_regulators_correction_does_not_extend_a_date_that_the_hospital_shortened() {
+    let node = region().await;
+    let [first, second] = [OTHER_HOSPITAL, HOSPITAL].map(|member| Staff::of(&node, member));
+    for (staff, serial) in [(first, "X"), (second, "Y")] {
+        staff.receive(json!([{ "code": pack_code(&gtin(1), "A", serial), "medicine": tablets("Examplol") }])).await;
+    }
+    second.post("/v1/lots/correct", expiring_in(10, "A")).await;
+    Staff::of(&node, REGULATOR).post("/v1/lots/correct", expiring_in(100, "A")).await;
+    for (staff, days) in [(first, 100), (second, 10)] {
+        assert_eq!(staff.get("/v1/stock/lines").await["lines"][0]["expiry"], expiring_in(days, "A")["expiry"]);
+    }
+}
