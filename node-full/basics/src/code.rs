@@ -330,6 +330,7 @@ codes! {
     NodeStockShortfall = "node.stock.shortfall" => Conflict,
     NodeStockHeld = "node.stock.held" => Conflict,
     NodeStockSimilarLot = "node.stock.similar-lot" => Conflict,
+    NodeStockSimilarMedicine = "node.stock.similar-medicine" => Conflict,
     NodeStockUnusableGiven = "node.stock.unusable-given" => Conflict,
     NodeStockSerialRefused = "node.stock.serial-refused" => Conflict,
     NodeRecallReported = "node.recall-reported" => Conflict,

@@ -241,6 +241,7 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::Destroy(fields) => outcome::destroy(context, fields),
         Act::Stolen(fields) => outcome::report_stolen(context, fields),
         Act::Lost(fields) => outcome::write_off_lost(context, fields),
+        Act::WriteOffPartly(fields) => outcome::write_off_partly(context, fields),
         Act::Undo(fields) => outcome::undo(context, fields),
         Act::TakeBack(fields) => outcome::take_back(context, fields),
         Act::DispenseReturn(fields) => returns::return_units(context, fields),

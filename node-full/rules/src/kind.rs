@@ -178,6 +178,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     packs(1008, "dispense-return", DISPENSER, AS_HOLDER).since(3),
     packs(1009, "return-outside", HOLDER, AS_HOLDER).since(3),
     packs(1010, "lost", HOLDER, AS_HOLDER).since(4),
+    packs(1011, "write-off-partly", HOLDER, AS_HOLDER).since(4),
     items(1100, "lock", ["r", "h i", "h i", "h i", "h"], AS_ALL_BUT_SHIPPER),
     items(1101, "unlock", ["r", "h i", "h i", "h i", "h"], AS_ALL_BUT_SHIPPER),
     items(1102, "quarantine", HOLDER, AS_HOLDER),

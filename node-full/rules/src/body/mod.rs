@@ -31,7 +31,10 @@ pub use crate::kinds::{
     lots::{LotCorrection, LotHold, LotRecallReason, LotRelease, LotRestriction},
     members::{MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStatusChange},
     movement::{Receive, Return, ReturnReason, Ship},
-    outcome::{CountryCode, Destroy, DestroyReason, DispensedPortion, Export, PartialDispenseBody, TakeBack, Undo},
+    outcome::{
+        CountryCode, Destroy, DestroyReason, DispensedPortion, Export, PartialDispenseBody, PartialWriteOff, TakeBack,
+        Undo,
+    },
     ownership::{ProductConsent, ProductDispute, ProductGiveUp},
     packs::{AliasPair, PackAlias, PackRegister},
     products::{
@@ -272,6 +275,7 @@ acts! {
     1008 DISPENSE_RETURN DispenseReturn(DispenseReturn),
     1009 RETURN_OUTSIDE ReturnOutside(ReturnOutside),
     1010 LOST Lost(ItemsAtSite),
+    1011 WRITE_OFF_PARTLY WriteOffPartly(PartialWriteOff),
     1100 LOCK Lock(Lock),
     1101 UNLOCK Unlock(Unlock),
     1102 QUARANTINE Quarantine(Quarantine),
@@ -317,6 +321,7 @@ impl Act {
             | Self::Dispense(ItemsAtSite { items, .. })
             | Self::Sample(ItemsAtSite { items, .. })
             | Self::PackLotCorrect(PackLotCorrection { items, .. })
+            | Self::WriteOffPartly(PartialWriteOff { items, .. })
             | Self::PackRecall(PackRecall { items })
             | Self::PackRecallLift(PackRecall { items })
             | Self::Lost(ItemsAtSite { items, .. })

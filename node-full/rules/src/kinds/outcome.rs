@@ -9,6 +9,7 @@ use crate::{
     },
     check::ItemRequirements,
     context::ExecutionContext,
+    hold,
     item::{ItemLeaf, ItemWorkingCopy},
     refusal::{ExecutionError, Rule, refuse, require},
     table::{ItemColumn, LotColumn, StateTransition},
@@ -109,6 +110,18 @@ fields! {
         /// The site.
         site: SiteId,
         /// The destroyed items.
+        items: EventItems,
+    }
+}
+
+fields! {
+    /// The holder writes off some units of packs, such as a broken ampoule (rules version 4).
+    PartialWriteOff {
+        /// The reason.
+        reason: DestroyReason,
+        /// The number of units to take from each pack.
+        amount: NonZeroU16,
+        /// The packs.
         items: EventItems,
     }
 }
@@ -220,6 +233,27 @@ pub(crate) fn write_off_lost(
     context.update_items(&fields.items, check, |context, item| {
         item.prior = None;
         item.set_state(State::Destroyed, context.today);
+        Ok(())
+    })
+}
+
+/// Takes units out of packs, which then count as opened. Their holds stay.
+pub(crate) fn write_off_partly(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &PartialWriteOff,
+) -> Result<(), ExecutionError> {
+    let check = ItemRequirements::new(ItemColumn::Destroy, fields.items.capacity);
+    context.update_items(&fields.items, check, |context, item| {
+        let holds = hold::bits(item.prior);
+        item.set_holds(0, context.today);
+        let state = item.known_state()?;
+        if !matches!(state, State::Active | State::PartlyDispensed) {
+            return item.refuse_state(state);
+        }
+        require(fields.amount.get() < item.quantity(), Rule::QuantityShort)?;
+        item.set_quantity(item.quantity() - fields.amount.get());
+        item.set_state(State::PartlyDispensed, context.today);
+        item.set_holds(holds, context.today);
         Ok(())
     })
 }
