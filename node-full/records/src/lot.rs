@@ -195,7 +195,7 @@ impl LockedStore<'_> {
 
 impl<'a> LotMatcher<'a> {
     fn new(batch: LotQuery<'a>, medicines: BTreeSet<ResourceId>) -> Self {
-        let masks = medicines.iter().map(|id| filter_bits(&id.to_string())).chain([filter_bits(batch.lot)]).collect();
+        let masks = medicines.iter().map(|id| filter_bits(&id.to_string())).chain(lot_bits(batch.lot)).collect();
         Self { batch, medicines, masks }
     }
 
@@ -220,7 +220,7 @@ impl FhirResource {
     /// Builds a Bloom filter from the record's lot numbers and the ID of the standalone medication that it references.
     /// The medication's own lot number is not used, because it may be corrected later.
     pub(crate) fn lot_filter(&self) -> u64 {
-        let lots = self.elements().filter(|element| is_lot(&element.path)).map(|element| filter_bits(&element.value));
+        let lots = self.elements().filter(|element| is_lot(&element.path)).flat_map(|element| lot_bits(&element.value));
         lots.chain(self.medicine().map(|medicine| filter_bits(&medicine.to_string())))
             .fold(0, |masks, mark| masks | mark)
     }
@@ -249,7 +249,16 @@ pub(crate) fn is_lot(path: &str) -> bool {
 }
 
 fn same(one: &str, other: &str) -> bool {
-    one.trim().eq_ignore_ascii_case(other.trim())
+    without_spaces(one).eq_ignore_ascii_case(&without_spaces(other))
+}
+
+fn without_spaces(lot: &str) -> String {
+    lot.split_whitespace().collect()
+}
+
+/// Returns the filter bits of a lot number with and without its spaces. Records of earlier releases have only the first.
+fn lot_bits(lot: &str) -> [u64; 2] {
+    [filter_bits(lot), filter_bits(&without_spaces(lot))]
 }
 
 /// Returns the Bloom filter bits for a lot number. It sets three of the 64 bits, which keeps false positives below
