@@ -275,7 +275,8 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     server.product(&own, false).await;
     let traced = "87654320000000000017";
     let line = json!({ "code": traced, "lot": "T1", "expiry": calendar::expiry_date(), "medicine": { "name_en": "Traced", "pack_size": "10" } });
-    prepare("/v1/goods-in", json!({ "lines": [line], "location": "Holds" })).await;
+    let other = json!({ "code": "87654320000000000025", "lot": "T2", "expiry": calendar::expiry_date() });
+    prepare("/v1/goods-in", json!({ "lines": [line, other], "location": "Holds" })).await;
     let release = "/v1/stock/holds/{id}/release";
     vec![
         json_request("/v1/stock/holds", "", hold),
@@ -290,6 +291,7 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
             "",
             json!({ "code": traced, "lot": "T2", "expiry": calendar::expiry_date() }),
         ),
+        json_request("/v1/packs/write-off-partly", "?units=1", json!([traced])),
         json_request("/v1/lots/distinct", "", batch.clone()),
         json_request("/v1/recalls/reports/dismiss", "", batch),
         json_request("/v1/medicines/consent", "", json!({ "product": own, "member": ME.0 })),

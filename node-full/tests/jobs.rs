@@ -6,7 +6,11 @@ use crate::{
     test_node::{GTIN, ME, TestNode},
 };
 use futures_util::future::join_all;
-use medproof_basics::{clock::Clock, config::RateLimits};
+use medproof_basics::{
+    caller::{PurposeOfUse, StaffRole},
+    clock::Clock,
+    config::RateLimits,
+};
 use medproof_store::{StoreError, StoreView, WriteBarrier};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -181,7 +185,9 @@ async fn counted_boxes(node: &TestNode) -> Value {
         json!({ "code": TRACE_CODE, "without_serials": true, "quantity": 2, "lot": lot, "expiry": calendar::expiry_date(), "medicine": medicine })
     };
     post(node, ME, "/v1/goods-in", json!({ "lines": [line("A"), line("B")] })).await;
-    let created = node.call("POST", "/fhir/Patient", Some(&token(node, ME)), r#"{"resourceType":"Patient"}"#).await;
+    let clerk = node.token_of(ME, &[StaffRole::Records], PurposeOfUse::Treat);
+    let created = node.call("POST", "/fhir/Patient", Some(&clerk), r#"{"resourceType":"Patient"}"#).await;
+    assert_eq!(created.status, 201, "{}", created.text());
     json!({ "patient": created.headers["location"].to_str().unwrap().split('/').nth(3), "code": TRACE_CODE, "lot": "A" })
 }
 

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use std::{collections::BTreeMap, ops::Range};
 
 /// The first page of each list. A list with a fixed page size is asked for five rows, so that both histories fill it.
-const LISTS: [&str; 15] = [
+const LISTS: [&str; 18] = [
     "/v1/alerts?open=true",
     "/v1/alerts?most=5",
     "/v1/audit/entries?most=5",
@@ -27,11 +27,14 @@ const LISTS: [&str; 15] = [
     "/v1/purchase-orders?most=5",
     "/v1/purchase-orders?status=open,partly-delivered&most=200",
     "/v1/recalls",
+    "/v1/recalls/reports",
     "/v1/stock?current=true&wards=true",
     "/v1/stock/counted",
     "/v1/stock/journal?most=5",
     "/v1/stock/levels",
+    "/v1/stock/lines",
     "/v1/stock/quarantine",
+    "/v1/stock/tasks",
     "/v1/stocktakes?most=5",
 ];
 

@@ -92,6 +92,7 @@ pub const fn for_event(kind: EventKind) -> Option<Permission> {
         number::SAMPLE => Permission::staff(&[Qa, Regulator, Machine]),
         number::EXPORT => Permission::staff(&[GoodsIn, Qa, Machine]).members(&[Role::Manufacturer, Role::Wholesaler]),
         number::DESTROY => Permission::staff(&[Pharmacist, Qa, Regulator, Machine]),
+        number::WRITE_OFF_PARTLY => Permission::staff(&[Pharmacist, Qa, Machine]).members(SUPPLY_CHAIN),
         number::STOLEN => Permission::staff(&[Pharmacist, GoodsIn, Qa, Regulator, Machine]),
         number::LOCK => Permission::staff(&[Pharmacist, Qa, Regulator]),
         number::QUARANTINE => Permission::staff(&[Nurse, Pharmacist, GoodsIn, Qa, Machine]).members(SUPPLY_CHAIN),

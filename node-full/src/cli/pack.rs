@@ -118,6 +118,9 @@ pub(crate) enum PackCommand {
     },
     /// Record as destroyed; cannot be undone.
     Destroy {
+        /// Write off only this many base units of each pack, such as a broken ampoule.
+        #[arg(long)]
+        units: Option<NonZeroU16>,
         /// The reason: 1 expired, 2 damaged, 3 recalled, 4 returned by a patient, 5 excursion, 6 order of an authority.
         #[arg(long, value_parser = DESTROY_REASON)]
         reason: Option<u8>,
@@ -232,7 +235,11 @@ impl PackCommand {
             Self::Dispense(args) => ("dispense", Vec::new(), args),
             Self::Sample(args) => ("sample", Vec::new(), args),
             Self::Export { country, args } => ("export", vec![("country", country)], args),
-            Self::Destroy { reason, args, confirmation } => {
+            Self::Destroy { units: units @ Some(_), reason, args, confirmation } => {
+                question = Some((confirmation, "ask.write-off-partly"));
+                ("write-off-partly", [optional_param("units", units), optional_param("reason", reason)].concat(), args)
+            }
+            Self::Destroy { units: None, reason, args, confirmation } => {
                 question = Some((confirmation, "ask.destroy"));
                 ("destroy", optional_param("reason", reason), args)
             }

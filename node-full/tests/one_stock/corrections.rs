@@ -91,6 +91,7 @@ async fn a_shortened_date_applies_under_every_code() {
     assert_eq!(staff.units(&gtin(1), "usable").await, 30);
     let request = json!({ "patient": staff.patient().await, "code": code });
     assert_eq!(staff.refusal("/v1/dispensings", request).await, "rules.expired");
+    assert_eq!(staff.verdict(&code, "dispenser").await["axes"]["expiry_day"], calendar::today().0 - 2);
     let batches = json!({ "batches": [{ "product": trace_code(1, 1).0, "lot": "A" }] });
     assert_eq!(staff.post("/v1/my/batches", batches).await["findings"][0]["expiry"], correction["expiry"]);
 }

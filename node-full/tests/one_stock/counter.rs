@@ -10,14 +10,14 @@ use medproof_core::identity::MemberId;
 use serde_json::{Value, json};
 
 /// Receives three counted boxes of ten tablets, and returns their product and a patient.
-async fn three_boxes(staff: Staff<'_>) -> (String, String) {
+pub(super) async fn three_boxes(staff: Staff<'_>) -> (String, String) {
     staff
         .receive(json!([{ "code": batch_code(&gtin(1), "L1"), "quantity": 3, "medicine": tablets("Examplol") }]))
         .await;
     (gtin(1), staff.patient().await)
 }
 
-async fn holds(staff: Staff<'_>) -> Vec<Value> {
+pub(super) async fn holds(staff: Staff<'_>) -> Vec<Value> {
     staff.get("/v1/stock/quarantine").await["holds"].as_array().unwrap().clone()
 }
 
@@ -124,7 +124,13 @@ async fn the_stock_card_names_people_and_papers_and_shows_a_counted_box_once() {
 async fn a_notice_reaches_records_with_a_spaced_number_or_none() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
-    let (product, _) = three_boxes(staff).await;
+    let (product, patient) = three_boxes(staff).await;
+    let vaccination = json!({
+        "resourceType": "Immunization", "status": "completed", "vaccineCode": { "text": "Example" }, "lotNumber": "L 1",
+        "patient": { "reference": format!("Patient/{patient}") }, "occurrenceDateTime": "2026-01-05",
+    });
+    assert_eq!(staff.send("/fhir/Immunization", &vaccination).await.status, 201);
+    assert_eq!(staff.progress(&product, "L1").await["patients"]["affected"], 1);
     let recalled = async || {
         let batches = ["l 1", ""].map(|lot| json!({ "product": product, "lot": lot }));
         fields(&staff.post("/v1/my/batches", json!({ "batches": batches })).await["findings"], &["is_recalled"])
@@ -186,6 +192,8 @@ async fn a_recall_tells_blocked_from_collected_and_missing() {
     let (product, _) = three_boxes(staff).await;
     let packs = ["A", "B", "C"].map(|serial| pack_code(&product, "L1", serial));
     staff.receive(packs.iter().map(|code| json!({ "code": code })).collect()).await;
+    let frozen = json!([{ "product": product, "lot": "L1", "location": "Store" }]);
+    staff.post("/v1/stock/holds", json!({ "reason": "temperature", "lines": frozen })).await;
     staff.notice(&product, "L1").await;
     let collection = async || {
         fields(&json!([staff.progress(&product, "L1").await["collection"]]), &["uncollected", "collected", "missing"])
@@ -224,7 +232,7 @@ async fn a_stocktake_covers_some_medicines_adds_counts_and_looks_into_opened_pac
     staff.post("/v1/stocktakes", json!({ "products": [product] })).await;
     assert_eq!(fields(&staff.get("/v1/stocktakes/1").await["opened"], &["serial", "left"]), json!([["A", 7]]));
     let scanned =
-        staff.post("/v1/stocktakes/1/count", json!({ "scans": [pack_code(&product, "L1", "COUNTED")] })).await;
+        staff.send("/v1/stocktakes/1/count", &json!({ "scans": [pack_code(&product, "L1", "COUNTED")] })).await.json();
     assert_eq!((&scanned["packs_scanned"], &scanned["rejected"][0]["item"]), (&json!(0), &json!(0)));
     let count = async |name: &str, batch: Value| {
         let body = json!({ "batches": [batch] }).to_string();

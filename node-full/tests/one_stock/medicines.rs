@@ -41,7 +41,7 @@ async fn a_second_code_is_a_question_and_its_link_can_be_undone() {
     assert_eq!(staff.refusal("/v1/goods-in", by_trace_code(json!({}))).await, "request.same-medicine");
     staff.post("/v1/goods-in", by_trace_code(json!({ "same_as": barcode }))).await;
     assert_eq!(staff.balanced_units(&traced).await, 60);
-    assert_eq!(fields(&staff.get("/v1/stock/lines").await["lines"], &["product"]), json!([[barcode]]));
+    assert_eq!(fields(&staff.get("/v1/stock/lines").await["lines"], &["product"]), json!([[format!("1:{barcode}")]]));
     staff.notice(&traced, "L1").await;
     assert_eq!(staff.units(&barcode, "usable").await, 0);
     let reasons =
@@ -63,12 +63,62 @@ async fn trace_codes_fill_a_first_order_by_barcode() {
     let delivery = |answer| json!({ "order": "PO-1", "lines": by_trace_code(answer)["lines"] });
     assert_eq!(staff.post("/v1/goods-in/preview", delivery(json!({}))).await["is_ready"], false);
     let linked = delivery(json!({ "same_as": gtin(1) }));
-    assert_eq!(staff.post("/v1/goods-in/preview", linked.clone()).await["lines"][0]["order_product"], gtin(1));
+    assert_eq!(
+        staff.post("/v1/goods-in/preview", linked.clone()).await["lines"][0]["order_product"],
+        format!("1:{}", gtin(1))
+    );
     staff.post("/v1/goods-in", linked).await;
     let order = staff.get("/v1/purchase-orders/PO-1").await;
-    assert_eq!(fields(&order["lines"], &["product", "received"]), json!([[gtin(1), 1]]));
+    assert_eq!(fields(&order["lines"], &["received"]), json!([[1]]));
     staff.notice(&gtin(1), "L1").await;
     assert_eq!((staff.units(&gtin(1), "on_hand").await, staff.units(&gtin(1), "usable").await), (10, 0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recall_blocks_the_batch_under_an_undecided_code() {
+    for is_notice in [true, false] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let (traced, code) = trace_code(1, 1);
+        staff
+            .receive(json!([{ "code": batch_code(&gtin(1), "L1"), "quantity": 5, "medicine": tablets("Examplol") }]))
+            .await;
+        staff.post("/v1/goods-in", json!({ "ask_later": true, "lines": by_trace_code(json!({}))["lines"] })).await;
+        if is_notice {
+            staff.notice(&gtin(1), "L1").await;
+        } else {
+            let recall = json!({ "measure": "recall", "product": gtin(1), "lot": "L1" });
+            Staff::of(&node, REGULATOR).post("/v1/recalls", recall).await;
+            let task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+            let mut polls = 0..600;
+            while staff.units(&traced, "usable").await > 0 && polls.next().is_some() {
+                tokio::time::sleep(Duration::from_millis(100)).await;
+            }
+            task.abort();
+        }
+        let request = json!({ "patient": staff.patient().await, "code": code });
+        assert_eq!(staff.refusal("/v1/dispensings", request.clone()).await, "node.stock.similar-medicine");
+        assert_eq!(fields(&staff.get("/v1/stock/tasks").await["tasks"], &["kind"]), json!([["duplicate"]]));
+        staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": traced, "is_same": false })).await;
+        staff.post("/v1/dispensings", request).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_questions_about_a_recall_outlast_the_stock() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let hyphenated = pack_code(&gtin(1), "L-1", "A");
+    staff.receive(json!([{ "code": hyphenated, "medicine": tablets("Examplol") }])).await;
+    staff.post("/v1/goods-in", json!({ "ask_later": true, "lines": by_trace_code(json!({}))["lines"] })).await;
+    for code in [hyphenated, trace_code(1, 1).1] {
+        staff.post("/v1/dispensings", json!({ "patient": staff.patient().await, "code": code })).await;
+    }
+    staff.notice(&gtin(1), "L1").await;
+    assert_eq!(
+        fields(&staff.get("/v1/stock/tasks").await["tasks"], &["kind"]),
+        json!([["similar-lot"], ["duplicate"]])
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -3,6 +3,7 @@
 mod corrections;
 mod counter;
 mod guarantees;
+mod holds;
 mod medicines;
 mod model;
 mod routes;

@@ -49,7 +49,7 @@ fn a_pharmacist_repairs_the_two_codes_and_the_mistaken_import() {
     let codes = ["product", "other"].map(|field| text(&duplicate[field]));
     fixture.json(&["medicine", "link", "--product", &codes[0], "--other", &codes[1]]);
     let lines = api.get(&format!("/v1/stock/lines?product={}", codes[0]))["lines"].as_array().unwrap().clone();
-    assert!(lines.len() == 2 && lines.iter().all(|line| line["usable"]["value"] == 0), "{lines:?}");
+    assert!(lines.len() == 1 && lines.iter().all(|line| line["usable"]["value"] == 0), "{lines:?}");
     let batches = json!({ "batches": codes.each_ref().map(|code| json!({ "product": code, "lot": "B2501" })) });
     let findings = api.post("/v1/my/batches", "findings", &batches);
     assert!(findings["findings"].as_array().unwrap().iter().all(|found| found["is_recalled"] == true), "{findings}");

@@ -4039,7 +4039,7 @@ export interface components {
         BatchDetails: {
             /** @description The other actions that the caller may take now. */
             actions: components["schemas"]["GoodsAction"][];
-            /** @description The expiry date, `YYYY-MM-DD`. */
+            /** @description The expiry date, `YYYY-MM-DD`. Empty for a batch that was recalled before anybody received it. */
             expiry: string;
             /** @description The events of the batch, oldest first. */
             history: components["schemas"]["HistoryEntry"][];
@@ -4101,7 +4101,7 @@ export interface components {
         };
         /** @description A number of packs of one batch. */
         BatchQuantity: {
-            /** @description The expiry date, `YYYY-MM-DD`. */
+            /** @description The expiry date, `YYYY-MM-DD`. Empty for a batch that was recalled before anybody received it. */
             expiry: string;
             /** @description The product's details. */
             info: components["schemas"]["MedicineInfo"] | null;
@@ -4146,7 +4146,7 @@ export interface components {
         };
         /** @description A batch with the details of its medicine. */
         BatchSummary: {
-            /** @description The expiry date, `YYYY-MM-DD`. */
+            /** @description The expiry date, `YYYY-MM-DD`. Empty for a batch that was recalled before anybody received it. */
             expiry: string;
             /** @description The product's details. */
             info: components["schemas"]["MedicineInfo"] | null;

@@ -7,10 +7,11 @@ use medproof_rules::{
     Rule,
     body::{
         Act, CountryCode, Destroy, DestroyReason, DispensedPortion, EventItems, Export, ItemsAtSite, Lock,
-        PackHoldReason, PartialDispenseBody, Quarantine, Receive, Release, Return, ReturnOutside, ReturnReason, Ship,
-        SiteId, TakeBack, TradeId, Undo, Unlock, number,
+        PackHoldReason, PartialDispenseBody, PartialWriteOff, Quarantine, Receive, Release, Return, ReturnOutside,
+        ReturnReason, Ship, SiteId, TakeBack, TradeId, Undo, Unlock, number,
     },
 };
+use std::num::NonZeroU16;
 
 /// The parameters of an action other than its event kind and items. A parameter is read only if the event kind needs
 /// it.
@@ -49,6 +50,11 @@ pub trait ActionParams {
     /// Returns the reason for the action, using the given function to decode its numeric code.
     fn reason<T>(&self, _: fn(u8) -> Option<T>) -> Result<Option<T>, Self::Error> {
         Ok(None)
+    }
+
+    /// Returns the number of base units to write off from each pack.
+    fn units(&self) -> Result<NonZeroU16, Self::Error> {
+        Err(missing("units").into())
     }
 
     /// Returns the destination country of an export.
@@ -121,6 +127,10 @@ pub fn act<S: ActionParams>(
         number::DESTROY => {
             let reason = params.reason(DestroyReason::from_number)?.unwrap_or(DestroyReason::NotStated);
             Act::Destroy(Destroy { reason, site, items })
+        }
+        number::WRITE_OFF_PARTLY => {
+            let reason = params.reason(DestroyReason::from_number)?.unwrap_or(DestroyReason::NotStated);
+            Act::WriteOffPartly(PartialWriteOff { reason, amount: params.units()?, items })
         }
         number::STOLEN => Act::Stolen(at(items)),
         number::UNDO => Act::Undo(Undo { undone: params.undone()?, site, items }),

@@ -195,6 +195,12 @@ impl<'a> HistoryReader<'a> {
                     let dispensing = DispensingEvent::new(event.id, event.head.clone(), amount, 0);
                     history.dispensings.push(DispensingEvent { site: event.act.site(), ..dispensing });
                 }
+                number::WRITE_OFF_PARTLY => {
+                    if let Act::WriteOffPartly(fields) = &self.event(*index)?.act {
+                        taken += i64::from(fields.amount.get());
+                    }
+                    history.undoable = None;
+                }
                 number::SAMPLE | number::EXPORT => history.undoable = None,
                 number::UNDO => {
                     let last = history.undoable.and_then(|at| history.dispensings.get(at));

@@ -7,7 +7,10 @@ use crate::{
         scanned,
         stock::{
             counted::service::{Booking, checked_text, holds, location},
-            inventory::types::quarantine::{HoldLine, HoldRelease, HoldsPlaced, NewHolds},
+            inventory::{
+                service::holds as pack_holds,
+                types::quarantine::{HoldLine, HoldRelease, HoldsPlaced, NewHolds},
+            },
         },
     },
     workflows::packs::service::{self as packs, ActionRequest, RequestItem},
@@ -15,7 +18,7 @@ use crate::{
 use medproof_basics::{caller::Caller, messages::Language};
 use medproof_ledger::{
     index::LedgerIndex,
-    items::ItemReference,
+    items::{self, ItemReference},
     node::{Node, SubmitStatus},
 };
 use medproof_platform::{
@@ -24,7 +27,7 @@ use medproof_platform::{
 };
 use medproof_rules::{
     Rule,
-    body::{SiteId, number},
+    body::{Capacity, SiteId, number},
 };
 use tokio::task::block_in_place;
 
@@ -56,14 +59,25 @@ pub async fn place(
         items.collect(),
     )
     .await?;
-    for ((position, _), problem) in serialised.iter().zip(done.left_out) {
-        // A pack that a recall had blocked is on hold for this reason too, although the ledger has no second event.
-        let problem = problem.filter(|problem| problem.known() != Some(Rule::HoldAlready.into()));
-        if let Some(slot) = problems.get_mut(*position) {
+    let mut already_held = Vec::new();
+    for ((position, line), problem) in serialised.iter().zip(done.left_out) {
+        if problem.as_ref().is_some_and(|problem| problem.known() == Some(Rule::HoldAlready.into())) {
+            already_held.extend(line.code.as_deref());
+        } else if let Some(slot) = problems.get_mut(*position) {
             *slot = problem.map(|problem| problem.with_status().to_item(language));
         }
     }
+    block_in_place(|| add_reason(node, call.caller, &already_held, request.reason))?;
     Ok(HoldsPlaced { problems, is_pending: matches!(done.acted, Some(SubmitStatus::Waiting(_))) })
+}
+
+/// Adds a reason to packs and cases that are already in quarantine, so that the person who releases them sees it.
+fn add_reason(node: &Node, caller: &Caller, codes: &[&str], reason: HoldReason) -> Result<(), Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let named = codes.iter().map(|code| scanned::subject(&index, code)).collect::<Result<Vec<_>, _>>()?;
+    let found = items::resolve(&index, Capacity::Holder, &named)?.found.into_iter().collect::<Result<_, _>>()?;
+    Ok(pack_holds::add_reason(node, caller.member, found, reason.to_ledger())?)
 }
 
 /// Ends one hold in the member's books. Other holds on the same stock stay.

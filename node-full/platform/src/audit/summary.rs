@@ -69,8 +69,9 @@ pub fn of_act(act: &Act) -> ChangeSummary {
         packs,
         ..ChangedMedicine::default()
     };
+    let amount = if let Act::WriteOffPartly(fields) = act { fields.amount.get().into() } else { 0 };
     for item in act.items().into_iter().flat_map(|items| &items.packs) {
-        change.add(line(&item.pack.product, 1));
+        change.add(ChangedMedicine { amount, ..line(&item.pack.product, 1) });
     }
     if let Act::DispensePartly(fields) = act {
         for portion in &fields.portions {

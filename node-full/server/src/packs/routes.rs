@@ -11,8 +11,8 @@ use crate::{
         handlers,
         handlers::{
             action_params::{
-                ExportParams, NoParams, OutsideReturnParams, PackParams, ReceiveParams, ReleaseParams, ReturnParams,
-                ShipParams, UndoParams, UnlockParams, WardParams,
+                ExportParams, NoParams, OutsideReturnParams, PackParams, PartParams, ReceiveParams, ReleaseParams,
+                ReturnParams, ShipParams, UndoParams, UnlockParams, WardParams,
             },
             goods, verify,
         },
@@ -97,6 +97,8 @@ pub(crate) const ROUTES: &[Route] = &[
     action!("/v1/packs/sample", number::SAMPLE).summary("Marks packs as taken for samples"),
     action!("/v1/packs/export", number::EXPORT, ExportParams).summary("Marks packs as exported from the market"),
     action!("/v1/packs/destroy", number::DESTROY).summary("Marks packs as destroyed; this cannot be undone"),
+    action!("/v1/packs/write-off-partly", number::WRITE_OFF_PARTLY, PartParams)
+        .summary("Writes off some units of a pack; this cannot be undone"),
     action!("/v1/packs/stolen", number::STOLEN).summary("Marks packs as stolen; this cannot be undone"),
     action!("/v1/packs/lock", number::LOCK).summary("Locks packs, as their holder, their issuer or the regulator"),
     action!("/v1/packs/unlock", number::UNLOCK, UnlockParams).summary("Unlocks packs"),

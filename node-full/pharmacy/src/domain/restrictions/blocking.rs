@@ -86,7 +86,7 @@ impl<'a> EventCheck<'a> {
             self.batches.insert(key.clone(), self.usability.restrictions(product, lot)?);
         }
         let forbids = |restriction: &&Restriction| match self.purpose() {
-            Some(Purpose::Receive) if **restriction == Restriction::Hold => false,
+            Some(Purpose::Receive) if !restriction.prevents_receipt() => false,
             Some(_) => !(is_loose && restriction.is_direct()),
             // A member's recalled shipment can be received, so that it can be returned.
             None => matches!(restriction, Restriction::Notice(_)),

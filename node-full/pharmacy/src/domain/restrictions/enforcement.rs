@@ -5,6 +5,7 @@
 
 use super::{
     holds::{self, Hold},
+    lookalikes::{self, LookalikeSearch},
     notices,
     publication::{self, Batch},
     restricted::{self, RestrictedLots},
@@ -45,10 +46,15 @@ type Recalls = BTreeMap<Batch, (Severity, RecallReason)>;
 /// Enforces all recalls, until the node stops.
 pub async fn run(submitter: Submitter<'_>) {
     let (mut checked, mut since, mut could_publish) = (CheckedStock::new(), Instant::now(), false);
+    let mut search = LookalikeSearch::default();
     loop {
         let can_publish = submitter.node.supports(number::LOT_REPORT).unwrap_or(false);
         if since.elapsed() > RECHECK_INTERVAL || can_publish != could_publish {
             (checked, since, could_publish) = (CheckedStock::new(), Instant::now(), can_publish);
+            search = LookalikeSearch::default();
+        }
+        if let Err(error) = block_in_place(|| search.refresh(submitter.node)) {
+            tracing::error!(code = error.code().as_str(), "recalled medicines were not compared with other codes");
         }
         job::resume_all(submitter.node.db(), &NoticeRelease(submitter)).await;
         for member in submitter.node.author().members() {
@@ -75,6 +81,9 @@ pub(super) async fn attempt<E: Into<Problem>>(work: impl Future<Output = std::re
 
 /// Enforces one notice. Returns true once the ledger is in line.
 pub(super) async fn enforce_notice(submitter: Submitter<'_>, member: MemberId, notice: &StockNotice) -> Result<bool> {
+    if let Some(batch) = lookalikes::of_notice(notice) {
+        block_in_place(|| lookalikes::store(submitter.node, member, &batch))?;
+    }
     let mut is_done = true;
     for (batch, details) in block_in_place(|| noticed(submitter.node, member, std::slice::from_ref(notice)))? {
         is_done &= enforce(submitter, &batch, details).await?;

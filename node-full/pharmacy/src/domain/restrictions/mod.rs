@@ -3,6 +3,7 @@
 pub mod blocking;
 pub mod enforcement;
 pub mod holds;
+pub(crate) mod lookalikes;
 pub mod notices;
 mod publication;
 pub mod restricted;

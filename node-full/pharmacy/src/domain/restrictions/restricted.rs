@@ -42,6 +42,11 @@ pub(crate) fn of_product(rows: &Projected, product: &ProductCode) -> Result<Vec<
     LOTS.under(rows, product).keys().map(|key| Ok(key?.1)).collect()
 }
 
+/// Lists the restricted lots of all products.
+pub(super) fn all(rows: &Projected) -> Result<Vec<(ProductCode, Lot)>> {
+    LOTS.all(rows).keys().collect()
+}
+
 /// Returns true for the states in which a lot or product must not be used.
 pub(crate) const fn is_restricted(state: Option<State>) -> bool {
     matches!(state, Some(State::Recalled | State::Withdrawn | State::Quarantined | State::Locked))

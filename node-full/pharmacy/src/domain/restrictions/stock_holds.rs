@@ -3,18 +3,22 @@
 //! Holds stack, so releasing one leaves the others. A pack with a serial is put on hold on the ledger instead.
 
 use super::types::HoldReason;
+use crate::domain::medicines::service::links;
 use medproof_basics::{
     db::{Json, Readable, Table, Transaction},
     error::Result,
+    identifiers::product_text,
     keyring::to_hex,
 };
 use medproof_core::{
     hash::sha256,
     header::UnixMillis,
-    identity::{Lot, MemberId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode},
 };
+use medproof_ledger::index::LedgerIndex;
 use medproof_rules::body::SiteId;
 use serde::{Deserialize, Serialize};
+use std::collections::HashSet;
 
 /// A hold in force.
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -25,6 +29,15 @@ pub struct StoredHold {
     pub(crate) lot: Option<String>,
     /// The held part, or `None` for everything that the member has or receives.
     pub(crate) part: Option<HeldPart>,
+    /// The product code and the serial of the counted box that was scanned for it.
+    #[serde(default)]
+    pub(crate) pack: Option<(String, String)>,
+    /// The IDs of the holds whose units are among this one's.
+    #[serde(default)]
+    pub(crate) includes: Vec<String>,
+    /// Whether it was meant for everything at its location.
+    #[serde(default)]
+    pub(crate) covered_all: bool,
     pub(crate) reason: HoldReason,
     pub(crate) note: Option<String>,
     pub(crate) staff: String,
@@ -64,7 +77,18 @@ impl StoredHold {
     /// Creates a hold on everything of a medicine. `seed` makes its ID unique.
     pub(crate) fn new(reason: HoldReason, staff: &str, now: UnixMillis, seed: &[u8]) -> Self {
         let id = format!("{:012x}-{}", now.0, to_hex(sha256(seed).0.get(..6).unwrap_or_default()));
-        Self { id, lot: None, part: None, reason, note: None, staff: staff.to_owned(), time_ms: now.0 }
+        Self {
+            id,
+            lot: None,
+            part: None,
+            pack: None,
+            includes: Vec::new(),
+            covered_all: false,
+            reason,
+            note: None,
+            staff: staff.to_owned(),
+            time_ms: now.0,
+        }
     }
 
     /// Adds or replaces the hold.
@@ -101,6 +125,41 @@ pub(crate) fn on_parts(
     let holds = HOLDS.under(rows, &(*member, product.clone())).values().collect::<Result<Vec<_>>>()?;
     let of_batch = holds.into_iter().filter(|hold| hold.lot.as_deref() == Some(lot.as_str()));
     Ok(of_batch.filter_map(|hold| hold.part.map(|part| (hold, part))).collect())
+}
+
+/// Lists the holds on quantities of one batch at a location, each with its base units.
+pub(crate) fn at_site(
+    rows: &impl Readable,
+    batch: &(MemberId, ProductCode, Lot),
+    site: SiteId,
+    pack_size: u64,
+) -> Result<Vec<(StoredHold, u64)>> {
+    let parts = on_parts(rows, batch)?.into_iter().filter(|(_, part)| part.site == site.0);
+    Ok(parts.map(|(hold, part)| (hold, part.units(pack_size))).collect())
+}
+
+/// Sums the units of holds at one location. A hold that another includes adds nothing.
+pub(crate) fn total(holds: &[(StoredHold, u64)]) -> u64 {
+    let included: HashSet<_> = holds.iter().flat_map(|(hold, _)| &hold.includes).collect();
+    holds.iter().filter(|(hold, _)| !included.contains(&hold.id)).map(|(_, units)| units).sum()
+}
+
+/// Returns the name under which a hold remembers a counted box.
+pub(crate) fn box_name(pack: &PackId) -> (String, String) {
+    (product_text(&pack.product), pack.serial.as_str().to_owned())
+}
+
+/// Finds a hold that was placed by scanning this counted box.
+pub(crate) fn on_box(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Option<StoredHold>> {
+    let name = Some(box_name(pack));
+    for product in links::products(index, member, &pack.product)? {
+        for hold in HOLDS.under(index.view(), &(member, product)).values() {
+            if hold.as_ref().map_or(true, |hold| hold.pack == name) {
+                return hold.map(Some);
+            }
+        }
+    }
+    Ok(None)
 }
 
 /// Returns true if the whole batch or medicine is on hold under any of `products`.

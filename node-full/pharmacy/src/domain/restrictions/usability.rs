@@ -1,9 +1,10 @@
 //! Decides whether a member may use a batch. Every route that receives, moves, hands out or reports stock asks here.
 //!
 //! A restriction applies under every code of the medicine, and to batch numbers in any case. A number that differs from a
-//! restricted one only in hyphens is unusable until a person has decided.
+//! restricted one only in hyphens is unusable until a person has decided. So is a batch whose number is recalled under
+//! a code that looks like the same medicine.
 
-use super::{notices, stock_holds, types::UnusableReason};
+use super::{lookalikes, notices, stock_holds, types::UnusableReason};
 use crate::domain::medicines::service::{links, own};
 use medproof_basics::{
     code::Code,
@@ -52,6 +53,8 @@ pub enum Restriction {
     Notice(String),
     /// The batch with this similar number is restricted.
     SimilarLot(String),
+    /// The batch is recalled under a code that may be the same medicine.
+    SimilarMedicine,
     /// The member has put the whole batch or medicine on hold.
     Hold,
     /// It has expired.
@@ -72,12 +75,23 @@ impl<'a> Usability<'a> {
         if purpose == Purpose::Receive {
             self.require_admitted()?;
         }
-        let applies = |restriction: &Restriction| purpose == Purpose::HandOut || *restriction != Restriction::Hold;
+        let applies = |restriction: &Restriction| purpose == Purpose::HandOut || restriction.prevents_receipt();
         self.restrictions(product, lot)?.into_iter().find(applies).map_or(Ok(()), |first| Err(first.problem()))
     }
 
     /// Lists every reason why the batch must not be used.
     pub fn restrictions(&self, product: &ProductCode, lot: &Lot) -> Result<Vec<Restriction>> {
+        let mut found = self.under_known_codes(product, lot)?;
+        for other in lookalikes::undecided(&self.index, self.member, product)? {
+            if self.under_known_codes(&other, lot)?.iter().any(Restriction::is_recall) {
+                found.push(Restriction::SimilarMedicine);
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    fn under_known_codes(&self, product: &ProductCode, lot: &Lot) -> Result<Vec<Restriction>> {
         let mut found = Vec::new();
         let products = links::products(&self.index, self.member, product)?;
         for (position, product) in products.iter().enumerate() {
@@ -212,6 +226,11 @@ impl Restriction {
         matches!(self, Self::Ledger { is_direct: true, .. } | Self::Expired { is_direct: true })
     }
 
+    /// Returns true if the batch must not even be received. Otherwise the new goods are blocked like the others.
+    pub const fn prevents_receipt(&self) -> bool {
+        !matches!(self, Self::Hold | Self::SimilarMedicine)
+    }
+
     /// Returns true for a recall or withdrawal, whether on the ledger or by a notice.
     pub fn is_recall(&self) -> bool {
         match self {
@@ -228,6 +247,7 @@ impl Restriction {
             }
             Self::Notice(_) => Code::NodeNoticeRecalled,
             Self::SimilarLot(_) => Code::NodeStockSimilarLot,
+            Self::SimilarMedicine => Code::NodeStockSimilarMedicine,
             Self::Hold => Code::NodeStockHeld,
             Self::Expired { .. } => Rule::Expired.into(),
         }
@@ -259,6 +279,11 @@ enum Likeness {
     Same,
     Similar,
     Different,
+}
+
+/// Returns true if two batch numbers differ in hyphens, and in nothing else but case.
+pub(crate) fn is_similar(lot: &Lot, other: &Lot) -> bool {
+    compare(lot, other.as_str()) == Likeness::Similar
 }
 
 fn compare(lot: &Lot, other: &str) -> Likeness {

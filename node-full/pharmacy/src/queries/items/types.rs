@@ -102,7 +102,7 @@ pub struct BatchSummary {
     pub info: Option<MedicineInfo>,
     /// The batch number.
     pub lot: String,
-    /// The expiry date, `YYYY-MM-DD`.
+    /// The expiry date, `YYYY-MM-DD`. Empty for a batch that was recalled before anybody received it.
     pub expiry: String,
     /// Whether the expiry date has passed.
     pub is_expired: bool,
@@ -324,6 +324,8 @@ pub enum ItemAction {
     Stolen,
     /// Record its destruction.
     Destroy,
+    /// Write off some of its units.
+    WriteOffPartly,
 }
 
 /// An action on a batch or a medicine.

@@ -7,7 +7,11 @@ use crate::{
             service::{links, own},
             types::BilingualNames,
         },
-        restrictions::usability::{Restriction, Usability},
+        restrictions::{
+            lookalikes,
+            restricted::RestrictedLots,
+            usability::{Restriction, Usability, is_similar},
+        },
         stock::{has_had, inventory::service::book::StockBook},
         trade::service::orders,
     },
@@ -16,7 +20,7 @@ use crate::{
 use medproof_basics::identifiers::product_text;
 use medproof_core::identity::{Lot, MemberId, ProductCode};
 use medproof_ledger::node::Node;
-use medproof_platform::api::problem::Problem;
+use medproof_platform::{api::problem::Problem, projection::Projected};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Lists the member's tasks, the most urgent kind first.
@@ -29,7 +33,21 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
         unsized_packs.extend(book.contents(&key)?.per_pack.is_none().then(|| key.product.clone()));
         stock.entry(key.product).or_default().insert(key.lot);
     }
-    let (mut tasks, mut pairs) = (Vec::new(), BTreeSet::new());
+    // Patients may have got all of a batch that a recall could mean, so those questions outlast the stock.
+    let recalls = Projected::read(node, &[&RestrictedLots])?;
+    for (product, lot) in similar_to_restricted(&recalls, member)? {
+        stock.entry(product).or_default().insert(lot);
+    }
+    let mut recalled_as = BTreeMap::new();
+    for (product, other) in lookalikes::questions(&index, member)? {
+        if has_had(&index, member, &product, None)? {
+            stock.entry(product.clone()).or_default();
+            recalled_as.insert(product, other);
+        }
+    }
+    let mut pairs: BTreeSet<_> =
+        recalled_as.iter().map(|(one, other)| BTreeSet::from([one.clone(), other.clone()])).collect();
+    let mut tasks = Vec::new();
     for (product, lots) in &stock {
         let Some(info) = own::info(&index, member, product)? else { continue };
         let mut add = |kind, lot: Option<&Lot>, other| {
@@ -50,7 +68,9 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
         }
         let is_recorded = own::product_recorder(&index, product)?.is_some();
         let is_own = !is_recorded && index.product(product)?.is_some_and(|(_, leaf)| leaf.issuer == member);
-        if (is_recorded || is_own)
+        if let Some(other) = recalled_as.get(product) {
+            add(TaskKind::Duplicate, None, Some(product_text(other)));
+        } else if (is_recorded || is_own)
             && let Some(other) = links::lookalike(&index, member, (product, &info), lots.first())?
             && has_had(&index, member, &other, None)?
             && pairs.insert(BTreeSet::from([product.clone(), other.clone()]))
@@ -69,4 +89,19 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
     tasks.extend(orders::overdue(node, member)?.into_iter().map(overdue));
     tasks.sort_by_key(|task| task.kind);
     Ok(StockTasks { tasks })
+}
+
+/// Lists the batches that the member has or had, and whose numbers are similar to a restricted one.
+fn similar_to_restricted(rows: &Projected, member: MemberId) -> Result<Vec<(ProductCode, Lot)>, Problem> {
+    let index = rows.index();
+    let mut batches = Vec::new();
+    for (product, restricted) in lookalikes::restricted_batches(rows, member)? {
+        let Some(restricted) = restricted else { continue };
+        for code in links::products(&index, member, &product)? {
+            for lot in index.lot_numbers_of(&code)?.into_iter().filter(|lot| is_similar(lot, &restricted)) {
+                batches.extend(has_had(&index, member, &code, Some(&lot))?.then(|| (code.clone(), lot)));
+            }
+        }
+    }
+    Ok(batches)
 }

@@ -8,6 +8,7 @@ use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::{CountryCode, SiteId, TradeId, number};
 use schemars::JsonSchema;
 use serde::Deserialize;
+use std::num::NonZeroU16;
 
 /// The parameters of an action, from its query or body. Each is checked only when the action needs it.
 #[derive(Clone, Copy)]
@@ -23,6 +24,7 @@ pub(crate) struct ActionQueryParams<'a> {
     override_reason: Option<&'a str>,
     supplier: Option<&'a str>,
     delivery_note: Option<&'a str>,
+    units: Option<NonZeroU16>,
     country: Option<&'a str>,
     /// The event kind to undo.
     kind: Option<u16>,
@@ -45,6 +47,7 @@ impl<'a> ActionQueryParams<'a> {
             override_reason: None,
             supplier: None,
             delivery_note: None,
+            units: None,
             country: None,
             kind: None,
             allowance_minutes: 0,
@@ -103,6 +106,10 @@ impl ActionParams for ActionQueryParams<'_> {
     fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Problem> {
         let number = self.reason.map(|text| query::integer("reason", text)).transpose()?;
         number.map(|number| from_number(number).ok_or_else(|| parameter("reason"))).transpose()
+    }
+
+    fn units(&self) -> Result<NonZeroU16, Problem> {
+        self.units.ok_or_else(|| parameter("units"))
     }
 
     fn country(&self) -> Result<CountryCode, Problem> {
@@ -220,6 +227,19 @@ pub(crate) struct OutsideReturnParams {
 impl OwnParams for OutsideReturnParams {
     fn add_to<'a>(&'a self, params: ActionQueryParams<'a>) -> ActionQueryParams<'a> {
         ActionQueryParams { supplier: self.supplier.as_deref(), delivery_note: self.delivery_note.as_deref(), ..params }
+    }
+}
+
+/// The parameters of a write-off of part of a pack.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PartParams {
+    /// The number of base units, such as ampoules, to take from each pack. At least one must remain.
+    units: u16,
+}
+
+impl OwnParams for PartParams {
+    fn add_to<'a>(&'a self, params: ActionQueryParams<'a>) -> ActionQueryParams<'a> {
+        ActionQueryParams { units: NonZeroU16::new(self.units), ..params }
     }
 }
 

@@ -147,6 +147,17 @@ pub fn products(index: &LedgerIndex<'_>, member: MemberId, code: &ProductCode) -
     Ok(codes)
 }
 
+/// Returns true if the member has linked two codes, or declared them different.
+pub(crate) fn is_decided(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    one: &ProductCode,
+    other: &ProductCode,
+) -> Result<bool> {
+    Ok(products(index, member, one)?.contains(other)
+        || DISTINCT.contains(index.view(), &(member, one.clone(), other.clone()))?)
+}
+
 /// Lists the codes that are part of any of the member's links.
 pub(crate) fn all_linked(index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<ProductCode>> {
     let links = MAIN_CODES.under(index.view(), &member).collect::<Result<Vec<_>>>()?;

@@ -171,7 +171,7 @@ fn canonical(item: ItemId) -> CanonicalItem {
 
 /// Each action with the kind of event that it records, or for an undo the kind that it reverses. The most likely next
 /// step comes first.
-const ACTIONS: [(ItemAction, EventKind); 22] = [
+const ACTIONS: [(ItemAction, EventKind); 23] = [
     (ItemAction::Receive, number::RECEIVE),
     (ItemAction::Dispense, number::DISPENSE),
     (ItemAction::DispensePartly, number::DISPENSE_PARTLY),
@@ -192,6 +192,7 @@ const ACTIONS: [(ItemAction, EventKind); 22] = [
     (ItemAction::Undo, number::SAMPLE),
     (ItemAction::Undo, number::EXPORT),
     (ItemAction::TakeBack, number::TAKE_BACK),
+    (ItemAction::WriteOffPartly, number::WRITE_OFF_PARTLY),
     (ItemAction::Stolen, number::STOLEN),
     (ItemAction::Destroy, number::DESTROY),
 ];

@@ -97,6 +97,7 @@ impl<'a> Journey<'a> {
             _ if own != step.sender => {}
             (Act::WardIssue(issue), _) => entry.ward = viewer.ward(Location::of(Some(issue.site.0))),
             (Act::DispenseReturn(returned), _) => entry.amount = Some(returned.amount.get()),
+            (Act::WriteOffPartly(fields), _) => entry.amount = Some(fields.amount.get()),
             (Act::DispensePartly(partly), CanonicalItem::Pack(pack)) => {
                 let portion = partly.portions.iter().find(|portion| portion.pack == *pack);
                 entry.amount = portion.map(|portion| portion.amount.get());
@@ -120,6 +121,7 @@ const fn reason(act: &Act) -> Option<u8> {
         Act::Return(fields) => fields.reason as u8,
         Act::ReturnOutside(fields) => fields.reason as u8,
         Act::Destroy(fields) => fields.reason as u8,
+        Act::WriteOffPartly(fields) => fields.reason as u8,
         Act::Lock(fields) => fields.reason as u8,
         Act::Quarantine(fields) => fields.reason as u8,
         _ => return None,
@@ -127,7 +129,8 @@ const fn reason(act: &Act) -> Option<u8> {
 }
 
 /// The kinds that have a reason, a ward or an amount.
-const DETAILED_KINDS: [EventKind; 8] = [
+const DETAILED_KINDS: [EventKind; 9] = [
+    number::WRITE_OFF_PARTLY,
     number::RETURN,
     number::RETURN_OUTSIDE,
     number::DESTROY,

@@ -37,7 +37,7 @@ impl Viewer<'_> {
             product: product_text(product),
             info: own::info(&index, self.member(), product)?.as_ref().map(MedicineInfo::from),
             lot: lot.as_str().to_owned(),
-            expiry: format_day(expiry),
+            expiry: if expiry == own::UNKNOWN_EXPIRY { String::new() } else { format_day(expiry) },
             is_expired: expiry < self.submitter.node.earliest_valid_expiry(),
             restrictions: restrictions.iter().map(|restriction| restriction.code().as_str().to_owned()).collect(),
             is_reported: index.recall_reports(product, lot)?.open().next().is_some(),

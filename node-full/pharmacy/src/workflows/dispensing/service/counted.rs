@@ -70,7 +70,11 @@ pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>
     let (view, site) = (node.view(), handout.location()?);
     let contents = named.batch.stock(&view, &LedgerIndex::new(&view), call.caller.member, site)?.contents;
     let released = Amount::packs(request.amount.map_or(1, |packs| packs.get().into()));
-    let amount = request.quantity.map_or(Ok(released), |quantity| Amount::requested(quantity, contents))?;
+    let amount = match request.quantity.map(|quantity| Amount::requested(quantity, contents)).transpose()? {
+        // Count base units, as the record of a pack with a serial does.
+        Some(amount) if contents.size() > 1 => Amount { packs: 0, loose: amount.units(contents)?.unsigned_abs() },
+        amount => amount.unwrap_or(released),
+    };
     let allows_shortfall = request.quantity.is_none() || request.allow_shortfall;
     book(handout, Demand { named: &named, site, amount, allows_shortfall }).map(Some)
 }

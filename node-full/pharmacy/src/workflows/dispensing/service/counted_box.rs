@@ -11,7 +11,10 @@ use super::{Handout, counted, record::Given};
 use crate::{
     domain::{
         medicines::{service::own, types::quantity::PackContents},
-        restrictions::usability::Purpose,
+        restrictions::{
+            stock_holds,
+            usability::{Purpose, Restriction},
+        },
         stock::counted::{
             service::{
                 batch::{Amount, Batch, signed},
@@ -87,6 +90,7 @@ pub struct Intent {
 pub(super) async fn dispense(
     submitter: Submitter<'_>,
     handout: &Handout<'_>,
+    warnings: &mut Vec<Warning>,
 ) -> Result<Option<DispensingRecord>, Problem> {
     let (node, member) = (handout.node, handout.call.caller.member);
     let scanned = block_in_place(|| scan::unrecorded_pack(&LedgerIndex::new(&node.view()), &handout.request.code))?;
@@ -97,7 +101,7 @@ pub(super) async fn dispense(
             handout.batch_name().find_box(&LedgerIndex::new(&node.view()), member, handout.location()?)
         })?;
         let Some(found) = found else { return Ok(None) };
-        if let Some(done) = block_in_place(|| begin(handout, &found))? {
+        if let Some(done) = block_in_place(|| begin(handout, &found, warnings))? {
             return Ok(Some(done));
         }
     }
@@ -109,11 +113,18 @@ pub(super) async fn dispense(
 
 /// Takes the box out of the journal and stores its job. If the box cannot be recorded, or only an opened one is left,
 /// dispenses from the counted stock instead.
-fn begin(handout: &Handout<'_>, CountedBox { pack, named }: &CountedBox) -> Result<Option<DispensingRecord>, Problem> {
+fn begin(
+    handout: &Handout<'_>,
+    CountedBox { pack, named }: &CountedBox,
+    warnings: &mut Vec<Warning>,
+) -> Result<Option<DispensingRecord>, Problem> {
     let (node, call, batch, site) = (handout.node, handout.call, &named.batch, handout.location()?);
     let (member, view) = (call.caller.member, node.view());
     let index = LedgerIndex::new(&view);
     batch.require_usable(node, member, Purpose::HandOut, named.printed_expiry)?;
+    if stock_holds::on_box(&index, member, pack)?.is_some() {
+        return Err(Restriction::Hold.problem());
+    }
     let stock = batch.stock(&view, &index, member, site)?;
     let loose = handout.amount_from(stock.contents)?.map(|units| u64::from(units.get()));
     if loose.is_some_and(|units| units > stock.contents.size()) {
@@ -132,6 +143,7 @@ fn begin(handout: &Handout<'_>, CountedBox { pack, named }: &CountedBox) -> Resu
             loose.filter(|_| stock.contents.size() > 1).map_or(Amount::packs(1), |loose| Amount { packs: 0, loose });
         return counted::book(handout, Demand { named, site, amount, allows_shortfall: false }).map(Some);
     }
+    warnings.extend((stock.held > 0).then_some(Warning::PartOnHold));
     let intent = Intent {
         delivery,
         product: product_text(&batch.product),

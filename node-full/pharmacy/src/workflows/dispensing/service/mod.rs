@@ -137,7 +137,13 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     if request.amount.is_some() && request.quantity.is_some() {
         return Err(invalid::parameter("amount").because("invalid.amount-and-quantity"));
     }
-    let mut done = hand_out(submitter, records, (call, patient), params, request).await?;
+    let handout = Handout { node: submitter.node, records, call, patient, site: params.site()?, request };
+    let mut warnings = Vec::new();
+    let mut done = match counted_box::dispense(submitter, &handout, &mut warnings).await? {
+        Some(done) => done,
+        None => hand_out(submitter, &handout, params).await?,
+    };
+    done.warnings.extend(warnings);
     // The dispensing is booked, so a failure to find its warnings must not fail the request.
     if block_in_place(|| records.is_deceased(call.caller.member, patient)).unwrap_or(false) {
         done.warnings.push(Warning::DeceasedPatient);
@@ -149,16 +155,11 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
 
 async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
     submitter: Submitter<'_>,
-    records: &PatientRecordStore,
-    (call, patient): (MemberRequest<'_>, ResourceId),
+    handout: &Handout<'_>,
     params: S,
-    request: &DispenseRequest,
 ) -> Result<DispensingRecord, Problem> {
-    let handout = Handout { node: submitter.node, records, call, patient, site: params.site()?, request };
-    if let Some(done) = counted_box::dispense(submitter, &handout).await? {
-        return Ok(done);
-    }
-    if let Some(done) = block_in_place(|| counted::dispense(&handout))? {
+    let Handout { records, call, request, .. } = *handout;
+    if let Some(done) = block_in_place(|| counted::dispense(handout))? {
         return Ok(done);
     }
     let (pack, amount) = block_in_place(|| {

@@ -2,7 +2,10 @@
 
 use crate::domain::{
     medicines::service::own,
-    restrictions::usability::{Restriction, Usability, lot_in_record},
+    restrictions::{
+        stock_holds,
+        usability::{Restriction, Usability, lot_in_record},
+    },
     scanned,
     stock::counted::service::scan,
 };
@@ -59,6 +62,9 @@ fn reason(
     }
     for identifier in &given.identifiers {
         let Ok(ItemReference::Pack(pack)) = scanned::subject(&index, identifier) else { continue };
+        if stock_holds::on_box(&index, member, &pack)?.is_some() {
+            return Ok(Some(Code::NodeStockHeld));
+        }
         let Some(path) = index.canonical_pack(&pack)?.map(|pack| index.paths().pack(&pack)) else { continue };
         let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { continue };
         return Ok(match index.pack_standing(&path, &leaf)?.state.known() {

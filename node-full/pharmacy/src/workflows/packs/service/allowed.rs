@@ -95,6 +95,10 @@ impl ActionParams for TrialParams {
         Ok(None)
     }
 
+    fn units(&self) -> Result<NonZeroU16, Problem> {
+        Ok(NonZeroU16::MIN)
+    }
+
     fn country(&self) -> Result<CountryCode, Problem> {
         CountryCode::new(*b"CN").map_err(|_| parameter("country"))
     }

@@ -4,8 +4,9 @@
 use super::undoable::undoable;
 use crate::{
     domain::{
+        medicines::service::own,
         restrictions::{
-            notices,
+            notices, stock_holds,
             usability::{Restriction, Usability},
         },
         scanned,
@@ -19,7 +20,7 @@ use medproof_core::{
     anchor::Anchor,
     encoding::Message,
     header::UnixMillis,
-    identity::{Lot, MemberId},
+    identity::{Day, Lot, MemberId, PackId},
     plain::{Client, ManySettled, Policy, Settled, scan_codes},
     proof::{LookupKey, MAX_KEYS, Proof},
     scan::{ParseMode, parse},
@@ -169,6 +170,11 @@ fn verdict_response(
     let mut verdict = if let Value::Object(members) = json!(settled.verdict) { members } else { Map::new() };
     verdict.extend(own_findings(submitter.node, call.caller.member, (settled, scan), purpose)?);
     let item = canonical(submitter.node, scan)?;
+    if let (Some(CanonicalItem::Pack(pack)), Some(Value::Object(axes))) = (&item, verdict.get_mut("axes")) {
+        axes.extend(
+            shortened_expiry(submitter.node, call.caller.member, pack)?.map(|day| ("expiry_day".into(), day.0.into())),
+        );
+    }
     let waiting = item.as_ref().map(|item| submitter.outbox.waiting(item)).transpose()?.flatten();
     let undoable = match &item {
         Some(CanonicalItem::Pack(pack)) => undoable(submitter.node, call, pack)?,
@@ -190,7 +196,9 @@ fn own_findings(
     let index = LedgerIndex::new(&view);
     let Some(reading) = &settled.reading else { return Ok(fields) };
     let lot = settled.verdict.axes.lot_ledger.as_ref().or(reading.lot.as_ref()).and_then(|lot| Lot::new(lot).ok());
+    let mut found = Vec::new();
     if let Some((pack, _)) = scan::unrecorded_pack(&index, scan)? {
+        found.extend(stock_holds::on_box(&index, member, &pack)?.map(|_| Restriction::Hold));
         let batches = scan::batches_of_box(&index, member, &pack, lot.as_ref())?;
         let lots: Vec<_> = batches
             .iter()
@@ -198,24 +206,35 @@ fn own_findings(
             .collect();
         fields.extend((!lots.is_empty()).then(|| ("counted_lots".to_owned(), json!(lots))));
     }
-    let mut found = Vec::new();
     for product in reading.products.iter().filter_map(|product| parse_product(product)) {
         match &lot {
             Some(lot) => found.extend(Usability::new(node, index, member).restrictions(&product, lot)?),
             None => found.extend(notices::covering(&index, member, (&product, None))?.map(Restriction::Notice)),
         }
     }
-    found
-        .retain(|restriction| !restriction.is_direct() && (purpose != "receiver" || *restriction != Restriction::Hold));
+    found.retain(|restriction| !restriction.is_direct());
     if found.is_empty() {
         return Ok(fields);
     }
     let proved = settled.verdict.reasons.iter().copied().filter(|reason| *reason != codes::ACTIVE);
     let reasons: Vec<_> = found.iter().map(|restriction| restriction.code().as_str()).chain(proved).collect();
     let notice = found.iter().find_map(|found| if let Restriction::Notice(id) = found { Some(id) } else { None });
-    fields.extend([("overall".to_owned(), json!("do-not-use")), ("reasons".to_owned(), json!(reasons))]);
+    let overall = match settled.verdict.overall {
+        _ if purpose != "receiver" || found.iter().any(Restriction::prevents_receipt) => "do-not-use",
+        "ok" => "warn",
+        proved => proved,
+    };
+    fields.extend([("overall".to_owned(), json!(overall)), ("reasons".to_owned(), json!(reasons))]);
     fields.extend(notice.map(|id| ("recall_notice".to_owned(), json!(id))));
     Ok(fields)
+}
+
+/// Returns the member's own expiry date for a pack, if it is earlier than the ledger's.
+fn shortened_expiry(node: &Node, member: MemberId, pack: &PackId) -> Result<Option<Day>, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let Some(leaf) = index.lot_of(pack)? else { return Ok(None) };
+    Ok(Some(own::expiry(&index, member, &pack.product, &leaf)?).filter(|own| *own < leaf.expiry))
 }
 
 /// Returns the registered pack or unit for a scan.

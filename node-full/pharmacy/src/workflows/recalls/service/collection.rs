@@ -3,21 +3,29 @@
 use super::journeys::Journeys;
 use crate::{
     domain::{
-        restrictions::holds::{is_in_stock, is_only_blocked},
+        restrictions::{
+            holds::{is_in_stock, is_only_blocked},
+            stock_holds,
+            types::HoldReason,
+        },
         stock::{
             counted::{
                 service::{batch::Batch, totals::totals},
                 types::EntryKind,
             },
-            inventory::service::{book::StockBook, holds::missing_mark},
+            inventory::service::{
+                book::StockBook,
+                holds::{EffectiveState, missing_mark},
+            },
         },
     },
     workflows::recalls::types::progress::{Collection, RecallCounts},
 };
-use medproof_core::identity::Lot;
-use medproof_core::identity::MemberId;
-use medproof_core::identity::ProductCode;
-use medproof_core::leaf::State;
+use medproof_basics::error::NodeError;
+use medproof_core::{
+    identity::{Lot, MemberId, PackId, ProductCode},
+    leaf::State,
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
 use medproof_rules::ItemId;
@@ -50,7 +58,7 @@ pub(super) fn of_member(
                 Some(ItemId::Pack(pack)) if missing_mark(&book, member, &pack)?.is_some_and(|mark| !mark.is_found) => {
                     counts.missing += 1
                 }
-                Some(ItemId::Pack(pack)) if !is_only_blocked(book.rows(), member, &pack)? => counts.collected += 1,
+                Some(ItemId::Pack(pack)) if is_set_aside(&book, member, &pack)? => counts.collected += 1,
                 _ => counts.uncollected += 1,
             }
             Ok(())
@@ -60,6 +68,12 @@ pub(super) fn of_member(
         add_counted(&index, member, batches, &mut counts)?;
     }
     Ok(counts)
+}
+
+/// Returns true if the pack is in quarantine for more than a notice. An excursion or a lock leaves it on its shelf.
+fn is_set_aside(book: &StockBook, member: MemberId, pack: &PackId) -> Result<bool, NodeError> {
+    let is_quarantined = EffectiveState::of(&book.index(), pack)?.is_some_and(|state| state.is_quarantined());
+    Ok(is_quarantined && !is_only_blocked(book.rows(), member, pack)?)
 }
 
 fn add_counted(
@@ -76,7 +90,10 @@ fn add_counted(
         let batch = Batch::find(index, product, lot)?;
         for site in batch.sites(index.view(), member)? {
             let stock = batch.stock(index.view(), index, member, site)?;
-            let on_shelf = stock.free().div_ceil(stock.contents.size());
+            let mut holds = stock_holds::at_site(index.view(), &batch.key(member), site, stock.contents.size())?;
+            // The node places these by itself, so nobody has touched the shelf.
+            holds.retain(|(hold, _)| !matches!(hold.reason, HoldReason::Temperature | HoldReason::Contract));
+            let on_shelf = stock.units.saturating_sub(stock_holds::total(&holds)).div_ceil(stock.contents.size());
             counts.uncollected += on_shelf;
             counts.collected += stock.packs() - on_shelf;
         }

@@ -49,8 +49,8 @@ use medproof_platform::{
     },
 };
 use medproof_rules::body::{
-    Act, Capacity, DispensedPortion, EventBody, EventItems, ItemsAtSite, PackHoldReason, PartialDispenseBody,
-    Quarantine, SiteId, number,
+    Act, Capacity, DestroyReason, DispensedPortion, EventBody, EventItems, ItemsAtSite, PackHoldReason,
+    PartialDispenseBody, PartialWriteOff, Quarantine, SiteId, number,
 };
 use std::{collections::BTreeMap, num::NonZeroU16};
 use tokio::{task::block_in_place, time::timeout};
@@ -195,6 +195,10 @@ impl BookingRun<'_> {
         let site = SiteId(node.config().member.site);
         let lacking = u16::try_from(difference.booked - difference.found).ok().filter(|lacking| Some(*lacking) < left);
         let act = match lacking.and_then(NonZeroU16::new).zip(items.packs.first().and_then(|item| item.salt)) {
+            Some((amount, _)) if node.supports(number::WRITE_OFF_PARTLY)? => {
+                Act::WriteOffPartly(PartialWriteOff { reason: DestroyReason::NotStated, amount, items })
+            }
+            // Older rules can take units from a pack only by dispensing them.
             Some((amount, salt)) => Act::DispensePartly(PartialDispenseBody {
                 site,
                 portions: vec![DispensedPortion { pack, salt, amount }],

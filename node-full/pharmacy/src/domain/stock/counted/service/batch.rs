@@ -108,12 +108,8 @@ impl Batch {
         let key = (member, self.product.clone(), self.lot.clone(), site);
         let packs = BALANCES.get(rows, &key)?.unwrap_or(0);
         let units = packs.saturating_mul(contents.size()).saturating_sub(OPENED.get(rows, &key)?.unwrap_or(0));
-        let parts = stock_holds::on_parts(rows, &self.key(member))?.into_iter().filter(|(_, part)| part.site == site.0);
-        Ok(LineStock {
-            contents,
-            units,
-            held: parts.map(|(_, part)| part.units(contents.size())).sum::<u64>().min(units),
-        })
+        let held = stock_holds::total(&stock_holds::at_site(rows, &self.key(member), site, contents.size())?);
+        Ok(LineStock { contents, units, held: held.min(units) })
     }
 
     /// Lists the locations that have counted stock of the batch.

@@ -8,7 +8,7 @@ use super::{
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
-    restrictions::{stock_holds::StoredHold, usability::Purpose},
+    restrictions::usability::Purpose,
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
 use medproof_basics::{code::Code, text::check_name};
@@ -112,8 +112,8 @@ pub fn check_receipt(node: &Node, member: MemberId, line: &StockLine) -> Result<
     receivable(node, batch.stock(&view, &index, member, line.site)?, member, &batch, &line.clone().into()).map(drop)
 }
 
-/// Moves each line from its location to `to`. Stock that must not be used can move only to the store, and its hold
-/// moves with it.
+/// Moves each line from its location to `to`. Stock that must not be used can move only to the store, and its holds
+/// move with it.
 pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[impl Line]) -> Booked {
     let move_line = |journal: &mut JournalWriter<'_>, batch: &Batch, line: &BookedLine| {
         let units = journal.stock(batch, line.site)?.taken(line.amount)?;
@@ -125,14 +125,12 @@ pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[impl Lin
             batch.require_usable(node, booking.member, Purpose::HandOut, line.expiry)?;
             line.hold.as_ref().map_or(Ok(()), |_| Err(Problem::new(Code::NodeStockHeld)))?;
         }
-        let hold = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
-        let hold = hold.transpose()?;
+        let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
+        let holds = holds.transpose()?.unwrap_or_default();
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
         journal.append(EntryKind::Move, batch, line.site, -units, other(to))?;
         journal.append(EntryKind::Move, batch, to, units, other(line.site))?;
-        let Some(hold) = hold else { return Ok(()) };
-        let moved = StoredHold { id: journal.new_hold(hold.reason)?.id, ..hold };
-        journal.hold(batch, to, units.unsigned_abs(), moved).map(drop)
+        journal.carry_holds(batch, to, holds)
     };
     writer::commit(node, booking, EntryKind::Move, |journal| append_lines(journal, lines, move_line))
 }
@@ -193,7 +191,9 @@ fn adjust_with(
         if stock.units == 0 {
             location::require_known(node, journal.tx, booking.member, line.site)?;
         }
-        journal.append(EntryKind::Adjustment, &batch, line.site, change, details.clone()).map(drop)
+        journal.append(EntryKind::Adjustment, &batch, line.site, change, details.clone())?;
+        // A surplus lay among the other units, so it shares a hold on all of them.
+        journal.extend_holds(&batch, line.site, if stock.free() == 0 { change.max(0).unsigned_abs() } else { 0 }, 0)
     };
     writer::commit(node, booking, EntryKind::Adjustment, |journal| {
         let mut changes = adjustments.iter().enumerate().filter(|(_, line)| line.change != 0);

@@ -180,9 +180,12 @@ pub(crate) fn reverse(
         writer.append(kind, &batch, site, signed(units), details(id))?;
         if matches!(reversal, Reversal::OnHold(_)) {
             writer.hold(&batch, site, units, writer.new_hold(HoldReason::PatientReturn)?)?;
-        } else if invented > 0 {
-            // The dispensing was no evidence that the lacking units existed, so its adjustment goes first.
-            writer.append(EntryKind::Adjustment, &batch, site, -signed(invented), shortfall_details(id))?;
+        } else {
+            if invented > 0 {
+                // The dispensing was no evidence that the lacking units existed, so its adjustment goes first.
+                writer.append(EntryKind::Adjustment, &batch, site, -signed(invented), shortfall_details(id))?;
+            }
+            writer.extend_holds(&batch, site, units - invented, entry.time_ms)?;
         }
         let is_mistake = matches!(reversal, Reversal::Mistake);
         Dispensing { returned_by: Some(booking.request.0), is_mistake, ..dispensing }.save(writer.tx)

@@ -118,6 +118,7 @@ pub(crate) fn list(index: &LedgerIndex<'_>, member: MemberId) -> error::Result<V
             name_zh,
             name_en,
             lot: hold.lot,
+            serial: hold.pack.map(|(_, serial)| serial),
             site: hold.part.map(|part| part.site),
             quantity: hold.part.zip(contents).map(|(part, contents)| contents.quantity(part.units(contents.size()))),
             reason: hold.reason,
@@ -138,9 +139,9 @@ fn place_line(
 ) -> Result<(), Problem> {
     let member = journal.booking.member;
     // The code of one box means that box.
-    let is_box =
-        line.code.as_deref().map(|code| scan::unrecorded_pack(&journal.index, code)).transpose()?.flatten().is_some();
-    let packs = line.quantity.or_else(|| (is_box && line.loose_units.is_none()).then_some(1));
+    let scanned = line.code.as_deref().map(|code| scan::unrecorded_pack(&journal.index, code)).transpose()?.flatten();
+    let pack = scanned.map(|(pack, _)| stock_holds::box_name(&pack));
+    let packs = line.quantity.or_else(|| (pack.is_some() && line.loose_units.is_none()).then_some(1));
     let amount = Amount { packs: packs.unwrap_or(0), loose: line.loose_units.unwrap_or(0).into() };
     let is_whole = line.location.is_none() && packs.is_none() && line.loose_units.is_none();
     if let (true, None, None, Some(product)) = (is_whole, &line.code, &line.lot, &line.product) {
@@ -159,7 +160,7 @@ fn place_line(
             &batch.product,
         )?;
     } else if packs.is_some() || line.loose_units.is_some() {
-        journal.hold(&batch, site, stock.taken(amount)?.unsigned_abs(), new_hold()?)?;
+        journal.hold(&batch, site, stock.taken(amount)?.unsigned_abs(), StoredHold { pack, ..new_hold()? })?;
     } else if stock.units > 0 {
         journal.hold(&batch, site, stock.units, new_hold()?)?;
     } else {

@@ -10,6 +10,7 @@ pub mod batch;
 mod booking;
 mod delivery_note;
 pub mod dispensing;
+mod held_units;
 pub mod holds;
 pub mod journal;
 pub(crate) mod location;

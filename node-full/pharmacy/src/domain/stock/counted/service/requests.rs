@@ -5,9 +5,10 @@ use super::{
     batch::{Amount, Batch},
     booking,
     booking::{Booked, BookedLine},
-    location, writer,
+    location, scan, writer,
 };
 use crate::domain::{
+    restrictions::stock_holds,
     stock::counted::types::{EntryKind, RequestLine, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest},
     trade::service::orders::receipts::Purchase,
 };
@@ -72,8 +73,11 @@ pub(crate) fn resolve(
     let stock_line = |line: &RequestLine| -> Result<BookedLine, Problem> {
         let named = line.name().find_counted(&index, origin.member, site)?;
         let amount = Amount { packs: line.quantity, loose: line.loose_units.unwrap_or(0).into() };
+        let scanned = line.name().code.map(|code| scan::unrecorded_pack(&index, code)).transpose()?.flatten();
+        let on_box = scanned.map(|(pack, _)| stock_holds::on_box(&index, origin.member, &pack)).transpose()?.flatten();
+        let hold = line.hold.clone().or(on_box.map(|hold| hold.id));
         let Batch { product, lot, .. } = named.batch;
-        Ok(BookedLine { product, lot, site, amount, expiry: named.printed_expiry, hold: line.hold.clone() })
+        Ok(BookedLine { product, lot, site, amount, expiry: named.printed_expiry, hold })
     };
     lines.iter().enumerate().map(|(item, line)| stock_line(line).map_err(|error| error.extra("item", item))).collect()
 }

@@ -7,22 +7,18 @@ use super::{
 };
 use crate::domain::{
     medicines::service::own,
-    restrictions::{
-        stock_holds::{self, HeldPart, StoredHold},
-        types::HoldReason,
-    },
     stock::counted::types::{EntryDetails, EntryKind, EntryUnits, JournalEntry},
 };
 use medproof_basics::{
     code::Code,
     db::{Readable, Transaction},
     error::NodeError,
-    keyring::{random, to_hex},
+    keyring::to_hex,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
 use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_platform::{
-    api::{invalid, names::product_text, problem::Problem},
+    api::{names::product_text, problem::Problem},
     audit::{
         service::details as audit_details,
         summary::{ChangeSummary, ChangedMedicine},
@@ -137,7 +133,7 @@ impl JournalWriter<'_> {
             if matches!(kind, EntryKind::Move | EntryKind::Dispense | EntryKind::Receipt) {
                 return Err(Problem::new(Code::NodeStockHeld));
             }
-            self.shrink_holds(batch, site, before, before.held - units)?;
+            self.limit_holds(batch, site, units)?;
         }
         self.set_balance(batch, site, after)?;
         let (member, number) = (self.booking.member, self.head.count + 1);
@@ -164,67 +160,6 @@ impl JournalWriter<'_> {
         }
         self.entries.push(JournalEntry { hash: to_hex(&self.head.hash.0), ..entry });
         Ok(number)
-    }
-
-    /// Puts `units` at a location on hold. Refuses more than is free there.
-    pub(crate) fn hold(
-        &self,
-        batch: &Batch,
-        site: SiteId,
-        units: u64,
-        hold: StoredHold,
-    ) -> Result<StoredHold, Problem> {
-        let stock = self.stock(batch, site)?;
-        if units > stock.units {
-            return Err(shortage(batch, stock, units));
-        }
-        let part = Some(HeldPart::new(site, units, stock.contents.size()));
-        let hold = StoredHold { lot: Some(batch.lot.as_str().to_owned()), part, ..hold };
-        hold.save(self.tx, self.booking.member, &batch.product)?;
-        Ok(hold)
-    }
-
-    /// Creates a hold with an ID of its own, in the name of the person who books.
-    pub(crate) fn new_hold(&self, reason: HoldReason) -> Result<StoredHold, Problem> {
-        Ok(StoredHold::new(reason, self.booking.staff, self.now, &random()?))
-    }
-
-    /// Takes `units` out of the hold `id`, because they are leaving their location. Returns the hold as it was.
-    pub(super) fn take_from_hold(
-        &self,
-        batch: &Batch,
-        site: SiteId,
-        id: &str,
-        units: u64,
-    ) -> Result<StoredHold, Problem> {
-        let size = self.stock(batch, site)?.contents.size();
-        let mut parts = stock_holds::on_parts(self.tx, &batch.key(self.booking.member))?.into_iter();
-        let found = parts.find(|(hold, part)| hold.id == id && part.site == site.0 && part.units(size) >= units);
-        let (hold, part) = found.ok_or_else(|| invalid::value("hold", id, "invalid.hold"))?;
-        self.resize_hold(batch, hold.clone(), HeldPart::new(site, part.units(size) - units, size))?;
-        Ok(hold)
-    }
-
-    /// Reduces the newest holds by `excess` units, because the location no longer has them.
-    fn shrink_holds(&self, batch: &Batch, site: SiteId, stock: LineStock, excess: u64) -> Result<(), Problem> {
-        let size = stock.contents.size();
-        let mut room = stock.held - excess;
-        for (hold, part) in stock_holds::on_parts(self.tx, &batch.key(self.booking.member))? {
-            if part.site == site.0 {
-                let kept = part.units(size).min(room);
-                room -= kept;
-                self.resize_hold(batch, hold, HeldPart::new(site, kept, size))?;
-            }
-        }
-        Ok(())
-    }
-
-    fn resize_hold(&self, batch: &Batch, hold: StoredHold, part: HeldPart) -> Result<(), NodeError> {
-        let member = self.booking.member;
-        if part.units(1) == 0 {
-            return hold.release(self.tx, (member, &batch.product), (self.booking.staff, None), self.now);
-        }
-        StoredHold { part: Some(part), ..hold }.save(self.tx, member, &batch.product)
     }
 
     fn set_balance(&self, batch: &Batch, site: SiteId, stock: LineStock) -> Result<(), NodeError> {

@@ -106,11 +106,13 @@ pub(crate) fn packs_on_hold(node: &Node, rows: &Projected, member: MemberId) -> 
         if state.holder != member || state.standing > StockStatus::InTransit {
             continue;
         }
+        let further = if bit == HoldFlags::QUARANTINE { further_notes(rows, member, &pack, note)? } else { Vec::new() };
+        let notes = [note].into_iter().chain(further).map(|note| (bit, note));
         if let Some(last) = packs.last_mut().filter(|last| last.pack == pack) {
-            last.notes.push((bit, note));
+            last.notes.extend(notes);
         } else {
             let lot = index.item(&index.paths().pack(&pack))?.and_then(|row| row.lot).ok_or_else(|| NOTES.damaged())?;
-            packs.push(PackOnHold { pack, lot, state, notes: vec![(bit, note)] });
+            packs.push(PackOnHold { pack, lot, state, notes: notes.collect() });
         }
     }
     rows.remove_outdated(node, NOTES, &ended, |note| note.position)?;
@@ -123,6 +125,24 @@ pub(crate) fn missing_mark(book: &StockBook, member: MemberId, pack: &PackId) ->
     let Some(note) = NOTES.get(book.rows(), &(pack.clone(), HoldFlags::QUARANTINE))? else { return Ok(None) };
     let is_quarantined = EffectiveState::of(&book.index(), pack)?.is_some_and(|state| state.is_quarantined());
     Ok(Some(mark).filter(|mark| is_quarantined && note.position < mark.position))
+}
+
+/// Notes a further reason for packs that are already in quarantine. The ledger stores only the first.
+pub(crate) fn add_reason(node: &Node, member: MemberId, items: Vec<CanonicalItem>, reason: PackHoldReason) -> Result {
+    let view = node.view();
+    let position = view.log_size().0;
+    let note = HoldNote { reason: reason as u8, day: day_of(node.clock().now()).0, is_by_contract: false, position };
+    let packs = history::packs_at(&LedgerIndex::new(&view), items, LeafIndex(position))?;
+    node.db().write(member, |tx| {
+        packs.into_iter().try_for_each(|pack| FURTHER.insert(tx, &(member, pack, note.reason), &note))
+    })
+}
+
+/// Lists the reasons that were added to the quarantine that began with `first`.
+fn further_notes(rows: &Projected, member: MemberId, pack: &PackId, first: HoldNote) -> Result<Vec<HoldNote>> {
+    let mut notes = FURTHER.under(rows, &(member, pack.clone())).values().collect::<Result<Vec<_>>>()?;
+    notes.retain(|note| note.position > first.position && note.reason != first.reason);
+    Ok(notes)
 }
 
 impl MissingMark {
@@ -212,4 +232,6 @@ const KINDS: [EventKind; 3] = [number::LOCK, number::QUARANTINE, number::READING
 
 /// Notes by pack and hold bit.
 const NOTES: Table<(PackId, u8), Json<HoldNote>> = Table::new("hold-note");
+/// Further reasons for a quarantine, by their number.
+const FURTHER: Table<(MemberId, PackId, u8), Json<HoldNote>> = Table::new("hold-further");
 const MISSING: Table<(MemberId, PackId), Json<MissingMark>> = Table::new("hold-missing");

@@ -87,7 +87,8 @@ fn opened_pack(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Resu
     }))
 }
 
-const OPENING_KINDS: [EventKind; 3] = [number::DISPENSE_PARTLY, number::DISPENSE_RETURN, number::UNDO];
+const OPENING_KINDS: [EventKind; 4] =
+    [number::WRITE_OFF_PARTLY, number::DISPENSE_PARTLY, number::DISPENSE_RETURN, number::UNDO];
 
 const OTHER_KINDS: [EventKind; 8] = [
     number::LOST,

@@ -38,6 +38,8 @@ pub struct StockHold {
     pub quantity: Option<Quantity>,
     /// The reason.
     pub reason: HoldReason,
+    /// The serial of the counted box that was scanned for it.
+    pub serial: Option<String>,
     /// The staff's own words.
     pub note: Option<String>,
     /// The person or client application that placed it.

@@ -42,10 +42,13 @@ impl PastContents {
                 }
                 number::DISPENSE => 0,
                 number::UNDO => before_last,
-                number::DISPENSE_PARTLY | number::DISPENSE_RETURN => match history::act_at(index, at)? {
-                    Act::DispenseReturn(fields) => left.saturating_add(fields.amount.get()),
-                    act => left.saturating_sub(portion(&act, pack)),
-                },
+                number::DISPENSE_PARTLY | number::DISPENSE_RETURN | number::WRITE_OFF_PARTLY => {
+                    match history::act_at(index, at)? {
+                        Act::DispenseReturn(fields) => left.saturating_add(fields.amount.get()),
+                        Act::WriteOffPartly(fields) => left.saturating_sub(fields.amount.get()),
+                        act => left.saturating_sub(portion(&act, pack)),
+                    }
+                }
                 _ => left,
             };
             (before_last, left) = (left, after);

@@ -153,7 +153,7 @@ pub(crate) struct CardRow {
     pub(crate) movements: Movements,
 }
 
-/// Marks a request's partial dispensing as a stocktake's correction of an opened pack. Call this before sending it.
+/// Marks a request as a stocktake's correction of an opened pack. Call this before sending it.
 pub(crate) fn mark_as_adjustment(node: &Node, member: MemberId, request: Digest) -> Result {
     node.db().write(member, |tx| ADJUSTMENTS.insert(tx, &(member, request), &()))
 }
@@ -224,7 +224,7 @@ const TOTALS: Table<(MemberId, StockKey), (u64, i64)> = Table::new("book2-total"
 const CARD: Table<(MemberId, ProductCode, UnixMillis, u64, StockKey), Movements> = Table::new("book2-card");
 /// The base units in a full pack with a serial, by batch.
 const FULL_PACKS: Table<(MemberId, ProductCode, Lot), u16> = Table::new("book2-full-pack");
-/// The request IDs of the partial dispensings that are corrections.
+/// The request IDs of the corrections of opened packs.
 const ADJUSTMENTS: Table<(MemberId, Digest), ()> = Table::new("book-adjustment");
 /// The time zone of [`DAYS`] and [`MONTHS`].
 const TIME_ZONES: Table<MemberId, String> = Table::new("book2-zone");

@@ -11,6 +11,7 @@ use crate::domain::stock::counted::{
 use medproof_basics::{clock::format_day, db::Transaction, error::Result, identifiers::parse_product};
 use medproof_core::{
     event::EventKind,
+    hash::Digest,
     header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId},
     log::LeafIndex,
@@ -133,9 +134,12 @@ impl EventPosting<'_> {
                 )?;
             }
             Act::DispensePartly(fields) => {
-                let is_adjustment = ADJUSTMENTS.contains(self.tx, &(self.member, body.idempotency))?;
-                let flow = if is_adjustment { Flow::Adjusted } else { Flow::Dispensed };
+                let flow = self.flow_of(body.idempotency, Flow::Dispensed)?;
                 fields.portions.iter().try_for_each(|it| self.apply(&it.pack, Effect::Take(flow, it.amount.get())))?;
+            }
+            Act::WriteOffPartly(fields) => {
+                let effect = Effect::Take(self.flow_of(body.idempotency, Flow::WrittenOff)?, fields.amount.get());
+                fields.items.packs.iter().try_for_each(|item| self.apply(&item.pack, effect))?;
             }
             Act::PackLotCorrect(fields) => {
                 fields.items.packs.iter().try_for_each(|item| self.change_lot(&item.pack, &fields.lot))?;
@@ -151,6 +155,11 @@ impl EventPosting<'_> {
         self.flows
             .into_iter()
             .try_for_each(|(key, moved)| add_movements(self.tx, (node, self.member), moment, key, moved))
+    }
+
+    /// Returns the column for units that a request takes from a pack: `usual`, unless a stocktake made the request.
+    fn flow_of(&self, request: Digest, usual: Flow) -> Result<Flow> {
+        Ok(if ADJUSTMENTS.contains(self.tx, &(self.member, request))? { Flow::Adjusted } else { usual })
     }
 
     /// Moves a pack to another batch, together with its receipt and the units that have left it.
@@ -307,7 +316,7 @@ fn effect_of(act: &Act, is_own: bool) -> Option<Effect> {
 }
 
 /// The kinds of event that move stock.
-pub(crate) const KINDS: [EventKind; 20] = [
+pub(crate) const KINDS: [EventKind; 21] = [
     number::PACK_REGISTER,
     number::PACK_RECORD,
     number::PACK_LOT_CORRECT,
@@ -328,6 +337,7 @@ pub(crate) const KINDS: [EventKind; 20] = [
     number::DISPENSE_RETURN,
     number::RETURN_OUTSIDE,
     number::LOST,
+    number::WRITE_OFF_PARTLY,
 ];
 
 /// The kinds with which another member can change this member's stock.

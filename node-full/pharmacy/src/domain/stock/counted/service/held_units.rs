@@ -1,0 +1,115 @@
+//! Keeps the holds on quantities in step with the journal.
+//!
+//! Counted units have no identity, so two holds count as different units unless one is known to include the other. That
+//! is so if one covers everything at the location, or both name the same box. A hold ends only when it is released or
+//! its units are certainly gone.
+
+use super::{
+    batch::Batch,
+    writer::{JournalWriter, shortage},
+};
+use crate::domain::restrictions::{
+    stock_holds::{self, HeldPart, StoredHold},
+    types::HoldReason,
+};
+use medproof_basics::keyring::random;
+use medproof_platform::api::{invalid, problem::Problem};
+use medproof_rules::body::SiteId;
+use std::collections::BTreeMap;
+
+/// Holds, each with a number of base units.
+type HeldUnits = Vec<(StoredHold, u64)>;
+
+impl JournalWriter<'_> {
+    /// Creates a hold with an ID of its own, in the name of the person who books.
+    pub(crate) fn new_hold(&self, reason: HoldReason) -> Result<StoredHold, Problem> {
+        Ok(StoredHold::new(reason, self.booking.staff, self.now, &random()?))
+    }
+
+    /// Puts `units` at a location on hold. Refuses more than the location has.
+    pub(crate) fn hold(&self, batch: &Batch, site: SiteId, units: u64, mut hold: StoredHold) -> Result<(), Problem> {
+        let stock = self.stock(batch, site)?;
+        if units > stock.units {
+            return Err(shortage(batch, stock, units));
+        }
+        let is_all = units == stock.units;
+        hold.covered_all = is_all && hold.pack.is_none() && hold.reason != HoldReason::PatientReturn;
+        for (mut other, held) in self.holds_at(batch, site)? {
+            if is_all || (hold.pack.is_some() && hold.pack == other.pack && units >= held) {
+                hold.includes.push(other.id);
+            } else if held >= stock.units {
+                other.includes.push(hold.id.clone());
+                self.set_held(batch, site, other, held)?;
+            }
+        }
+        self.set_held(batch, site, StoredHold { lot: Some(batch.lot.as_str().to_owned()), ..hold }, units)
+    }
+
+    /// Takes `units` out of the hold `id`, because they are leaving their location. Returns every hold that may be on
+    /// those units.
+    pub(super) fn take_from_hold(
+        &self,
+        batch: &Batch,
+        site: SiteId,
+        id: &str,
+        units: u64,
+    ) -> Result<HeldUnits, Problem> {
+        let holds = self.holds_at(batch, site)?;
+        let named = holds.iter().find(|(hold, held)| hold.id == id && *held >= units).cloned();
+        let (named, total) = named.ok_or_else(|| invalid::value("hold", id, "invalid.hold"))?;
+        let mut leaving = Vec::new();
+        for (hold, held) in holds {
+            let staying = if hold.id == named.id || hold.includes.contains(&named.id) {
+                held.saturating_sub(units)
+            } else if named.includes.contains(&hold.id) {
+                held.min(total - units)
+            } else {
+                continue;
+            };
+            leaving.push((hold.clone(), held.min(units)));
+            self.set_held(batch, site, hold, staying)?;
+        }
+        Ok(leaving)
+    }
+
+    /// Places the holds from [`Self::take_from_hold`] at the units' new location.
+    pub(super) fn carry_holds(&self, batch: &Batch, site: SiteId, holds: HeldUnits) -> Result<(), Problem> {
+        let mut new_ids = BTreeMap::new();
+        for (hold, _) in &holds {
+            new_ids.insert(hold.id.clone(), self.new_hold(hold.reason)?.id);
+        }
+        for (hold, units) in holds {
+            let includes = hold.includes.iter().filter_map(|id| new_ids.get(id).cloned()).collect();
+            let id = new_ids.get(&hold.id).cloned().unwrap_or_default();
+            self.set_held(batch, site, StoredHold { id, includes, covered_all: false, ..hold }, units)?;
+        }
+        Ok(())
+    }
+
+    /// Limits each hold to the `remaining` units, after held ones have left without naming their hold.
+    pub(super) fn limit_holds(&self, batch: &Batch, site: SiteId, remaining: u64) -> Result<(), Problem> {
+        let mut larger = self.holds_at(batch, site)?.into_iter().filter(|(_, held)| *held > remaining);
+        larger.try_for_each(|(hold, _)| self.set_held(batch, site, hold, remaining))
+    }
+
+    /// Adds `units` to the holds that have covered the whole location since `since_ms`, because the units never left it.
+    pub(super) fn extend_holds(&self, batch: &Batch, site: SiteId, units: u64, since_ms: u64) -> Result<(), Problem> {
+        let holds = self.holds_at(batch, site)?.into_iter();
+        let mut later = holds.filter(|(hold, _)| hold.covered_all && hold.time_ms >= since_ms);
+        later.try_for_each(|(hold, held)| self.set_held(batch, site, hold, held + units))
+    }
+
+    fn holds_at(&self, batch: &Batch, site: SiteId) -> Result<HeldUnits, Problem> {
+        let size = self.stock(batch, site)?.contents.size();
+        Ok(stock_holds::at_site(self.tx, &batch.key(self.booking.member), site, size)?)
+    }
+
+    fn set_held(&self, batch: &Batch, site: SiteId, hold: StoredHold, units: u64) -> Result<(), Problem> {
+        let member = self.booking.member;
+        if units == 0 {
+            return Ok(hold.release(self.tx, (member, &batch.product), (self.booking.staff, None), self.now)?);
+        }
+        let part = Some(HeldPart::new(site, units, self.stock(batch, site)?.contents.size()));
+        Ok(StoredHold { part, ..hold }.save(self.tx, member, &batch.product)?)
+    }
+}
