@@ -50,11 +50,13 @@ test("a pharmacist quarantines packs with a reason, and cannot release them", as
   const box = await packed(node, node.demo.tokens["goods-in"], packs.slice(2, 5));
   const page = await openConsole(t, browser, node, "pharmacist");
   await openMenu(page, "Quarantine");
-  await click(page, "Quarantine packs");
-  await page.getByRole("heading", { name: "Quarantine packs" }).waitFor();
+  await click(page, "Quarantine stock");
+  await page.getByRole("heading", { name: "Quarantine stock" }).waitFor();
   for (const code of [packs[0], packs[1], box]) await scan(page, code);
+  await shows(page, "3 scanned");
+  await click(page, "Give the reason");
   await choose(page, "Reason", "Damaged");
-  await click(page, "Quarantine 3 items");
+  await click(page, "Quarantine");
   await shows(page, "3 done");
   await checkScreen(page, "quarantine-new");
   await goTo(page, "/quarantine?reason=damaged");
@@ -69,10 +71,10 @@ test("a pharmacist quarantines packs with a reason, and cannot release them", as
 test("quality assurance releases packs, cases and locks, and sees each refusal", async (t) => {
   await asked(node, "/v1/packs/lock?reason=7", [packs[0], packs[5]]);
   const page = await openConsole(t, browser, node, "qa");
-  await page.getByRole("link", { name: /^In quarantine/ }).waitFor();
+  await page.getByRole("link", { name: /^Items in quarantine/ }).waitFor();
   // Tasks move down while more urgent ones arrive.
   await page.waitForFunction(() => !document.querySelector('[aria-busy="true"]'));
-  await page.getByRole("link", { name: /Release, return or destroy \d+ packs/ }).click();
+  await page.getByRole("link", { name: /Release, return or destroy \d+ items/ }).click();
   await row(page, "Case of 3 packs").waitFor();
   await checkScreen(page, "quarantine");
   for (const text of [serialOf(packs[0]), serialOf(packs[1]), serialOf(packs[5]), "Case of 3 packs"])
@@ -135,8 +137,8 @@ test("a logger's file draws the curve and quarantines the packs, and quality ass
     [serialOf(vaccines[1])],
   );
   await openMenu(page, "Dashboard");
-  await shows(page, "D0000: quarantine");
-  await page.getByRole("link", { name: "Hepatitis B vaccine 10 µg: assess the temperature of 1 pack" }).click();
+  await shows(page, "D0000: collect");
+  await page.getByRole("link", { name: "Hepatitis B vaccine 10 µg: assess the temperature of 1 item" }).click();
   await row(page, "COLD1").getByRole("link", { name: "Assess the temperature record" }).click();
   await shows(page, "In quarantine because of a temperature excursion");
   await openMenu(page, "Temperature");
@@ -148,5 +150,5 @@ test("a list that fails to load does not look empty", async (t) => {
   await page.route("**/v1/stock/quarantine?*", (route) => route.abort());
   await goTo(page, "/quarantine");
   await shows(page, "The node did not answer");
-  assert.equal(await page.getByText("No pack is in quarantine").count(), 0);
+  assert.equal(await page.getByText("Nothing is in quarantine").count(), 0);
 });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
-import { asked, newLot, newMedicine, newPatient } from "../staff.js";
+import { asked, checked, newLot, newMedicine, newPatient } from "../staff.js";
 import { HOSPITAL, packed } from "../supplier.js";
 import {
   checkScreen,
@@ -86,10 +86,10 @@ test("the issuer recalls its batch with a class and a cause, after seeing the ef
 
 test("a pharmacist quarantines and returns the recalled packs, and no others", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist");
-  await page.getByRole("link", { name: `batch ${LOT}: quarantine 6 packs` }).waitFor();
+  await page.getByRole("link", { name: `batch ${LOT}: collect 6 packs` }).waitFor();
   await page.getByRole("link", { name: "Open recall" }).waitFor();
   await shows(page, "Patients reached: 0 of 1");
-  const open = await page.getByRole("link", { name: /: quarantine \d+ pack|: contact \d+ patient/ }).all();
+  const open = await page.getByRole("link", { name: /: collect \d+ pack|: contact \d+ patient/ }).all();
   const addresses = await Promise.all(open.map((link) => link.getAttribute("href")));
   const recalls = new Set(addresses.map((address) => address.split("?")[0]));
   const badge = page.getByRole("navigation").getByRole("link", { name: "Recalls" }).locator(".count");
@@ -99,11 +99,11 @@ test("a pharmacist quarantines and returns the recalled packs, and no others", a
   await row(page, LOT).getByText("Class I recall").waitFor();
   await checkScreen(page, "recalls");
   await row(page, LOT).getByRole("link", { name: "Ibuprofen" }).click();
-  await shows(page, "returned or destroyed: 0 of 6");
+  await shows(page, "Packs collected: 0 of 6");
   assert.equal(await page.getByText("Where the packs are").count(), 0, "other members' stock is private");
   await checkScreen(page, "recall");
-  await click(page, "Quarantine packs");
-  await heading(page, "Quarantine packs");
+  await click(page, "Collect stock");
+  await heading(page, "Collect stock");
   // The second code has no batch number, and the wholesaler still holds the last pack.
   for (const code of [
     otherBatch,
@@ -119,20 +119,23 @@ test("a pharmacist quarantines and returns the recalled packs, and no others", a
   await shows(page, "2 scanned items are not part of this recall");
   await shows(page, "A case also holds other goods");
   await checkScreen(page, "recall-quarantine");
-  await click(page, "Quarantine 4 items");
+  await click(page, "Review");
+  await shows(page, "Scanned packs and cases: 4");
+  await click(page, "Mark as collected");
   await shows(page, "3 done · 1 refused");
   assert.equal((await ownProgress()).packs.quarantined, 4);
   assert.equal((await ownProgress("R8")).packs.quarantined, 0);
   await page.getByRole("link", { name: `‹ Ibuprofen` }).click();
   await click(page, "Discard and leave");
-  await click(page, "Return packs");
-  await heading(page, "Return packs");
+  await click(page, "Return stock");
+  await heading(page, "Return to supplier");
   for (const code of [packs[0], packs[2]]) await scan(page, code);
-  await click(page, "Return 2 items");
+  await shows(page, "2 scanned");
+  await click(page, "Choose the supplier");
   const { members } = await asked(node, "/v1/members");
   const { name_en: name } = members.find(({ member }) => member === WHOLESALER);
   await choose(page, "Supplier", name, name);
-  await click(page, "Return 2 items");
+  await click(page, "Return");
   await shows(page, "2 done");
   assert.equal((await ownProgress()).packs.returned, 2);
   await goTo(page, `${path}?tab=patients`);
@@ -168,7 +171,7 @@ test("the regulator follows the recall across holders, and lifts it in two steps
   assert.equal(total, packs.length, "a returned pack counts once");
   assert.doesNotMatch(await page.getByRole("img", { name: /Flow diagram/ }).textContent(), /Returned/);
   await row(page, "1 / 1").waitFor();
-  assert.equal(await buttons(page, /Quarantine packs|Return packs/), 0);
+  assert.equal(await buttons(page, /Collect stock|Return stock/), 0);
   await checkScreen(page, "recall-regulator");
   for (const [action, title, state] of [
     ["Lift the recall", /^Hold:/, "quarantined"],
@@ -223,6 +226,52 @@ test("the regulator holds a batch and withdraws a whole medicine, whose patients
   await heading(page, "Withdrawal: Ibuprofen 200 mg, all batches");
   const nurse = await openConsole(t, browser, node, "nurse", { path: `/recalls/1%3A${gtin}?tab=patients` });
   await row(nurse, "Curie").waitFor();
+});
+
+test("the regulator confirms one hospital's report and dismisses another", async (t) => {
+  const product = await newMedicine(node, { digits: "0950400005401", token: issuer });
+  for (const lot of ["TRUE1", "FALSE1"]) {
+    await deliver(await newLot(node, product, lot, 1, issuer));
+    await asked(node, "/v1/recalls/notices", { product, lot, issuer: "Example Pharma", severity: 2, cause: 2 });
+  }
+  const hospital = await openConsole(t, browser, node, "qa", { path: `/recalls/1%3A${product}/FALSE1` });
+  await shows(hospital, /^Published$/);
+  const page = await openConsole(t, browser, node, "regulator");
+  await shows(page, "batch TRUE1: confirm or dismiss the reported recall");
+  await goTo(page, "/alerts");
+  await click(page, "A hospital has reported a recall");
+  await shows(page, "Contaminated");
+  await checkScreen(page, "alert-recall-report");
+  await click(page, "Open the reports");
+  await row(page, "TRUE1").getByText("Class II").waitFor();
+  await checkScreen(page, "recall-reports");
+  await row(page, "FALSE1").getByRole("button", { name: "Dismiss the report" }).click();
+  await click(page, "Dismiss the report");
+  await row(page, "FALSE1").waitFor({ state: "detached" });
+  await row(page, "TRUE1").getByRole("link", { name: "Confirm the recall" }).click();
+  await click(page, "Review");
+  await click(page, "Recall");
+  await heading(page, "Class II recall: Ibuprofen 200 mg, batch TRUE1");
+  assert.deepEqual((await asked(node, "/v1/recalls/reports")).reports, []);
+  await hospital.reload();
+  await shows(hospital, "Dismissed by the regulator");
+});
+
+test("the regulator recalls a batch that nobody has received", async (t) => {
+  const page = await openConsole(t, browser, node, "regulator", { path: "/recalls/new" });
+  await fill(page, { "Scan a pack, or type a batch number or product code": checked("0950400005402") });
+  await click(page, "Fill in");
+  await shows(page, checked("0950400005402"));
+  await fill(page, { Batch: "UNSEEN1" });
+  await shows(page, "you can still recall it");
+  await page.getByRole("radio", { name: /^Recall/ }).check();
+  await page.getByRole("radio", { name: /^Class I ·/ }).check();
+  await choose(page, "Cause", "Contaminated");
+  await click(page, "Review");
+  await click(page, "Recall");
+  await heading(page, /^Class I recall: .*batch UNSEEN1/);
+  await checkScreen(page, "recall-unseen");
+  assert.equal(await stateOf("UNSEEN1"), "recalled");
 });
 
 test("a recall whose progress does not load stays in the lists", async (t) => {

@@ -121,7 +121,7 @@ test("a pharmacist adds, renames and removes wards, but not one with stock", asy
   await asked(node, `/v1/packs/ward-issue?site=${site}`, await newPacks(node, 1), node.demo.tokens.pharmacist);
   await row(page, "Ward 90").getByRole("button", { name: "Remove" }).click();
   await click(page, "Remove");
-  await shows(page, "This ward still has stock");
+  await shows(page, "The ward still has stock");
   await click(page, "Cancel");
   await row(page, "Ward 70").getByRole("button", { name: "Remove" }).click();
   await confirm(page, "Remove");

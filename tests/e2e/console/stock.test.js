@@ -20,7 +20,12 @@ withDemo(async (here) => {
 });
 
 const cells = async (page, text) =>
-  (await row(page, text).allInnerTexts()).map((line) => line.replace(/\s+/g, " ").replace(/^.*\d{4}-\d\d-\d\d /, ""));
+  (await row(page, text).allInnerTexts()).map((line) =>
+    line
+      .replace(/\s+/g, " ")
+      .replace(/^.*\d{4}-\d\d-\d\d /, "")
+      .replace(/ Stock card.*/, ""),
+  );
 const filter = (page, text) => fill(page, { "Filter the list": text });
 
 async function saved(page, press) {
@@ -28,31 +33,27 @@ async function saved(page, press) {
   return readFileSync(await download.path());
 }
 
-test("the stock list separates locations, quarantined packs and counted stock", async (t) => {
+test("the stock list shows what is on hand and usable at each location", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock" });
   const { stock } = await asked(node, "/v1/stock");
   await shows(
     page,
-    `On hand ${stock
-      .filter(({ standing }) => standing === "held")
-      .reduce((sum, { packs }) => sum + packs, 0)
-      .toLocaleString("en")}`,
+    `On hand (${new Set(stock.filter(({ standing, packs }) => standing === "held" && packs > 0).map(({ product, lot }) => product + lot)).size})`,
   );
   await checkScreen(page, "stock");
   await filter(page, "list1");
   await shows(page, "Ward 3");
   assert.deepEqual((await cells(page, "LIST1")).toSorted(), [
-    "Store 1 Quarantined Serial number",
-    "Store 3 Available Serial number",
-    "Ward 3 2 Available Serial number",
+    "Store 4 packs 3 packs Partly quarantined",
+    "Ward 3 2 packs 2 packs Available",
   ]);
   await filter(page, "list");
-  await page.getByText(/^Near expiry \d/).click();
+  await page.getByText(/^Near expiry \(\d/).click();
   await row(page, "LIST1").first().waitFor({ state: "detached" });
   assert.match(page.url(), /view=nearExpiry/);
   assert.match(
     (await cells(page, "LIST2")).toSorted().join("\n"),
-    /^Store 35 Expires in \d+ days Quantity\nWard 3 5 Expires in \d+ days Quantity$/,
+    /^Store 35 packs 35 packs Expires in \d+ days\nWard 3 5 packs 5 packs Expires in \d+ days$/,
   );
 });
 
@@ -64,7 +65,9 @@ test("a recall of a whole medicine, or a recall notice, never shows as available
   await addCounted(node, noticed, "NOTICE1", 9);
   await asked(node, "/v1/recalls/notices", { product: noticed, lot: "NOTICE1", issuer: "Example Pharma" });
   const page = await openConsole(t, browser, node, "goods-in", { path: "/stock?view=recalled" });
-  await row(page, "WHOLE1").getByText("Recalled", { exact: true }).waitFor();
+  await row(page, "WHOLE1")
+    .getByText(/^Recalled/)
+    .waitFor();
   await row(page, "NOTICE1").getByText("Recalled").waitFor();
   await goTo(page, "/stock?view=quarantined");
   await row(page, "NOTICE1").waitFor({ state: "detached" });
@@ -73,24 +76,29 @@ test("a recall of a whole medicine, or a recall notice, never shows as available
 
 test("expired stock is written off from its list", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist");
-  await page.clock.setSystemTime(Date.now() + 40 * 86_400_000);
+  const product = await newMedicine(node, { digits: "0950400005003" });
+  await addCounted(node, product, "OLD1", 4, { location: "Ward 3" });
+  await asked(node, "/v1/lots/correct", {
+    product,
+    lot: "OLD1",
+    expiry: new Date(Date.now() - 2 * 86_400_000).toISOString().slice(0, 10),
+  });
   await goTo(page, "/stock?view=expired");
-  await filter(page, "list2");
-  await row(page, "Ward 3").getByRole("link", { name: "Write off" }).click();
-  await page.getByRole("button", { name: /LIST2.*Ward 3/ }).click();
-  await page.getByRole("spinbutton", { name: /LIST2/ }).waitFor();
+  await row(page, "OLD1").getByRole("link", { name: "Write off" }).click();
+  await page.getByRole("button", { name: /OLD1.*Ward 3/ }).click();
+  await page.getByRole("spinbutton", { name: "Quantity of batch OLD1, Ward 3", exact: true }).waitFor();
 });
 
 test("a failed request is not shown as empty stock", async (t) => {
   const page = await openConsole(t, browser, node, "auditor");
-  await page.route("**/v1/stock/counted", (route) => route.abort());
+  await page.route("**/v1/stock/lines?*", (route) => route.abort());
   await goTo(page, "/stock");
   await shows(page, "The node did not answer");
   assert.equal(await page.locator("main table").count(), 0);
   assert.equal(await page.getByRole("link", { name: /Move stock|Write off|Return to|Start a|Import/ }).count(), 0);
   await page.unrouteAll();
   await click(page, "Try again");
-  await row(page, "Serial number").first().waitFor();
+  await row(page, "Stock card").first().waitFor();
 });
 
 test("a medicine below its reorder level becomes a task, and can be ordered", async (t) => {
@@ -113,8 +121,8 @@ test("a medicine below its reorder level becomes a task, and can be ordered", as
   await checkScreen(page, "stock-levels");
 
   await goTo(page, "/");
-  await shows(page, "Packs on hand");
-  await shows(page, /packs expire within 90 days/);
+  await shows(page, "Batches on hand");
+  await shows(page, /batch(es)? expires? within 90 days/);
   const month = (await asked(node, "/v1/stock/given")).months.at(-1);
   await page
     .getByRole("img", { name: `${month.month}: Received ${month.received}, Dispensed ${month.packs}` })
@@ -128,20 +136,21 @@ test("a medicine below its reorder level becomes a task, and can be ordered", as
   assert.equal(await level(), undefined);
 });
 
-test("the balance report and the journal explain the stock", async (t) => {
+test("the balance report and the stock card explain the stock", async (t) => {
   const page = await openConsole(t, browser, node, "auditor", { path: "/stock?tab=balance" });
   await filter(page, "LIST2");
   await row(page, "Ward 3").waitFor();
   await checkScreen(page, "stock-balance");
   const report = (await saved(page, () => click(page, "Save as CSV"))).toString();
-  assert.ok(report.includes('"Ibuprofen 200 mg","LIST2","Store",0,40,0,5,0,0,0,0,35'), report);
-  await page.getByRole("tab", { name: "Journal" }).click();
+  assert.ok(report.includes('"Ibuprofen 200 mg","LIST2","Store","units",0,800,0,100,0,0,0,0,700'), report);
+  await page.getByRole("tab", { name: "Stock card" }).click();
   await choose(page, "Medicine", gtin, gtin);
-  await row(page, "NOTICE1").waitFor({ state: "detached" });
-  await row(page, "To Ward 3").getByText("-5", { exact: true }).waitFor();
+  await row(page, "LIST2").getByText("-5 packs", { exact: true }).waitFor();
+  await row(page, "LIST1").getByText("-2 packs", { exact: true }).waitFor();
+  assert.equal(await row(page, "NOTICE1").count(), 0);
   await click(page, "Check the journal");
   await shows(page, "The journal is intact");
-  await checkScreen(page, "stock-journal");
+  await checkScreen(page, "stock-card");
 });
 
 test("the exported stock is a list that an import knows again", async (t) => {

@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
-import { asked, checked } from "../staff.js";
-import { checkScreen, choose, click, fill, openConsole, openMenu, row, scan, shows } from "./driver.js";
+import { asked, checked, newLot, newMedicine } from "../staff.js";
+import { HOSPITAL } from "../supplier.js";
+import { checkScreen, choose, click, fill, openConsole, openMenu, row, scan, shows, staffToken } from "./driver.js";
 import {
   addCounted,
   addPacks,
@@ -116,16 +117,25 @@ test("a write-off needs a reason, and is booked once although its responses are 
   }
   await click(page, "Write off");
   await shows(page, "Write off · 1 done");
-  await shows(page, "3 packs without serials done");
+  await shows(page, "OFF2 · Store · 3 packs");
   assert.deepEqual([await onHand(node, "OFF1"), await onHand(node, "OFF2")], [{ store: 1 }, { store: 7 }]);
   assert.equal((await journal(gtin))[0].reason, "Damaged: Dropped");
 });
 
 test("goods-in returns packs to a member", async (t) => {
-  const { packs } = await addPacks(node, "0950400005012", "BACK1", 2);
   const supplier = (await asked(node, "/v1/members")).members.find(
     ({ roles, state }) => roles.includes("wholesaler") && state === "admitted",
   );
+  const seller = staffToken(node, { member: supplier.member, roles: ["qa", "goods-in"] });
+  const packs = await newLot(
+    node,
+    await newMedicine(node, { digits: "0950400005012", token: seller }),
+    "BACK1",
+    2,
+    seller,
+  );
+  await asked(node, `/v1/packs/ship?consignee=${HOSPITAL}`, packs, seller);
+  await asPharmacist(node, "/v1/packs/receive", packs);
   const page = await openConsole(t, browser, node, "goods-in", { path: "/stock/return" });
   await scanAll(page, packs);
   await click(page, `Remove ${serialOf(packs[1])}`);

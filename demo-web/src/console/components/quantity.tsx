@@ -14,6 +14,9 @@ export interface PacksAndUnits {
   loose_units: number | null;
 }
 
+/** The contents of a pack whose size is not known. */
+export const WHOLE_PACKS: Contents = { unit: "pack", per_pack: null };
+
 /** Returns the node's wording of a quantity. */
 export const quantityText = (quantity: Schema<"Quantity">, language: Language): string =>
   language === "en" ? quantity.text_en : quantity.text_zh;
@@ -48,6 +51,12 @@ export function formatUnits(value: number, contents: Contents, language: Languag
   const text = parts.join(" + ");
   if (value >= 0) return text;
   return parts.length > 1 ? `-(${text})` : `-${text}`;
+}
+
+/** Words a quantity in a patient's record. Other systems have their own units, and old records have none. */
+export function formatRecorded(value: number, unit: string | undefined, language: Language): string {
+  if (!unit) return translate(MESSAGES.noUnit, language, { value });
+  return `${value} ${Object.hasOwn(UNITS, unit) ? unitName(unit as Schema<"BaseUnit">, language, value) : unit}`;
 }
 
 /** A quantity from the node. */
@@ -102,6 +111,7 @@ export function QuantityInput({
 const MESSAGES = defineMessages({
   packs: ["pack|packs", "盒"],
   looseUnits: ["{label}, loose units", "{label}（拆零）"],
+  noUnit: ["{value} (unit not recorded)", "{value}（未记录单位）"],
 });
 
 const UNITS = defineMessages<Schema<"BaseUnit">>({

@@ -19,6 +19,7 @@ import { COMMON } from "../i18n/common.js";
 import { useLanguage } from "../i18n/language.js";
 import { useMessages } from "../i18n/messages.js";
 import {
+  isPlainBox,
   type ScannedItem,
   type ScanNotice,
   type ScanOptions,
@@ -139,21 +140,24 @@ export function ScanList({ list, columns = [], isGuarded = true }: ScanListProps
 
 /** Returns the columns that identify an item: medicine, batch and serial number. */
 export function useItemColumns(
-  items: readonly Pick<ScannedItem, "reading">[],
+  items: readonly Pick<ScannedItem, "reading" | "verdict">[],
 ): Column<Pick<ScannedItem, "reading" | "verdict">>[] {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const nameOf = useMedicineNames(items.flatMap(({ reading }) => reading.products.slice(0, 1)));
+  const nameOf = useMedicineNames(items.flatMap((item) => productOf(item) ?? []));
   const lotOf = ({ reading, verdict }: Pick<ScannedItem, "reading" | "verdict">): string =>
     reading.lot ?? verdict?.axes.lot_ledger ?? "";
   return [
     {
       title: common("medicine"),
-      value: ({ reading }) => (reading.sscc === null ? nameOf(reading.products[0] ?? "") : t("case")),
+      value: (item) => (item.reading.sscc === null ? nameOf(productOf(item) ?? "") : t("case")),
     },
     { title: common("batch"), value: lotOf, render: (item) => <Code>{lotOf(item)}</Code> },
     { title: common("serial"), value: serialOf, render: (item) => <Code>{serialOf(item)}</Code> },
   ];
 }
+
+const productOf = ({ reading, verdict }: Pick<ScannedItem, "reading" | "verdict">): string | undefined =>
+  verdict?.counted_lots?.[0]?.product ?? reading.products[0];
 
 const serialOf = ({ reading }: Pick<ScannedItem, "reading">): string => printable(reading.sscc ?? reading.serial ?? "");
 
@@ -191,6 +195,7 @@ function ItemVerdict({ item, list }: { item: ScannedItem; list: ScanListHandle }
         {t("checking")}
       </span>
     );
+  if (isPlainBox(verdict)) return <StatusTag tone="neutral">{t("countedBox")}</StatusTag>;
   const explanation = explain(catalogue, verdict, { purpose: list.purpose, language, reading });
   const { overall } = explanation;
   if (overall.severity === "ok") {

@@ -36,4 +36,5 @@ export const MESSAGES = defineMessages({
   doneCount: ["{count} done", "已完成 {count} 项"],
   queuedCount: ["{count} waiting for the ledger", "待同步 {count} 项"],
   refusedCount: ["{count} refused", "未完成 {count} 项"],
+  countedBox: ["Not scanned on arrival", "入库时未逐盒扫码"],
 });

@@ -59,3 +59,14 @@ export function itemCode({
       ])
     : undefined;
 }
+
+/** Builds the code that names a batch to the routes for temperature readings. */
+export function batchCode(product: string, lot: string): string {
+  const [scheme, gtin = ""] = product.split(":");
+  return scheme === "1"
+    ? elementString([
+        ["01", gtin],
+        ["10", lot],
+      ])
+    : `${product} ${lot}`;
+}

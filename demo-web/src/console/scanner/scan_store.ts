@@ -1,12 +1,16 @@
 // The packs and cases that a user has scanned for one task.
 
 import type { Purpose, Reading, Verdict } from "@medproof/verify";
-import { api, body, Silence } from "../api/client.js";
+import { api, body, type Schema, Silence } from "../api/client.js";
 import { normaliseCode, parseCode } from "./codes.js";
 import { playSound } from "./sounds.js";
 
 /** The node's verdict on an item. `waiting` is set if the node has queued an event for it. */
-export type CheckedVerdict = Verdict & { waiting: number | null };
+export type CheckedVerdict = Verdict & {
+  waiting: number | null;
+  /** The batches in stock from which a box may be, if it was only counted on arrival. */
+  counted_lots?: Schema<"BatchReference">[];
+};
 
 /** A pack or case in the list. Without `verdict` and `error`, its check is still running. */
 export interface ScannedItem {
@@ -80,7 +84,7 @@ export class ScanStore {
     const result = (await fetchResults([code], options))[0];
     const item: ScannedItem = { key, code, reading, ...result };
     this.#set({ ...this.#state, items: this.#state.items.map((known) => (known.key === key ? item : known)) });
-    const overall = item.verdict?.waiting === null ? item.verdict.overall : "warn";
+    const overall = item.verdict?.waiting === null && !isPlainBox(item.verdict) ? item.verdict.overall : "warn";
     playSound(overall === "ok" ? "success" : overall === "warn" ? "warning" : "refusal");
   }
 
@@ -117,6 +121,10 @@ export class ScanStore {
     for (const listener of this.#listeners) listener();
   }
 }
+
+/** Returns true for a counted box whose only finding is that nobody has recorded its serial. */
+export const isPlainBox = ({ counted_lots, overall }: CheckedVerdict): boolean =>
+  counted_lots !== undefined && overall !== "do-not-use";
 
 /** Returns a verdict or an error for each code. */
 async function fetchResults(

@@ -5,15 +5,16 @@ import { type ReactNode, useState } from "react";
 import { Link, useLocation, useParams } from "react-router";
 import { printable } from "../../../shared/printable.js";
 import { useCatalogue } from "../../api/catalogue.js";
-import { localText, useMemberNames } from "../../api/queries.js";
+import { localName, localText, useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { Code } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
 import { Page } from "../../components/page.js";
+import { formatUnits, WHOLE_PACKS } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
-import { translate, useMessages } from "../../i18n/messages.js";
+import { translate, type Translate, useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { READ_PATIENTS } from "../patients/api.js";
 import { type Alert, isOpen, loadAlert } from "./api.js";
@@ -79,6 +80,7 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
   const [user, catalogue, memberOf] = [useUser(), useCatalogue(), useMemberNames()];
   const { cause, details } = alert;
   const { reporter, patient, height, contract, title, activity, signs = [], reasons = [] } = details;
+  const disputed = details.disputed_details;
   const isRefusal = ["refusal", "outbox", "epcis"].includes(cause);
   // A reporter can send any text as a code, so only the catalogue's codes are shown.
   const titles = (codes: string[]): string =>
@@ -123,9 +125,32 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
     ],
     [t("action"), titles([`event-kind.${details.kind ?? ""}`])],
     [t(isRefusal ? "refusal" : "verdict"), titles(isRefusal ? [alert.code] : reasons)],
+    [
+      common("reason"),
+      titles([
+        details.refusal ?? "",
+        `recall.reason.${details.cause || ""}`,
+        `recall.severity.${details.severity || ""}`,
+      ]),
+    ],
+    [
+      t("disputed"),
+      printable(
+        [disputed && localName(disputed, language), disputed?.strength, disputed?.pack_size, details.disputed_expiry]
+          .filter(Boolean)
+          .join(" · "),
+      ),
+    ],
+    [t("sender"), details.sender !== undefined && memberOf(details.sender)],
+    [t("consignee"), details.consignee !== undefined && memberOf(details.consignee)],
+    [t("nextStep"), nextStep(alert, t)],
     [t("emvs"), details.emvs_alert],
     [t("eventId"), details.event_id !== undefined && <Code key="event">{details.event_id}</Code>],
-    [t("shortfall"), details.shortfall],
+    [
+      t("shortfall"),
+      details.shortfall &&
+        formatUnits(details.quantity?.value ?? details.shortfall, details.quantity ?? WHOLE_PACKS, language),
+    ],
     [t("block"), height !== undefined && <Link to={paths.block(height)}>{height}</Link>],
   ];
   return (
@@ -146,6 +171,15 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
       />
     </Card>
   );
+}
+
+/** Links to the page on which an alert about a batch is followed up. */
+function nextStep({ cause, code, details: { item } }: Alert, t: Translate<keyof typeof MESSAGES>): ReactNode {
+  if (cause !== "stock" || !item?.product || !item.lot) return null;
+  if (code === "node.recall-reported") return <Link to="/recalls?tab=reports">{t("showReports")}</Link>;
+  if (code === "node.stock.unusable-given" || code === "node.stock.serial-refused")
+    return <Link to={`${paths.recall(item.product, item.lot)}?tab=patients`}>{t("showPatients")}</Link>;
+  return <Link to={paths.batch(item.product, item.lot)}>{t("showBatch")}</Link>;
 }
 
 const PENDING_REFRESH_MS = 3_000;

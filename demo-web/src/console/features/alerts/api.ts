@@ -38,7 +38,21 @@ export interface Details {
   patient?: string;
   /** The first EPCIS event that was not applied. */
   event_id?: string;
+  /** A shortfall in packs, and with its unit. Older alerts have only the first. */
   shortfall?: number;
+  quantity?: Schema<"Quantity">;
+  /** The code of the reason why dispensed stock should not have been used. */
+  refusal?: string;
+  /** The class and the cause of a reported recall. */
+  severity?: number;
+  cause?: number;
+  /** The date and the details that a second hospital entered. */
+  disputed_expiry?: string | null;
+  disputed_details?: Schema<"Medicine">["info"];
+  /** The members and the packs of a misdirected return. */
+  sender?: number;
+  consignee?: number;
+  packs?: Subject[];
   /** The height of two conflicting blocks. */
   height?: number;
   /** The ID and the name of the contract that raised the alert, and what it did. */
@@ -89,7 +103,7 @@ async function withSubjects<Raw extends Schema<"Alert">>(alert: Raw): Promise<Al
   return { ...alert, details, subjects: await subjectsOf(details) };
 }
 
-async function subjectsOf({ item, items = item ? [item] : [], code }: Details): Promise<Subject[]> {
+async function subjectsOf({ item, packs = [], items = item ? [item] : packs, code }: Details): Promise<Subject[]> {
   // The node keeps only the hash of a code that it could not read.
   if (code === undefined || code.startsWith("unreadable"))
     return items.map((subject) => ({ ...subject, code: itemCode(subject) }));

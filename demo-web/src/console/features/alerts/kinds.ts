@@ -22,7 +22,7 @@ const SCANNED_TWICE: Text = [
   "多为重复扫码，请核对实物。",
 ];
 
-/** The keys are causes, and for refusals mostly the codes of the European verification system. */
+/** The keys are causes, codes of stock alerts, and for refusals mostly the codes of the European verification system. */
 const KINDS: Record<string, Kind> = {
   A1: {
     title: ["Medicine not registered", "药品未登记"],
@@ -108,6 +108,41 @@ const KINDS: Record<string, Kind> = {
       "不足部分已按库存调整补记。请核查是否漏记入库或调拨，并盘点库存。",
     ],
   },
+  "node.stock.unusable-given": {
+    title: ["A patient got stock that must not be used", "患者使用了已停用的药品"],
+    advice: [
+      "Another system recorded a dispensing or vaccination from stock that is recalled, on hold or expired. Find the patients of this batch.",
+      "对接系统记录的发药或接种涉及已召回、隔离或过期的药品。请查找该批次的用药患者。",
+    ],
+  },
+  "node.stock.serial-refused": {
+    title: ["Dispensed box’s code was refused", "已发药品的追溯码未通过核验"],
+    advice: [
+      "The code could not be checked at the counter. Read the reason, and contact the patient if the box may be falsified or recalled.",
+      "发药时未能核验该追溯码。请查看原因，如疑似仿冒或已召回，请联系患者。",
+    ],
+  },
+  "node.recall-reported": {
+    title: ["A hospital has reported a recall", "有医院上报召回"],
+    advice: [
+      "Ask the manufacturer. A holder enters its own notice; a regulator confirms or dismisses the report.",
+      "请向生产企业核实。持有单位可登记召回通知，监管部门可确认或驳回。",
+    ],
+  },
+  "node.details-disputed": {
+    title: ["Hospitals disagree about a medicine", "医院录入的药品信息不一致"],
+    advice: [
+      "Compare the name, strength and expiry date with a pack, and correct the entry that is wrong.",
+      "请对照实物核对名称、规格和有效期，并更正有误的信息。",
+    ],
+  },
+  return: {
+    title: ["Returned to a member that never held the packs", "退货对象并非原供货单位"],
+    advice: [
+      "This may have bypassed a limit on controlled medicines. Ask both members why the packs were not shipped.",
+      "此举可能绕过特殊管理药品的限量。请向双方核实为何未按发货办理。",
+    ],
+  },
   contract: {
     title: ["A contract needs attention", "合约提醒"],
     advice: [
@@ -158,6 +193,7 @@ function kindKey({ cause, code, details: { emvs_alert: emvs = "", kind = 0, acti
   if (cause === "contract" && code === "node.contract.override") return "contract-override";
   if (cause === "contract" && activity?.kind === "quarantined") return "contract-quarantine";
   if (cause === "outbox" && HOLD_EVENTS.includes(kind)) return "blocked";
+  if (cause === "stock" && Object.hasOwn(KINDS, code)) return code;
   if (cause !== "refusal") return cause;
   if (code === "rules.holder.other") return "elsewhere";
   if (emvs === "A7" && code !== "rules.state.dispensed-pack") return "repeated";
@@ -187,6 +223,12 @@ export const PACK_OUTCOMES: Outcomes = {
 };
 
 const INVESTIGATING = { "under-investigation": PACK_OUTCOMES["under-investigation"] };
+
+const SETTLED = {
+  label: ["Reviewed and settled", "已核实并处理"],
+  hint: ["Nothing more needs to be done.", "无需进一步处理。"],
+} as const;
+const REVIEW = { ...INVESTIGATING, procedural: SETTLED, technical: PACK_OUTCOMES.technical };
 
 const OUTCOMES: Record<string, Partial<Outcomes>> = {
   report: {
@@ -222,15 +264,13 @@ const OUTCOMES: Record<string, Partial<Outcomes>> = {
   },
   contract: {
     ...INVESTIGATING,
-    procedural: {
-      label: ["Reviewed and settled", "已核实并处理"],
-      hint: ["Nothing more needs to be done.", "无需进一步处理。"],
-    },
+    procedural: SETTLED,
     technical: {
       label: ["Fault in the contract", "合约或参数有误"],
       hint: ["Its code or parameters need correcting.", "需更正合约代码或参数。"],
     },
   },
+  return: REVIEW,
   emergency: {
     ...INVESTIGATING,
     procedural: {
@@ -245,4 +285,7 @@ const OUTCOMES: Record<string, Partial<Outcomes>> = {
 };
 
 /** Returns the outcomes that make sense for an alert. */
-export const outcomesOf = ({ cause }: Alert): Partial<Outcomes> => OUTCOMES[cause] ?? PACK_OUTCOMES;
+export function outcomesOf(alert: Alert): Partial<Outcomes> {
+  if (alert.cause === "stock" && kindKey(alert) !== "stock") return REVIEW;
+  return OUTCOMES[alert.cause] ?? PACK_OUTCOMES;
+}

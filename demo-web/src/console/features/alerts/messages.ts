@@ -27,7 +27,7 @@ export const MESSAGES = defineMessages({
   member: ["Member", "成员单位"],
   overrideReason: ["Reason for the override", "放行理由"],
   block: ["Block", "区块"],
-  shortfall: ["Packs short", "短缺数量"],
+  shortfall: ["Shortfall", "短缺数量"],
   signs: ["What looked wrong", "可疑之处"],
   showPatient: ["Open the patient's record", "查看患者"],
   packs: ["Packs", "涉及药品"],
@@ -87,6 +87,13 @@ export const MESSAGES = defineMessages({
   openAlert: ["There is an open alert about this pack: {title}", "该药品有未处理完的警报：{title}"],
   showAlert: ["Show the alert", "查看警报"],
   todoMore: ["More new alerts are waiting", "还有更多警报待处理"],
+  disputed: ["The second hospital entered", "异议方录入的信息"],
+  sender: ["Returned by", "退货单位"],
+  consignee: ["Returned to", "接收单位"],
+  nextStep: ["Next step", "下一步"],
+  showReports: ["Open the reports", "查看医院上报"],
+  showPatients: ["Find the batch's patients", "查找该批次的用药患者"],
+  showBatch: ["Open the batch", "查看批次"],
 });
 
 /** The names of alerts' causes. */
@@ -99,6 +106,7 @@ export const SOURCES: Record<string, Text> = {
   epcis: ["EPCIS document", "EPCIS 文档"],
   contract: ["Contract", "合约"],
   stock: ["Stock", "库存"],
+  return: ["Return", "退货"],
   emergency: ["Emergency access", "紧急调阅"],
   fork: ["Ledger", "账本"],
 };

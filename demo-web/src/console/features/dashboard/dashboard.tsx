@@ -47,7 +47,7 @@ function TodoList(): ReactNode {
           empty={t("nothing")}
           hasFilter={false}
           hasCard={false}
-          pageSize={8}
+          pageSize={12}
           columns={[
             { title: t("kind"), render: ({ severity, kind }) => <StatusTag tone={severity}>{kind}</StatusTag> },
             { title: t("task"), render: ({ path, task }) => <Link to={path}>{task}</Link> },

@@ -48,7 +48,8 @@ function Medicine({ medicine }: { medicine: Schema<"ChangedMedicine"> }): ReactN
           {t("batch")} <Code>{lot}</Code>
         </>
       )}
-      {packs !== 0 && comma + (amount > 0 ? t("amount", { count: amount }) : t("packs", { count: packs }))}
+      {(packs !== 0 || amount > 0) &&
+        comma + (amount > 0 ? t("amount", { count: amount }) : t("packs", { count: packs }))}
     </>
   );
 }

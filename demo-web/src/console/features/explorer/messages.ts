@@ -51,7 +51,7 @@ export const MESSAGES = defineMessages({
   logRoot: ["Log root", "日志根"],
   rules: ["Rules version", "规则版本"],
   packs: ["{count} pack|{count} packs", "{count} 盒"],
-  amount: ["{count} unit|{count} units", "拆零 {count}"],
+  amount: ["{count} unit|{count} units", "拆零 {count} 个最小单位"],
   units: ["{count} case or pallet|{count} cases or pallets", "{count} 箱（托）"],
   batch: ["batch", "批号"],
   moreMedicines: ["and other medicines", "等药品"],

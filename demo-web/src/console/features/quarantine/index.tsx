@@ -7,7 +7,8 @@ import { Figure } from "../../components/display.js";
 import type { Feature, Todo } from "../../feature.js";
 import type { Language } from "../../i18n/language.js";
 import { translator, useMessages } from "../../i18n/messages.js";
-import { awaitsDecision, countPacks, type HeldItem, loadHeldItems, useHeldItems } from "./api.js";
+import { MESSAGES as STOCK } from "../stock/messages.js";
+import { awaitsDecision, type HeldItem, isReleasable, loadHeldItems, useHeldItems } from "./api.js";
 import { MESSAGES } from "./messages.js";
 import { NewQuarantine } from "./new_quarantine.js";
 import { QuarantineList } from "./quarantine_list.js";
@@ -21,16 +22,16 @@ function QuarantineFigure(): ReactNode {
   return (
     <Figure
       label={t("inQuarantine")}
-      value={countPacks(query.data)}
-      detail={t("awaitingDecision", { count: countPacks(query.data.filter(awaitsDecision)) })}
+      value={query.data.length}
+      detail={t("awaitingDecision", { count: query.data.filter(awaitsDecision).length })}
       to="/quarantine"
     />
   );
 }
 
-async function loadTodos(_user: User, language: Language): Promise<Todo[]> {
+async function loadTodos(user: User, language: Language): Promise<Todo[]> {
   const t = translator(MESSAGES, language);
-  const items = (await loadHeldItems()).filter(awaitsDecision);
+  const items = (await loadHeldItems()).filter((item) => isReleasable(item, user));
   const [excursions, others] = [
     items.filter(({ next }) => next === "assess-excursion"),
     items.filter(({ next }) => next !== "assess-excursion"),
@@ -41,7 +42,7 @@ async function loadTodos(_user: User, language: Language): Promise<Todo[]> {
     const [own, medicine] = [excursions.filter((item) => item.product === product), medicines.get(product)];
     const task = t("todoExcursion", {
       name: medicine ? medicineName(medicine, language) : productCode(product),
-      count: countPacks(own),
+      count: own.length,
     });
     return {
       severity: "warning",
@@ -56,8 +57,8 @@ async function loadTodos(_user: User, language: Language): Promise<Todo[]> {
     ...todos,
     {
       severity: "warning",
-      kind: t("inQuarantine"),
-      task: t("todoDecide", { count: countPacks(others) }),
+      kind: t("quarantine"),
+      task: t("todoDecide", { count: others.length }),
       path: "/quarantine",
       sinceMs: sinceMs(others),
     },
@@ -67,11 +68,18 @@ async function loadTodos(_user: User, language: Language): Promise<Todo[]> {
 export const feature: Feature = {
   pages: [
     { path: "/quarantine", component: QuarantineList, requires: "get /v1/stock/quarantine" },
-    { path: "/quarantine/new", component: NewQuarantine, requires: holdsStock },
+    { path: "/quarantine/new", component: NewQuarantine, requires: "post /v1/stock/holds" },
   ],
-  menu: [{ path: "/quarantine", label: MESSAGES.quarantine, icon: <StopOutlined />, order: 75, requires: holdsStock }],
-  todos: [
-    { name: "quarantine", requires: (user) => holdsStock(user) && user.may("post /v1/packs/release"), load: loadTodos },
+  menu: [
+    { path: "/quarantine", label: MESSAGES.quarantine, icon: <StopOutlined />, order: 75, requires: holdsStock },
+    {
+      path: "/quarantine/new",
+      label: STOCK.hold,
+      icon: <StopOutlined />,
+      order: 75,
+      requires: (user) => !holdsStock(user),
+    },
   ],
+  todos: [{ name: "quarantine", requires: "post /v1/stock/holds/{id}/release", load: loadTodos }],
   widgets: [{ slot: "figure", order: 30, requires: holdsStock, component: QuarantineFigure }],
 };

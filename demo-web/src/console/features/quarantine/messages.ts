@@ -2,27 +2,20 @@ import { defineMessages } from "../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
   quarantine: ["Quarantine", "隔离管理"],
-  quarantinePacks: ["Quarantine packs", "扫码隔离"],
-  quarantineCount: ["Quarantine {count} item|Quarantine {count} items", "隔离 {count} 项"],
-  inQuarantine: ["In quarantine", "隔离中"],
-  awaitingDecision: ["{count} waits for a decision|{count} wait for a decision", "{count} 盒待处理"],
-  none: ["No pack is in quarantine or locked", "没有隔离或锁定的药品"],
-  noneForReason: ["No pack is held for this reason", "没有因该原因隔离的药品"],
+  quarantinePacks: ["Quarantine stock", "隔离药品"],
+  inQuarantine: ["Items in quarantine", "隔离事项"],
+  awaitingDecision: ["{count} waits for a decision|{count} wait for a decision", "{count} 项待处理"],
+  none: ["Nothing is in quarantine or locked", "没有隔离或锁定的药品"],
+  noneForReason: ["Nothing is held for this reason", "没有因该原因隔离的药品"],
   allReasons: ["All reasons", "全部原因"],
-  item: ["Pack or case", "追溯码或箱码"],
+  item: ["Stock", "隔离范围"],
   case: ["Case of {count} pack|Case of {count} packs", "整箱，{count} 盒"],
-  store: ["Store", "药库"],
-  ward: ["Ward", "病区"],
   inTransit: ["In transit", "在途"],
   nextStep: ["Next step", "下一步"],
   select: ["Select {name}", "选择 {name}"],
   release: ["Release", "放行"],
   releaseSelected: ["Release selected ({count})", "放行所选（{count}）"],
   releaseTitle: ["Release from quarantine", "解除隔离"],
-  releaseCount: [
-    "{count} pack goes back into usable stock, unless its batch is recalled or expired.|{count} packs go back into usable stock, unless their batch is recalled or expired.",
-    "{count} 盒药品将恢复为可用库存（批次已召回或过期的除外）。",
-  ],
   heldFor: ["Held for: {reasons}", "隔离原因：{reasons}"],
   checked: ["I have examined these packs, and they are fit for use", "已核查，确认上述药品可以使用"],
   releaseReason: ["Reason for the release", "放行理由"],
@@ -37,14 +30,32 @@ export const MESSAGES = defineMessages({
   notReleased: ["{count} item was not released|{count} items were not released", "{count} 项未放行"],
   noAnswer: ["The node did not confirm the release.", "节点未确认放行。"],
   todoDecide: [
-    "Release, return or destroy {count} pack|Release, return or destroy {count} packs",
-    "{count} 盒隔离药品待放行、退回或销毁",
+    "Release, return or destroy {count} item|Release, return or destroy {count} items",
+    "{count} 项隔离药品待放行、退货或报损",
   ],
   todoExcursion: [
-    "{name}: assess the temperature of {count} pack|{name}: assess the temperature of {count} packs",
-    "{name}：{count} 盒超温待评估",
+    "{name}: assess the temperature of {count} item|{name}: assess the temperature of {count} items",
+    "{name}：{count} 项超温待评估",
   ],
   coldChain: ["Cold chain", "冷链"],
+  releaseEffect: [
+    "This stock becomes usable, unless it is recalled, expired or under another hold.",
+    "上述药品将恢复为可用库存（已召回、已过期或另有隔离的除外）。",
+  ],
+  extent: ["What to quarantine", "隔离范围"],
+  somePacks: ["Packs, cases or a quantity", "部分药品"],
+  wholeStock: ["A whole batch or medicine", "整批或整个品种"],
+  wholeEffect: [
+    "This covers all your locations and later deliveries, until quality assurance releases it.",
+    "质量管理员放行前，本单位各库位及之后到货的该药品均不能发放。",
+  ],
+  submit: ["Quarantine", "确认隔离"],
+  held: ["In quarantine: {name} · {lot}", "已隔离：{name} · {lot}"],
+  wholeBatch: ["Whole batch", "整批"],
+  allBatches: ["All batches", "全部批次"],
+  everywhere: ["All locations", "全部库位"],
+  writeOff: ["Write off", "报损"],
+  return: ["Return", "退货"],
 });
 
 export const REASONS = defineMessages({
@@ -58,6 +69,8 @@ export const REASONS = defineMessages({
   missing: ["Missing at stocktake", "盘点未见"],
   contract: ["A contract; see its alert", "合约要求隔离，详见警报"],
   "not-stated": ["Not stated", "未说明"],
+  recall: ["Collected for a recall", "召回下架"],
+  "patient-return": ["Returned by a patient", "患者退药"],
 });
 
 export const NEXT_STEPS = defineMessages({

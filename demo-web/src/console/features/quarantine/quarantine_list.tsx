@@ -2,7 +2,7 @@ import { Alert, Button, Flex, Select } from "antd";
 import { type Key, type ReactNode, useState } from "react";
 import { Link, useSearchParams } from "react-router";
 import { printable } from "../../../shared/printable.js";
-import { useMedicineNames, useWards } from "../../api/queries.js";
+import { useMedicineNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { type Column, DataTable } from "../../components/data_table.js";
 import { BatchLink, Code, LinkButton, StatusTag } from "../../components/display.js";
@@ -11,11 +11,20 @@ import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { awaitsDecision, type Failure, type HeldItem, useHeldItems } from "./api.js";
+import {
+  awaitsDecision,
+  type Failure,
+  type HeldItem,
+  heldNumber,
+  isReleasable,
+  recordCode,
+  useHeldItems,
+} from "./api.js";
+import { HeldExtent, useHeldLocations } from "./extent.js";
 import { MESSAGES, NEXT_STEPS, REASONS } from "./messages.js";
 import { ReleaseDialog } from "./release_dialog.js";
 
-/** The packs on hold, each with its reason and next step. */
+/** All holds, each with its reason and next step. */
 export function QuarantineList(): ReactNode {
   const [t, user, query] = [useMessages(MESSAGES), useUser(), useHeldItems()];
   const [releasing, setReleasing] = useState<HeldItem[]>();
@@ -23,9 +32,7 @@ export function QuarantineList(): ReactNode {
   return (
     <Page
       title={t("quarantine")}
-      actions={
-        user.may("post /v1/packs/quarantine") && <LinkButton to="/quarantine/new">{t("quarantinePacks")}</LinkButton>
-      }
+      actions={user.may("post /v1/stock/holds") && <LinkButton to="/quarantine/new">{t("quarantinePacks")}</LinkButton>}
     >
       <ReleaseFailures failures={failures} />
       <Loaded query={query}>
@@ -42,7 +49,7 @@ export function ReleaseFailures({ failures }: { failures: Failure[] }): ReactNod
   if (failures.length === 0) return null;
   const lines = failures.map(({ item, answer }) => (
     <div key={item.key}>
-      <Code>{serialOf(item)}</Code> ·{" "}
+      <Code>{heldNumber(item)}</Code> ·{" "}
       {printable([answer.title ?? t("noAnswer"), answer.next].filter(Boolean).join(" · "))}
     </div>
   ));
@@ -51,21 +58,20 @@ export function ReleaseFailures({ failures }: { failures: Failure[] }): ReactNod
 
 /** Releasing a case releases all batches in it, so the dialog must name them all. */
 const withWholeCases = (chosen: HeldItem[], all: HeldItem[]): HeldItem[] =>
-  all.filter((item) => chosen.some(({ code }) => code === item.code));
-
-const serialOf = ({ sscc, serial }: HeldItem): string => sscc ?? serial;
+  all.filter((item) => chosen.some(({ key, sscc }) => (sscc ? sscc === item.sscc : key === item.key)));
 
 function HeldTable({ items, onRelease }: { items: HeldItem[]; onRelease: (items: HeldItem[]) => void }): ReactNode {
   const [t, common, reasonOf] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(REASONS)];
   const [params, setParams] = useSearchParams();
   const [keys, setKeys] = useState<Key[]>([]);
   const columns = useColumns(items);
-  const mayRelease = useUser().may("post /v1/packs/release");
+  const user = useUser();
+  const mayRelease = items.some((item) => isReleasable(item, user));
   const reasons = Object.keys(REASONS) as (keyof typeof REASONS)[];
   const reason = reasons.find((known) => known === params.get("reason"));
   const rows = items.filter((item) => !reason || item.reasons.includes(reason));
-  const isReleasable = (item: HeldItem): boolean => awaitsDecision(item) && item.code !== undefined;
-  const selected = rows.filter((item) => keys.includes(item.key) && isReleasable(item));
+
+  const selected = rows.filter((item) => keys.includes(item.key) && isReleasable(item, user));
   const toolbar = (
     <>
       <Select<string>
@@ -89,8 +95,8 @@ function HeldTable({ items, onRelease }: { items: HeldItem[]; onRelease: (items:
     selectedRowKeys: selected.map(({ key }) => key),
     onChange: setKeys,
     getCheckboxProps: (item: HeldItem) => ({
-      disabled: !isReleasable(item),
-      "aria-label": t("select", { name: printable(serialOf(item)) }),
+      disabled: !isReleasable(item, user),
+      "aria-label": t("select", { name: printable(heldNumber(item)) }),
     }),
   };
   return (
@@ -102,18 +108,41 @@ function HeldTable({ items, onRelease }: { items: HeldItem[]; onRelease: (items:
       tableProps={mayRelease && rows.length > 0 ? { rowSelection } : {}}
       columns={[
         ...columns,
-        mayRelease && {
+        {
           title: common("actions"),
-          render: (item) =>
-            isReleasable(item) && (
-              <Button size="small" onClick={() => onRelease([item])}>
-                {t("release")}
-              </Button>
-            ),
+          render: (item) => (
+            <Flex gap={4} wrap>
+              {isReleasable(item, user) && (
+                <Button size="small" onClick={() => onRelease([item])}>
+                  {t("release")}
+                </Button>
+              )}
+              {awaitsDecision(item) &&
+                DISPOSALS.map(
+                  ([action, label]) =>
+                    user.may(`post /v1/stock/${action}`) && (
+                      <LinkButton key={action} size="small" to={`/stock/${action}?${disposalQuery(item)}`}>
+                        {t(label)}
+                      </LinkButton>
+                    ),
+                )}
+            </Flex>
+          ),
         },
       ]}
     />
   );
+}
+
+const DISPOSALS = [
+  ["write-off", "writeOff"],
+  ["return", "return"],
+] as const;
+
+/** Builds the query that fills in a write-off or a return. */
+function disposalQuery({ hold, code, product, lot }: HeldItem): URLSearchParams {
+  if (hold?.quantity) return new URLSearchParams({ hold: hold.id });
+  return new URLSearchParams(code ? { code } : { product, lot: lot ?? "" });
 }
 
 function useColumns(items: HeldItem[]): Column<HeldItem>[] {
@@ -123,27 +152,10 @@ function useColumns(items: HeldItem[]): Column<HeldItem>[] {
     useMessages(REASONS),
     useMessages(NEXT_STEPS),
   ];
-  const [nameOf, wards, user] = [useMedicineNames(items.map(({ product }) => product)), useWards(), useUser()];
-  const location = ({ standing, ward }: HeldItem): string => {
-    if (standing === "in-transit") return t("inTransit");
-    return typeof ward === "number" ? (wards.data?.find(({ site }) => site === ward)?.name ?? t("ward")) : t("store");
-  };
-  const item = (row: HeldItem): ReactNode => (
-    <>
-      {row.code ? (
-        <Link to={paths.item(row.code)}>
-          <Code>{serialOf(row)}</Code>
-        </Link>
-      ) : (
-        <Code>{serialOf(row)}</Code>
-      )}
-      <div className="secondary">
-        {printable(location(row))}
-        {row.sscc && ` · ${t("case", { count: row.packs })}`}
-      </div>
-    </>
-  );
-  const reason = ({ reasons, since }: HeldItem): ReactNode => (
+  const nameOf = useMedicineNames(items.map(({ product }) => product));
+  const user = useUser();
+  const location = useHeldLocations();
+  const reason = ({ reasons, since, hold }: HeldItem): ReactNode => (
     <>
       <Flex gap={4} wrap>
         {reasons.map((known) => (
@@ -152,29 +164,31 @@ function useColumns(items: HeldItem[]): Column<HeldItem>[] {
           </StatusTag>
         ))}
       </Flex>
-      <div className="secondary">{since}</div>
+      <div className="secondary">{printable([since, hold?.staff, hold?.note].filter(Boolean).join(" · "))}</div>
     </>
   );
-  const step = ({ next, code }: HeldItem): ReactNode =>
-    next === "assess-excursion" && code && user.may("get /v1/readings") ? (
-      <Link to={paths.temperature(code)}>{stepOf(next)}</Link>
+  const step = (item: HeldItem): ReactNode =>
+    item.next === "assess-excursion" && user.may("get /v1/readings") ? (
+      <Link to={paths.temperature(recordCode(item))}>{stepOf(item.next)}</Link>
     ) : (
-      stepOf(next)
+      stepOf(item.next)
     );
   return [
     {
       title: common("medicine"),
-      value: ({ product, lot }) => `${nameOf(product)} ${lot}`,
+      value: ({ product, lot }) => `${nameOf(product)} ${lot ?? ""}`,
       render: ({ product, lot }) => (
         <>
           {nameOf(product)}
-          <div>
-            <BatchLink product={product} lot={lot} />
-          </div>
+          <div>{lot && <BatchLink product={product} lot={lot} />}</div>
         </>
       ),
     },
-    { title: t("item"), value: (row) => `${location(row)} ${serialOf(row)}`, render: item },
+    {
+      title: t("item"),
+      value: (row) => `${location(row)} ${heldNumber(row)}`,
+      render: (item) => <HeldExtent item={item} />,
+    },
     {
       title: common("reason"),
       value: ({ since, reasons }) => [since, ...reasons.map((known) => reasonOf(known))].join(" "),

@@ -4,7 +4,8 @@ import { useMedicineNames } from "../../api/queries.js";
 import { Code } from "../../components/display.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { useMessages } from "../../i18n/messages.js";
-import { countPacks, type Failure, type HeldItem, release } from "./api.js";
+import { type Failure, type HeldItem, release } from "./api.js";
+import { HeldExtent } from "./extent.js";
 import { MESSAGES, REASONS } from "./messages.js";
 
 interface ReleaseDialogProps {
@@ -20,7 +21,7 @@ export function ReleaseDialog({ items, onResult, onClose }: ReleaseDialogProps):
   const { message } = App.useApp();
   const nameOf = useMedicineNames(items.map(({ product }) => product));
   const reasons = [...new Set(items.flatMap((item) => item.reasons))];
-  const batches = new Map(items.map((item) => [`${item.product} ${item.lot}`, item]));
+
   const submit = async ({ allowance, note }: { allowance?: number | null; note: string }): Promise<void> => {
     const failures = await release(items, allowance ?? 0, note);
     const count = items.length - failures.length;
@@ -36,22 +37,21 @@ export function ReleaseDialog({ items, onResult, onClose }: ReleaseDialogProps):
       onSubmit={submit}
       onClose={onClose}
     >
-      <p>
-        {[...batches].map(([key, { product, lot }]) => (
-          <span key={key}>
-            <strong>{nameOf(product)}</strong> <Code>{lot}</Code>
-            <br />
-          </span>
+      <ul>
+        {items.map((item) => (
+          <li key={item.key}>
+            <strong>{nameOf(item.product)}</strong> <Code>{item.lot ?? ""}</Code> · <HeldExtent item={item} />
+          </li>
         ))}
-      </p>
+      </ul>
       <Alert
         className="spaced"
         type="warning"
         showIcon
         title={t("heldFor", { reasons: reasons.map((reason) => reasonOf(reason)).join(" · ") })}
-        description={t("releaseCount", { count: countPacks(items) })}
+        description={t("releaseEffect")}
       />
-      {items.some(({ next }) => next === "assess-excursion") && (
+      {items.some(({ next, hold }) => !hold && next === "assess-excursion") && (
         <Form.Item name="allowance" label={t("allowance")} extra={t("allowanceHint")}>
           <InputNumber min={0} max={MAX_ALLOWANCE_MINUTES} precision={0} />
         </Form.Item>

@@ -3,6 +3,7 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { api, body, type Schema } from "../../api/client.js";
 import { type User, useUser } from "../../auth/user.js";
+import { hasLot } from "../stock/lines.js";
 
 /** A batch of a medicine, or without `lot` all of its batches. */
 export interface Scope {
@@ -44,9 +45,19 @@ export interface RecallRow {
 }
 
 export const READ_PROGRESS = "get /v1/recalls/progress";
+export const DECIDE_REPORTS = "post /v1/recalls/reports/dismiss";
 
 /** Builds a scope. An empty `lot` means the whole medicine. */
 export const scopeOf = (product: string, lot: string | null | undefined): Scope => ({ product, ...(lot && { lot }) });
+
+/** Lists all codes under which the member knows the recalled medicine. */
+export const codesOf = ({ medicine }: Recall): string[] => [
+  ...new Set([medicine.product, ...medicine.aliases, ...medicine.linked_codes]),
+];
+
+/** Returns true if a batch is a part of the recall, under any code and spelling. */
+export const isCovered = (recall: Recall, batch: Required<Scope>): boolean =>
+  codesOf(recall).includes(batch.product) && hasLot(batch, recall.scope.lot);
 
 /** Returns true if the packs must come back, and are not only held until a question is settled. */
 export const isRecalled = (state: string): boolean => state === "recalled" || state === "withdrawn";
@@ -110,7 +121,11 @@ const stateAfter = ({ kind }: Schema<"HistoryEntry">): string | undefined =>
 
 /** Queries a batch or medicine with its restriction. */
 export function useRecall(scope: Scope): UseQueryResult<Recall> {
-  return useQuery({ queryKey: ["recall", scope], queryFn: () => loadRecall(scope) });
+  return useQuery({
+    queryKey: ["recall", scope],
+    queryFn: () => loadRecall(scope),
+    refetchInterval: ({ state }) => state.data?.notice?.publication === "unpublished" && PUBLICATION_REFRESH_MS,
+  });
 }
 
 const loadProgress = (scope: Scope): Promise<Schema<"RecallProgress">> =>
@@ -156,6 +171,8 @@ export async function loadLots(product: string, offset = 0): Promise<string[]> {
   const [lots, end] = [batches.map(({ lot }) => lot), offset + batches.length];
   return lots.length > 0 && end < total ? [...lots, ...(await loadLots(product, end))] : lots;
 }
+
+const PUBLICATION_REFRESH_MS = 5_000;
 
 /** The state to which each measure leads. A batch whose recall or lock is lifted stays in quarantine. */
 const STATE_AFTER: Record<string, string> = {

@@ -64,7 +64,7 @@ export function ConfirmMeasure({
       );
       void (result.cause_recorded === false ? message.warning(t("causeLost")) : message.success(t("recorded")));
     }
-    onDone(isOnLedger ? paths.recall(scope.product, scope.lot) : "/recalls?tab=notices");
+    onDone(isOnLedger || choice !== "notice" ? paths.recall(scope.product, scope.lot) : "/recalls?tab=notices");
   };
   const kind = CHOICE_LABELS[choice];
   return (

@@ -16,10 +16,19 @@ export const distinctStages = (isOverall: boolean): Stage[] =>
 /** The progress of one holder, or of all of them. */
 export interface Summary {
   counts: Counts;
-  /** Packs in stock or on their way that are not in quarantine. */
+  /** Packs that are blocked, but still on a shelf or on their way. */
   open: number;
-  /** Packs that are quarantined, returned or destroyed. */
-  secured: number;
+  /** Packs that staff have set aside, returned or destroyed. */
+  collected: number;
+  /** The collected packs that wait to be returned or destroyed. */
+  setAside: number;
+  missing: number;
+  /** Packs in quarantine at members of other nodes, which alone know whether they have left the shelf. */
+  unconfirmed: number;
+  /** All packs to account for. */
+  total: number;
+  /** Dispensed packs with serials. Only these can leave without a patient's record. */
+  dispensedSerials: number;
   /** Missing if no holder reports its patients to this node. */
   patients: Schema<"PatientProgress"> | undefined;
   unreached: number;
@@ -35,7 +44,7 @@ export function addCounts(holders: readonly Schema<"HolderProgress">[]): Counts 
   return Object.fromEntries(STAGES.map((stage) => [stage, total(stage)])) as Counts;
 }
 
-/** Summarises some holders. A returned pack also counts at its recipient, so returns count as secured only for a single holder. */
+/** Summarises some holders. A returned pack also counts at its recipient, so returns count as collected only for a single holder. */
 export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary {
   const counts = addCounts(holders);
   const reports = holders.flatMap(({ patients }) => patients ?? []);
@@ -43,13 +52,30 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
     affected: sum(reports.map(({ affected }) => affected)),
     reached: sum(reports.map(({ reached }) => reached)),
   };
+  const collections = holders.map(collectionOf);
+  const open = sum(collections.map((part) => part.uncollected));
+  const missing = sum(collections.map((part) => part.missing));
+  const handled = sum(collections.map((part) => part.collected));
+  const collected = handled - (holders.length > 1 ? counts.returned : 0);
+  const unconfirmed = sum(holders.map(({ collection, packs }) => (collection ? 0 : packs.quarantined)));
   return {
     counts,
-    open: counts.on_hand + counts.in_transit,
-    secured: counts.quarantined + counts.destroyed + (holders.length === 1 ? counts.returned : 0),
+    open,
+    collected,
+    setAside: handled - counts.returned - counts.destroyed,
+    missing,
+    unconfirmed,
+    total: open + collected + missing + unconfirmed,
+    dispensedSerials: sum(holders.map(({ packs }) => packs.dispensed)),
     patients: reports.length > 0 ? patients : undefined,
     unreached: patients.affected - patients.reached,
   };
+}
+
+/** Returns a holder's collection or, for a member of another node, the part of it that the ledger shows. */
+function collectionOf(holder: Schema<"HolderProgress">): Schema<"RecallCollection"> {
+  const { on_hand, in_transit, returned, destroyed } = addCounts([holder]);
+  return holder.collection ?? { uncollected: on_hand + in_transit, collected: returned + destroyed, missing: 0 };
 }
 
 /** Summarises one member's own stock and patients. */

@@ -23,8 +23,8 @@ import { ProgressBars } from "./progress.js";
 type LoadedRow = RecallRow & { progress: Schema<"RecallProgress"> };
 
 function isUnfinished({ holders }: Schema<"RecallProgress">): boolean {
-  const { open, unreached, counts } = summarise(holders);
-  return open + unreached + counts.quarantined > 0;
+  const { open, unreached, setAside, unconfirmed } = summarise(holders);
+  return open + unreached + setAside + unconfirmed > 0;
 }
 
 const unfinishedQuery = (user: User) =>
@@ -92,7 +92,7 @@ export function RecallProgressCard(): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
   const rows = useUnfinished()
     .map((row) => ({ ...row, summary: summarise(row.progress.holders) }))
-    .filter(({ summary }) => summary.open + summary.unreached > 0);
+    .filter(({ summary }) => summary.open + summary.unconfirmed + summary.unreached > 0);
   if (rows.length === 0) return null;
   return (
     <Card size="small" title={<h2>{t("progress")}</h2>}>
@@ -102,7 +102,7 @@ export function RecallProgressCard(): ReactNode {
           return (
             <div key={path}>
               <Link to={path}>{scopeName(t, rowMedicine(row, language), row.scope)}</Link>
-              <ProgressBars summary={row.summary} isOverall={row.progress.holders.length > 1} />
+              <ProgressBars summary={row.summary} />
             </div>
           );
         })}
@@ -146,7 +146,7 @@ export async function loadRecallTodos(user: User, language: Language): Promise<T
     return [
       // The menu's badge counts recalls, not their steps.
       ...urgent.map((step, index) => ({ ...step, count: index === 0 ? 1 : 0 })),
-      ...todo("info", "todoReturn", own.counts.quarantined),
+      ...todo("info", "todoReturn", own.setAside),
       ...todo("warning", "todoHolders", summarise(progress.holders).open - own.open),
     ];
   });

@@ -2,13 +2,14 @@ import { WarningOutlined } from "@ant-design/icons";
 import type { User } from "../../auth/user.js";
 import type { Feature } from "../../feature.js";
 import { READ_PATIENTS } from "../patients/api.js";
-import { READ_PROGRESS } from "./api.js";
-import { QuarantineRecalled, ReturnRecalled } from "./collect.js";
+import { DECIDE_REPORTS, READ_PROGRESS } from "./api.js";
+import { CollectRecalled, ReturnRecalled } from "./collect.js";
 import { loadRecallTodos, RecallBanner, RecallProgressCard } from "./dashboard.js";
 import { MESSAGES } from "./messages.js";
 import { NewRecall } from "./new_recall.js";
 import { RecallList } from "./recall_list.js";
 import { RecallPage } from "./recall_page.js";
+import { loadReportTodos } from "./reports.js";
 
 const handlesRecalls = (user: User): boolean => user.may("post /v1/packs/quarantine") || user.may("post /v1/recalls");
 
@@ -20,7 +21,7 @@ export const feature: Feature = {
       component: NewRecall,
       requires: (user) => user.may("post /v1/recalls") || user.may("post /v1/recalls/notices"),
     },
-    { path: "/recalls/quarantine", component: QuarantineRecalled, requires: "post /v1/packs/quarantine" },
+    { path: "/recalls/quarantine", component: CollectRecalled, requires: "post /v1/stock/holds" },
     { path: "/recalls/return", component: ReturnRecalled, requires: "post /v1/packs/return" },
     { path: "/recalls/:product/:lot?", component: RecallPage, requires: "get /v1/recalls" },
   ],
@@ -33,7 +34,15 @@ export const feature: Feature = {
       requires: (user) => handlesRecalls(user) || user.may(READ_PATIENTS),
     },
   ],
-  todos: [{ name: "recalls", requires: handlesRecalls, menuPath: "/recalls", load: loadRecallTodos }],
+  todos: [
+    { name: "recalls", requires: handlesRecalls, menuPath: "/recalls", load: loadRecallTodos },
+    {
+      name: "recall-reports",
+      requires: DECIDE_REPORTS,
+      menuPath: "/recalls",
+      load: (_user, language) => loadReportTodos(language),
+    },
+  ],
   widgets: [
     { slot: "banner", order: 10, requires: READ_PROGRESS, component: RecallBanner },
     { slot: "card", order: 70, requires: READ_PROGRESS, component: RecallProgressCard },

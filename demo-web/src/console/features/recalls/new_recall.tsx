@@ -1,34 +1,27 @@
 // The form that starts a recall, a withdrawal or a hold, or enters a recall notice.
 
 import { sentence } from "@medproof/verify/explain";
-import { useMutation, useQuery } from "@tanstack/react-query";
-import { Alert, AutoComplete, Button, Card, Flex, Form, Input, Radio, Select } from "antd";
+import { useQuery } from "@tanstack/react-query";
+import { Alert, Button, Card, Flex, Form, Input, Radio, Select } from "antd";
 import { type ReactNode, useState } from "react";
 import { Navigate, useSearchParams } from "react-router";
 import { useCatalogue } from "../../api/catalogue.js";
-import { api, body, Refusal } from "../../api/client.js";
-import { useUser } from "../../auth/user.js";
-import { ErrorAlert, InputError } from "../../components/error_alert.js";
-import { CodeInput, MedicineSelect } from "../../components/fields.js";
+import { Refusal } from "../../api/client.js";
+import { type User, useUser } from "../../auth/user.js";
+import { ErrorAlert } from "../../components/error_alert.js";
 import { LeaveGuard } from "../../components/leave_guard.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
-import { type Translate, useMessages } from "../../i18n/messages.js";
-import { normaliseCode, parseCode } from "../../scanner/codes.js";
-import { useScanner } from "../../scanner/scanner.js";
-import { loadLots, loadRecall, type Recall, type Scope, scopeOf } from "./api.js";
+import { useMessages } from "../../i18n/messages.js";
+import { DECIDE_REPORTS, loadRecall, type Recall } from "./api.js";
 import { type Choice, CHOICE_LABELS, ConfirmMeasure, type Draft } from "./confirm_measure.js";
 import { className, useCauseNames } from "./labels.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
+import { chosenScope, initialScope, ScopeFields, type ScopeValues } from "./scope_fields.js";
 
-interface Values extends Omit<Draft, "scope" | "isOnLedger"> {
-  product: string;
-  isWhole: boolean;
-  lot?: string;
-}
+interface Values extends Omit<Draft, "scope" | "isOnLedger">, ScopeValues {}
 
 const REQUIRED = [{ required: true }];
-const MAX_SEARCH_LENGTH = 200;
 
 /** Asks for the goods first, and then offers the measures that the node allows for them. */
 export function NewRecall(): ReactNode {
@@ -43,13 +36,8 @@ export function NewRecall(): ReactNode {
     queryFn: () => (scope ? loadRecall(scope).catch(nullIfAbsent) : null),
     enabled: scope !== undefined,
   });
-  const choices = target.isSuccess ? choicesFor(target.data, user.may("post /v1/recalls/notices")) : [];
-  const fill = useMutation({
-    mutationFn: (code: string) => readScope(code, t),
-    meta: { skipReload: true },
-    onSuccess: ({ product, lot = "" }) => form.setFieldsValue({ product, lot, isWhole: false }),
-  });
-  useScanner(fill.mutate);
+  const choices = target.isSuccess ? choicesFor(target.data, user) : [];
+
   if (donePath) return <Navigate to={donePath} replace />;
   const choice = choices.find((allowed) => allowed === values.choice);
   const review = (filled: Values): void =>
@@ -60,22 +48,19 @@ export function NewRecall(): ReactNode {
       parent={{ path: "/recalls", label: words("recalls") }}
     >
       <Card style={{ maxWidth: 720 }}>
-        <Flex vertical gap="small" className="spaced">
-          <CodeInput label={t("scanToFill")} submitLabel={t("fillIn")} onCode={fill.mutate} />
-          <ErrorAlert error={fill.error} />
-        </Flex>
         <Form
           form={form}
           name="recall"
           layout="vertical"
           onFinish={review}
           initialValues={{
-            product: params.get("product") ?? undefined,
-            lot: params.get("lot") ?? "",
-            isWhole: params.has("product") && !params.has("lot"),
+            ...initialScope(params),
+            choice: params.get("choice"),
+            severity: Number(params.get("severity")) || undefined,
+            cause: Number(params.get("cause")) || undefined,
           }}
         >
-          <ScopeFields product={values.product} isWhole={values.isWhole ?? false} />
+          <ScopeFields />
           <Flex vertical gap="small" className="spaced">
             {!scope && <span className="secondary">{t("chooseFirst")}</span>}
             <ErrorAlert error={target.error} onRetry={() => void target.refetch()} />
@@ -84,7 +69,9 @@ export function NewRecall(): ReactNode {
                 type="warning"
                 showIcon
                 title={t("notOnLedger")}
-                description={choices.length > 0 ? t("noticeAnyway") : undefined}
+                description={
+                  choices.length > 0 ? t(choices.includes("recall") ? "recallAnyway" : "noticeAnyway") : undefined
+                }
               />
             )}
             {target.isSuccess && target.data && choices.length === 0 && (
@@ -119,74 +106,20 @@ export function NewRecall(): ReactNode {
   );
 }
 
-/** An empty batch number never means the whole medicine: the user has to choose that. */
-function chosenScope({ product, isWhole, lot = "" }: Partial<Values>): Scope | undefined {
-  if (!product || !(isWhole || lot.trim())) return undefined;
-  return scopeOf(product, isWhole ? null : lot.trim());
-}
-
 function nullIfAbsent(error: unknown): null {
   if (error instanceof Refusal && ["rules.product.absent", "rules.lot.absent"].includes(error.told.code)) return null;
   throw error;
 }
 
-function choicesFor(recall: Recall | null, mayEnterNotice: boolean): Choice[] {
-  if (!recall) return mayEnterNotice ? ["notice"] : [];
+function choicesFor(recall: Recall | null, user: User): Choice[] {
+  if (!recall) {
+    const unseen: Choice[] = user.may(DECIDE_REPORTS) ? ["recall", "withdraw"] : [];
+    return user.may("post /v1/recalls/notices") ? [...unseen, "notice"] : unseen;
+  }
   const { measures, actions } = recall.batch ?? recall.medicine;
   const hold = measures.includes("lock") ? "lock" : "quarantine";
   const onLedger = (["recall", "withdraw", hold] as const).filter((measure) => measures.includes(measure));
   return actions.includes("enter-notice") ? [...onLedger, "notice"] : onLedger;
-}
-
-async function readScope(input: string, t: Translate<keyof typeof FORM_MESSAGES>): Promise<Scope> {
-  const [reading, another] = (await parseCode(await normaliseCode(input))).readings;
-  const product = reading?.products[0];
-  if (!product || another) return findBatch(input, t);
-  if (reading.lot !== null || reading.serial === null) return scopeOf(product, reading.lot);
-  // A Chinese trace code states no batch. If the ledger cannot name it, the user types it.
-  const item = await body(api.GET("/v1/items", { params: { query: { code: input } } })).catch(() => undefined);
-  return scopeOf(product, item?.batch?.lot);
-}
-
-/** Finds the one batch whose number is `text`, in any case. */
-async function findBatch(text: string, t: Translate<keyof typeof FORM_MESSAGES>): Promise<Scope> {
-  const { batches } = await body(api.POST("/v1/search", { body: { text: text.slice(0, MAX_SEARCH_LENGTH) } }));
-  const [batch, another] = batches.filter(({ lot }) => lot.toUpperCase() === text.normalize("NFKC").toUpperCase());
-  if (!batch || another) throw new InputError(t(another ? "sharedBatch" : "unreadable"));
-  return scopeOf(batch.product, batch.lot);
-}
-
-function ScopeFields({ product, isWhole }: { product: string | undefined; isWhole: boolean }): ReactNode {
-  const [t, words, common] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES), useMessages(COMMON)];
-  const batches = useQuery({
-    queryKey: ["batch-options", product],
-    queryFn: () => loadLots(product ?? ""),
-    enabled: Boolean(product),
-  });
-  return (
-    <>
-      <Form.Item name="product" label={common("medicine")} rules={REQUIRED}>
-        <MedicineSelect />
-      </Form.Item>
-      <Form.Item name="isWhole" label={t("scope")}>
-        <Radio.Group
-          aria-label={t("scope")}
-          options={[
-            { value: false, label: t("oneBatch") },
-            { value: true, label: words("allBatches") },
-          ]}
-        />
-      </Form.Item>
-      {!isWhole && (
-        <Form.Item name="lot" label={common("batch")} rules={REQUIRED}>
-          <AutoComplete
-            options={batches.data?.map((lot) => ({ value: lot })) ?? []}
-            showSearch={{ filterOption: true }}
-          />
-        </Form.Item>
-      )}
-    </>
-  );
 }
 
 function MeasureFields({ choice }: { choice: Choice }): ReactNode {

@@ -58,6 +58,7 @@ export function NoticeList(): ReactNode {
               { title: form("reference"), value: ({ reference }) => reference },
               { title: form("entered"), width: 116, value: ({ time_ms: time }) => formatDate(time) },
               { title: common("status"), value: ({ lifted }) => form(lifted ? "lifted" : "inForce"), render: status },
+              { title: form("publication"), render: (notice) => !notice.lifted && <PublicationTag notice={notice} /> },
               user.may(LIFT_NOTICE) && {
                 title: common("actions"),
                 render: (notice) =>
@@ -73,6 +74,15 @@ export function NoticeList(): ReactNode {
       </Loaded>
       {lifting && <LiftNoticeDialog notice={lifting} onClose={() => setLifting(undefined)} />}
     </>
+  );
+}
+
+/** The state of a notice on the ledger. */
+export function PublicationTag({ notice: { publication } }: { notice: Notice }): ReactNode {
+  return (
+    <StatusTag tone={publication === "published" ? "info" : "warning"}>
+      {useMessages(FORM_MESSAGES)(publication)}
+    </StatusTag>
   );
 }
 

@@ -8,8 +8,10 @@ import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { StatusTag } from "../../components/display.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
+import { formatRecorded } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatDate } from "../../i18n/format.js";
+import { type Language, useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { patientName, patientNumber } from "../patients/api.js";
@@ -20,7 +22,7 @@ import { loadRecipients, type Recipient, recordCall } from "./recipients.js";
 
 const RECIPIENTS = "recall-recipients";
 
-/** The patients to contact. `dispensed` is the number of packs that the stock records as dispensed. */
+/** The patients to contact. `dispensed` is the number of packs with serials that the stock records as dispensed. */
 export function PatientList({ recall, dispensed }: { recall: Recall; dispensed: number }): ReactNode {
   const query = useQuery({ queryKey: [RECIPIENTS, recall.scope], queryFn: () => loadRecipients(recall), gcTime: 0 });
   return (
@@ -31,7 +33,9 @@ export function PatientList({ recall, dispensed }: { recall: Recall; dispensed: 
 function RecipientTable({ scope, rows, dispensed }: { scope: Scope; rows: Recipient[]; dispensed: number }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
-  const unrecorded = dispensed - sum(rows.map(({ dispensings }) => dispensings.length));
+  const language = useLanguage();
+  const unrecorded =
+    dispensed - sum(rows.map(({ dispensings }) => dispensings.filter(({ codes }) => codes.length > 0).length));
   const status = ({ call }: Recipient): string =>
     call ? t(call.isReached ? "reachedOn" : "triedOn", { date: call.sent && formatDate(call.sent) }) : t("notCalled");
   return (
@@ -60,7 +64,7 @@ function RecipientTable({ scope, rows, dispensed }: { scope: Scope; rows: Recipi
           {
             title: common("quantity"),
             align: "right",
-            value: ({ dispensings }) => sum(dispensings.map(({ quantity }) => quantity)) || undefined,
+            value: (row) => totalQuantity(row, language),
           },
           {
             title: common("status"),
@@ -79,6 +83,15 @@ function RecipientTable({ scope, rows, dispensed }: { scope: Scope; rows: Recipi
       />
     </Flex>
   );
+}
+
+/** Adds up a patient's quantities, each unit by itself. */
+function totalQuantity({ dispensings }: Recipient, language: Language): string {
+  const totals = new Map<string | undefined, number>();
+  for (const { quantity: { value, unit } = {} } of dispensings) {
+    if (value !== undefined) totals.set(unit, (totals.get(unit) ?? 0) + value);
+  }
+  return [...totals].map(([unit, value]) => formatRecorded(value, unit, language)).join(" + ");
 }
 
 function lastDispensed({ dispensings }: Recipient): string | undefined {

@@ -1,33 +1,38 @@
+import { useQuery } from "@tanstack/react-query";
 import { Card, Flex, Progress, Statistic, Typography } from "antd";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
-import { printable } from "../../../shared/printable.js";
 import type { Schema } from "../../api/client.js";
 import { useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
+import { Loaded } from "../../components/error_alert.js";
+import { quantityText } from "../../components/quantity.js";
 import { formatNumber } from "../../i18n/format.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
+import { hasLot, linesQuery, type StockLine } from "../stock/lines.js";
+import { useLocationNames } from "../stock/queries.js";
 import type { Recall } from "./api.js";
 import { distinctStages, isAffected, STAGES, summarise, summariseOwn, type Summary } from "./counts.js";
 import { FlowDiagram } from "./flow_diagram.js";
 import { MESSAGES } from "./messages.js";
 
-/** The share of packs that are secured, and of patients who are reached. */
-export function ProgressBars({ summary, isOverall = false }: { summary: Summary; isOverall?: boolean }): ReactNode {
+/** The share of packs that are collected, and of patients who are reached. */
+export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
   const t = useMessages(MESSAGES);
-  const {
-    secured,
-    open,
-    patients,
-    counts: { dispensed },
-  } = summary;
+  const { collected, missing, unconfirmed, patients, counts, dispensedSerials } = summary;
   const onRecord = patients?.affected ?? 0;
   const bars = [
-    { text: isOverall ? "securedOverall" : "secured", done: secured, total: secured + open },
+    { text: "collectedOf", done: collected, total: summary.total },
     { text: "reachedOf", done: patients?.reached ?? 0, total: patients?.affected ?? 0 },
   ] as const;
+  const warnings = [
+    missing > 0 && t("missingPacks", { count: missing }),
+    unconfirmed > 0 && t("unconfirmed", { count: unconfirmed }),
+    dispensedSerials > onRecord && t("untraced", { count: counts.dispensed, patients: onRecord }),
+  ].filter((text) => text !== false);
   return (
     <Flex gap="0 32px" wrap>
       {bars
@@ -41,11 +46,11 @@ export function ProgressBars({ summary, isOverall = false }: { summary: Summary;
             </div>
           );
         })}
-      {dispensed > onRecord && (
-        <Typography.Text type="warning" style={{ flexBasis: "100%" }}>
-          {t("untraced", { count: dispensed, patients: onRecord })}
+      {warnings.map((text) => (
+        <Typography.Text key={text} type="warning" style={{ flexBasis: "100%" }}>
+          {text}
         </Typography.Text>
-      )}
+      ))}
     </Flex>
   );
 }
@@ -60,26 +65,52 @@ export function Share({ label, done, total }: { label: string; done: number; tot
 /** The user's own progress and, for a regulator or the issuer, that of all holders. */
 export function ProgressCards({ recall, progress }: { recall: Recall; progress: Schema<"RecallProgress"> }): ReactNode {
   const t = useMessages(MESSAGES);
-  const { member } = useUser();
-  const own = summariseOwn(progress, member);
-  const counted = progress.holders.find((holder) => holder.member === member)?.without_serials?.on_hand ?? 0;
-  const places = (recall.batch?.stock ?? []).map(
-    ({ ward, packs }) => `${ward ? printable(ward.name) || t("ward") : t("store")} ${formatNumber(packs)}`,
-  );
+  const user = useUser();
+  const own = summariseOwn(progress, user.member);
+
   return (
     <>
       {(isAffected(own) || !progress.sees_all) && (
         <Card size="small" title={<h2>{t("ourProgress")}</h2>}>
           <Flex vertical gap="small">
-            {isAffected(own) ? <Figures summary={own} /> : t("notAffected")}
-            {places.length > 0 && <span>{t("locations", { places: places.join(" · ") })}</span>}
-            {counted > 0 && <Link to="/stock">{t("withoutSerials", { count: counted })}</Link>}
+            {isAffected(own) ? <OwnFigures summary={own} /> : t("notAffected")}
+            {isAffected(own) && user.may("get /v1/stock/lines") && <Locations recall={recall} />}
           </Flex>
         </Card>
       )}
       {progress.sees_all && <AllHolders holders={progress.holders} />}
     </>
   );
+}
+
+function OwnFigures({ summary }: { summary: Summary }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const figures = { ...summary.counts, ...summary };
+  return (
+    <>
+      <Flex gap="8px 40px" wrap>
+        {(["open", "setAside", "returned", "destroyed", "missing", "dispensed"] as const).map((name) => (
+          <Statistic key={name} title={t(name)} value={figures[name]} />
+        ))}
+      </Flex>
+      <span className="secondary">{t("inPacks")}</span>
+      <ProgressBars summary={summary} />
+    </>
+  );
+}
+
+/** The recalled stock at each location, whether it is collected or not. */
+function Locations({ recall }: { recall: Recall }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const language = useLanguage();
+  const locationOf = useLocationNames();
+  const describe = (lines: StockLine[]): ReactNode => {
+    const places = lines
+      .filter((line) => hasLot(line, recall.scope.lot))
+      .map(({ ward, on_hand }) => `${locationOf(ward)} ${quantityText(on_hand, language)}`);
+    return places.length > 0 && <span>{t("locations", { places: places.join(" · ") })}</span>;
+  };
+  return <Loaded query={useQuery(linesQuery(language, recall.scope.product))}>{describe}</Loaded>;
 }
 
 function Figures({ summary, isOverall = false }: { summary: Summary; isOverall?: boolean }): ReactNode {
@@ -93,7 +124,7 @@ function Figures({ summary, isOverall = false }: { summary: Summary; isOverall?:
         ))}
       </Flex>
       {isOverall && returned > 0 && <span className="secondary">{t("returnsOverall", { count: returned })}</span>}
-      <ProgressBars summary={summary} isOverall={isOverall} />
+      <ProgressBars summary={summary} />
     </Flex>
   );
 }
@@ -130,6 +161,7 @@ function AllHolders({ holders }: { holders: Schema<"HolderProgress">[] }): React
               align: "right" as const,
               value: ({ counts }: Summary) => counts[stage],
             })),
+            { title: t("collected"), align: "right", render: ({ collected, total }) => `${collected} / ${total}` },
             {
               title: t("patientsReached"),
               align: "right",

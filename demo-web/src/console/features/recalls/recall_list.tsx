@@ -19,6 +19,7 @@ import { kindName, KindTag, rowMedicine, useCauseNames } from "./labels.js";
 import { MESSAGES } from "./messages.js";
 import { NoticeList } from "./notices.js";
 import { Share } from "./progress.js";
+import { ReportList } from "./reports.js";
 
 /** The restrictions in force, and the member's own notices. */
 export function RecallList(): ReactNode {
@@ -31,10 +32,12 @@ export function RecallList(): ReactNode {
       ? [{ key: "own", label: t("tabOwn") }]
       : []),
     ...(isCareProvider(user) ? [{ key: "notices", label: t("tabNotices") }] : []),
+    { key: "reports", label: t("tabReports") },
   ];
   const tab = tabs.find(({ key }) => key === params.get("tab"))?.key ?? "all";
   const action = user.may("post /v1/recalls") ? "newRecall" : user.may("post /v1/recalls/notices") && "enterNotice";
-  const content = tab === "notices" ? <NoticeList /> : <InForce isOwn={tab === "own"} />;
+  const content =
+    tab === "notices" ? <NoticeList /> : tab === "reports" ? <ReportList /> : <InForce isOwn={tab === "own"} />;
   return (
     <Page
       title={t("recalls")}
@@ -46,15 +49,11 @@ export function RecallList(): ReactNode {
         )
       }
     >
-      {tabs.length === 1 ? (
-        content
-      ) : (
-        <Tabs
-          activeKey={tab}
-          onChange={(key) => setParams({ tab: key })}
-          items={tabs.map((item) => ({ ...item, children: item.key === tab && content }))}
-        />
-      )}
+      <Tabs
+        activeKey={tab}
+        onChange={(key) => setParams({ tab: key })}
+        items={tabs.map((item) => ({ ...item, children: item.key === tab && content }))}
+      />
     </Page>
   );
 }
@@ -88,12 +87,13 @@ function RecallTable({ rows, isOwn }: { rows: RecallRow[]; isOwn: boolean }): Re
   const summaryOf = ({ progress }: RecallRow): Summary | undefined =>
     progress && (isOwn ? summariseOwn(progress, user.member) : summarise(progress.holders));
   const share = (row: RecallRow): ReactNode => {
-    const { secured = 0, open = 0 } = summaryOf(row) ?? {};
+    const { collected = 0, open = 0, missing = 0, total = 0 } = summaryOf(row) ?? {};
     return (
-      secured + open > 0 && (
+      total > 0 && (
         <>
-          <Share label={t("progress")} done={secured} total={secured + open} />
+          <Share label={t("progress")} done={collected} total={total} />
           <div className="secondary">{t("toSecure", { count: open })}</div>
+          {missing > 0 && <StatusTag tone="warning">{t("missingPacks", { count: missing })}</StatusTag>}
         </>
       )
     );

@@ -19,7 +19,7 @@ import { isRecalled, isRestricted, READ_PROGRESS, type Recall, scopeOf, useProgr
 import { isAffected, summariseOwn } from "./counts.js";
 import { className, kindName, KindTag, recallName, useCauseNames } from "./labels.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
-import { LIFT_NOTICE, LiftNoticeDialog } from "./notices.js";
+import { LIFT_NOTICE, LiftNoticeDialog, PublicationTag } from "./notices.js";
 import { PatientList } from "./patient_list.js";
 import { ProgressCards } from "./progress.js";
 
@@ -82,7 +82,7 @@ function Content({ recall }: { recall: Recall }): ReactNode {
             {
               key: "patients",
               label: t("patients"),
-              children: <PatientList recall={recall} dispensed={own?.counts.dispensed ?? 0} />,
+              children: <PatientList recall={recall} dispensed={own?.dispensedSerials ?? 0} />,
             },
           ]}
         />
@@ -124,9 +124,20 @@ function Facts({ recall: { scope, state, medicine, batch, order, notice } }: { r
           type="info"
           showIcon
           title={t("noticeInForce")}
-          description={printable(
-            t("noticeDetail", { issuer: notice.issuer, user: notice.entered_by, date: formatDate(notice.time_ms) }),
-          )}
+          description={
+            <>
+              <p>
+                {printable(
+                  t("noticeDetail", {
+                    issuer: notice.issuer,
+                    user: notice.entered_by,
+                    date: formatDate(notice.time_ms),
+                  }),
+                )}
+              </p>
+              <PublicationTag notice={notice} /> {form(`${notice.publication}Detail`)}
+            </>
+          }
         />
       )}
     </Card>

@@ -2,10 +2,10 @@
 
 import { type Bundle, type Entry, resources, wasGiven } from "../../../shared/hospital/fhir.js";
 import { request } from "../../api/client.js";
-import { productCode } from "../../api/queries.js";
+import { loadMedicines, productCode } from "../../api/queries.js";
 import { parseCode } from "../../scanner/codes.js";
 import { escapeValue, loadPatient, mergedInto, type Patient, readFhir } from "../patients/api.js";
-import { loadLots, type Recall, type Scope } from "./api.js";
+import { codesOf, loadLots, type Recall, type Scope } from "./api.js";
 
 /** A call about a recall. */
 export interface Call {
@@ -24,8 +24,7 @@ interface Dispensing {
   patientId: string;
   lot: string;
   time: string;
-  /** NaN if the record states none. */
-  quantity: number;
+  quantity: { value?: number; unit?: string } | undefined;
   codes: string[];
 }
 
@@ -36,8 +35,9 @@ interface Communication {
 }
 
 /** Loads everybody who received the recalled goods. A merged duplicate counts as the patient that was kept. */
-export async function loadRecipients({ scope, medicine }: Recall): Promise<Recipient[]> {
-  const lots = scope.lot === undefined ? await loadLots(scope.product) : [scope.lot];
+export async function loadRecipients(recall: Recall): Promise<Recipient[]> {
+  const { scope } = recall;
+  const lots = scope.lot === undefined ? await loadAllLots(recall) : [scope.lot];
   const dispensings = (await mapInBatches(lots, (lot) => loadDispensings(scope.product, lot))).flat();
   const ids = [...new Set(dispensings.map(({ patientId }) => patientId))];
   const recipients = new Map<string, Omit<Recipient, "call">>();
@@ -45,7 +45,7 @@ export async function loadRecipients({ scope, medicine }: Recall): Promise<Recip
     const own = dispensings.filter(({ patientId }) => patientId === ids[index]);
     recipients.set(patient.id, { patient, dispensings: [...(recipients.get(patient.id)?.dispensings ?? []), ...own] });
   }
-  const codes = [scope.product, ...medicine.aliases].map(productCode);
+  const codes = codesOf(recall).map(productCode);
   return mapInBatches([...recipients.values()], async (recipient) => ({
     ...recipient,
     call: await loadCall(recipient, codes),
@@ -79,6 +79,13 @@ export async function recordCall(patientId: string, { product, lot }: Scope, isR
     headers: { "content-type": "application/json" },
   });
   return { isReached, sent };
+}
+
+/** Lists each batch number of a medicine once. The node's search covers linked codes and ignores case. */
+async function loadAllLots(recall: Recall): Promise<string[]> {
+  const onLedger = await loadMedicines(codesOf(recall));
+  const lots = await Promise.all([...onLedger.keys()].map((product) => loadLots(product)));
+  return [...new Set(lots.flat().map((lot) => lot.toUpperCase()))];
 }
 
 async function loadKeptPatient(id: string): Promise<Patient> {
@@ -118,7 +125,7 @@ async function loadDispensings(product: string, lot: string): Promise<Dispensing
       patientId: (entry.subject ?? entry.patient)?.reference?.split("/").at(-1) ?? "",
       lot,
       time: entry.whenHandedOver ?? entry.occurrenceDateTime ?? "",
-      quantity: (entry.quantity ?? entry.doseQuantity)?.value ?? NaN,
+      quantity: entry.quantity ?? entry.doseQuantity,
       codes: (entry.contained ?? []).flatMap(({ identifier = [] }) => identifier.flatMap(({ value }) => value ?? [])),
     }));
 }

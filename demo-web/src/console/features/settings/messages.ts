@@ -98,7 +98,6 @@ export const MESSAGES = defineMessages({
     "Nothing more can be issued to this ward. It must have no stock left.",
     "移除后不能再向该病区发放药品。病区须无库存方可移除。",
   ],
-  wardHasStock: ["This ward still has stock. Move it back to the store first.", "该病区仍有库存，请先退回药库。"],
   wardRemoved: ["Ward removed", "病区已移除"],
 
   health: ["Node health", "节点状态"],

@@ -2,10 +2,10 @@ import { PlusOutlined } from "@ant-design/icons";
 import { Button, Flex, Form, Input } from "antd";
 import { type ReactNode, useState } from "react";
 import { printable } from "../../../shared/printable.js";
-import { api, body, type Schema } from "../../api/client.js";
+import { api, type Schema } from "../../api/client.js";
 import { useWards } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
-import { InputError, Loaded } from "../../components/error_alert.js";
+import { Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
@@ -29,11 +29,7 @@ export function Wards(): ReactNode {
       </Button>
     </Flex>
   );
-  // The node may give a removed ward's number to the next new ward, which would inherit its stock.
-  const remove = async ({ site }: Ward): Promise<void> => {
-    if (await hasStock(site)) throw new InputError(t("wardHasStock"));
-    await api.POST("/v1/wards", { body: { site } });
-  };
+
   return (
     <>
       <Loaded query={wards}>
@@ -57,7 +53,7 @@ export function Wards(): ReactNode {
           submitLabel={common("remove")}
           success={t("wardRemoved")}
           isDangerous
-          onSubmit={() => remove(removing)}
+          onSubmit={() => api.POST("/v1/wards", { body: { site: removing.site } })}
           onClose={() => setRemoving(undefined)}
         >
           <p>{t("removeWardHint")}</p>
@@ -103,14 +99,6 @@ function WardDialog({ ward, onClose }: { ward?: Ward; onClose: () => void }): Re
       </Form.Item>
     </FormDialog>
   );
-}
-
-async function hasStock(site: number): Promise<boolean> {
-  const [{ stock }, { balances }] = await Promise.all([
-    body(api.GET("/v1/stock", { params: { query: { wards: "true", current: "true" } } })),
-    body(api.GET("/v1/stock/counted")),
-  ]);
-  return stock.some(({ ward }) => ward === site) || balances.some((balance) => balance.site === site);
 }
 
 const MAX_NAME_LENGTH = 64;

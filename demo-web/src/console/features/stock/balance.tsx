@@ -1,23 +1,25 @@
 import { useQuery } from "@tanstack/react-query";
-import { Button, DatePicker, Flex, Table } from "antd";
+import { Button, DatePicker, Flex } from "antd";
 import dayjs from "dayjs";
 import type { ReactNode } from "react";
 import { useSearchParams } from "react-router";
 import { download } from "../../../shared/download.js";
 import { api, body, type Schema } from "../../api/client.js";
-import { useMedicineNames } from "../../api/queries.js";
 import { type Column, DataTable } from "../../components/data_table.js";
-import { BatchLink } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
+import { unitName } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
-import { formatNumber } from "../../i18n/format.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
+import { useBatchColumns } from "./columns.js";
 import { MESSAGES } from "./messages.js";
 import { loadAllPages, useLocationNames } from "./queries.js";
 
 type Row = Schema<"BalanceRow">;
+type Period = Partial<Record<"from" | "to", string>>;
 
-const FIGURES = [
+/** The columns of the balance, which also name the kinds of movement. */
+export const FIGURES = [
   "opening",
   "received",
   "moved_in",
@@ -35,26 +37,27 @@ export function Balance(): ReactNode {
   const [params, setParams] = useSearchParams();
   const dayIn = (name: string): string | undefined =>
     dayjs(params.get(name)).isValid() ? dayjs(params.get(name)).format("YYYY-MM-DD") : undefined;
-  const to = dayIn("to") ?? new Date().toISOString().slice(0, "YYYY-MM-DD".length);
-  const period = { from: dayIn("from") ?? dayjs(to).format("YYYY-MM-01"), to };
-  const report = useQuery({
-    queryKey: ["stock", "balance", period],
-    queryFn: () =>
-      loadAllPages((paging) => body(api.GET("/v1/stock/balance", { params: { query: { ...period, ...paging } } }))),
-  });
-  const [nameOf, locationOf] = [useMedicineNames(report.data?.map(({ product }) => product) ?? []), useLocationNames()];
+  const from = dayIn("from");
+  const to = dayIn("to");
+  const chosen = { ...(from && { from }), ...(to && { to }) };
+  const report = useQuery({ queryKey: ["stock", "balance", chosen], queryFn: () => loadBalance(chosen) });
+  const period = report.data?.period ?? chosen;
+  const language = useLanguage();
+  const locationOf = useLocationNames();
+  const { medicine, batch } = useBatchColumns(report.data?.rows ?? []);
   const columns: Column<Row>[] = [
-    { title: common("medicine"), value: ({ product }) => nameOf(product) },
-    {
-      title: common("batch"),
-      value: ({ lot }) => lot,
-      render: ({ product, lot }) => <BatchLink product={product} lot={lot} />,
-    },
+    medicine,
+    batch,
     { title: common("location"), value: ({ ward }) => locationOf(ward) },
-    ...FIGURES.map((figure): Column<Row> => ({ title: t(figure), align: "right", value: (row) => row[figure] })),
+    { title: t("unit"), value: ({ contents }) => unitName(contents.unit, language) },
+    ...FIGURES.map((figure): Column<Row> => ({
+      title: t(figure),
+      align: "right",
+      value: ({ units }) => units[figure],
+    })),
   ];
   const save = (): void =>
-    download(`stock-balance-${period.from}-${to}.csv`, "text/csv", toCsv(report.data ?? [], columns));
+    download(`stock-balance-${period.from}-${period.to}.csv`, "text/csv", toCsv(report.data?.rows ?? [], columns));
   return (
     <Flex vertical gap="small">
       <Flex gap="small" align="center" wrap>
@@ -63,7 +66,7 @@ export function Balance(): ReactNode {
             {t(end)}{" "}
             <DatePicker
               allowClear={false}
-              value={dayjs(period[end])}
+              value={period[end] ? dayjs(period[end]) : null}
               onChange={(day) => day && setParams({ tab: "balance", ...period, [end]: day.format("YYYY-MM-DD") })}
             />
           </label>
@@ -71,20 +74,16 @@ export function Balance(): ReactNode {
         <Button disabled={!report.isSuccess} onClick={save}>
           {t("saveReport")}
         </Button>
-        <span className="secondary">{t("utcDays")}</span>
+        <span className="secondary">{t("balanceHint")}</span>
       </Flex>
       <Loaded query={report}>
-        {(rows) => (
+        {({ rows }) => (
           <DataTable
             rows={rows}
-            rowKey={({ product, lot, ward, serialised }) => [product, lot, ward, serialised].join("\n")}
+            rowKey={keyOf}
             empty={t("noMovements")}
             columns={columns}
-            tableProps={{
-              size: "small",
-              className: "balance",
-              summary: () => rows.length > 0 && <Totals rows={rows} />,
-            }}
+            tableProps={{ size: "small", className: "balance" }}
           />
         )}
       </Loaded>
@@ -92,20 +91,23 @@ export function Balance(): ReactNode {
   );
 }
 
-function Totals({ rows }: { rows: Row[] }): ReactNode {
-  const t = useMessages(MESSAGES);
-  return (
-    <Table.Summary.Row>
-      <Table.Summary.Cell index={0} colSpan={3}>
-        <strong>{t("totalOfAll")}</strong>
-      </Table.Summary.Cell>
-      {FIGURES.map((figure, index) => (
-        <Table.Summary.Cell key={figure} index={index + 3} align="right">
-          <strong>{formatNumber(rows.reduce((sum, row) => sum + row[figure], 0))}</strong>
-        </Table.Summary.Cell>
-      ))}
-    </Table.Summary.Row>
-  );
+const keyOf = ({ product, lot, ward, contents }: Row): string => [product, lot, ward, contents.unit].join("\n");
+
+/** Loads one row for each batch and location. The node fills in missing days, in its own time zone. */
+async function loadBalance(chosen: Period): Promise<{ period: Period; rows: Row[] }> {
+  let period = chosen;
+  const parts = await loadAllPages(async (paging) => {
+    const page = await body(api.GET("/v1/stock/balance", { params: { query: { ...period, ...paging } } }));
+    period = { from: page.from, to: page.to };
+    return page;
+  });
+  const rows = new Map<string, Row>();
+  for (const part of parts) {
+    const row = rows.get(keyOf(part));
+    if (row) for (const figure of FIGURES) row.units[figure] += part.units[figure];
+    else rows.set(keyOf(part), part);
+  }
+  return { period, rows: [...rows.values()] };
 }
 
 /** Writes a table for Excel, which needs the byte order mark and would run text that starts like a formula. */

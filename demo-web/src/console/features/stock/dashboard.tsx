@@ -14,21 +14,20 @@ import { Loaded } from "../../components/error_alert.js";
 import type { Todo } from "../../feature.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
 import { translator, useMessages } from "../../i18n/messages.js";
-import { isExpired, isLow, isNearExpiry, levelsQuery, NEAR_EXPIRY_DAYS, onHandQuery, sumPacks } from "./holdings.js";
+import { countBatches, linesQuery, NEAR_EXPIRY_DAYS, type StockLine, VIEWS } from "./lines.js";
 import { MESSAGES } from "./messages.js";
+import { isLow, levelsQuery } from "./queries.js";
 
 /** Loads the tasks for expired stock, stock near its expiry date, and medicines below their reorder level. */
 export async function loadStockTodos(language: Language): Promise<Todo[]> {
   const t = translator(MESSAGES, language);
-  const [batches, levels] = await Promise.all([
-    queryClient.fetchQuery(onHandQuery),
+  const [lines, levels] = await Promise.all([
+    queryClient.fetchQuery(linesQuery(language)),
     queryClient.fetchQuery(levelsQuery),
   ]);
-  const [expired, near, low] = [
-    sumPacks(batches.filter(isExpired)),
-    sumPacks(batches.filter(isNearExpiry)),
-    levels.filter(isLow).length,
-  ];
+  const expired = countBatches(lines.filter(VIEWS.expired));
+  const near = countBatches(lines.filter(VIEWS.nearExpiry));
+  const low = levels.filter(isLow).length;
   const todos: (Todo | false)[] = [
     expired > 0 && {
       severity: "error",
@@ -52,31 +51,30 @@ export async function loadStockTodos(language: Language): Promise<Todo[]> {
   return todos.filter((todo) => todo !== false);
 }
 
-/** The number of packs on hand and near their expiry date. */
+/** The number of batches on hand and near their expiry date. */
 export function StockFigures(): ReactNode {
   const t = useMessages(MESSAGES);
-  const query = useQuery(onHandQuery);
+  const query = useQuery(linesQuery(useLanguage()));
+  const figure = (label: string, lines: StockLine[], to: string): ReactNode => (
+    <Figure
+      label={label}
+      value={countBatches(lines)}
+      detail={t("medicineCount", { count: new Set(lines.map(({ medicine }) => medicine)).size })}
+      to={to}
+    />
+  );
   return (
     <Loaded query={query}>
-      {(batches) => {
-        const near = batches.filter(isNearExpiry);
-        return (
-          <>
-            <Figure
-              label={t("packsOnHand")}
-              value={sumPacks(batches)}
-              detail={t("medicineCount", { count: new Set(batches.map(({ product }) => product)).size })}
-              to="/stock"
-            />
-            <Figure
-              label={t("expireWithin", { days: NEAR_EXPIRY_DAYS })}
-              value={sumPacks(near)}
-              detail={t("batchCount", { count: near.length })}
-              to="/stock?view=nearExpiry"
-            />
-          </>
-        );
-      }}
+      {(lines) => (
+        <>
+          {figure(t("batchesOnHand"), lines, "/stock")}
+          {figure(
+            t("expireWithin", { days: NEAR_EXPIRY_DAYS }),
+            lines.filter(VIEWS.nearExpiry),
+            "/stock?view=nearExpiry",
+          )}
+        </>
+      )}
     </Loaded>
   );
 }

@@ -8,6 +8,7 @@ import { MovePage } from "./movements/move.js";
 import { ReturnPage } from "./movements/return.js";
 import { WriteOffPage } from "./movements/write_off.js";
 import { StockPage } from "./stock_page.js";
+import { loadTaskTodos } from "./tasks.js";
 
 /** A regulator's staff may call the stock's operations, but a regulator holds no goods. */
 const seesStock = (user: User): boolean =>
@@ -16,6 +17,7 @@ const seesStock = (user: User): boolean =>
 export const feature: Feature = {
   pages: [
     { path: "/stock", component: StockPage, requires: seesStock },
+    { path: "/stock/card", component: StockPage, requires: seesStock },
     { path: "/stock/move", component: MovePage, requires: "post /v1/packs/ward-issue" },
     { path: "/stock/write-off", component: WriteOffPage, requires: "post /v1/stock/write-off" },
     { path: "/stock/return", component: ReturnPage, requires: "post /v1/stock/return" },
@@ -31,6 +33,12 @@ export const feature: Feature = {
     },
   ],
   todos: [
+    {
+      name: "stock-tasks",
+      requires: "post /v1/medicines/link",
+      menuPath: "/stock",
+      load: (_user, language) => loadTaskTodos(language),
+    },
     {
       name: "stock",
       requires: (user) => user.may("post /v1/stock/return") || user.may("post /v1/stock/write-off"),

@@ -14,8 +14,8 @@ import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { loadOutstanding } from "../orders/api.js";
-import { isLow, levelsQuery } from "./holdings.js";
 import { MESSAGES } from "./messages.js";
+import { isLow, levelsQuery } from "./queries.js";
 
 type Level = Schema<"ReorderLevel">;
 
@@ -60,8 +60,8 @@ export function Levels(): ReactNode {
                 value: ({ product }) => nameOf(product),
                 render: ({ product }) => <Link to={paths.medicine(product)}>{nameOf(product)}</Link>,
               },
-              { title: t("usable"), align: "right", value: ({ packs }) => packs },
-              { title: t("level"), align: "right", value: ({ level }) => level },
+              { title: t("usablePacks"), align: "right", value: ({ packs }) => packs },
+              { title: t("levelPacks"), align: "right", value: ({ level }) => level },
               ordered.isSuccess && {
                 title: t("onOrder"),
                 align: "right",
@@ -101,7 +101,7 @@ function LevelDialog({ current, onClose }: { current: Partial<Level>; onClose: (
         extra={t("levelHint")}
         rules={[{ required: true, type: "integer", min: 0, message: t("wholeNumber") }]}
       >
-        <InputNumber />
+        <InputNumber suffix={t("packUnit")} />
       </Form.Item>
     </FormDialog>
   );

@@ -1,4 +1,6 @@
+import { queryOptions, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { printable } from "../../../shared/printable.js";
+import { api, body, type Schema } from "../../api/client.js";
 import { useWards } from "../../api/queries.js";
 import { useMessages } from "../../i18n/messages.js";
 import { MESSAGES } from "./messages.js";
@@ -12,6 +14,35 @@ export function useLocationNames(): (ward: number | null | undefined) => string 
     return printable(wards?.find(({ site }) => site === ward)?.name ?? t(wards ? "unlistedWard" : "ward"));
   };
 }
+
+/** The query for the stock that is booked by quantity, and the store's site number. */
+export const countedStockQuery = queryOptions({
+  queryKey: ["stock", "counted"],
+  queryFn: () => body(api.GET("/v1/stock/counted")),
+});
+
+/** Returns a function that names the store or a ward by its site number. */
+export function useSiteNames(): (site: number) => string {
+  const locationOf = useLocationNames();
+  const { data } = useQuery(countedStockQuery);
+  return (site) => (data ? locationOf(site === data.store ? undefined : site) : "");
+}
+
+/** The query for the reorder levels. */
+export const levelsQuery = queryOptions({
+  queryKey: ["stock", "levels"],
+  queryFn: async () => (await body(api.GET("/v1/stock/levels"))).levels,
+});
+
+/** Returns true if a medicine is below its reorder level. */
+export const isLow = ({ packs, level }: Schema<"ReorderLevel">): boolean => packs < level;
+
+/** Queries a medicine's details, which include its unit and pack size. */
+export const useMedicineDetails = (product: string): UseQueryResult<Schema<"MedicineOverview">> =>
+  useQuery({
+    queryKey: ["stock", "medicine", product],
+    queryFn: () => body(api.GET("/v1/medicines/details", { params: { query: { product } } })),
+  });
 
 /** Loads every page of a list that the node pages by offset. */
 export async function loadAllPages<Row>(

@@ -2,7 +2,7 @@ import { DownOutlined } from "@ant-design/icons";
 import { useMutation } from "@tanstack/react-query";
 import { Button, Dropdown, Tabs } from "antd";
 import type { ReactNode } from "react";
-import { useSearchParams } from "react-router";
+import { useMatch, useNavigate, useSearchParams } from "react-router";
 import { downloadFile } from "../../api/files.js";
 import { useUser } from "../../auth/user.js";
 import { LinkButton } from "../../components/display.js";
@@ -11,16 +11,18 @@ import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { Balance } from "./balance.js";
-import { Journal } from "./journal.js";
+import { StockCard } from "./card.js";
 import { Levels } from "./levels.js";
 import { MESSAGES } from "./messages.js";
 import { StockList } from "./stock_list.js";
+import { StockTasks } from "./tasks.js";
 
 const TABS = [
   ["batches", StockList],
   ["levels", Levels],
   ["balance", Balance],
-  ["journal", Journal],
+  ["card", StockCard],
+  ["tasks", StockTasks],
 ] as const;
 
 const LINKS = [
@@ -34,8 +36,10 @@ const LINKS = [
 export function StockPage(): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
-  const [params, setParams] = useSearchParams();
-  const [active] = TABS.find(([key]) => key === params.get("tab")) ?? TABS[0];
+  const [params] = useSearchParams();
+  const navigate = useNavigate();
+  const named = useMatch("/stock/:tab")?.params.tab ?? params.get("tab");
+  const [active] = TABS.find(([key]) => key === named) ?? TABS[0];
   const save = useMutation({
     mutationFn: (format: string) => downloadFile(`stock.${format}`, `/v1/export/stock?format=${format}`),
     meta: { skipReload: true },
@@ -71,7 +75,7 @@ export function StockPage(): ReactNode {
       <ErrorAlert error={save.error} />
       <Tabs
         activeKey={active}
-        onChange={(tab) => setParams({ tab })}
+        onChange={(tab) => void navigate(tab === "card" ? "/stock/card" : `/stock?tab=${tab}`)}
         destroyOnHidden
         items={TABS.map(([key, Content]) => ({ key, label: t(key), children: <Content /> }))}
       />

@@ -1,67 +1,114 @@
 import { useMutation } from "@tanstack/react-query";
-import { App, Button, Card, Flex, Form, Input, InputNumber, Space } from "antd";
+import { App, Button, Card, Flex, Form, Input, Radio } from "antd";
 import { type Dispatch, type ReactNode, type SetStateAction, useState } from "react";
-import { api, type Schema } from "../../api/client.js";
+import { api, body, type Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code } from "../../components/display.js";
 import { ErrorAlert } from "../../components/error_alert.js";
 import { MedicineSelect } from "../../components/fields.js";
 import { FormDialog } from "../../components/form_dialog.js";
+import { type PacksAndUnits, QuantityInput, WHOLE_PACKS } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
-import { MESSAGES as STOCK } from "../stock/messages.js";
+import { quantityColumn } from "../stock/columns.js";
+import { useMedicineDetails } from "../stock/queries.js";
+import { Found } from "./differences.js";
 import { MESSAGES } from "./messages.js";
 
 type Difference = Schema<"StocktakeDifference">;
-type Count = Schema<"StocktakeBatchCount">;
 
-/** Quantities that are typed and not saved yet, by `batchKey`. */
-export type Drafts = Record<string, number | null>;
+/** A count of one batch. With `add`, it is added to the earlier counts. */
+interface Count extends Schema<"BatchReference"> {
+  amount: PacksAndUnits;
+  add: boolean;
+}
 
-export const batchKey = ({ product, lot }: Difference | Count): string => `${product}\n${lot ?? ""}`;
+/** Quantities that are typed and not saved yet, by `draftKey`. */
+export type Drafts = Record<string, PacksAndUnits | undefined>;
 
-export const isBatch = ({ kind }: Difference): boolean => kind === "not-counted" || kind === "quantity";
+/** Returns the key of a batch or an opened pack. */
+export const draftKey = ({ product, lot, serial }: Pick<Difference, "product" | "lot" | "serial">): string =>
+  [product, lot, serial].join("\n");
 
-interface BatchCountsProps {
-  number: string;
-  differences: Difference[];
+/** Returns true if any field of a quantity is filled in, even with 0. */
+export const isTyped = (amount: PacksAndUnits | undefined): amount is PacksAndUnits =>
+  typeof (amount?.quantity ?? amount?.loose_units) === "number";
+
+/** The properties of a card that takes counts. */
+export interface CountsProps {
+  report: Schema<"StocktakeReport">;
   drafts: Drafts;
   setDrafts: Dispatch<SetStateAction<Drafts>>;
 }
 
-/** The batches without serials that are not counted yet or differ from the books, each with a field for its count. */
-export function BatchCounts({ number, differences, drafts, setDrafts }: BatchCountsProps): ReactNode {
-  const [t, common, stock] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(STOCK)];
+/** Returns a function that saves a count, and clears its draft unless the user has typed on. */
+export function useSendCount({
+  report,
+  drafts,
+  setDrafts,
+}: CountsProps): (key: string, count: Schema<"StocktakeCount">) => Promise<void> {
+  const t = useMessages(MESSAGES);
   const { message } = App.useApp();
-  const batches = differences.filter(isBatch);
+  return async (key, count) => {
+    const { warnings } = await body(
+      api.POST("/v1/stocktakes/{number}/count", { params: { path: { number: String(report.number) } }, body: count }),
+    );
+    setDrafts((known) => (known[key] === drafts[key] ? { ...known, [key]: undefined } : known));
+    void (warnings?.includes("count-replaced") ? message.warning(t("replaced")) : message.success(t("saved")));
+  };
+}
+
+/** The batches that are not counted yet or differ from the books, each with fields for its count. */
+export function BatchCounts(props: CountsProps): ReactNode {
+  const { report, drafts, setDrafts } = props;
+  const t = useMessages(MESSAGES);
+  const common = useMessages(COMMON);
+  const batches = report.differences.filter(({ kind }) => kind === "not-counted" || kind === "quantity");
   const nameOf = useMedicineNames(batches.map(({ product }) => product));
   const [isAdding, setAdding] = useState(false);
-  const send = async (count: Count): Promise<void> => {
-    await api.POST("/v1/stocktakes/{number}/count", { params: { path: { number } }, body: { batches: [count] } });
-    setDrafts((known) => (known[batchKey(count)] === count.quantity ? { ...known, [batchKey(count)]: null } : known));
-    void message.success(t("saved"));
-  };
+  const sendCount = useSendCount(props);
+  const send = ({ amount, ...count }: Count): Promise<void> =>
+    sendCount(draftKey(count), {
+      batches: [
+        { ...count, lot: count.lot.trim(), quantity: amount.quantity ?? 0, loose_units: amount.loose_units ?? 0 },
+      ],
+    });
   const save = useMutation({ mutationFn: send });
+
   const field = (batch: Difference): ReactNode => {
-    const quantity = drafts[batchKey(batch)] ?? null;
-    const isValid = quantity !== null && Number.isSafeInteger(quantity) && quantity >= 0;
-    const submit = (): void =>
-      isValid ? save.mutate({ product: batch.product, lot: batch.lot ?? "", quantity }) : undefined;
+    const amount = drafts[draftKey(batch)];
+    const lot = batch.lot ?? "";
+    const isReady = isTyped(amount) && !save.isPending;
+    const isFirst = batch.kind === "not-counted";
+    const submit = (add: boolean): void =>
+      isReady ? save.mutate({ product: batch.product, lot, amount, add }) : undefined;
+    // A first count adds too, so that it never erases a colleague's that this page has not loaded.
     return (
-      <Space.Compact>
-        <InputNumber
-          aria-label={t("foundOf", { lot: batch.lot ?? "" })}
-          value={quantity}
-          placeholder={batch.kind === "quantity" ? String(batch.found) : ""}
-          status={quantity === null || isValid ? "" : "error"}
-          onChange={(value) => setDrafts((known) => ({ ...known, [batchKey(batch)]: value }))}
-          onPressEnter={submit}
-        />
-        <Button disabled={!isValid} onClick={submit}>
-          {common("save")}
-        </Button>
-      </Space.Compact>
+      <Form onFinish={() => isFirst && submit(true)}>
+        <Flex gap="small" wrap>
+          <QuantityInput
+            label={t("foundOf", { lot })}
+            contents={batch.booked_quantity ?? WHOLE_PACKS}
+            {...(amount && { value: amount })}
+            onChange={(value) => setDrafts((known) => ({ ...known, [draftKey(batch)]: value }))}
+          />
+          {isFirst ? (
+            <Button htmlType="submit" disabled={!isReady}>
+              {common("save")}
+            </Button>
+          ) : (
+            <>
+              <Button disabled={!isReady} onClick={() => submit(true)}>
+                {t("add")}
+              </Button>
+              <Button disabled={!isReady} onClick={() => submit(false)}>
+                {t("replace")}
+              </Button>
+            </>
+          )}
+        </Flex>
+      </Form>
     );
   };
   return (
@@ -76,9 +123,9 @@ export function BatchCounts({ number, differences, drafts, setDrafts }: BatchCou
     >
       <Flex vertical gap="small">
         <ErrorAlert error={save.error} />
-        <DataTable
+        <DataTable<Difference>
           rows={batches}
-          rowKey={batchKey}
+          rowKey={draftKey}
           empty={t("noBatches")}
           hasCard={false}
           hasFilter={batches.length > 10}
@@ -87,33 +134,63 @@ export function BatchCounts({ number, differences, drafts, setDrafts }: BatchCou
           columns={[
             { title: common("medicine"), value: ({ product }) => nameOf(product) },
             { title: common("batch"), value: ({ lot }) => lot, render: ({ lot }) => <Code>{lot ?? ""}</Code> },
-            { title: t("booked"), align: "right", value: ({ booked }) => booked },
-            { title: t("found"), render: field },
+            quantityColumn(t("booked"), (batch) => batch.booked_quantity),
+            { title: t("soFar"), align: "right", render: (batch) => <Found difference={batch} /> },
+            { title: t("yourCount"), render: field },
           ]}
         />
       </Flex>
       {isAdding && (
-        <FormDialog<Count>
-          title={t("otherBatch")}
-          onSubmit={(count) => send({ ...count, lot: count.lot.trim() })}
-          onClose={() => setAdding(false)}
-        >
-          <p>{t("otherBatchHint")}</p>
-          <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}>
-            <MedicineSelect />
-          </Form.Item>
-          <Form.Item name="lot" label={common("batch")} rules={[{ required: true, whitespace: true }]}>
-            <Input autoComplete="off" />
-          </Form.Item>
-          <Form.Item
-            name="quantity"
-            label={t("found")}
-            rules={[{ required: true, type: "integer", min: 0, message: stock("wholeNumber") }]}
-          >
-            <InputNumber />
-          </Form.Item>
+        <FormDialog<Count> title={t("otherBatch")} onSubmit={send} onClose={() => setAdding(false)}>
+          <OtherBatchFields />
         </FormDialog>
       )}
     </Card>
+  );
+}
+
+function OtherBatchFields(): ReactNode {
+  const t = useMessages(MESSAGES);
+  const common = useMessages(COMMON);
+  const product = Form.useWatch<string | undefined>("product");
+  return (
+    <>
+      <p>{t("otherBatchHint")}</p>
+      <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}>
+        <MedicineSelect />
+      </Form.Item>
+      <Form.Item name="lot" label={common("batch")} rules={[{ required: true, whitespace: true }]}>
+        <Input autoComplete="off" />
+      </Form.Item>
+      {product && <AmountField key={product} product={product} />}
+      <Form.Item name="add" label={t("earlierCounts")} rules={[{ required: true, message: t("chooseOne") }]}>
+        <Radio.Group
+          aria-label={t("earlierCounts")}
+          options={[
+            { value: true, label: t("add") },
+            { value: false, label: t("replace") },
+          ]}
+        />
+      </Form.Item>
+    </>
+  );
+}
+
+function AmountField({ product }: { product: string }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const { data, error } = useMedicineDetails(product);
+  const validator = (_: unknown, amount?: PacksAndUnits): Promise<void> =>
+    isTyped(amount) ? Promise.resolve() : Promise.reject(new Error(t("enterCount")));
+  return (
+    <Form.Item
+      name="amount"
+      label={t("found")}
+      required
+      preserve={false}
+      rules={[{ validator }]}
+      extra={<ErrorAlert error={error} />}
+    >
+      <QuantityInput label={t("found")} contents={data?.contents ?? WHOLE_PACKS} disabled={!data} />
+    </Form.Item>
   );
 }

@@ -70,6 +70,9 @@ function DecisionDialog({ kind, seen, onClose }: Decision & { onClose: () => voi
       {kind === "approve" && seen.missing > 0 && (
         <Alert className="spaced" type="warning" showIcon title={t("approveMissing", { count: seen.missing })} />
       )}
+      {kind === "approve" && seen.opened.length > 0 && (
+        <Alert className="spaced" type="warning" showIcon title={t("approveOpened", { count: seen.opened.length })} />
+      )}
       <Form.Item
         name="reason"
         label={common("reason")}

@@ -6,9 +6,11 @@ import type { Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, StatusTag, type Tone } from "../../components/display.js";
+import { formatUnits, QuantityText, WHOLE_PACKS } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatNumber } from "../../i18n/format.js";
-import { useMessages } from "../../i18n/messages.js";
+import { type Language, useLanguage } from "../../i18n/language.js";
+import { translate, useMessages } from "../../i18n/messages.js";
 import { useLocationNames } from "../stock/queries.js";
 import { DIFFERENCES, MESSAGES, OUTCOMES } from "./messages.js";
 
@@ -44,6 +46,7 @@ export function Differences({
     useMessages(DIFFERENCES),
     useMessages(OUTCOMES),
   ];
+  const language = useLanguage();
   const { differences, total, status } = report;
   const [nameOf, locationOf] = [useMedicineNames(differences.map(({ product }) => product)), useLocationNames()];
   const kindOf = ({ kind, booked_ward: ward }: Difference): string =>
@@ -100,8 +103,13 @@ export function Differences({
             ),
           },
           { title: t("difference"), value: kindOf },
-          { title: t("booked"), align: "right", value: ({ booked }) => booked },
-          { title: t("found"), align: "right", value: ({ kind, found }) => (kind === "not-counted" ? null : found) },
+          {
+            title: t("booked"),
+            align: "right",
+            render: ({ booked, booked_quantity }) => <Amount packs={booked} quantity={booked_quantity} />,
+          },
+          { title: t("found"), align: "right", render: (difference) => <Found difference={difference} /> },
+          { title: t("change"), align: "right", render: (difference) => changeOf(difference, language) },
           status !== "open" && {
             title: t("outcome"),
             value: ({ outcome }) => outcome && outcomes(outcome),
@@ -111,4 +119,32 @@ export function Differences({
       />
     </Card>
   );
+}
+
+/** The quantity that was found, and the people who counted it. */
+export function Found({
+  difference: { kind, found, found_quantity, counted_by = [] },
+}: {
+  difference: Difference;
+}): ReactNode {
+  return (
+    kind !== "not-counted" && (
+      <>
+        <Amount packs={found} quantity={found_quantity} />
+        <div className="secondary">{printable(counted_by.join(", "))}</div>
+      </>
+    )
+  );
+}
+
+function Amount({ packs, quantity }: { packs: number; quantity: Schema<"Quantity"> | null | undefined }): ReactNode {
+  const language = useLanguage();
+  return quantity ? <QuantityText quantity={quantity} /> : formatUnits(packs, WHOLE_PACKS, language);
+}
+
+/** Words a loss or a surplus. */
+function changeOf({ kind, booked_quantity: booked, found_quantity: found }: Difference, language: Language): string {
+  const change = booked && found ? found.value - booked.value : -Number(kind === "missing");
+  const quantity = formatUnits(Math.abs(change), booked ?? WHOLE_PACKS, language);
+  return change === 0 ? "" : translate(change < 0 ? MESSAGES.loss : MESSAGES.surplus, language, { quantity });
 }

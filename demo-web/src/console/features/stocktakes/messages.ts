@@ -24,8 +24,8 @@ export const MESSAGES = defineMessages({
 
   scanTitle: ["Scan packs and cases", "扫码盘点"],
   scanHint: [
-    "Scan everything here that has a serial number. Each scan is saved at once. An unopened case counts for all its packs.",
-    "请扫描本库位所有带追溯码的药品，扫码即保存。未拆封的整箱可直接扫描箱码。",
+    "Scan the packs that are not listed under “Count quantities”. Each scan is saved at once. An unopened case counts for all its packs.",
+    "“清点数量”中未列出的药品请逐盒扫码，扫码即保存。未拆封的整箱可直接扫描箱码。",
   ],
   sending: ["Saving…", "正在保存……"],
   counted: ["Counted", "已计入"],
@@ -36,10 +36,10 @@ export const MESSAGES = defineMessages({
   code: ["Code", "追溯码"],
   result: ["Result", "结果"],
 
-  batchesTitle: ["Count stock without serials", "清点无追溯码药品"],
+  batchesTitle: ["Count quantities", "清点数量"],
   batchesHint: [
-    "Enter each quantity right after counting, and 0 if there is none. A batch that matches the books leaves this list.",
-    "清点后请立即录入实盘数量，没有实物请填 0。账实相符的批次不再显示。",
+    "Enter full packs and loose units right after counting, and 0 if there is none. Colleagues' counts add up. A batch that matches the books leaves this list.",
+    "清点后请立即录入整包装数和拆零数，没有实物填 0。多人录入的数量累加，账实相符的批次不再显示。",
   ],
   noBatches: ["No batch is left to count", "没有待清点的批次"],
   foundOf: ["Counted quantity of batch {lot}", "批号 {lot} 的实盘数量"],
@@ -78,8 +78,8 @@ export const MESSAGES = defineMessages({
   cancelDetail: ["Nothing will be booked, and the count cannot be continued.", "作废后不调整库存，也不能继续盘点。"],
   writeOff: ["Write off missing packs", "核销盘亏"],
   writeOffDetail: [
-    "Packs that are still missing are marked as stolen on the ledger, so nobody can use them. This cannot be undone.",
-    "仍未找到的药品将在账本上标记为被盗，任何单位都不能再使用。此操作不能撤销。",
+    "Packs that are still missing are written off as lost, so nobody can use them. This cannot be undone.",
+    "仍未找到的药品将按盘亏核销，任何单位都不能再使用。此操作不能撤销。",
   ],
   reasonHint: ["Stays on record. Never name a patient.", "将永久留档，请勿填写患者信息。"],
   unsavedWork: ["Save all scans and quantities before you approve.", "请先保存全部扫码和实盘数量，再审核。"],
@@ -99,6 +99,29 @@ export const MESSAGES = defineMessages({
     "If a missing pack turns up, quality assurance releases it from quarantine. Otherwise write it off.",
     "盘亏药品如已找到，由质量管理员解除隔离；否则请核销。",
   ],
+  scope: ["Scope", "盘点范围"],
+  everything: ["All medicines", "全部药品"],
+  someMedicines: ["Some medicines", "部分药品"],
+  onlyMedicines: ["Only these medicines", "仅盘点以下药品"],
+  onlyMedicinesHint: ["Leave it empty to count everything at the location.", "不选则盘点该库位的全部药品。"],
+  soFar: ["Counted so far", "已盘数量"],
+  yourCount: ["Your count", "本次清点"],
+  add: ["Add to the count", "累加"],
+  replace: ["Replace the count", "覆盖"],
+  replaced: ["Saved. It replaced a colleague's count.", "已保存，并覆盖了同事录入的数量。"],
+  earlierCounts: ["If the batch was counted before", "如该批次已录入过数量"],
+  chooseOne: ["Choose whether to add or replace", "请选择累加或覆盖"],
+  enterCount: ["Enter the quantity, or 0", "请填写实盘数量，没有实物填 0"],
+  openedTitle: ["What is left in opened packs?", "清点已拆零药品"],
+  left: ["Left in the pack", "盒内余量"],
+  leftIn: ["Left in pack {serial}", "{serial} 的盒内余量"],
+  approveOpened: [
+    "Nobody has counted what is left in {count} opened pack.|Nobody has counted what is left in {count} opened packs.",
+    "尚有 {count} 盒已拆零药品未清点余量。",
+  ],
+  change: ["Loss or surplus", "盈亏"],
+  loss: ["{quantity} short", "盘亏 {quantity}"],
+  surplus: ["{quantity} over", "盘盈 {quantity}"],
 });
 
 export const STATUSES = defineMessages<Schema<"StocktakeStatus">>({
@@ -117,6 +140,7 @@ export const DIFFERENCES = defineMessages<Schema<"StocktakeDifferenceKind">>({
   "not-ours": ["Held by another member", "属于其他单位"],
   unknown: ["Not registered", "未登记"],
   missing: ["Not scanned", "未扫到"],
+  contents: ["Contents differ", "拆零余量不符"],
 });
 
 export const OUTCOMES = defineMessages<Schema<"StocktakeOutcome">>({

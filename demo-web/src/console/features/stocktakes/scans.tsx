@@ -83,8 +83,8 @@ async function send(number: string, { id, code }: Scan): Promise<Scan> {
       api.POST("/v1/stocktakes/{number}/count", { params: { path: { number } }, body: { scans: [scan] } }),
     );
     if (!rejection) return { ...known, status: repeated > 0 ? "repeated" : "counted" };
-    const { title, next } = rejection.problem as Answered;
-    return { ...known, status: "rejected", problem: [title, next].filter(Boolean).join(" · ") };
+    const { title, detail, next } = rejection.problem as Answered;
+    return { ...known, status: "rejected", problem: [title, detail, next].filter(Boolean).join(" · ") };
   } catch (error) {
     return { id, code, error, status: error instanceof Refusal && error.isFinal ? "rejected" : "unsent" };
   }

@@ -8,6 +8,7 @@ import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { StatusTag } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
+import { MedicinesSelect } from "../../components/fields.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
@@ -50,8 +51,10 @@ export function StocktakeList(): ReactNode {
   const mayStart = useUser().may("post /v1/stocktakes");
   const [isStarting, setStarting] = useState(mayStart && params.has("start"));
   const stocktakes = useQuery({ queryKey: ["stocktakes"], queryFn: loadStocktakes });
-  const start = async ({ location }: { location: string }): Promise<void> => {
-    const { number } = await body(api.POST("/v1/stocktakes", { body: location === STORE ? {} : { location } }));
+  const start = async ({ location, products = [] }: { location: string; products?: string[] }): Promise<void> => {
+    const { number } = await body(
+      api.POST("/v1/stocktakes", { body: { products, ...(location !== STORE && { location }) } }),
+    );
     await navigate(`/stocktakes/${number}`, { replace: params.has("start") });
   };
   return (
@@ -78,6 +81,7 @@ export function StocktakeList(): ReactNode {
                 render: ({ number }) => <Link to={`/stocktakes/${number}`}>{t("name", { number })}</Link>,
               },
               { title: common("location"), value: (stocktake) => locationOf(stocktake, language) },
+              { title: t("scope"), value: ({ products }) => t(products?.length ? "someMedicines" : "everything") },
               {
                 title: common("status"),
                 value: ({ status }) => statuses(status),
@@ -101,6 +105,9 @@ export function StocktakeList(): ReactNode {
         >
           <Form.Item name="location" label={common("location")} extra={t("startHint")}>
             <LocationSelect />
+          </Form.Item>
+          <Form.Item name="products" label={t("onlyMedicines")} extra={t("onlyMedicinesHint")}>
+            <MedicinesSelect />
           </Form.Item>
         </FormDialog>
       )}

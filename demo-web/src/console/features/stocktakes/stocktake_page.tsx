@@ -4,6 +4,7 @@ import { type ReactNode, useState } from "react";
 import { useParams } from "react-router";
 import { printable } from "../../../shared/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
+import { useMedicineNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { Loaded } from "../../components/error_alert.js";
 import { LeaveGuard } from "../../components/leave_guard.js";
@@ -13,10 +14,11 @@ import { formatNumber, formatTime } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { useScanner } from "../../scanner/scanner.js";
-import { BatchCounts, batchKey, type Drafts, isBatch } from "./batch_counts.js";
+import { BatchCounts, draftKey, type Drafts, isTyped } from "./batch_counts.js";
 import { Decisions, hasMissingPacks } from "./decisions.js";
 import { BLOCK_SIZE, Differences } from "./differences.js";
 import { MESSAGES } from "./messages.js";
+import { OpenedCounts } from "./opened_counts.js";
 import { ScanCard, useScans } from "./scans.js";
 import { locationOf, StocktakeStatus } from "./stocktake_list.js";
 
@@ -51,8 +53,7 @@ function Stocktake({ number }: { number: string }): ReactNode {
   const takesScans = user.may("post /v1/stocktakes/{number}/count") && (report?.status ?? "open") === "open";
   useScanner(takesScans ? scans.add : undefined);
   const hasDrafts =
-    report?.differences.some((difference) => isBatch(difference) && typeof drafts[batchKey(difference)] === "number") ??
-    false;
+    report !== undefined && [...report.differences, ...report.opened].some((row) => isTyped(drafts[draftKey(row)]));
   const hasUnsaved = takesScans && (scans.hasUnsaved || hasDrafts);
   const title = [t("name", { number: printable(number) }), report && locationOf(report, language)]
     .filter(Boolean)
@@ -69,7 +70,10 @@ function Stocktake({ number }: { number: string }): ReactNode {
         {(loaded) => (
           <>
             {takesScans && (
-              <BatchCounts number={number} differences={loaded.differences} drafts={drafts} setDrafts={setDrafts} />
+              <>
+                <OpenedCounts report={loaded} drafts={drafts} setDrafts={setDrafts} />
+                <BatchCounts report={loaded} drafts={drafts} setDrafts={setDrafts} />
+              </>
             )}
             {hasUnsaved && <span className="secondary">{t("unsavedWork")}</span>}
             {loaded.status !== "cancelled" && <Differences report={loaded} offset={offset} onOffset={setOffset} />}
@@ -84,10 +88,13 @@ function Stocktake({ number }: { number: string }): ReactNode {
 function Summary({ report }: { report: Report }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const mayApprove = useUser().may("post /v1/stocktakes/{number}/approve");
+  const { products = [] } = report;
+  const nameOf = useMedicineNames(products);
   const signOff = (step: Schema<"StocktakeSignOff"> | null | undefined): string =>
     step ? printable([formatTime(step.time_ms), step.by, step.reason].filter(Boolean).join(" · ")) : "";
   const items = [
     { label: common("status"), children: <StocktakeStatus status={report.status} /> },
+    { label: t("scope"), children: [...new Set(products.map(nameOf))].join(" · ") || t("everything") },
     { label: t("packsScanned"), children: formatNumber(report.packs_scanned) },
     { label: t("batchesCounted"), children: formatNumber(report.batches_counted) },
     { label: t("started"), children: signOff(report.started) },

@@ -3,8 +3,10 @@
 import { useMutation } from "@tanstack/react-query";
 import { Alert, Col, Flex, Form, Input, Row, Select, Tag } from "antd";
 import { type ChangeEvent, type ReactNode, useState } from "react";
+import { printable } from "../../../shared/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { toBase64 } from "../../api/files.js";
+import { useMedicineNames } from "../../api/queries.js";
 import { Code } from "../../components/display.js";
 import { ErrorAlert, InputError } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
@@ -12,14 +14,15 @@ import { formatTime } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { normaliseCode, parseCode } from "../../scanner/codes.js";
 import { playSound } from "../../scanner/sounds.js";
+import { BatchSelect, type Monitored } from "./batch_select.js";
 import { MESSAGES } from "./messages.js";
 import { formatRange } from "./series.js";
 
 type Values = { file: File } & Partial<Record<"zone" | "dates" | "unit" | "column" | "since" | "until", string>>;
 
 interface ImportDialogProps {
-  /** The first item, and its serial number or SSCC. */
-  item: { code: string; name: string };
+  /** The first item. */
+  item: Monitored;
   onResult: (result: Schema<"ReadingsImportResult">) => void;
   onClose: () => void;
 }
@@ -28,13 +31,15 @@ interface ImportDialogProps {
 export function ImportDialog({ item, onResult, onClose }: ImportDialogProps): ReactNode {
   const t = useMessages(MESSAGES);
   const [items, setItems] = useState([item]);
+  const include = (added: Monitored): void =>
+    setItems((known) => (known.some(({ code }) => code === added.code) ? known : [...known, added]));
   const add = useMutation({
     mutationFn: async (scan: string) => {
       const code = await normaliseCode(scan);
       const [reading, another] = (await parseCode(code)).readings;
-      const name = reading?.sscc ?? reading?.serial;
+      const name = reading?.sscc ?? reading?.serial ?? reading?.lot;
       if (!name || another) throw new InputError(t("notAnItem"));
-      setItems((known) => (known.some((other) => other.name === name) ? known : [...known, { code, name }]));
+      include({ code, name });
     },
     meta: { skipReload: true },
     onSettled: (_, error) => playSound(error ? "refusal" : "success"),
@@ -71,6 +76,7 @@ export function ImportDialog({ item, onResult, onClose }: ImportDialogProps): Re
               <Code>{name}</Code>
             </Tag>
           ))}
+          <BatchSelect onSelect={include} />
         </Flex>
         <ErrorAlert error={add.error} />
       </Form.Item>
@@ -134,6 +140,7 @@ function Options(): ReactNode {
 export function ImportResult({ result }: { result: Schema<"ReadingsImportResult"> }): ReactNode {
   const t = useMessages(MESSAGES);
   const { recorded, range, quarantined, gaps, gap_minutes: minutes, skipped, skipped_rows: rows } = result;
+  const nameOf = useMedicineNames(result.held_batches.map(({ product }) => product));
   const lines = [
     t("importedRange", {
       start: formatTime(range.start_ms),
@@ -141,6 +148,9 @@ export function ImportResult({ result }: { result: Schema<"ReadingsImportResult"
       range: formatRange(t, range),
     }),
     quarantined.length > 0 && t("importedQuarantined", { count: quarantined.length }),
+    ...new Set(
+      result.held_batches.map(({ product, lot }) => t("importedHeld", { name: nameOf(product), lot: printable(lot) })),
+    ),
     gaps > 0 && t("importedGaps", { count: gaps, minutes }),
     skipped > 0 &&
       t("importedSkipped", { count: skipped, rows: `${rows.join(", ")}${skipped > rows.length ? " …" : ""}` }),

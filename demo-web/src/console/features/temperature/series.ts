@@ -2,6 +2,7 @@
 
 import { api, body, type Schema } from "../../api/client.js";
 import type { Translate } from "../../i18n/messages.js";
+import { parseCode } from "../../scanner/codes.js";
 
 export type Period = Schema<"TemperaturePeriod">;
 
@@ -12,6 +13,10 @@ export async function loadSeries(code: string, from = 0): Promise<Schema<"Readin
   if (series.readings.length === 0 || end >= series.total) return series;
   return { ...series, readings: [...series.readings, ...(await loadSeries(code, end)).readings] };
 }
+
+/** Returns the batch number in a scan, or in a code from `batchCode`. */
+export const lotIn = async (code: string): Promise<string> =>
+  /^\d:\S+ (.+)$/.exec(code)?.[1] ?? (await parseCode(code)).readings[0]?.lot ?? "";
 
 /** Returns the period and the temperatures that two periods cover together. */
 export const join = (a: Period, b: Period): Period => ({

@@ -10,21 +10,26 @@ import { BatchLink, Code } from "../../components/display.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
 import { CodeInput } from "../../components/fields.js";
 import { Page } from "../../components/page.js";
+import { formatUnits, QuantityText, WHOLE_PACKS } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { normaliseCode } from "../../scanner/codes.js";
 import { useScanner } from "../../scanner/scanner.js";
-import { type Failure, type HeldItem, useHeldItems } from "../quarantine/api.js";
+import { type Failure, type HeldItem, heldNumber, recordCode, useHeldItems } from "../quarantine/api.js";
 import { ReleaseFailures } from "../quarantine/quarantine_list.js";
 import { ReleaseDialog } from "../quarantine/release_dialog.js";
+import { hasLot } from "../stock/lines.js";
+import { BatchSelect } from "./batch_select.js";
 import { Curve } from "./curve.js";
 import { ImportDialog, ImportResult } from "./import_dialog.js";
 import { MESSAGES } from "./messages.js";
-import { formatRange, loadSeries } from "./series.js";
+import { formatRange, loadSeries, lotIn } from "./series.js";
 
-type Series = Schema<"ReadingSeries">;
+/** A record, with the batch number in its code. */
+type Series = Schema<"ReadingSeries"> & { lot: string };
 
 /** The temperature record of a scanned item, or without one the excursions that wait for a decision. */
 export function TemperaturePage(): ReactNode {
@@ -40,6 +45,7 @@ export function TemperaturePage(): ReactNode {
   return (
     <Page title={t("temperature")}>
       <CodeInput label={t("scan")} submitLabel={t("open")} onCode={open.mutate} />
+      {user.may("get /v1/stock/lines") && <BatchSelect onSelect={(batch) => setParams({ code: batch.code })} />}
       <ErrorAlert error={open.error} />
       {code ? <ItemRecord key={code} code={code} /> : <span className="secondary">{t("intro")}</span>}
       {!code && user.may("get /v1/stock/quarantine") && <ToAssess />}
@@ -52,6 +58,7 @@ const serialOf = ({ sscc, serial }: Schema<"ItemName">): string => sscc ?? seria
 
 function ToAssess(): ReactNode {
   const [t, common, query] = [useMessages(MESSAGES), useMessages(COMMON), useHeldItems()];
+  const language = useLanguage();
   const nameOf = useMedicineNames(query.data?.filter(isExcursion).map(({ product }) => product) ?? []);
   return (
     <Card size="small" title={<h2>{t("toAssess")}</h2>}>
@@ -65,10 +72,10 @@ function ToAssess(): ReactNode {
             columns={[
               {
                 title: t("item"),
-                value: serialOf,
+                value: heldNumber,
                 render: (item) => (
-                  <Link to={paths.temperature(item.code ?? "")}>
-                    <Code>{serialOf(item)}</Code>
+                  <Link to={paths.temperature(recordCode(item))}>
+                    <Code>{heldNumber(item)}</Code>
                   </Link>
                 ),
               },
@@ -76,9 +83,16 @@ function ToAssess(): ReactNode {
               {
                 title: common("batch"),
                 value: ({ lot }) => lot,
-                render: ({ product, lot }) => <BatchLink product={product} lot={lot} />,
+                render: ({ product, lot }) => lot && <BatchLink product={product} lot={lot} />,
               },
-              { title: common("quantity"), align: "right", value: ({ packs }) => packs },
+              {
+                title: common("quantity"),
+                align: "right",
+                render: ({ packs, hold }) =>
+                  hold
+                    ? hold.quantity && <QuantityText quantity={hold.quantity} />
+                    : formatUnits(packs, WHOLE_PACKS, language),
+              },
               { title: t("start"), value: ({ since }) => since },
             ]}
           />
@@ -90,7 +104,10 @@ function ToAssess(): ReactNode {
 
 function ItemRecord({ code }: { code: string }): ReactNode {
   const [t, user] = [useMessages(MESSAGES), useUser()];
-  const query = useQuery({ queryKey: ["readings", code], queryFn: () => loadSeries(code) });
+  const query = useQuery({
+    queryKey: ["temperature-record", code],
+    queryFn: async () => ({ ...(await loadSeries(code)), lot: await lotIn(code) }),
+  });
   const [isImporting, setIsImporting] = useState(false);
   const [result, setResult] = useState<Schema<"ReadingsImportResult">>();
   const mayRelease = user.may("post /v1/packs/release") && user.may("get /v1/stock/quarantine");
@@ -104,11 +121,7 @@ function ItemRecord({ code }: { code: string }): ReactNode {
         {(series) => (
           <>
             {series.is_quarantined &&
-              (mayRelease ? (
-                <Releasable item={series.item} />
-              ) : (
-                <Alert type="error" showIcon title={t("quarantined")} />
-              ))}
+              (mayRelease ? <Releasable series={series} /> : <Alert type="error" showIcon title={t("quarantined")} />)}
             <SeriesCard code={code} series={series} action={action} />
             {series.readings.length > 0 && series.limits && <Excursions series={series} />}
           </>
@@ -116,7 +129,7 @@ function ItemRecord({ code }: { code: string }): ReactNode {
       </Loaded>
       {isImporting && query.data && (
         <ImportDialog
-          item={{ code, name: serialOf(query.data.item) }}
+          item={{ code, name: serialOf(query.data.item) || query.data.lot }}
           onResult={setResult}
           onClose={() => setIsImporting(false)}
         />
@@ -126,14 +139,17 @@ function ItemRecord({ code }: { code: string }): ReactNode {
 }
 
 /** The notice of a quarantine, with a button if the hold is on this very item and is the member's to lift. */
-function Releasable({ item }: { item: Schema<"ItemName"> }): ReactNode {
+function Releasable({ series: { item, lot } }: { series: Series }): ReactNode {
   const t = useMessages(MESSAGES);
   const [releasing, setReleasing] = useState<HeldItem[]>();
   const [failures, setFailures] = useState<Failure[]>([]);
   const held =
     useHeldItems().data?.filter(
       (other) =>
-        isExcursion(other) && serialOf(other) === serialOf(item) && (item.sscc || other.product === item.product),
+        isExcursion(other) &&
+        serialOf(other) === serialOf(item) &&
+        (item.sscc || other.product === item.product) &&
+        (!other.hold || hasLot({ lot }, other.lot)),
     ) ?? [];
   return (
     <>
@@ -159,10 +175,13 @@ function SeriesCard({ code, series, action }: { code: string; series: Series; ac
   const t = useMessages(MESSAGES);
   const { item, limits, readings } = series;
   const nameOf = useMedicineNames(item.product ? [item.product] : []);
+  const isBatch = serialOf(item) === "";
   const facts = [
     {
       label: t("item"),
-      children: (
+      children: isBatch ? (
+        <BatchLink product={item.product ?? ""} lot={series.lot} />
+      ) : (
         <Link to={paths.item(code)}>
           <Code>{serialOf(item)}</Code>
         </Link>
@@ -184,7 +203,7 @@ function SeriesCard({ code, series, action }: { code: string; series: Series; ac
           column={{ xs: 2, sm: 2, md: 4, lg: 4, xl: 4, xxl: 4 }}
           items={facts}
         />
-        {readings.length > 0 ? <Curve series={series} /> : t("noReadings")}
+        {readings.length > 0 ? <Curve series={series} /> : t(isBatch ? "noBatchReadings" : "noReadings")}
       </Flex>
     </Card>
   );

@@ -1,22 +1,19 @@
 import { defineMessages, type Text } from "../../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
-  withSerials: ["Packs and cases with a serial number", "有追溯码的药品"],
-  withoutSerials: ["Stock without serials", "无追溯码的药品"],
   addBatch: ["Add a batch", "添加批次"],
   searchBatch: [
     "Add a batch: type a medicine or batch number, or scan its barcode",
     "添加批次：输入药品名称或批号，也可扫描商品条码",
   ],
-  batchOption: ["{name} · {lot} · {location} · {count} on hand", "{name} · {lot} · {location} · 在库 {count}"],
   onHand: ["On hand", "在库数量"],
   quantityOf: ["Quantity of batch {lot}, {location}", "批号 {lot}（{location}）的数量"],
   noSuchBatch: [
-    "There is no stock without serials for this barcode. If the pack has a square code or trace code, scan that.",
-    "该条码没有对应的无追溯码库存。如包装上有二维码或追溯码，请扫描该码。",
+    "Nothing can be added by this barcode. If the pack has a square code or trace code, scan that.",
+    "该条码没有可添加的库存。如包装上有二维码或追溯码，请扫描该码。",
   ],
   whichBatch: ["Not added yet. Choose the batch and location.", "尚未添加，请选择批次和库位。"],
-  badQuantity: ["Enter a whole number of 1 or more for each batch.", "请为每个批次填写不小于 1 的整数。"],
+  badQuantity: ["Enter a quantity for each batch.", "请填写每个批次的数量。"],
   doubtful: [
     "{count} pack is recorded as dispensed, or its label differs from the ledger|{count} packs are recorded as dispensed, or their labels differ from the ledger",
     "其中 {count} 盒已有发药记录，或标签与登记信息不符",
@@ -32,11 +29,7 @@ export const MESSAGES = defineMessages({
     "其中 {count} 项未过期，也未被停用，请核对后再报损。",
   ],
   scannedSummary: ["Scanned packs and cases: {count}", "已扫码：{count} 项"],
-  countedSummary: ["Packs without serials: {count}", "无追溯码药品：{count} 盒"],
-  countedDone: [
-    "{title} · {count} pack without serials done|{title} · {count} packs without serials done",
-    "{title} · 无追溯码药品已完成 {count} 项",
-  ],
+  countedDone: ["{title} · booked", "{title} · 已登记"],
   result: ["Result", "处理结果"],
 
   moveIntro: [
@@ -65,10 +58,7 @@ export const MESSAGES = defineMessages({
     "A write-off cannot be undone. A case is written off with all its packs.",
     "报损后不能撤销。整箱报损包含箱内全部药品。",
   ],
-  noteHint: [
-    "Saved in the journal of stock without serials. Never name a patient.",
-    "记入无追溯码药品的出入库流水。请勿填写患者信息。",
-  ],
+  noteHint: ["Shown on the stock card. Never name a patient.", "记入明细账，请勿填写患者信息。"],
 
   returnIntro: ["Scan or add what goes back. Then choose the supplier.", "请扫码或添加要退货的药品，再选择供应商。"],
   returnNext: ["Choose the supplier", "选择供应商"],
@@ -82,6 +72,29 @@ export const MESSAGES = defineMessages({
   ],
   supplierName: ["Supplier's name", "供应商名称"],
   deliveryNote: ["Return note number", "退货单号"],
+  byScan: ["Scan packs and cases", "扫码添加"],
+  byQuantity: ["Or enter a quantity", "按数量添加"],
+  source: ["Batch and location", "批号和库位"],
+  sourceOf: ["Batch and location of {serial}", "{serial} 的批号和库位"],
+  printedBatch: ["Choose the batch printed on the box", "请按包装上的批号选择"],
+  openBoxes: [
+    "Choose the batch and location of each scanned box, or remove it.",
+    "请为已扫码的药品选择批号和库位，或将其移除。",
+  ],
+  allHeld: ["All of it is already in quarantine", "该药品已全部隔离"],
+  heldAt: ["{location} (quarantined: {reason})", "{location}（已隔离：{reason}）"],
+  scanThese: ["{quantity}: scan each pack", "{quantity}，须逐盒扫码"],
+  tooMuch: ["More than is here", "超出在库数量"],
+  all: ["All", "全部"],
+  holdIntro: [
+    "Scan or add what you are setting aside. The rest of the batch stays usable.",
+    "请扫码或添加要隔离的药品，同批次其余药品仍可使用。",
+  ],
+  holdNext: ["Give the reason", "填写隔离原因"],
+  holdSubmit: ["Quarantine", "确认隔离"],
+  collectIntro: ["Scan or add what you have taken off the shelf.", "请扫码或添加已从货架取下的药品。"],
+  collectNext: ["Review", "下一步"],
+  collectSubmit: ["Mark as collected", "确认下架"],
 });
 
 /** The ledger's reasons for destroying packs, numbered from 1 (docs/events.md). */

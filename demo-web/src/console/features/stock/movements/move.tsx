@@ -7,6 +7,7 @@ import { useUser } from "../../../auth/user.js";
 import { Loaded } from "../../../components/error_alert.js";
 import { useMessages } from "../../../i18n/messages.js";
 import { MESSAGES as STOCK } from "../messages.js";
+import { useGoods } from "./goods.js";
 import { MESSAGES } from "./messages.js";
 import { MovementPage } from "./movement_page.js";
 
@@ -18,6 +19,7 @@ export function MovePage(): ReactNode {
   const t = useMessages(MESSAGES);
   const mayPutAway = useUser().may("post /v1/packs/put-away");
   const wards = useWards();
+  const goods = useGoods("move", { isLookup: false });
   const fields = ({ hasPacks }: { hasPacks: boolean }): ReactNode => {
     const hasStore = mayPutAway || !hasPacks;
     const hint = wards.data?.length === 0 ? t("noWards") : !hasStore && t("notToStore");
@@ -30,6 +32,7 @@ export function MovePage(): ReactNode {
   return (
     <MovementPage<{ to: string }>
       kind="move"
+      goods={goods}
       fields={fields}
       sendCounted={({ to }, from, lines) =>
         api.POST("/v1/stock/move", { body: { from, lines, ...(to !== STORE && { to }) } })

@@ -1,59 +1,77 @@
-// The page that moves, write-offs and returns share: collect the goods, then confirm in a dialog.
+// The page that moves, write-offs, returns and holds share: collect the goods, then confirm in a dialog.
 
 import { Alert, Button, Card, Flex, Form, Select } from "antd";
 import { type ReactNode, useState } from "react";
 import type { Answered } from "../../../../shared/hospital/node.js";
 import type { Schema } from "../../../api/client.js";
+import { useMedicineNames } from "../../../api/queries.js";
 import { useUser } from "../../../auth/user.js";
+import type { Column } from "../../../components/data_table.js";
+import { Code } from "../../../components/display.js";
 import { FormDialog } from "../../../components/form_dialog.js";
 import { acceptedCodes, actOnItems, type ItemOutcome, ItemOutcomes } from "../../../components/item_outcomes.js";
 import { LeaveGuard } from "../../../components/leave_guard.js";
 import { Page } from "../../../components/page.js";
-import { ScanList, type ScannedItem, useScanList } from "../../../components/scan_list.js";
+import { formatUnits, toBaseUnits } from "../../../components/quantity.js";
+import type { ScannedItem } from "../../../components/scan_list.js";
 import { COMMON } from "../../../i18n/common.js";
 import { useLanguage } from "../../../i18n/language.js";
 import { type Text, translate, useMessages } from "../../../i18n/messages.js";
 import { MESSAGES as STOCK } from "../messages.js";
-import { CountedLines, useCountedLines } from "./counted_lines.js";
+import { type Goods, type GoodsLine, toRequestLine } from "./goods.js";
+import { GoodsPicker } from "./goods_picker.js";
 import { MESSAGES } from "./messages.js";
+import { usePlaceNames } from "./sources.js";
 
-interface MovementPageProps<Values> {
-  kind: "move" | "writeOff" | "return";
+/** The parts of the page that differ by where the user came from. */
+export interface MovementContext {
+  goods: Goods;
+  parent?: { path: string; label: string };
+  /** Further columns for the scans. */
+  columns?: Column<ScannedItem>[];
+  /** Content above the goods. */
+  children?: ReactNode;
+}
+
+interface MovementPageProps<Values> extends MovementContext {
+  kind: "move" | "writeOff" | "return" | "hold" | "collect";
   /** Renders the dialog's fields. */
   fields: (goods: { hasPacks: boolean; hasCounted: boolean; items: readonly ScannedItem[] }) => ReactNode;
-  /** Books stock without serials from one location, all or none. */
+  /** Books quantities from one location, all or none. */
   sendCounted: (values: Values, location: string, lines: Schema<"CountedLine">[]) => Promise<unknown>;
   sendPacks: (values: Values, codes: string[]) => Promise<{ items: Answered[] }>;
 }
 
-/** Collects packs, cases and stock without serials, and books them. Whatever the node refuses stays on the page. */
+/** Collects packs, cases and quantities, and books them. Whatever the node refuses stays on the page. */
 export function MovementPage<Values extends object>({
   kind,
   fields,
   sendCounted,
   sendPacks,
+  goods,
+  parent,
+  columns,
+  children,
 }: MovementPageProps<Values>): ReactNode {
   const [t, stock] = [useMessages(MESSAGES), useMessages(STOCK)];
-  const counted = useCountedLines();
-  const list = useScanList(`stock-${kind}`, { isLookup: kind !== "move", onUnserialised: counted.addScan });
+  const { list, packs } = goods;
   const [isConfirming, setConfirming] = useState(false);
   const [result, setResult] = useState(NO_RESULT);
-  const { lines } = counted;
-  const [hasPacks, hasCounted] = [list.items.length > 0, lines.length > 0];
-  const isValid = lines.every(({ quantity }) => Number.isSafeInteger(quantity) && Number(quantity) > 0);
+  const lines = goods.lines.filter(({ source }) => goods.covers(source));
+  const hasPacks = packs.length > 0;
+  const hasCounted = lines.length > 0;
+  const isValid = lines.every(({ amount, source }) => toBaseUnits(amount, source.contents) > 0);
+  const isChecking = list.items.some(({ verdict, error }) => !verdict && !error);
+  const isReady = (hasPacks || hasCounted) && isValid && !isChecking && !goods.hasOpenBoxes;
   const submit = async (values: Values): Promise<void> => {
-    for (const site of new Set(lines.map((line) => line.site))) {
-      const group = lines.filter((line) => line.site === site);
-      await sendCounted(
-        values,
-        String(site),
-        group.map(({ product, lot, quantity }) => ({ product, lot, quantity: quantity ?? 0 })),
-      );
-      counted.remove(group);
-      setResult((before) => ({ ...before, countedPacks: before.countedPacks + sumQuantities(group) }));
+    for (const site of new Set(lines.map(({ source }) => source.site))) {
+      const group = lines.filter(({ source }) => source.site === site);
+      await sendCounted(values, String(site), group.map(toRequestLine));
+      goods.remove(group);
+      setResult((before) => ({ ...before, booked: [...before.booked, ...group] }));
     }
     if (!hasPacks) return;
-    const outcomes = await actOnItems(list.ordered, (codes) => sendPacks(values, codes));
+    const outcomes = await actOnItems(packs, (codes) => sendPacks(values, codes));
     list.remove(acceptedCodes(outcomes));
     setResult((before) => ({ ...before, outcomes }));
   };
@@ -61,27 +79,24 @@ export function MovementPage<Values extends object>({
     setResult(NO_RESULT);
     setConfirming(true);
   };
-  const parent = useUser().may("get /v1/stock") && { parent: { path: "/stock", label: stock("stock") } };
+  const back = useUser().may("get /v1/stock") && { parent: { path: "/stock", label: stock("stock") } };
   return (
     <Page
       title={stock(kind)}
-      {...parent}
+      {...(parent ? { parent } : back)}
       actions={
-        <Button type="primary" disabled={!(hasPacks || hasCounted) || !isValid} onClick={confirm}>
+        <Button type="primary" disabled={!isReady} onClick={confirm}>
           {t(`${kind}Next`)}
         </Button>
       }
     >
+      {children}
       <span className="secondary">{t(`${kind}Intro`)}</span>
       {result !== NO_RESULT && <ResultCard title={stock(kind)} {...result} />}
-      <Card size="small" title={<h2>{t("withSerials")}</h2>}>
-        <ScanList list={list} isGuarded={false} />
-      </Card>
-      <Card size="small" title={<h2>{t("withoutSerials")}</h2>}>
-        <CountedLines counted={counted} />
-      </Card>
+      <GoodsPicker goods={goods} columns={columns} />
+      {goods.hasOpenBoxes && <Alert type="warning" showIcon title={t("openBoxes")} />}
       {!isValid && <Alert type="warning" showIcon title={t("badQuantity")} />}
-      {(hasPacks || hasCounted) && <LeaveGuard onDiscard={list.clear} />}
+      {(list.items.length > 0 || hasCounted) && <LeaveGuard onDiscard={list.clear} />}
       {isConfirming && (
         <FormDialog<Values>
           title={stock(kind)}
@@ -91,27 +106,53 @@ export function MovementPage<Values extends object>({
           onClose={() => setConfirming(false)}
         >
           <ul>
-            {hasPacks && <li>{t("scannedSummary", { count: list.items.length })}</li>}
-            {hasCounted && <li>{t("countedSummary", { count: sumQuantities(lines) })}</li>}
+            {hasPacks && <li>{t("scannedSummary", { count: packs.length })}</li>}
+            <LineSummary lines={lines} />
           </ul>
-          {fields({ hasPacks, hasCounted, items: list.items })}
+          {fields({ hasPacks, hasCounted, items: packs })}
         </FormDialog>
       )}
     </Page>
   );
 }
 
-const NO_RESULT: { outcomes: ItemOutcome[]; countedPacks: number } = { outcomes: [], countedPacks: 0 };
+const NO_RESULT: { outcomes: ItemOutcome[]; booked: GoodsLine[] } = { outcomes: [], booked: [] };
 
-const sumQuantities = (lines: { quantity: number | null }[]): number =>
-  lines.reduce((sum, { quantity }) => sum + (quantity ?? 0), 0);
+/** One list item for each source, with its total quantity. */
+function LineSummary({ lines }: { lines: GoodsLine[] }): ReactNode {
+  const language = useLanguage();
+  const placeOf = usePlaceNames();
+  const nameOf = useMedicineNames(lines.map(({ source }) => source.product));
+  return [...new Map(lines.map(({ source }) => [source.key, source]))].map(([key, source]) => {
+    const units = lines
+      .filter((line) => line.source.key === key)
+      .reduce((total, { amount }) => total + toBaseUnits(amount, source.contents), 0);
+    return (
+      <li key={key}>
+        {nameOf(source.product)} · <Code>{source.lot}</Code> · {placeOf(source)} ·{" "}
+        <strong>{formatUnits(units, source.contents, language)}</strong>
+      </li>
+    );
+  });
+}
 
-function ResultCard({ title, outcomes, countedPacks }: typeof NO_RESULT & { title: string }): ReactNode {
+function ResultCard({ title, outcomes, booked }: typeof NO_RESULT & { title: string }): ReactNode {
   const t = useMessages(MESSAGES);
   return (
     <Card size="small" title={<h2>{t("result")}</h2>}>
       <Flex vertical gap="small">
-        {countedPacks > 0 && <Alert type="success" showIcon title={t("countedDone", { title, count: countedPacks })} />}
+        {booked.length > 0 && (
+          <Alert
+            type="success"
+            showIcon
+            title={t("countedDone", { title })}
+            description={
+              <ul>
+                <LineSummary lines={booked} />
+              </ul>
+            }
+          />
+        )}
         <ItemOutcomes title={title} outcomes={outcomes} />
       </Flex>
     </Card>
@@ -119,11 +160,11 @@ function ResultCard({ title, outcomes, countedPacks }: typeof NO_RESULT & { titl
 }
 
 /** The form field `reason`. Its value is the ledger's number for one of `reasons`. */
-export function ReasonField({ reasons }: { reasons: Text[] }): ReactNode {
+export function ReasonField({ reasons, initial }: { reasons: Text[]; initial?: number | undefined }): ReactNode {
   const [common, language] = [useMessages(COMMON), useLanguage()];
   const options = reasons.map((text, index) => ({ value: index + 1, label: translate(text, language) }));
   return (
-    <Form.Item name="reason" label={common("reason")} rules={[{ required: true }]}>
+    <Form.Item name="reason" initialValue={initial} label={common("reason")} rules={[{ required: true }]}>
       <Select options={options} />
     </Form.Item>
   );

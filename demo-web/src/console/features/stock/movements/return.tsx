@@ -7,8 +7,9 @@ import { Loaded } from "../../../components/error_alert.js";
 import { MemberSelect } from "../../../components/fields.js";
 import { COMMON } from "../../../i18n/common.js";
 import { useMessages } from "../../../i18n/messages.js";
+import { useGoods } from "./goods.js";
 import { MESSAGES, RETURN_REASONS } from "./messages.js";
-import { MovementPage, ReasonField, useReasonText } from "./movement_page.js";
+import { type MovementContext, MovementPage, ReasonField, useReasonText } from "./movement_page.js";
 
 /** A return has `member` if the supplier is on the ledger. */
 interface Values {
@@ -20,6 +21,11 @@ interface Values {
 
 /** Returns stock to a member or to an outside supplier. */
 export function ReturnPage(): ReactNode {
+  return <ReturnForm goods={useGoods("return")} />;
+}
+
+/** The page that returns `goods`. `initialReason` is a number of `RETURN_REASONS`. */
+export function ReturnForm({ initialReason, ...context }: MovementContext & { initialReason?: number }): ReactNode {
   const [memberName, reasonText] = [useMemberNames(), useReasonText(RETURN_REASONS)];
   const members = useMembers();
   const sendCounted = (
@@ -43,9 +49,12 @@ export function ReturnPage(): ReactNode {
     );
   return (
     <MovementPage<Values>
+      {...context}
       kind="return"
       fields={({ hasCounted }) => (
-        <Loaded query={members}>{(all) => <Fields hasCounted={hasCounted} members={all} />}</Loaded>
+        <Loaded query={members}>
+          {(all) => <Fields hasCounted={hasCounted} members={all} initialReason={initialReason} />}
+        </Loaded>
       )}
       sendCounted={sendCounted}
       sendPacks={sendPacks}
@@ -53,7 +62,15 @@ export function ReturnPage(): ReactNode {
   );
 }
 
-function Fields({ hasCounted, members }: { hasCounted: boolean; members: Schema<"Member">[] }): ReactNode {
+function Fields({
+  hasCounted,
+  members,
+  initialReason,
+}: {
+  hasCounted: boolean;
+  members: Schema<"Member">[];
+  initialReason: number | undefined;
+}): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
   const isOutside = Form.useWatch("kind") === "outside";
@@ -80,7 +97,7 @@ function Fields({ hasCounted, members }: { hasCounted: boolean; members: Schema<
           <Input maxLength={200} />
         </Form.Item>
       )}
-      <ReasonField reasons={RETURN_REASONS} />
+      <ReasonField reasons={RETURN_REASONS} initial={initialReason} />
       {hasCounted && (
         <Form.Item name="note" label={t("deliveryNote")}>
           <Input maxLength={200} />

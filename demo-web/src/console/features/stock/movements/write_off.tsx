@@ -4,12 +4,14 @@ import { api, body } from "../../../api/client.js";
 import type { ScannedItem } from "../../../components/scan_list.js";
 import { COMMON } from "../../../i18n/common.js";
 import { useMessages } from "../../../i18n/messages.js";
+import { useGoods } from "./goods.js";
 import { MESSAGES, WRITE_OFF_REASONS } from "./messages.js";
 import { MovementPage, ReasonField, useReasonText } from "./movement_page.js";
 
 /** Writes off stock that is destroyed. */
 export function WriteOffPage(): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const goods = useGoods("write-off");
   const reasonText = useReasonText(WRITE_OFF_REASONS);
   const fields = ({ hasCounted, items }: { hasCounted: boolean; items: readonly ScannedItem[] }): ReactNode => (
     <>
@@ -27,6 +29,7 @@ export function WriteOffPage(): ReactNode {
   return (
     <MovementPage<{ reason: number; note?: string }>
       kind="writeOff"
+      goods={goods}
       fields={fields}
       sendCounted={({ reason, note }, location, lines) =>
         api.POST("/v1/stock/write-off", {
