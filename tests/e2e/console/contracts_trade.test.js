@@ -58,7 +58,7 @@ test("automatic reorder asks first, and a pharmacist accepts one proposal and de
   await confirm(page, "Decline");
   await goTo(page, `/contracts/${id}`);
   await row(page, "Declined").getByText("Reason: No longer stocked").waitFor();
-  await row(page, "Sent")
+  await row(page, "Carried out")
     .getByRole("link", { name: /^Order / })
     .click();
   await row(page, "Ibuprofen").getByText("22", { exact: true }).first().waitFor();

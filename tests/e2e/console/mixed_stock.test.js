@@ -55,8 +55,12 @@ async function units(product = BARCODE) {
 }
 
 async function dispense(family, goods, value) {
-  const created = await fetch(`${node.url}/fhir/Patient`, { method: "POST", headers: { authorization: `Bearer ${token}`, "content-type": "application/json", prefer: "return=representation" }, body: JSON.stringify({ resourceType: "Patient", name: [{ family }] }) });
-const { id } = await created.json();
+  const created = await fetch(`${node.url}/fhir/Patient`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${token}`, "content-type": "application/json", prefer: "return=representation" },
+    body: JSON.stringify({ resourceType: "Patient", name: [{ family }] }),
+  });
+  const { id } = await created.json();
   return call("/v1/dispensings", { patient: id, ...goods, quantity: { value, unit: "unit" } });
 }
 
@@ -112,7 +116,7 @@ test("a counted box moves by its trace code, together with loose units", async (
 test("holds stack, and a write-off or return takes the units of its own hold", async (t) => {
   const given = await dispense("Darwin", { product: BARCODE, lot: "b2501" }, 72);
   await call("/v1/dispensings/return", {
-    dispensing: given.dispensing ?? given.id,
+    dispensing: given.id,
     quantity: { value: 8, unit: "unit" },
   });
   const page = await open(t, `/quarantine/new?product=1:${BARCODE}&lot=b2501`);
@@ -178,6 +182,7 @@ test("two people count one medicine, with loose units and an opened box", async 
   await click(page, "Start");
   await shows(page, "What is left in opened packs?");
   assert.equal(await row(page, "V1").count(), 0);
+  await shows(page, "Scan these boxes first");
   const colleague = await open(t, "/stocktakes/1", staffToken(node, { member: 1, roles: ["nurse"], subject: "li" }));
   await fill(colleague, { "Counted quantity of batch b2501": 1, "Counted quantity of batch b2501, loose units": 16 });
   await fill(page, { "Counted quantity of batch b2501": 20 });
@@ -218,6 +223,10 @@ test("a notice blocks both codes, lists both patients, and counts only what staf
   await figure("Set aside", 0);
   await shows(page, /^Published$/);
   await checkScreen(page, "mixed-recall");
+  assert.equal(
+    await page.getByRole("navigation").getByRole("link", { name: "Recalls" }).locator(".count").innerText(),
+    "1",
+  );
   await click(page, "Collect stock");
   for (const place of ["Store", "ICU"]) {
     await page.getByRole("button", { name: `b2501 · ${place}` }).click();

@@ -181,7 +181,7 @@ export const MESSAGES = defineMessages({
   "kind.note": ["Note", "记录"],
   "kind.alert": ["Alert", "警报"],
   "kind.proposed": ["Proposed", "提出建议"],
-  "kind.sent": ["Sent", "已执行"],
+  "kind.sent": ["Carried out", "已执行"],
   "kind.declined": ["Declined", "已驳回"],
 
   queries: ["Queries", "查询"],

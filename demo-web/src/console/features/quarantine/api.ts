@@ -108,7 +108,7 @@ export async function holdPacks(values: HoldValues, codes: string[]): Promise<{ 
   const { data, response } = await api.POST("/v1/stock/holds", {
     body: { ...values, lines: codes.map((code) => ({ code })) },
   });
-  return { items: data?.problems.map((problem) => problem ?? { status: response.status }) ?? [] };
+  return { items: data?.problems.map((problem) => problem ?? { status: response.status === 202 ? 202 : 200 }) ?? [] };
 }
 
 /** Lifts the quarantines of the items, their locks and their holds. Returns the items that are still on hold. */

@@ -154,8 +154,13 @@ export async function loadRecallRows(
       return [row];
     }),
   );
-  return rows.flat().toSorted((a, b) => (b.recall?.order?.timeMs ?? 0) - (a.recall?.order?.timeMs ?? 0));
+  // The node lists a batch under each linked code, and each row's progress covers them all.
+  const distinct = new Map(rows.flat().map((row) => [rowKey(row), row]));
+  return [...distinct.values()].toSorted((a, b) => (b.recall?.order?.timeMs ?? 0) - (a.recall?.order?.timeMs ?? 0));
 }
+
+const rowKey = ({ recall, scope, state }: RecallRow): string =>
+  JSON.stringify([recall ? codesOf(recall).toSorted() : scope.product, scope.lot?.toUpperCase(), state, recall?.order]);
 
 /** Loads all of the member's recall notices, newest first. */
 export async function loadNotices(before?: string): Promise<Schema<"StockNotice">[]> {

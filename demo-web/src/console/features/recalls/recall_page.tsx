@@ -113,6 +113,7 @@ function Facts({ recall: { scope, state, medicine, batch, order, notice } }: { r
   return (
     <Card size="small">
       <Descriptions
+        className={notice ? "spaced" : ""}
         size="small"
         layout="vertical"
         colon={false}

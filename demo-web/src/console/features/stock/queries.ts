@@ -1,4 +1,4 @@
-import { queryOptions, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { queryOptions, useQuery } from "@tanstack/react-query";
 import { printable } from "../../../shared/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { useWards } from "../../api/queries.js";
@@ -37,9 +37,9 @@ export const levelsQuery = queryOptions({
 /** Returns true if a medicine is below its reorder level. */
 export const isLow = ({ packs, level }: Schema<"ReorderLevel">): boolean => packs < level;
 
-/** Queries a medicine's details, which include its unit and pack size. */
-export const useMedicineDetails = (product: string): UseQueryResult<Schema<"MedicineOverview">> =>
-  useQuery({
+/** Builds the query for a medicine's details, which include its unit, pack size and linked codes. */
+export const medicineQuery = (product: string) =>
+  queryOptions({
     queryKey: ["stock", "medicine", product],
     queryFn: () => body(api.GET("/v1/medicines/details", { params: { query: { product } } })),
   });

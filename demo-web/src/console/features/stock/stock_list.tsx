@@ -121,6 +121,17 @@ function InTransit({ toolbar }: { toolbar: ReactNode }): ReactNode {
             batch,
             { title: common("expiry"), value: ({ expiry }) => expiry },
             { title: t("packs"), align: "right", value: ({ packs }) => packs },
+            {
+              title: common("status"),
+              render: ({ state }) =>
+                state === "active" ? (
+                  <StatusTag tone="info">{t("inTransit")}</StatusTag>
+                ) : (
+                  <StatusTag tone="error">
+                    {t(state === "recalled" || state === "withdrawn" ? state : "blocked")}
+                  </StatusTag>
+                ),
+            },
           ]}
         />
       )}

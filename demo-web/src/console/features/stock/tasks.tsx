@@ -18,7 +18,7 @@ import { type Language, useLanguage } from "../../i18n/language.js";
 import { translate, translator, useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { TASK_MESSAGES } from "./messages.js";
-import { useMedicineDetails } from "./queries.js";
+import { medicineQuery } from "./queries.js";
 
 type Task = Schema<"StockTask">;
 
@@ -183,7 +183,7 @@ function Decision({ answer, send, children }: DecisionProps): ReactNode {
 function MedicineFacts({ product }: { product: string }): ReactNode {
   const language = useLanguage();
   return (
-    <Loaded query={useMedicineDetails(product)}>
+    <Loaded query={useQuery(medicineQuery(product))}>
       {({ info }) => (
         <p>
           <strong>{medicineName({ info, product }, language)}</strong> <Code>{productCode(product)}</Code>

@@ -1,5 +1,5 @@
-import { useMutation } from "@tanstack/react-query";
-import { App, Button, Card, Flex, Form, Input, Radio } from "antd";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { App, Button, Card, Flex, Form, Input, Radio, Typography } from "antd";
 import { type Dispatch, type ReactNode, type SetStateAction, useState } from "react";
 import { api, body, type Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
@@ -10,9 +10,11 @@ import { MedicineSelect } from "../../components/fields.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { type PacksAndUnits, QuantityInput, WHOLE_PACKS } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { quantityColumn } from "../stock/columns.js";
-import { useMedicineDetails } from "../stock/queries.js";
+import { hasLot, linesQuery } from "../stock/lines.js";
+import { medicineQuery } from "../stock/queries.js";
 import { Found } from "./differences.js";
 import { MESSAGES } from "./messages.js";
 
@@ -76,6 +78,14 @@ export function BatchCounts(props: CountsProps): ReactNode {
     });
   const save = useMutation({ mutationFn: send });
 
+  const { data: lines = [] } = useQuery(linesQuery(useLanguage()));
+  const hasScannedPacks = ({ product, lot }: Difference): boolean => {
+    const here = lines.filter((line) => line.ward === (report.ward ?? null) && hasLot(line, lot));
+    const medicine = here.find((line) => line.product === product)?.medicine;
+    return here.some(
+      (line) => line.medicine === (medicine ?? line.medicine) && line.on_hand.value > line.counted.value,
+    );
+  };
   const field = (batch: Difference): ReactNode => {
     const amount = drafts[draftKey(batch)];
     const lot = batch.lot ?? "";
@@ -108,6 +118,7 @@ export function BatchCounts(props: CountsProps): ReactNode {
             </>
           )}
         </Flex>
+        {hasScannedPacks(batch) && <Typography.Text type="warning">{t("scanFirst")}</Typography.Text>}
       </Form>
     );
   };
@@ -178,7 +189,7 @@ function OtherBatchFields(): ReactNode {
 
 function AmountField({ product }: { product: string }): ReactNode {
   const t = useMessages(MESSAGES);
-  const { data, error } = useMedicineDetails(product);
+  const { data, error } = useQuery(medicineQuery(product));
   const validator = (_: unknown, amount?: PacksAndUnits): Promise<void> =>
     isTyped(amount) ? Promise.resolve() : Promise.reject(new Error(t("enterCount")));
   return (

@@ -122,6 +122,10 @@ export const MESSAGES = defineMessages({
   change: ["Loss or surplus", "盈亏"],
   loss: ["{quantity} short", "盘亏 {quantity}"],
   surplus: ["{quantity} over", "盘盈 {quantity}"],
+  scanFirst: [
+    "Scan these boxes first, and enter only those that the scan did not count.",
+    "该批次请先逐盒扫码，此处只填扫码未计入的数量。",
+  ],
 });
 
 export const STATUSES = defineMessages<Schema<"StocktakeStatus">>({

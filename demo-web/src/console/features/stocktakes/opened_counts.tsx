@@ -1,4 +1,4 @@
-import { useMutation } from "@tanstack/react-query";
+import { useMutation, useQuery } from "@tanstack/react-query";
 import { Button, Card, Flex, InputNumber } from "antd";
 import type { ReactNode } from "react";
 import type { Schema } from "../../api/client.js";
@@ -11,7 +11,7 @@ import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { itemCode } from "../../scanner/codes.js";
-import { useMedicineDetails } from "../stock/queries.js";
+import { medicineQuery } from "../stock/queries.js";
 import { type CountsProps, draftKey, useSendCount } from "./batch_counts.js";
 import { MESSAGES } from "./messages.js";
 
@@ -53,7 +53,7 @@ function LeftField({ pack, ...props }: CountsProps & { pack: Opened }): ReactNod
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const language = useLanguage();
-  const contents = useMedicineDetails(pack.product).data?.contents;
+  const contents = useQuery(medicineQuery(pack.product)).data?.contents;
   const key = draftKey(pack);
   const typed = props.drafts[key]?.loose_units ?? null;
   const sendCount = useSendCount(props);

@@ -8,9 +8,10 @@ import type { Schema } from "../../../api/client.js";
 import { queryClient } from "../../../api/queries.js";
 import { fromBaseUnits, type PacksAndUnits } from "../../../components/quantity.js";
 import { type ScanListHandle, type ScannedItem, useScanList } from "../../../components/scan_list.js";
-import { useLanguage } from "../../../i18n/language.js";
+import { type Language, useLanguage } from "../../../i18n/language.js";
 import { playSound } from "../../../scanner/sounds.js";
 import { hasLot, linesQuery } from "../lines.js";
+import { medicineQuery } from "../queries.js";
 import { type HeldUnits, type Source, useSources } from "./sources.js";
 
 /** A quantity from one source. `box` is the scan, if it is a box that was only counted on arrival. */
@@ -152,11 +153,10 @@ function useBarcodes(sources: Source[], lines: GoodsLine[], addPack: Goods["addP
   };
   const find = useMutation({
     mutationFn: async ({ products }: Reading) =>
-      (await Promise.all(products.map((product) => queryClient.fetchQuery(linesQuery(language, product))))).flat(),
+      (await Promise.all(products.map((product) => loadCodes(product, language)))).flat(),
     meta: { skipReload: true },
     onError: () => playSound("refusal"),
-    onSuccess: (stock, { products, lot }) => {
-      const codes = [...products, ...stock.flatMap(({ product, medicine }) => [product, medicine])];
+    onSuccess: (codes, { lot }) => {
       const fitting = sources.filter((source) => codes.includes(source.product) && hasLot(source, lot));
       const listed = fitting.filter(({ key }) => lines.some(({ source }) => source.key === key));
       const [only, another] = listed.length > 0 ? listed : fitting;
@@ -172,4 +172,10 @@ function useBarcodes(sources: Source[], lines: GoodsLine[], addPack: Goods["addP
   );
   const candidates = scanned ? scanned.candidates : linked.length > 0 ? linked : undefined;
   return { candidates, choose, error: find.error, scan: (reading: Reading) => find.mutate(reading) };
+}
+
+/** Loads all codes of the medicine in stock that has this one. */
+async function loadCodes(product: string, language: Language): Promise<string[]> {
+  const [line] = await queryClient.fetchQuery(linesQuery(language, product));
+  return line ? [line.medicine, ...(await queryClient.fetchQuery(medicineQuery(line.medicine))).linked_codes] : [];
 }

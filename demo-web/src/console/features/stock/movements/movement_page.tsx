@@ -55,7 +55,8 @@ export function MovementPage<Values extends object>({
 }: MovementPageProps<Values>): ReactNode {
   const [t, stock] = [useMessages(MESSAGES), useMessages(STOCK)];
   const { list, packs } = goods;
-  const [isConfirming, setConfirming] = useState(false);
+  // The dialog keeps its lines while the stock reloads, so that a retry is the same request.
+  const [confirming, setConfirming] = useState<GoodsLine[]>();
   const [result, setResult] = useState(NO_RESULT);
   const lines = goods.lines.filter(({ source }) => goods.covers(source));
   const hasPacks = packs.length > 0;
@@ -64,10 +65,12 @@ export function MovementPage<Values extends object>({
   const isChecking = list.items.some(({ verdict, error }) => !verdict && !error);
   const isReady = (hasPacks || hasCounted) && isValid && !isChecking && !goods.hasOpenBoxes;
   const submit = async (values: Values): Promise<void> => {
-    for (const site of new Set(lines.map(({ source }) => source.site))) {
-      const group = lines.filter(({ source }) => source.site === site);
+    const pending = confirming ?? [];
+    for (const site of new Set(pending.map(({ source }) => source.site))) {
+      const group = pending.filter(({ source }) => source.site === site);
       await sendCounted(values, String(site), group.map(toRequestLine));
       goods.remove(group);
+      setConfirming((known) => known?.filter((line) => !group.includes(line)));
       setResult((before) => ({ ...before, booked: [...before.booked, ...group] }));
     }
     if (!hasPacks) return;
@@ -77,7 +80,7 @@ export function MovementPage<Values extends object>({
   };
   const confirm = (): void => {
     setResult(NO_RESULT);
-    setConfirming(true);
+    setConfirming(lines);
   };
   const back = useUser().may("get /v1/stock") && { parent: { path: "/stock", label: stock("stock") } };
   return (
@@ -97,19 +100,19 @@ export function MovementPage<Values extends object>({
       {goods.hasOpenBoxes && <Alert type="warning" showIcon title={t("openBoxes")} />}
       {!isValid && <Alert type="warning" showIcon title={t("badQuantity")} />}
       {(list.items.length > 0 || hasCounted) && <LeaveGuard onDiscard={list.clear} />}
-      {isConfirming && (
+      {confirming && (
         <FormDialog<Values>
           title={stock(kind)}
           submitLabel={t(`${kind}Submit`)}
           isDangerous={kind === "writeOff"}
           onSubmit={submit}
-          onClose={() => setConfirming(false)}
+          onClose={() => setConfirming(undefined)}
         >
           <ul>
             {hasPacks && <li>{t("scannedSummary", { count: packs.length })}</li>}
-            <LineSummary lines={lines} />
+            <LineSummary lines={confirming} />
           </ul>
-          {fields({ hasPacks, hasCounted, items: packs })}
+          {fields({ hasPacks, hasCounted: confirming.length > 0, items: packs })}
         </FormDialog>
       )}
     </Page>
