@@ -17,20 +17,20 @@ withDemo(
   { begin: startAsTask, timeout: 360_000 },
 );
 
-/** A page of the console for each topic, and a text that it must show. */
+/** A page of the console for each topic, a text that it must show, and a filter for its list. */
 const TOPICS = {
-  wards: ["/stock?tab=journal", "Intensive care"],
+  wards: ["/stock", "Intensive care", "intensive"],
   "reorder levels": ["/stock?tab=levels", "Below reorder level"],
   orders: ["/orders", "Valsartan"],
   expiry: ["/stock?view=expired", "Digoxin"],
   "cold chain": ["/quarantine?reason=temperature", "Hepatitis B vaccine"],
   "outside manufacturer": ["/medicines?q=acarbose", "Red Maple Pharmaceuticals"],
   "Chinese trace codes": ["/receive/history", "DN-60417"],
-  "stock without serials": ["/stock?tab=journal", "Sodium chloride"],
+  "stock without serials": ["/stock", "Sodium chloride", "sodium"],
   patients: ["/recalls/1:09504000000011/D0000", "Patients reached: 5 of 8"],
   alerts: ["/alerts", "Pack reported by a patient"],
   contracts: ["/contracts", "packs of Ringer's lactate"],
-  recall: ["/recalls", "26 to quarantine"],
+  recall: ["/recalls", "26 packs to collect"],
 };
 
 test("the pharmacist finds every topic of the manual", async (t) => {
@@ -38,8 +38,9 @@ test("the pharmacist finds every topic of the manual", async (t) => {
   const topics = [...table.matchAll(/^\| (.+?) \|/gm)].map(([, topic]) => topic);
   assert.deepEqual(Object.keys(TOPICS), topics.slice(1));
   const page = await openConsole(t, here.browser, here.node, "pharmacist");
-  for (const [path, text] of Object.values(TOPICS)) {
+  for (const [path, text, filter] of Object.values(TOPICS)) {
     await goTo(page, path);
+    if (filter) await page.getByLabel("Filter the list").fill(filter);
     await shows(page.locator("main"), text);
   }
 });

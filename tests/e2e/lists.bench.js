@@ -56,7 +56,7 @@ const LISTS = {
     "/stock",
     "/stock?tab=levels",
     "/stock?tab=balance",
-    "/stock?tab=journal",
+    "/stock?tab=tasks",
     "/stocktakes",
     "/receive/history",
     "/orders",

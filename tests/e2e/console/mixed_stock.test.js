@@ -91,6 +91,7 @@ test("a pharmacist links two codes, and gets one stock card", async (t) => {
 
   await dispense("Curie", { code: traceCode(1) }, 6);
   await goTo(page, "/stock");
+  await row(page, /Store12 packs \+ 18 capsules/).waitFor();
   await act(page, "Amoxicillin", "Stock card");
   await row(page, /Dispensed.*-6 capsules.*12 packs \+ 18 capsules.*wang/).waitFor();
   await row(page, /Received.*10 packs.*County Supplies/).waitFor();
@@ -194,6 +195,8 @@ test("two people count one medicine, with loose units and an opened box", async 
   await colleague.keyboard.press("Enter");
   await row(colleague, /3 packs \+ 16 capsuleswang, li2 capsules short/).waitFor();
 
+  await scan(page, traceCode(51));
+  await row(page, traceCode(51)).getByText("Not counted").waitFor();
   await scan(page, traceCode(2));
   await fill(page, { "Left in pack 0000000000001": 17 });
   await page.keyboard.press("Enter");

@@ -174,6 +174,8 @@ test("only recorded packs and counted stock go back to an outside supplier", asy
   assert.deepEqual([await onHand(node, "OUT1"), await onHand(node, "OUT2")], [{}, { store: 4 }]);
   const [{ supplier, delivery_note: note }] = await journal(gtin);
   assert.deepEqual([supplier, note], ["County Supplies", "R-17"]);
+  const { entries } = await asked(node, `/v1/stock/card?product=${checked("0950400005014")}`);
+  assert.match(entries[0].document, /County Supplies.*R-17/);
 });
 
 test("a dispensed pack is written off only after a question", async (t) => {

@@ -105,10 +105,10 @@ export const holdQuantities = (values: HoldValues, location: string, lines: Sche
 
 /** Puts packs and cases on hold, and returns the result for each. */
 export async function holdPacks(values: HoldValues, codes: string[]): Promise<{ items: Answered[] }> {
-  const { data, response } = await api.POST("/v1/stock/holds", {
+  const { data } = await api.POST("/v1/stock/holds", {
     body: { ...values, lines: codes.map((code) => ({ code })) },
   });
-  return { items: data?.problems.map((problem) => problem ?? { status: response.status === 202 ? 202 : 200 }) ?? [] };
+  return { items: data?.problems.map((problem) => problem ?? { status: data.is_pending ? 202 : 200 }) ?? [] };
 }
 
 /** Lifts the quarantines of the items, their locks and their holds. Returns the items that are still on hold. */

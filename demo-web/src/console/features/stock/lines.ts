@@ -36,7 +36,7 @@ export const VIEWS = {
   onHand: () => true,
   nearExpiry: (line) => !hasReason(line, "expired") && daysTo(line.expiry) <= NEAR_EXPIRY_DAYS,
   expired: (line) => hasReason(line, "expired"),
-  quarantined: (line) => hasReason(line, "quarantined", "blocked", "similarBatch"),
+  quarantined: (line) => hasReason(line, "quarantined", "blocked", "similarBatch", "similarMedicine"),
   recalled: (line) => hasReason(line, "recalled", "withdrawn"),
 } satisfies Record<string, (line: StockLine) => boolean>;
 
@@ -54,7 +54,8 @@ export const countBatches = (lines: StockLine[]): number => new Set(lines.map(ba
 export const lineName = ({ names, strength, medicine }: StockLine, language: Language): string =>
   printable(`${localName(names ?? {}, language) || productCode(medicine)} ${strength}`.trim());
 
-type ReasonLabel = "recalled" | "withdrawn" | "expired" | "quarantined" | "blocked" | "similarBatch";
+type ReasonLabel =
+  "recalled" | "withdrawn" | "expired" | "quarantined" | "blocked" | "similarBatch" | "similarMedicine";
 
 const REASON_LABELS: Record<string, ReasonLabel> = {
   "rules.state.recalled": "recalled",
@@ -64,5 +65,6 @@ const REASON_LABELS: Record<string, ReasonLabel> = {
   "rules.state.quarantined": "quarantined",
   "node.stock.held": "quarantined",
   "rules.state.locked": "blocked",
+  "node.stock.similar-medicine": "similarMedicine",
   "node.stock.similar-lot": "similarBatch",
 };

@@ -116,6 +116,7 @@ export const MESSAGES = defineMessages({
   balanceHint: ["Days are those of the node's time zone.", "按最小单位统计，日期以节点时区为准。"],
   batchesOnHand: ["Batches on hand", "在库批次"],
   batchCorrected: ["Batch corrected", "批号更正"],
+  similarMedicine: ["Similar to a recalled medicine", "疑似召回药品，待核实"],
 });
 
 /** The texts of the pharmacist's tasks. */

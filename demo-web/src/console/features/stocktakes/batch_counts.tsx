@@ -13,7 +13,7 @@ import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { quantityColumn } from "../stock/columns.js";
-import { hasLot, linesQuery } from "../stock/lines.js";
+import { linesQuery } from "../stock/lines.js";
 import { medicineQuery } from "../stock/queries.js";
 import { Found } from "./differences.js";
 import { MESSAGES } from "./messages.js";
@@ -79,13 +79,14 @@ export function BatchCounts(props: CountsProps): ReactNode {
   const save = useMutation({ mutationFn: send });
 
   const { data: lines = [] } = useQuery(linesQuery(useLanguage()));
-  const hasScannedPacks = ({ product, lot }: Difference): boolean => {
-    const here = lines.filter((line) => line.ward === (report.ward ?? null) && hasLot(line, lot));
-    const medicine = here.find((line) => line.product === product)?.medicine;
-    return here.some(
-      (line) => line.medicine === (medicine ?? line.medicine) && line.on_hand.value > line.counted.value,
+  const hasScannedPacks = ({ product, lot }: Difference): boolean =>
+    lines.some(
+      (line) =>
+        line.product === product &&
+        line.lot === lot &&
+        line.ward === (report.ward ?? null) &&
+        line.on_hand.value > line.counted.value,
     );
-  };
   const field = (batch: Difference): ReactNode => {
     const amount = drafts[draftKey(batch)];
     const lot = batch.lot ?? "";

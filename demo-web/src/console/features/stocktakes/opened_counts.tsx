@@ -1,4 +1,4 @@
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useMutation } from "@tanstack/react-query";
 import { Button, Card, Flex, InputNumber } from "antd";
 import type { ReactNode } from "react";
 import type { Schema } from "../../api/client.js";
@@ -11,18 +11,24 @@ import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { itemCode } from "../../scanner/codes.js";
-import { medicineQuery } from "../stock/queries.js";
 import { type CountsProps, draftKey, useSendCount } from "./batch_counts.js";
 import { MESSAGES } from "./messages.js";
 
-type Opened = Pick<Schema<"StocktakeDifference">, "product" | "lot" | "serial">;
+type Opened = Pick<Schema<"StocktakeDifference">, "product" | "lot" | "serial"> & {
+  quantity: Schema<"Quantity"> | null | undefined;
+};
 
 /** Asks what is left in each opened pack. A pack that differs from the books stays, so that its count can be corrected. */
 export function OpenedCounts(props: CountsProps): ReactNode {
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const { opened, differences } = props.report;
-  const packs: Opened[] = [...opened, ...differences.filter(({ kind }) => kind === "contents")];
+  const packs: Opened[] = [
+    ...opened,
+    ...differences
+      .filter(({ kind }) => kind === "contents")
+      .map((pack) => ({ ...pack, quantity: pack.booked_quantity })),
+  ];
   const nameOf = useMedicineNames(packs.map(({ product }) => product));
   return (
     packs.length > 0 && (
@@ -53,7 +59,7 @@ function LeftField({ pack, ...props }: CountsProps & { pack: Opened }): ReactNod
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const language = useLanguage();
-  const contents = useQuery(medicineQuery(pack.product)).data?.contents;
+
   const key = draftKey(pack);
   const typed = props.drafts[key]?.loose_units ?? null;
   const sendCount = useSendCount(props);
@@ -69,7 +75,7 @@ function LeftField({ pack, ...props }: CountsProps & { pack: Opened }): ReactNod
         min={0}
         precision={0}
         controls={false}
-        suffix={unitName(contents?.per_pack ? contents.unit : "unit", language)}
+        suffix={unitName(pack.quantity?.unit ?? "unit", language)}
         value={typed}
         placeholder={save.isSuccess ? String(save.variables) : ""}
         onChange={(loose_units) => props.setDrafts((known) => ({ ...known, [key]: { quantity: null, loose_units } }))}

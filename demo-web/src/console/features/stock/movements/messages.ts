@@ -67,8 +67,8 @@ export const MESSAGES = defineMessages({
   member: ["On the ledger", "账本成员"],
   outside: ["Not on the ledger", "非成员供应商"],
   outsideWarning: [
-    "The packs leave your stock at once. For packs with a serial number, the ledger records the return without the supplier's name.",
-    "药品将立即出库。有追溯码的药品，账本只记录退货，不记录供应商名称。",
+    "The goods leave your stock at once. The supplier's name stays on your node.",
+    "药品将立即出库，供应商名称仅保存在本节点。",
   ],
   supplierName: ["Supplier's name", "供应商名称"],
   deliveryNote: ["Return note number", "退货单号"],

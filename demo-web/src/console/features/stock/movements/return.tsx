@@ -38,10 +38,19 @@ export function ReturnForm({ initialReason, ...context }: MovementContext & { in
       body: { location, lines, supplier, reason: reasonText(reason), delivery_note: note?.trim() || null },
     });
   };
-  const sendPacks = ({ member, reason }: Values, codes: string[]): Promise<Schema<"PacksDone">> =>
+  const sendPacks = ({ member, reason, name = "", note = "" }: Values, codes: string[]): Promise<Schema<"PacksDone">> =>
     body(
       member === undefined
-        ? api.POST("/v1/packs/return-outside", { params: { query: { reason: String(reason) } }, body: codes })
+        ? api.POST("/v1/packs/return-outside", {
+            params: {
+              query: {
+                reason: String(reason),
+                supplier: name.trim(),
+                ...(note.trim() && { delivery_note: note.trim() }),
+              },
+            },
+            body: codes,
+          })
         : api.POST("/v1/packs/return", {
             params: { query: { reason: String(reason), consignee: String(member) } },
             body: codes,
@@ -92,13 +101,13 @@ function Fields({
           <MemberSelect filter={isSupplier} />
         </Form.Item>
       )}
-      {isOutside && hasCounted && (
+      {isOutside && (
         <Form.Item name="name" label={t("supplierName")} rules={[{ required: true, whitespace: true }]}>
           <Input maxLength={200} />
         </Form.Item>
       )}
       <ReasonField reasons={RETURN_REASONS} initial={initialReason} />
-      {hasCounted && (
+      {(isOutside || hasCounted) && (
         <Form.Item name="note" label={t("deliveryNote")}>
           <Input maxLength={200} />
         </Form.Item>
