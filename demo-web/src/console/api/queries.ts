@@ -39,7 +39,7 @@ export function medicineName(
   { info, product }: Pick<Schema<"Medicine">, "info" | "product">,
   language: Language,
 ): string {
-  return info ? printable(`${localName(info, language)} ${info.strength}`.trim()) : productCode(product);
+  return (info && printable(`${localName(info, language)} ${info.strength}`.trim())) || productCode(product);
 }
 
 /** Loads medicines by product code, without their batches. */
@@ -56,6 +56,10 @@ export async function loadMedicines(products: Iterable<string>): Promise<Map<str
     (await Promise.all(requests)).flatMap(({ medicines }) => medicines).map((medicine) => [medicine.product, medicine]),
   );
 }
+
+/** Loads a medicine with its history and the actions that the user may take. */
+export const loadMedicineDetails = (product: string): Promise<Schema<"MedicineOverview">> =>
+  body(api.GET("/v1/medicines/details", { params: { query: { product } } }));
 
 /** Returns a function that names the given products. It returns the code until the names have loaded. */
 export function useMedicineNames(products: Iterable<string>): (product: string) => string {

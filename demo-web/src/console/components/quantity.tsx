@@ -2,6 +2,7 @@
 
 import { InputNumber, Space } from "antd";
 import type { ReactNode } from "react";
+import { UNITS } from "../../shared/hospital/units.js";
 import type { Schema } from "../api/client.js";
 import { type Language, useLanguage } from "../i18n/language.js";
 import { defineMessages, translate, useMessages } from "../i18n/messages.js";
@@ -112,22 +113,4 @@ const MESSAGES = defineMessages({
   packs: ["pack|packs", "盒"],
   looseUnits: ["{label}, loose units", "{label}（拆零）"],
   noUnit: ["{value} (unit not recorded)", "{value}（未记录单位）"],
-});
-
-const UNITS = defineMessages<Schema<"BaseUnit">>({
-  pack: ["pack|packs", "件"],
-  unit: ["unit|units", "个"],
-  tablet: ["tablet|tablets", "片"],
-  capsule: ["capsule|capsules", "粒"],
-  pill: ["pill|pills", "丸"],
-  patch: ["patch|patches", "贴"],
-  suppository: ["suppository|suppositories", "枚"],
-  dose: ["dose|doses", "剂"],
-  ampoule: ["ampoule|ampoules", "支"],
-  vial: ["vial|vials", "瓶"],
-  syringe: ["syringe|syringes", "支"],
-  pen: ["pen|pens", "支"],
-  bottle: ["bottle|bottles", "瓶"],
-  bag: ["bag|bags", "袋"],
-  sachet: ["sachet|sachets", "包"],
 });

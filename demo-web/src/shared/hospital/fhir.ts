@@ -6,6 +6,8 @@ export interface Patient {
   name?: { text?: string; family?: string; given?: string[] }[];
   birthDate?: string;
   gender?: string;
+  deceasedBoolean?: boolean;
+  deceasedDateTime?: string;
   telecom?: { system?: string; value?: string }[];
   identifier?: { system?: string; value?: string }[];
 }
@@ -20,12 +22,12 @@ export interface Entry {
   resourceType: "MedicationDispense" | "Immunization";
   id?: string;
   status?: string;
-  contained?: { code?: Coded; identifier?: { system?: string; value?: string }[]; batch?: { lotNumber?: string } }[];
+  contained?: { code?: Coded; identifier?: { system?: string; value?: string }[]; batch?: { lotNumber?: string; expirationDate?: string } }[];
   medicationCodeableConcept?: Coded;
   medicationReference?: { reference?: string; display?: string };
   vaccineCode?: Coded;
-  quantity?: { value?: number };
-  doseQuantity?: { value?: number };
+  quantity?: { value?: number; unit?: string };
+  doseQuantity?: { value?: number; unit?: string };
   whenHandedOver?: string;
   occurrenceDateTime?: string;
   lotNumber?: string;

@@ -8,12 +8,14 @@ export interface Told {
   next: string;
   /** The ledger contract that refused or failed. */
   contract?: number;
+  /** True if the node accepts the request once the user has confirmed it. */
+  isConfirmable?: boolean;
   /** What became of each thing, where the call was about many. */
   items?: Answered[];
 }
 
 /** What became of one thing among many; it was done if its `status` is 200 or 202. */
-export type Answered = Partial<Record<"type" | "title" | "detail" | "next", string>> & { status?: number; contract?: number };
+export type Answered = Partial<Record<"type" | "title" | "detail" | "next", string>> & { status?: number; contract?: number; is_confirmable?: boolean };
 
 /** Who the token says that somebody is. */
 export interface Me {
@@ -96,10 +98,10 @@ const posted = (body: BodyInit, type: string) => ({ method: "POST", body, header
 
 /** A problem as RFC 9457 has it, or as FHIR has it. */
 export function toldIn(answer: unknown): Told {
-  const { type, title, detail, next, contract, issue, items } = (answer ?? {}) as Answered & { issue?: Issue[]; items?: Answered[] };
+  const { type, title, detail, next, contract, issue, items, is_confirmable: isConfirmable } = (answer ?? {}) as Answered & { issue?: Issue[]; items?: Answered[] };
   const [first] = issue ?? [];
   if (first) return { code: first.details?.coding?.[0]?.code ?? "", title: first.details?.text ?? "", detail: first.diagnostics ?? "", next: "" };
-  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(contract !== undefined && { contract }), ...(items && { items }) };
+  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(contract !== undefined && { contract }), ...(items && { items }), ...(isConfirmable && { isConfirmable }) };
 }
 
 interface Issue {
