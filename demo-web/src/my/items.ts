@@ -1,8 +1,10 @@
 import { RECORDED } from "../shared/answer/recorded.js";
 import { element, shape } from "../shared/dom.js";
 import { button, pairs } from "../shared/fields.js";
+import { lotOf } from "../shared/hospital/batches.js";
 import { dayOf } from "../shared/hospital/days.js";
 import { type Entry, whatIn } from "../shared/hospital/fhir.js";
+import { quantityIn } from "../shared/hospital/units.js";
 import { filled } from "../shared/language.js";
 import { printable } from "../shared/printable.js";
 import type { App } from "./app.js";
@@ -13,16 +15,16 @@ import type { MyWords } from "./words/en.js";
 /** A medicine in a list: what it is, since when, and what to know about it today. */
 export function medicineItem(app: App, judged: Judged): HTMLElement {
   const { text, go } = app;
-  const { entry, answer } = judged;
+  const { entry, answer, notes = [] } = judged;
   const name = nameIn(app, entry);
   const more = button(text.moreAbout, "link", () => go("medicine", { entry }));
   more.setAttribute("aria-label", `${text.moreAbout}: ${printable(name)}`);
-  const [first, ...others] = scanIn(entry) === null ? [text.noPack, text.uncheckedWhat] : told(text, judged);
+  const [first, ...others] = scanIn(entry) === null && answer.severity === "cannot-tell" ? [text.noPack, text.uncheckedWhat] : told(text, judged);
   return element("li", { class: answer.severity },
     element("div", { class: `head ${answer.severity}` }, shape(answer.severity), element("div", {},
       element("h3", {}, name), element("p", {}, given(app, entry)))),
     element("p", {}, element("strong", {}, first ?? "")),
-    ...others.map((line) => element("p", {}, line)),
+    ...[...others, ...notes].map((line) => element("p", {}, line)),
     more);
 }
 
@@ -45,12 +47,19 @@ export function vaccineItem(app: App, entry: Entry): HTMLElement {
   return element("li", {}, element("h3", {}, nameIn(app, entry)), element("p", {}, given(app, entry)), pairs([text.lot, lotIn(entry)]));
 }
 
+/** Builds the warning about a vaccination whose batch was recalled. */
+export function recalledVaccine(app: App, entry: Entry): HTMLElement {
+  const { text } = app;
+  const lines = [`${nameIn(app, entry)} · ${given(app, entry)}`, text.vaccineRecalledNext];
+  return element("div", { class: "head bad" }, shape("bad"), element("div", {}, element("h2", {}, text.vaccineRecalled), ...lines.map((line) => element("p", {}, line))));
+}
+
 /** What a record calls what was given. */
 export const nameIn = ({ text }: App, entry: Entry): string => whatIn(entry) || text.noName;
 
-export const lotIn = ({ contained, lotNumber }: Entry): string | undefined => contained?.[0]?.batch?.lotNumber ?? lotNumber;
+export const lotIn = (entry: Entry): string | undefined => lotOf(entry) || undefined;
 
 export function given({ text, language }: App, entry: Entry): string {
   const day = dayOf(whenOf(entry), language);
-  return day ? filled(text.givenOn, { day }) : text.givenSometime;
+  return [day ? filled(text.givenOn, { day }) : text.givenSometime, quantityIn(entry, language)].filter(Boolean).join(" · ");
 }

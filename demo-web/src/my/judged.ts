@@ -1,8 +1,9 @@
 import type { Verdict } from "@medproof/verify";
 import { type Catalogue, type Explanation, type Sentence, explain, sentence } from "@medproof/verify/explain";
 import { coversDay, isPartlyDispensed } from "../patient/hospital_record.js";
-import { hospitalSentences, isRecallCause, RECALL_REPORTED } from "../shared/answer/hospital_warnings.js";
+import { hospitalSentences, hospitalWarnings, isRecallCause, RECALL_REPORTED } from "../shared/answer/hospital_warnings.js";
 import { RECORDED } from "../shared/answer/recorded.js";
+import { lotOf, productOf } from "../shared/hospital/batches.js";
 import { dayCount } from "../shared/hospital/days.js";
 import type { Entry } from "../shared/hospital/fhir.js";
 import { elementString } from "../shared/element_string.js";
@@ -19,6 +20,8 @@ export interface Judged {
   /** Everything that was checked; null if nothing was. */
   explanation: Explanation | null;
   verdict: Verdict | null;
+  /** Further lines from the hospital itself, such as a shortened expiry date. */
+  notes?: string[];
 }
 
 /** The pack of a record, as a scan of its code would give it; null if the record names none. */
@@ -32,9 +35,20 @@ export function scanIn({ contained }: Entry): string | null {
   return isChinese && value.length === 20 ? value : null;
 }
 
+/** Returns the code to check for a record: that of its pack, or else that of its batch. */
+export function codeToCheck(entry: Entry): string | null {
+  const gtin = /^1:(\d{14})$/.exec(productOf(entry) ?? "")?.[1];
+  const lot = lotOf(entry);
+  return scanIn(entry) ?? (gtin && /^[\w./-]{1,20}$/.test(lot) ? elementString([["01", gtin], ["10", lot]]) : null);
+}
+
+/** Returns true if a batch's verdict says something against it. Otherwise it says nothing about the patient's pack. */
+const isAgainstBatch = ({ reasons }: Verdict): boolean =>
+  hospitalWarnings(reasons).length > 0 || reasons.some((code) => /^(state\..*-(lot|product)|expiry\.expired)$/.test(code));
+
 export function judge(catalogue: Catalogue, language: string, entry: Entry, packs: Map<string, Today>): Judged {
-  const today = packs.get(scanIn(entry) ?? "");
-  if (!today) return { entry, answer: sentence(catalogue, "overall.cannot-tell.holder"), reasons: [], explanation: null, verdict: null };
+  const today = packs.get(codeToCheck(entry) ?? "");
+  if (!today || (scanIn(entry) === null && !isAgainstBatch(today.verdict))) return { entry, answer: sentence(catalogue, "overall.cannot-tell.holder"), reasons: [], explanation: null, verdict: null };
   const { verdict, reading } = today;
   const explanation = explain(catalogue, verdict, { purpose: "holder", language, reading });
   const { reasons, question } = explanation;
@@ -48,7 +62,7 @@ export function judge(catalogue: Catalogue, language: string, entry: Entry, pack
   const source = reasons.filter(({ code }) => code === RECORDED);
   // The first reason of a red answer gives its advice.
   const ordered = overall.severity === "bad" ? [...deciding, ...warnings] : [...warnings, ...deciding];
-  const why = [...new Set([...ordered, ...source])];
+  const why = [...new Set([...ordered, ...source])].filter(({ code }) => code !== "identifier.lot-only");
   return { entry, answer, reasons: why, explanation: { ...explanation, overall: answer, question: null }, verdict };
 }
 
@@ -64,7 +78,8 @@ export const isRecorded = ({ reasons }: Judged): boolean => reasons.some(({ code
 /** Recalls before everything else that is urgent. */
 export const recallsFirst = (left: Judged, right: Judged): number => Number(isRecalled(right)) - Number(isRecalled(left));
 
-const isRecalled = ({ reasons }: Judged) => reasons.some(({ code }) => /^state\.(recalled|withdrawn)/.test(code));
+/** Returns true if a recall or a withdrawal is among the reasons. */
+export const isRecalled = ({ reasons }: Judged): boolean => reasons.some(({ code }) => /^state\.(recalled|withdrawn)/.test(code));
 
 /** Whether register and record name one day. The register's days are those of UTC. */
 function isSameDay(entry: Entry, { reasons, axes: { since_day: day } }: Verdict): boolean {

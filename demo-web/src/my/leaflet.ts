@@ -1,6 +1,6 @@
 import { leafletButton } from "../shared/answer/leaflet_button.js";
 import { element } from "../shared/dom.js";
-import type { Entry } from "../shared/hospital/fhir.js";
+import { productOf } from "../shared/hospital/batches.js";
 import type { App } from "./app.js";
 import { lotIn, nameIn } from "./items.js";
 import { type Judged, scanIn } from "./judged.js";
@@ -8,8 +8,8 @@ import { hospitalChecker } from "./register.js";
 
 /** Builds the row that opens a medicine's leaflet above its drawn `answer`, or null if the record names no product. */
 export function leafletRow(app: App, { entry, verdict }: Judged, answer: HTMLElement): HTMLElement | null {
-  const code = scanIn(entry) ?? productIn(entry);
-  if (code === null) return null;
+  const code = scanIn(entry) ?? productOf(entry);
+  if (code === undefined) return null;
   const lot = verdict?.axes.lot_ledger ?? lotIn(entry) ?? null;
   return element(
     "div",
@@ -30,11 +30,4 @@ export function leafletRow(app: App, { entry, verdict }: Judged, answer: HTMLEle
       });
     }),
   );
-}
-
-/** Returns a record's product as `scheme:code`. */
-function productIn({ contained }: Entry): string | null {
-  const { system = "", code } = contained?.[0]?.code?.coding?.[0] ?? {};
-  const scheme = system === "https://id.gs1.org/01" ? "1" : /^urn:medproof:product:(\d)$/.exec(system)?.[1];
-  return scheme === undefined || code === undefined ? null : `${scheme}:${code}`;
 }

@@ -1,6 +1,8 @@
-import { wasGiven } from "../shared/hospital/fhir.js";
-import type { Calls } from "../shared/hospital/node.js";
-import { scanIn } from "./judged.js";
+import { loadFindings } from "../shared/hospital/batches.js";
+import { type Entry, wasGiven } from "../shared/hospital/fhir.js";
+import { type Calls, isEnd } from "../shared/hospital/node.js";
+import type { Findings } from "./findings.js";
+import { codeToCheck } from "./judged.js";
 import { type Records, recordsOf } from "./records.js";
 import { type Today, today } from "./register.js";
 
@@ -29,10 +31,18 @@ export class Mine {
   async packs(): Promise<Map<string, Today>> {
     const { medicines } = await this.records();
     // A node answers about so many in a minute.
-    const scans = [...new Set([...this.#missed, ...medicines.map(scanIn).filter((scan) => scan !== null)])];
+    const scans = [...new Set([...this.#missed, ...medicines.map(codeToCheck).filter((scan) => scan !== null)])];
     const packs = await today(scans).catch(() => new Map<string, Today>());
     this.#missed = scans.filter((scan) => !packs.has(scan));
     return packs;
+  }
+
+  /** Asks the hospital about the batches of `entries`. The answer is never cached either. */
+  findings(entries: Entry[]): Promise<Findings> {
+    return loadFindings(entries, (request) => this.#node.ask("/v1/my/batches", request)).catch((cause: unknown) => {
+      if (isEnd(cause)) throw cause;
+      return null;
+    });
   }
 
   /** What is asked for next is asked anew. */

@@ -5,8 +5,9 @@ import { under } from "../../shared/card/host.js";
 import { element, folded } from "../../shared/dom.js";
 import { pairs } from "../../shared/fields.js";
 import type { About, App, Shown } from "../app.js";
+import { withFinding } from "../findings.js";
 import { given, lotIn, nameIn } from "../items.js";
-import { isRecorded, judge, scanIn } from "../judged.js";
+import { codeToCheck, isRecorded, judge } from "../judged.js";
 import { leafletRow } from "../leaflet.js";
 import { type Today, today } from "../register.js";
 
@@ -14,13 +15,13 @@ import { type Today, today } from "../register.js";
 export async function medicine(app: App, { entry }: About): Promise<Shown> {
   const { text, language } = app;
   if (!entry) throw new TypeError("there is a medicine");
-  const [packs, catalogue] = await Promise.all([today([scanIn(entry)].filter((scan) => scan !== null)).catch(() => new Map<string, Today>()), app.catalogue()]);
-  const judged = judge(catalogue, language, entry, packs);
-  const { explanation, answer, reasons } = judged;
+  const [packs, catalogue, findings] = await Promise.all([today([codeToCheck(entry)].filter((scan) => scan !== null)).catch(() => new Map<string, Today>()), app.catalogue(), app.mine.findings([entry])]);
+  const judged = withFinding(app, catalogue, judge(catalogue, language, entry, packs), findings);
+  const { explanation, answer, reasons, notes = [] } = judged;
   const footnotes = { lookup: text.exact, node: location.host, fingerprint: null, notes: [], proof: null };
   const detail = answer.detail ? [answer.detail] : [];
   const isCaveated = answer.severity === "ok" && isRecorded(judged);
-  const lines = [...(isCaveated ? [text.noRecallRecorded, text.manufacturerAbsent] : detail), ...reasons.map(({ title }) => title)];
+  const lines = [...(isCaveated ? [text.noRecallRecorded, text.manufacturerAbsent] : detail), ...reasons.map(({ title }) => title), ...notes];
   const summary = { tone: answer.severity, code: answer.code, headline: answer.title, lines, next: answer.next ? { title: text.next, text: answer.next } : null };
   const drawn = element("div", {}, panel(summary), nextStepTile(summary));
   return {

@@ -1,11 +1,13 @@
 import { moment, sentence } from "@medproof/verify/explain";
 import { element } from "../../shared/dom.js";
 import { button } from "../../shared/fields.js";
+import { batchKey } from "../../shared/hospital/batches.js";
 import { dayOf } from "../../shared/hospital/days.js";
 import { nameOf, type Patient } from "../../shared/hospital/fhir.js";
 import { filled } from "../../shared/language.js";
 import type { App, ScreenName, Shown } from "../app.js";
-import { medicineItem, vaccineItem } from "../items.js";
+import { withFinding } from "../findings.js";
+import { medicineItem, recalledVaccine, vaccineItem } from "../items.js";
 import { type Judged, isUrgent, judge, recallsFirst, scanIn } from "../judged.js";
 import { summary } from "../summary.js";
 import type { MyWords } from "../words/en.js";
@@ -14,7 +16,8 @@ import type { MyWords } from "../words/en.js";
 export async function medicines(app: App): Promise<Shown> {
   const { text, language, mine } = app;
   const [{ patient, medicines, vaccines }, packs, catalogue] = await Promise.all([mine.records(), mine.packs(), app.catalogue()]);
-  const all = medicines.map((entry) => judge(catalogue, language, entry, packs));
+  const findings = await mine.findings([...medicines, ...vaccines]);
+  const all = medicines.map((entry) => withFinding(app, catalogue, judge(catalogue, language, entry, packs), findings));
   const [urgent, others] = [all.filter(isUrgent).sort(recallsFirst), all.filter((one) => !isUrgent(one))];
   const renew = () => {
     mine.renew();
@@ -25,6 +28,7 @@ export async function medicines(app: App): Promise<Shown> {
     content: [
       element("p", { id: "who" }, whose(app, patient)),
       element("p", { class: "hint" }, text.whoNot),
+...vaccines.filter((entry) => findings?.get(batchKey(entry))?.is_recalled).map((entry) => recalledVaccine(app, entry)),
       ...(all.length > 0 ? [
         summary(text, all),
         element("p", { class: "hint" }, asOf(app, all, (time) => sentence(catalogue, "axis.as-of", { time }).title)),
@@ -35,6 +39,7 @@ export async function medicines(app: App): Promise<Shown> {
       element("h2", {}, urgent.length > 0 ? text.medicinesOthers : text.medicinesAll),
       ...(others.length > 0 ? inParts(app, "given", others.map((one) => () => medicineItem(app, one))) : [element("p", {}, text.nothing)]),
       element("h2", {}, text.vaccines),
+!findings && vaccines.length > 0 && element("p", {}, text.noticesUnchecked),
       ...(vaccines.length > 0 ? inParts(app, "vaccines", vaccines.map((entry) => () => vaccineItem(app, entry))) : [element("p", {}, text.nothing)]),
       element("nav", { "aria-label": text.more }, element("ul", { class: "links" }, ...MORE.map(([screen, label]) =>
         element("li", {}, button(text[label], "link", () => app.go(screen), `way-${screen}`))))),
