@@ -32,6 +32,9 @@ export const OPEN = "open,partly-delivered";
 /** Returns true if goods are still expected. */
 export const isOpen = ({ status }: Order): boolean => status === "open" || status === "partly-delivered";
 
+/** Returns true if the order never left the node, and no delivery shows that the supplier has it. */
+export const isUnsent = ({ is_sent: isSent, status }: Order): boolean => !isSent && status === "open";
+
 /** Returns the packs of a line that the seller has yet to ship. */
 export const unshipped = ({ outstanding, in_transit: inTransit }: Schema<"OrderLine">): number =>
   Math.max(0, (outstanding ?? 0) - inTransit);
@@ -108,7 +111,7 @@ export function recordStep(step: Schema<"NewStep">, key?: string, override?: Ove
   );
 }
 
-/** Loads the number of packs that `buyer` has ordered and not yet received, by product. */
+/** Loads the number of packs that `buyer` has ordered and not yet received, by product. Overdue orders do not count. */
 export async function loadOutstanding(buyer: number): Promise<Map<string, number>> {
   const totals = new Map<string, number>();
   let before: string | null | undefined;
@@ -118,7 +121,9 @@ export async function loadOutstanding(buyer: number): Promise<Map<string, number
         params: { query: { buyer: String(buyer), status: OPEN, most: "200", ...(before && { before }) } },
       }),
     );
-    for (const { product, outstanding } of page.orders.flatMap(({ lines }) => lines))
+    for (const { product, outstanding } of page.orders
+      .filter((order) => !order.is_overdue)
+      .flatMap(({ lines }) => lines))
       totals.set(product, (totals.get(product) ?? 0) + (outstanding ?? 0));
     before = page.next;
   } while (before);

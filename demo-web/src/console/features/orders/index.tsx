@@ -6,6 +6,7 @@ import { MESSAGES } from "./messages.js";
 import { NewOrder } from "./new_order.js";
 import { OrderList } from "./order_list.js";
 import { OrderPage } from "./order_page.js";
+import "./orders.css";
 
 /** Returns true for the staff of manufacturers and wholesalers. */
 export const isSupplier = ({ member_roles: roles }: User): boolean =>

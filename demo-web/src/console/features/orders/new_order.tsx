@@ -33,6 +33,7 @@ interface OrderValues {
   member?: number;
   supplier?: string;
   number?: string;
+  deliveryDate?: string;
   currency: string;
   lines: LineValues[];
 }
@@ -64,7 +65,8 @@ export function NewOrder(): ReactNode {
     mutationFn: ({ values, override }: { values: OrderValues; override?: Override }) =>
       body(api.POST("/v1/purchase-orders", { headers: overrideHeaders(override), body: toRequest(values, isOutside) })),
     onSuccess: (order) => {
-      void message.success(t("placed", { number: orderNumber(order) }));
+      const number = orderNumber(order);
+      void (order.is_sent ? message.success(t("placed", { number })) : message.info(t("saved", { number })));
       leave(paths.order(order.id));
     },
     onError: () => (isSending.current = false),
@@ -103,7 +105,7 @@ export function NewOrder(): ReactNode {
               onChange={({ target }) => (form.setFieldValue("isOutside", target.value), save())}
             />
             <Row gutter={16}>
-              <Col xs={24} md={12}>
+              <Col xs={24} md={9}>
                 {isOutside ? (
                   <Form.Item
                     key="name"
@@ -120,7 +122,17 @@ export function NewOrder(): ReactNode {
                   </Form.Item>
                 )}
               </Col>
-              <Col xs={16} md={8}>
+              <Col xs={24} md={6}>
+                <Form.Item
+                  name="deliveryDate"
+                  label={t("deliveryDate")}
+                  extra={t("deliveryDateHint")}
+                  rules={[{ pattern: /^\d{4}-\d{2}-\d{2}$/, message: t("dateFormat") }]}
+                >
+                  <Input placeholder="2030-06-30" autoComplete="off" />
+                </Form.Item>
+              </Col>
+              <Col xs={16} md={5}>
                 <Form.Item name="number" label={t("number")}>
                   <Input maxLength={40} placeholder={t("generated")} />
                 </Form.Item>
@@ -150,7 +162,7 @@ export function NewOrder(): ReactNode {
               {t("discard")}
             </Button>
             <Button type="primary" loading={place.isPending} onClick={() => form.submit()}>
-              {t("place")}
+              {t(isOutside ? "saveOrder" : "place")}
             </Button>
           </Flex>
         </Flex>
@@ -240,10 +252,14 @@ function initialLines({ lines }: OrderValues, product: string | null): LineValue
   return lines.length > 0 ? lines : [{}];
 }
 
-function toRequest({ member, supplier, number, currency, lines }: OrderValues, isOutside: boolean): Schema<"NewOrder"> {
+function toRequest(
+  { member, supplier, number, deliveryDate, currency, lines }: OrderValues,
+  isOutside: boolean,
+): Schema<"NewOrder"> {
   return {
     supplier: isOutside ? { name: supplier?.trim() ?? "" } : { member: member ?? null },
     number: number?.trim() || null,
+    delivery_date: deliveryDate || null,
     currency: lines.some(({ price }) => price) ? currency : null,
     lines: lines.map(({ product = "", quantity = 0, name, price }) => ({
       product,

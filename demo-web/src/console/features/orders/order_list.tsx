@@ -12,7 +12,16 @@ import { COMMON } from "../../i18n/common.js";
 import { formatNumber } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { hasGoodsInTransit, isOpen, OPEN, type Order, orderNumber, useLineNames, useSupplierNames } from "./api.js";
+import {
+  hasGoodsInTransit,
+  isOpen,
+  isUnsent,
+  OPEN,
+  type Order,
+  orderNumber,
+  useLineNames,
+  useSupplierNames,
+} from "./api.js";
 import { LoadedPages } from "./load_more.js";
 import { MESSAGES } from "./messages.js";
 
@@ -101,12 +110,17 @@ function OrderTable({ orders, toolbar }: { orders: Order[]; toolbar: ReactNode }
           render: (order) => <Link to={paths.order(order.id)}>{orderNumber(order)}</Link>,
         },
         { title: t("date"), width: 110, value: ({ day }) => day },
+        orders.some((order) => order.delivery_date) && {
+          title: t("deliveryDate"),
+          width: 130,
+          value: (order) => order.delivery_date,
+        },
         { title: hasSales ? t("partner") : common("supplier"), value: partner },
         { title: common("medicine"), value: ({ lines }) => lines.map(lineName).join(" "), render: medicines },
         { title: t("received"), width: 150, render: ({ lines }) => <Received lines={lines} /> },
         {
           title: common("status"),
-          value: (order) => t(`status.${statusOf(order)}`),
+          value: (order) => `${t(`status.${statusOf(order)}`)} ${order.is_overdue ? t("overdue") : ""}`,
           render: (order) => <OrderStatus order={order} />,
         },
       ]}
@@ -148,6 +162,8 @@ export function OrderStatus({ order }: { order: Order }): ReactNode {
   return (
     <>
       <StatusTag tone={TONES[status]}>{t(`status.${status}`)}</StatusTag>{" "}
+      {order.is_overdue && <StatusTag tone="error">{t("overdue")}</StatusTag>}{" "}
+      {isUnsent(order) && <StatusTag tone="neutral">{t("unsent")}</StatusTag>}{" "}
       {order.comparison === "differs" && <StatusTag tone="warning">{t("differs")}</StatusTag>}
     </>
   );

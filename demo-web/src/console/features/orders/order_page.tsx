@@ -16,6 +16,7 @@ import { paths } from "../../paths.js";
 import {
   isOpen,
   isUnknownOrder,
+  isUnsent,
   loadOrder,
   loadTrade,
   type Order,
@@ -113,7 +114,7 @@ function Actions({ order, steps }: Required<Trade>): ReactNode {
           {t("confirmOrder")}
         </Button>
       )}
-      {isBuyer && isPending && user.may("post /v1/packs/receive") && (
+      {isBuyer && isPending && user.may("post /v1/goods-in") && (
         <LinkButton type="primary" to={paths.receive(order.id)}>
           {t("receive")}
         </LinkButton>
@@ -150,6 +151,7 @@ function Summary({ order }: { order: Order }): ReactNode {
       ),
     },
     { label: t("date"), children: order.day },
+    ...(order.delivery_date ? [{ label: t("deliveryDate"), children: order.delivery_date }] : []),
     ...(total === null ? [] : [{ label: t("total"), children: withCurrency(formatAmount(total, currency), currency) }]),
   ];
   return (
@@ -162,6 +164,8 @@ function Summary({ order }: { order: Order }): ReactNode {
           description={printable(cancellation.reason ?? "") || undefined}
         />
       )}
+      {isUnsent(order) && <Alert className="order-hint" type="info" showIcon title={t("outsideHint")} />}
+      {order.is_overdue && <Alert className="order-hint" type="warning" showIcon title={t("overdueHint")} />}
       {order.comparison === "not-compared" && <Alert type="warning" showIcon title={t("notCompared")} />}
       {overrides.map(({ member, day, reason }, index) => (
         <Alert
