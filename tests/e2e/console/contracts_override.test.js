@@ -129,7 +129,7 @@ test("outside goods without serials are refused, and received with a reason", as
   const page = await open(t, hospital, "/receive");
   await scan(page, `]d201${checked("0690123457100")}17${inDays(40).replaceAll("-", "").slice(2)}10BAG1`);
   await click(page, "Enter details");
-  await fill(page, { "English name": "Saline", "Pack size": "1", Packs: 10 });
+  await fill(page, { "English name": "Saline", "Pack size": "1", Quantity: 10 });
   await confirm(page, "Save");
   await row(page, "Refused by a contract").waitFor();
   await click(page, "Receive");
@@ -175,18 +175,19 @@ test("a contract's quarantine shows on the line, in the result, on the pack page
   await row(page, "Quarantined").first().waitFor();
 });
 
-test("a wholesaler overrides the packs that were refused, after the others are received", async (t) => {
+test("a wholesaler sees the refused packs before receiving, and overrides the contract", async (t) => {
   const id = await switchOn(t, wholesaler, "shelf-life");
   const packs = [...(await newBatch(maker, gtin, "LONG5", 1)), ...(await newBatch(maker, gtin, "SHORT5", 2, 40))];
   await ship(maker, wholesaler, packs);
   const page = await open(t, wholesaler, "/receive");
   await scanAll(page, packs);
   await shows(page, "3 of 3 packs scanned");
+  await shows(page, "2 to set aside");
+  assert.equal(await page.locator("main .ant-alert-success").count(), 0);
   await click(page, "Receive");
-  await confirm(page, "Confirm receipt");
-  await shows(page, "Set aside: 2");
+  await overrideInDialog(page, "Sold on today", "Confirm receipt");
+  await shows(page, "A contract was overridden for this delivery");
   assert.equal(await greens(page), 0);
-  await override(page, "Sold on today");
   await page.getByText("Delivery received", { exact: true }).waitFor();
   assert.deepEqual(await statesOf(wholesaler, packs), ["active", "active", "active"]);
   assert.deepEqual(await overridesOf(wholesaler, id), ["Sold on today"]);

@@ -164,7 +164,7 @@ test("a manufacturer ships without an order, and the wholesaler receives", async
 
   const wholesaler = await openConsole(t, browser, node, supplier, { path: "/receive" });
   for (const code of [made, unshipped]) await scan(wholesaler, code);
-  await shows(wholesaler, "Not announced");
+  await row(wholesaler, "Suspect").waitFor();
   await click(wholesaler, "Receive");
   await click(wholesaler, "Confirm receipt");
   await shows(wholesaler, "Set aside: 1");
@@ -183,4 +183,15 @@ test("an auditor reads orders and is offered no action, and a failed list is not
   await openMenu(page, "Orders");
   await shows(page, "The node did not answer");
   assert.equal(await page.getByText("No orders").count(), 0);
+});
+
+test("an order that the node finds overdue says so", async (t) => {
+  await place("PO-LATE", 1);
+  const page = await openConsole(t, browser, node, "pharmacist");
+  await page.route("**/v1/purchase-orders/PO-LATE", async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), is_overdue: true } }),
+  );
+  await goTo(page, "/orders/PO-LATE");
+  await page.locator(".status-error", { hasText: "Overdue" }).waitFor();
+  assert.equal(await page.getByText("Send it yourself").count(), 0);
 });

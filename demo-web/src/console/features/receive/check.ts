@@ -6,10 +6,9 @@ import type { Answered } from "../../../shared/hospital/node.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { isObjection } from "../../api/override.js";
 import { loadMedicines } from "../../api/queries.js";
-import { useUser } from "../../auth/user.js";
 import type { Tone } from "../../components/display.js";
 import { playSound } from "../../scanner/sounds.js";
-import { type Order, useOrder } from "../orders/api.js";
+import { loadOrder, type Order, useOrder } from "../orders/api.js";
 import { type Despatch, type Difference, type Match, matchDespatches } from "./despatches.js";
 import { type Draft, isCounted, type Line, toDeliveryLines } from "./draft.js";
 
@@ -17,12 +16,12 @@ import { type Draft, isCounted, type Line, toDeliveryLines } from "./draft.js";
 export const FINDINGS = {
   ready: { effect: "receive", tone: "success" },
   record: { effect: "receive", tone: "info" },
-  unannounced: { effect: "receive", tone: "warning" },
   quarantine: { effect: "receive", tone: "warning" },
   covered: { effect: "none", tone: "neutral" },
   outsideCase: { effect: "none", tone: "neutral" },
   inStock: { effect: "none", tone: "warning" },
   incomplete: { effect: "block", tone: "warning" },
+  lookalike: { effect: "block", tone: "warning" },
   needsCase: { effect: "block", tone: "warning" },
   emptyCase: { effect: "block", tone: "warning" },
   otherOrder: { effect: "block", tone: "warning" },
@@ -39,7 +38,6 @@ export type Finding = keyof typeof FINDINGS;
 export interface CheckedLine extends Match {
   line: Line;
   finding: Finding;
-  /** Absent for members that cannot use goods-in. */
   preview?: Schema<"LinePreview"> | undefined;
   problem?: Answered | undefined;
   isNewMedicine: boolean;
@@ -48,6 +46,8 @@ export interface CheckedLine extends Match {
 export interface Check {
   lines: CheckedLine[];
   despatches: Despatch[];
+  /** The open orders that expect these goods, if none is chosen. */
+  openOrders: Order[];
 }
 
 /** Returns the lines whose finding has this effect. */
@@ -60,27 +60,39 @@ export const withEffect = (
 export const orderReference = (order: Pick<Order, "id" | "number" | "comparison"> | null | undefined): string | null =>
   order && order.comparison !== "not-compared" ? (order.number ?? order.id) : null;
 
-async function checkDelivery(
-  { lines, medicines }: Pick<Draft, "lines" | "medicines">,
-  order: Order | undefined,
-  hasGoodsIn: boolean,
-): Promise<Check> {
-  const request = { order: orderReference(order), lines: toDeliveryLines(lines, medicines) };
-  const previews =
-    hasGoodsIn && lines.length > 0 ? (await body(api.POST("/v1/goods-in/preview", { body: request }))).lines : [];
+/** Previews a delivery. A doubt that the user can confirm hides the line's further questions, so those are fetched too. */
+async function loadPreview(delivery: Schema<"NewDelivery">): Promise<Schema<"DeliveryPreview">> {
+  const preview = await body(api.POST("/v1/goods-in/preview", { body: delivery }));
+  if (!preview.lines.some((line) => problemOf(line)?.is_confirmable)) return preview;
+  const confirmed = await body(api.POST("/v1/goods-in/preview", { body: { ...delivery, confirmed: true } }));
+  const lines = confirmed.lines.map((line, index) => {
+    const isQuestion = ["request.same-medicine", "request.goods-details"].includes(problemOf(line)?.type ?? "");
+    return isQuestion ? line : { ...line, problem: preview.lines[index]?.problem };
+  });
+  return { ...preview, lines };
+}
+
+const problemOf = (line: Schema<"LinePreview"> | undefined): Answered | undefined => line?.problem ?? undefined;
+
+async function checkDelivery(draft: Draft, order: Order | undefined): Promise<Check> {
+  const { lines } = draft;
+  if (lines.length === 0) return { lines: [], despatches: [], openOrders: [] };
+  const { lines: previews, open_orders: numbers } = await loadPreview({
+    order: orderReference(order),
+    lines: toDeliveryLines(lines, draft),
+  });
   const mayBeShipped = (line: Line, index: number): boolean =>
     !isCounted(line) && previews[index]?.action !== "record" && !previews[index]?.missing.length;
-  const [{ despatches, matches }, known] = await Promise.all([
+  const [{ despatches, matches }, known, openOrders] = await Promise.all([
     matchDespatches(lines.filter(mayBeShipped)),
     loadMedicines(previews.flatMap(({ product }) => product ?? [])),
+    Promise.all(numbers.slice(0, MAX_SUGGESTIONS).map(loadOrder)),
   ]);
   const cases = new Set(lines.map((line) => line.case));
   const checked = lines.map((line, index): CheckedLine => {
     const [preview, { advice, difference } = {}] = [previews[index], matches.get(line.id)];
-    const [previewed, differing] = [
-      (preview?.problem ?? undefined) as Answered | undefined,
-      relevant(difference, advice, hasGoodsIn),
-    ];
+    const previewed = problemOf(preview);
+    const differing = relevant(difference, advice);
     // A contract's refusal can be overridden, so it must not hide another problem.
     const problem = isObjection(previewed) ? (differing ?? previewed) : (previewed ?? differing);
     const facts = {
@@ -95,17 +107,13 @@ async function checkDelivery(
     if (order && shippedUnder && shippedUnder.id !== order.id) return { ...facts, finding: "otherOrder" };
     return { ...facts, finding: !problem && cases.has(line.reading.sscc ?? "") ? "outsideCase" : classify(facts) };
   });
-  return { lines: checked, despatches };
+  return { lines: checked, despatches, openOrders };
 }
 
 /** Returns a difference if it prevents receiving. Goods can be on their way without a despatch advice. */
-function relevant(
-  difference: Difference | undefined,
-  advice: string | undefined,
-  hasPreview: boolean,
-): Answered | undefined {
+function relevant(difference: Difference | undefined, advice: string | undefined): Answered | undefined {
   if (difference?.type?.startsWith("node.item.")) return undefined;
-  return advice !== undefined || !hasPreview ? difference : undefined;
+  return advice !== undefined ? difference : undefined;
 }
 
 function classify({ preview, problem, advice, difference, isNewMedicine }: Omit<CheckedLine, "finding">): Finding {
@@ -119,15 +127,16 @@ function classify({ preview, problem, advice, difference, isNewMedicine }: Omit<
   )
     return "incomplete";
   if (isObjection(problem)) return "contract";
-  if (problem && "is_confirmable" in problem) return "doubtful";
+  if (problem?.is_confirmable) return "doubtful";
   if (problem) return PROBLEMS.find(([pattern]) => pattern.test(type))?.[1] ?? "refused";
-  if (!preview) return advice ? "ready" : "unannounced";
+  if (!preview) return "refused";
   if (preview.quarantine) return "quarantine";
   return preview.action === "in-stock" ? "inStock" : preview.action === "receive" ? "ready" : "record";
 }
 
 const PROBLEMS: [RegExp, Finding][] = [
   [/^request\.goods-details$/, "incomplete"],
+  [/^request\.same-medicine$/, "lookalike"],
   [/^request\.scan-case$/, "needsCase"],
   [/^request\.outside-case$/, "emptyCase"],
   [/^request\.order\./, "surplus"],
@@ -145,14 +154,14 @@ export interface LiveCheck {
 }
 
 /** Checks the draft after each change, and sounds the result of new scans. */
-export function useCheck({ lines, medicines, order: orderId }: Draft): LiveCheck {
-  const hasGoodsIn = useUser().may("post /v1/goods-in");
+export function useCheck(draft: Draft): LiveCheck {
+  const { lines, medicines, sameAs, order: orderId } = draft;
   const order = useOrder(orderId);
-  const input = JSON.stringify([lines, medicines, orderId]);
+  const input = JSON.stringify([lines, medicines, sameAs, orderId]);
   const settled = useDebounced(input);
   const query = useQuery({
     queryKey: ["delivery-check", input],
-    queryFn: () => checkDelivery({ lines, medicines }, order.data, hasGoodsIn),
+    queryFn: () => checkDelivery(draft, order.data),
     enabled: settled === input && (orderId === undefined || order.isSuccess),
     placeholderData: keepPreviousData,
     gcTime: 0,
@@ -192,3 +201,4 @@ function useSounds(lines: readonly Line[], check: Check | undefined): void {
 }
 
 const DEBOUNCE_MS = 120;
+const MAX_SUGGESTIONS = 3;

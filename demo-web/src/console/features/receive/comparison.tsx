@@ -100,7 +100,10 @@ function countPacks(check: Check | undefined): Map<string, number> {
     add(product, packs);
   for (const { line, preview, advice, finding } of check?.lines ?? []) {
     if (advice === undefined && finding !== "inStock")
-      add(preview?.product ?? line.reading.products[0] ?? "", isCounted(line) ? (line.quantity ?? 0) : 1);
+      add(
+        preview?.order_product ?? preview?.product ?? line.reading.products[0] ?? "",
+        isCounted(line) ? (line.quantity ?? 0) : 1,
+      );
   }
   return counts;
 }

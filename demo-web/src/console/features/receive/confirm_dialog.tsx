@@ -1,22 +1,27 @@
-import { Alert, Checkbox, Form, Input } from "antd";
+import { Alert, Checkbox, Form, Input, Select } from "antd";
 import type { ReactNode } from "react";
 import { randomKey } from "../../api/client.js";
 import { objectionsIn } from "../../api/override.js";
-import { useMemberNames } from "../../api/queries.js";
-import { useUser } from "../../auth/user.js";
+import { useMemberNames, useWards } from "../../api/queries.js";
+import { ErrorAlert } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { OverrideFields, type OverrideValues, toOverride } from "../../components/override_fields.js";
+import { packName, unitName } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
+import { type Language, useLanguage } from "../../i18n/language.js";
 import { type Translate, useMessages } from "../../i18n/messages.js";
 import { type Order, useSupplierNames } from "../orders/api.js";
+import { useLocationNames } from "../stock/queries.js";
 import { type Check, type CheckedLine, orderReference, withEffect } from "./check.js";
-import { useDraft } from "./draft.js";
+import { isCounted, useDraft } from "./draft.js";
 import { MESSAGES } from "./messages.js";
 import type { Submission } from "./submission.js";
 
 interface Values extends OverrideValues {
   supplier?: string;
   deliveryNote?: string;
+  /** The site number of a ward, or empty for the store. */
+  location?: string;
   overrides?: boolean;
   isCompared?: boolean;
   reason?: string;
@@ -46,6 +51,7 @@ export function ConfirmDialog({
     useMemberNames(),
     useSupplierNames(),
   ];
+  const language = useLanguage();
   const overrides = Form.useWatch("overrides", form) === true;
   const isCompared = Form.useWatch("isCompared", form) === true;
   const isOverriding = Form.useWatch("isOverriding", form) === true;
@@ -61,15 +67,16 @@ export function ConfirmDialog({
   const missing = despatches.reduce((sum, despatch) => sum + despatch.missing.length, 0);
   // Without a chosen order, a delivery that is all from one despatch takes that despatch's order and sender.
   const only = despatches.find(({ advice }) => accepted.every((line) => line.advice === advice));
-  const hasPapers = useUser().may("post /v1/goods-in") && accepted.length > 0;
-  const confirm = ({ supplier = "", deliveryNote = "", reason, ...values }: Values): Promise<void> => {
+  const hasPapers = accepted.length > 0;
+  const confirm = ({ supplier = "", deliveryNote = "", location = "", reason, ...values }: Values): Promise<void> => {
     // No contract has checked the excepted lines yet. With them, the node must first say what the contracts object to.
     const override = toOverride(values, objections);
     const seen = override && lines.some(isExcepted) ? { ...override, objections: [] } : override;
-    update((current) => ({ ...current, supplier, deliveryNote }));
+    update((current) => ({ ...current, supplier, deliveryNote, location }));
     const papers = {
       supplier: supplier.trim() || null,
       delivery_note: deliveryNote.trim() || null,
+      location: location || null,
       order: orderReference(order ?? only?.order),
       override_reason: reason?.trim() ?? null,
       confirmed: isCompared,
@@ -77,7 +84,7 @@ export function ConfirmDialog({
     return Promise.resolve(onConfirm({ key: randomKey(), papers, accepted, rejected, despatches, override: seen }));
   };
   const close = (): void => {
-    const typed = (["supplier", "deliveryNote"] as const)
+    const typed = (["supplier", "deliveryNote", "location"] as const)
       .filter((name) => form.isFieldTouched(name))
       .map((name) => [name, String(form.getFieldValue(name) ?? "")] as const);
     if (typed.length > 0) update((current) => ({ ...current, ...Object.fromEntries(typed) }));
@@ -85,6 +92,7 @@ export function ConfirmDialog({
   };
   const initialValues = {
     supplier: order ? supplierName(order) : only ? memberName(only.sender) : draft.supplier,
+    location: draft.location ?? "",
     deliveryNote: draft.deliveryNote,
   };
   return (
@@ -97,7 +105,7 @@ export function ConfirmDialog({
       onClose={close}
     >
       <p>
-        <strong>{describeAmount(accepted, t)}</strong>
+        <strong>{describeAmount(accepted, t, language)}</strong>
       </p>
       {rejected.length > 0 && (
         <Alert className="spaced" type="warning" showIcon title={t("willSetAside", { count: rejected.length })} />
@@ -125,6 +133,7 @@ export function ConfirmDialog({
           <Form.Item name="deliveryNote" label={t("deliveryNote")} extra={t("deliveryNoteHint")}>
             <Input maxLength={40} autoComplete="off" />
           </Form.Item>
+          <LocationField />
         </>
       )}
       {(differsFromOrder || lines.some(({ finding }) => finding === "surplus")) && (
@@ -150,11 +159,37 @@ export function ConfirmDialog({
   );
 }
 
-function describeAmount(accepted: CheckedLine[], t: Translate<keyof typeof MESSAGES>): string {
-  const cases = accepted.filter(({ line }) => line.reading.sscc !== null).length;
-  const packs = accepted.reduce((sum, { line }) => sum + (line.quantity ?? 1), 0) - cases;
-  const parts = [cases > 0 && t("caseCount", { count: cases }), packs > 0 && t("packCount", { count: packs })].filter(
-    Boolean,
+/** Asks where the goods go, if there is any ward. */
+function LocationField(): ReactNode {
+  const common = useMessages(COMMON);
+  const locationName = useLocationNames();
+  const { data: wards = [], error } = useWards();
+  if (wards.length === 0) return <ErrorAlert error={error} />;
+  const options = [null, ...wards.map(({ site }) => site)].map((site) => ({
+    value: String(site ?? ""),
+    label: locationName(site),
+  }));
+  return (
+    <Form.Item name="location" label={common("location")}>
+      <Select options={options} showSearch={{ optionFilterProp: "label" }} />
+    </Form.Item>
   );
+}
+
+/** Adds up the accepted lines by their unit, such as "1 case + 5 packs + 40 bags". */
+function describeAmount(accepted: CheckedLine[], t: Translate<keyof typeof MESSAGES>, language: Language): string {
+  const totals = new Map<string, { count: number; text: string }>();
+  const add = (more: number | undefined, name: (count: number) => string): void => {
+    const count = (totals.get(name(1))?.count ?? 0) + (more ?? 0);
+    if (count > 0) totals.set(name(1), { count, text: `${count} ${name(count)}` });
+  };
+  add(accepted.filter(({ line }) => line.reading.sscc !== null).length, (count) => t("cases", { count }));
+  for (const { line, preview } of accepted) {
+    if (preview && line.reading.sscc === null) {
+      add(isCounted(line) ? line.quantity : 1, (count) => packName(preview.contents, language, count));
+      add(line.looseUnits, (count) => unitName(preview.contents.unit, language, count));
+    }
+  }
+  const parts = [...totals.values()].map(({ text }) => text);
   return parts.length > 0 ? t("willReceive", { amount: parts.join(" + ") }) : t("willReceiveNothing");
 }

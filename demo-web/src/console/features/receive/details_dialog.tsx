@@ -5,6 +5,7 @@ import type { Schema } from "../../api/client.js";
 import { medicineName, productCode } from "../../api/queries.js";
 import { Code } from "../../components/display.js";
 import { FormDialog } from "../../components/form_dialog.js";
+import type { PacksAndUnits } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
@@ -12,14 +13,18 @@ import { COLD_CHAIN, fromLimits, LimitFields, type LimitValues, toLimits } from 
 import { MESSAGES as MEDICINES } from "../medicines/messages.js";
 import type { Order } from "../orders/api.js";
 import type { CheckedLine } from "./check.js";
-import { type Draft, isCounted, type Line, useDraft } from "./draft.js";
+import { CountField } from "./count_field.js";
+import { type Draft, isCounted, type Line, productOf, useDraft } from "./draft.js";
 import { MESSAGES } from "./messages.js";
 
 interface Values extends LimitValues {
   medicine?: Partial<Record<(typeof MEDICINE_FIELDS)[number] | "atc", string>>;
   lot?: string;
   expiry?: string;
-  quantity?: number | undefined;
+  count?: PacksAndUnits;
+  withoutSerials?: boolean;
+  /** True if the pack contradicts the known details. */
+  differs?: boolean;
   units?: number | undefined;
   appliesToAll?: boolean;
 }
@@ -27,10 +32,15 @@ interface Values extends LimitValues {
 const MEDICINE_FIELDS = ["name_zh", "name_en", "strength", "pack_size", "form", "holder", "approval_number"] as const;
 
 /** Returns true if the user can enter anything for the line. */
-export function hasDetails({ line, preview, isNewMedicine }: CheckedLine): boolean {
+export function hasDetails({ line, preview, problem, isNewMedicine }: CheckedLine, { medicines }: Draft): boolean {
+  const isEdited = productOf(line) in medicines;
   return (
     preview !== undefined &&
     (isNewMedicine ||
+      preview.action === "record" ||
+      isEdited ||
+      // Only hospitals record serials. Others can count the boxes instead.
+      problem?.type === "access.member-role" ||
       isCounted(line) ||
       preview.missing.length > 0 ||
       (line.lot ?? line.expiry ?? line.units) !== undefined)
@@ -50,8 +60,15 @@ export function DetailsDialog({
   onClose: () => void;
 }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const [language, [, update]] = [useLanguage(), useDraft()];
+  const [language, [draft, update]] = [useLanguage(), useDraft()];
   const { line, preview, isNewMedicine } = checked;
+  const [form] = Form.useForm<Values>();
+  const withoutSerials = Form.useWatch("withoutSerials", form) ?? line.withoutSerials;
+  const isCounting = isCounted({ ...line, withoutSerials });
+  const differs = Form.useWatch("differs", form) === true;
+  const typed = draft.medicines[productOf(line)];
+  // A regulator may have recorded the product without a name, only to recall one batch.
+  const asksName = preview?.missing.includes("medicine") === true;
   const [product = "", asksLot, asksExpiry] = [
     line.reading.products[0],
     line.reading.lot === null,
@@ -65,21 +82,28 @@ export function DetailsDialog({
     other.line.reading.expiry_day === line.reading.expiry_day &&
     other.line.lot === line.lot &&
     other.line.expiry === line.expiry &&
-    hasDetails(other);
+    hasDetails(other, draft);
   // A new medicine's pack size normally gives the units.
   const asksUnits =
     line.units !== undefined ||
     (preview?.missing.includes("units_per_pack") === true && (!isNewMedicine || Boolean(preview.medicine?.pack_size)));
   const siblings =
-    isCounted(line) || !(asksLot || asksExpiry || asksUnits) ? [] : lines.filter(isSibling).map((other) => other.line);
+    isCounting || isCounted(line) || !(asksLot || asksExpiry || asksUnits)
+      ? []
+      : lines.filter(isSibling).map((other) => other.line);
   const save = (values: Values): Promise<void> =>
-    Promise.resolve(update((draft) => withDetails(draft, values.appliesToAll ? siblings : [line], values)));
+    Promise.resolve(update((current) => withDetails(current, values.appliesToAll ? siblings : [line], values)));
   const initialValues = {
-    medicine: withOrderedName(preview?.medicine, order?.lines.find((ordered) => ordered.product === product)?.name),
+    medicine: {
+      ...withOrderedName(preview?.medicine, order?.lines.find((ordered) => ordered.product === product)?.name),
+      ...(typed as object | undefined),
+    },
+    differs: typed !== undefined,
+    withoutSerials: line.withoutSerials ?? false,
     ...fromLimits(preview?.medicine?.limits),
     lot: line.lot ?? "",
     expiry: line.expiry ?? preview?.expiry ?? "",
-    quantity: line.quantity,
+    count: { quantity: line.quantity ?? null, loose_units: line.looseUnits ?? null },
     units: line.units,
     appliesToAll: true,
   };
@@ -87,6 +111,7 @@ export function DetailsDialog({
     parseExpiry(text) ? Promise.resolve() : Promise.reject(new Error(t("expiryFormat")));
   return (
     <FormDialog<Values>
+      form={form}
       title={t("detailsTitle")}
       width={640}
       initialValues={initialValues}
@@ -97,7 +122,14 @@ export function DetailsDialog({
         {preview?.medicine && <strong>{medicineName({ product, info: preview.medicine }, language)} </strong>}
         <Code>{productCode(product)}</Code>
       </p>
-      {isNewMedicine && <MedicineFields info={preview?.medicine} />}
+      {!isNewMedicine && !asksName && (
+        <Form.Item name="differs" valuePropName="checked">
+          <Checkbox>{t("differs")}</Checkbox>
+        </Form.Item>
+      )}
+      {(isNewMedicine || asksName || differs) && (
+        <MedicineFields hint={t(differs ? "differsHint" : preview?.medicine ? "checkMedicine" : "newMedicine")} />
+      )}
       <Row gutter={16}>
         {asksLot && (
           <Col xs={24} sm={12}>
@@ -130,18 +162,13 @@ export function DetailsDialog({
             </Form.Item>
           </Col>
         )}
-        {isCounted(line) && (
-          <Col xs={24} sm={12}>
-            <Form.Item
-              name="quantity"
-              label={t("packs")}
-              rules={[{ required: true, type: "integer", min: 1, max: MAX_PACKS, message: t("wholePacks") }]}
-            >
-              <InputNumber style={{ width: "100%" }} />
-            </Form.Item>
-          </Col>
-        )}
       </Row>
+      {line.reading.serial !== null && !line.case && (
+        <Form.Item name="withoutSerials" valuePropName="checked" extra={isCounting && t("countBoxesHint")}>
+          <Checkbox>{t("countBoxes")}</Checkbox>
+        </Form.Item>
+      )}
+      {isCounting && <CountField checked={checked} />}
       {siblings.length > 1 && (
         <Form.Item name="appliesToAll" valuePropName="checked">
           <Checkbox>{t("appliesToAll", { count: siblings.length })}</Checkbox>
@@ -151,7 +178,7 @@ export function DetailsDialog({
   );
 }
 
-function MedicineFields({ info }: { info: Schema<"MedicineInfo"> | null | undefined }): ReactNode {
+function MedicineFields({ hint }: { hint: string }): ReactNode {
   const t = useMessages(MESSAGES);
   const medicines = useMessages(MEDICINES);
   const [form, language] = [Form.useFormInstance<Values>(), useLanguage()];
@@ -161,7 +188,7 @@ function MedicineFields({ info }: { info: Schema<"MedicineInfo"> | null | undefi
   const isRequired = (name: string): boolean => name === "pack_size" || (name === ownName && !hasOtherName);
   return (
     <>
-      <p className="secondary">{t(info ? "checkMedicine" : "newMedicine")}</p>
+      <p className="secondary">{hint}</p>
       <Row gutter={16}>
         {MEDICINE_FIELDS.map((name) => (
           <Col key={name} xs={24} sm={12}>
@@ -224,21 +251,24 @@ function withOrderedName(info: Schema<"MedicineInfo"> | null | undefined, name: 
 const normaliseAtc = (atc: string): string => atc.normalize("NFKC").trim().toUpperCase();
 
 function withDetails(draft: Draft, targets: Line[], values: Values): Draft {
-  const { medicine, lot, expiry, quantity, units } = values;
+  const { medicine, lot, expiry, count, units, withoutSerials } = values;
+  const counted = {
+    quantity: count?.quantity ?? undefined,
+    looseUnits: count?.loose_units ?? undefined,
+    withoutSerials,
+  };
   const ids = new Set(targets.map(({ id }) => id));
   const lines = draft.lines.map((line) =>
-    ids.has(line.id) ? { ...line, lot: lot?.trim(), expiry: expiry && parseExpiry(expiry), quantity, units } : line,
+    ids.has(line.id) ? { ...line, lot: lot?.trim(), expiry: expiry && parseExpiry(expiry), units, ...counted } : line,
   );
   const details = medicine && {
     ...Object.fromEntries(MEDICINE_FIELDS.map((name) => [name, medicine[name]?.trim() ?? ""])),
     atc: normaliseAtc(medicine.atc ?? ""),
     limits: toLimits(values),
   };
-  return {
-    ...draft,
-    lines,
-    medicines: { ...draft.medicines, ...(details && { [targets[0]?.reading.products[0] ?? ""]: details }) },
-  };
+  const product = targets[0]?.reading.products[0] ?? "";
+  const { [product]: _earlier, ...others } = draft.medicines;
+  return { ...draft, lines, medicines: { ...others, ...(details && { [product]: details }) } };
 }
 
 /** Parses a date as packs print it, year first. A month alone means its last day. */
@@ -252,4 +282,3 @@ function parseExpiry(input: string): string | undefined {
 }
 
 const VACCINE_ATC = "J07";
-const MAX_PACKS = 1_000_000;

@@ -1,7 +1,7 @@
 // The orders and despatches whose goods are still to come.
 
 import { useInfiniteQuery, useQuery } from "@tanstack/react-query";
-import { Button, Card, Grid, Select } from "antd";
+import { Alert, Button, Card, Grid, Select } from "antd";
 import dayjs from "dayjs";
 import { type ReactNode, useEffect, useState } from "react";
 import { Link } from "react-router";
@@ -71,6 +71,25 @@ export function OrderSelect({ order }: { order: Order | undefined }): ReactNode 
               .map((listed) => ({ value: listed.id, label: label(listed) })) ?? [])
       }
       notFoundContent={error ? describeError(error, language).title : isFetching ? "…" : t("noOpenOrders")}
+    />
+  );
+}
+
+/** Suggests an open order that expects the scanned goods. */
+export function OrderSuggestion({ order }: { order: Order }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const supplierName = useSupplierNames();
+  const [, update] = useDraft();
+  return (
+    <Alert
+      type="info"
+      showIcon
+      title={t("suggestOrder", { number: orderNumber(order), supplier: supplierName(order) })}
+      action={
+        <Button size="small" onClick={() => update((draft) => ({ ...draft, order: order.id }))}>
+          {t("useSuggestion")}
+        </Button>
+      }
     />
   );
 }

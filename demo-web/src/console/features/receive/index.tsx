@@ -5,7 +5,7 @@ import { MESSAGES } from "./messages.js";
 import { Receipts } from "./receipts.js";
 import { DeliveryNotice, ReceivePage } from "./receive_page.js";
 
-const requires = "post /v1/packs/receive";
+const requires = "post /v1/goods-in";
 
 export const feature: Feature = {
   pages: [
@@ -21,7 +21,7 @@ export const feature: Feature = {
       order: 20,
       requires: (user) =>
         !user.may(requires) &&
-        user.member_roles.includes("hospital") &&
+        user.member_roles.some((role) => ["hospital", "pharmacy", "wholesaler"].includes(role)) &&
         user.roles.some((role) => role === "qa" || role === "auditor"),
     },
   ],

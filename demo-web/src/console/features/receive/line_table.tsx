@@ -1,12 +1,14 @@
 import { Flex, Grid } from "antd";
 import type { ReactNode } from "react";
 import { printable } from "../../../shared/printable.js";
+import type { Schema } from "../../api/client.js";
 import { medicineName, useMedicineNames } from "../../api/queries.js";
 import { type Column, DataTable } from "../../components/data_table.js";
 import { Code, StatusTag } from "../../components/display.js";
+import { formatUnits, toBaseUnits } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
-import { useMessages } from "../../i18n/messages.js";
+import { type Translate, useMessages } from "../../i18n/messages.js";
 import { type CheckedLine, FINDINGS } from "./check.js";
 import { isCounted } from "./draft.js";
 import { MESSAGES } from "./messages.js";
@@ -35,12 +37,15 @@ export function LineTable({
   };
   const lot = ({ line, preview }: Row): string => line.reading.lot ?? line.lot ?? preview?.lot ?? "";
   const expiry = ({ line, preview }: Row): string => preview?.expiry ?? line.expiry ?? dayText(line.reading.expiry_day);
-  const serial = ({ line }: Row): string =>
-    isCounted(line)
-      ? line.quantity
-        ? t("packCount", { count: line.quantity })
-        : t("noSerial")
-      : (line.reading.serial ?? line.reading.sscc ?? "");
+  const serial = ({ line, preview }: Row): string => {
+    if (!isCounted(line)) return line.reading.serial ?? line.reading.sscc ?? "";
+    if (!preview || !(line.quantity || line.looseUnits)) return t("noSerial");
+    const units = toBaseUnits(
+      { quantity: line.quantity ?? null, loose_units: line.looseUnits ?? null },
+      preview.contents,
+    );
+    return formatUnits(units, preview.contents, language);
+  };
   const showSerial = (row: Row): ReactNode => (
     <>
       {isCounted(row.line) ? serial(row) : <Code>{serial(row)}</Code>}
@@ -97,7 +102,7 @@ function FindingCell({ row: { finding, problem, difference, preview } }: { row: 
   if (!finding) return <span className="secondary">{t("notChecked")}</span>;
   const { tone, effect } = FINDINGS[finding];
   const hint =
-    finding === "needsCase" || finding === "emptyCase" || finding === "otherOrder" || finding === "unannounced"
+    finding === "needsCase" || finding === "emptyCase" || finding === "otherOrder" || finding === "lookalike"
       ? t(`hint.${finding}`)
       : undefined;
   // The comparison with a despatch gives the printed and the registered values beside its text, not in it.
@@ -111,10 +116,11 @@ function FindingCell({ row: { finding, problem, difference, preview } }: { row: 
     <div>
       <StatusTag tone={tone}>{t(`finding.${finding}`)}</StatusTag>
       {hint && <div className="secondary">{hint}</div>}
+      {effect === "receive" && warningTexts(preview?.warnings, t).map((text) => <div key={text}>{text}</div>)}
       {finding === "quarantine" && <div>{printable(preview?.quarantine ?? "")}</div>}
       {effect === "reject" && (
         <>
-          <div>{printable(problem?.title ?? "")}</div>
+          <div>{finding === "doubtful" ? t("hint.doubtful") : printable(problem?.title ?? "")}</div>
           <div className="secondary">{printable(detail ?? "")}</div>
         </>
       )}
@@ -122,8 +128,17 @@ function FindingCell({ row: { finding, problem, difference, preview } }: { row: 
   );
 }
 
+/** Puts the node's warnings about a line or a receipt into words. A contract's quarantine has its own place. */
+export function warningTexts(
+  warnings: Schema<"RequestWarning">[] | undefined,
+  t: Translate<keyof typeof MESSAGES>,
+): string[] {
+  return WARNINGS.filter((warning) => warnings?.includes(warning)).map((warning) => t(`warning.${warning}`));
+}
+
 /** Formats days since 1970. */
 const dayText = (day: number | null): string =>
   day === null ? "" : new Date(day * 86_400_000).toISOString().slice(0, 10);
 
 const PAGE_SIZE = 10;
+const WARNINGS = ["details-disputed", "details-not-saved", "open-order"] as const;

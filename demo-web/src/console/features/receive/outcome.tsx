@@ -19,18 +19,10 @@ import { playSound } from "../../scanner/sounds.js";
 import { DiscrepancyDialog } from "../orders/dialogs.js";
 import { ItemList } from "../orders/steps.js";
 import { EMPTY, useDraft } from "./draft.js";
-import { LineTable } from "./line_table.js";
+import { LineTable, warningTexts } from "./line_table.js";
 import { MESSAGES } from "./messages.js";
 import { ReceiptLines } from "./receipts.js";
-import {
-  hasOpenTasks,
-  type Receiving,
-  refusedPart,
-  type Submission,
-  toItems,
-  toQuarantine,
-  toReports,
-} from "./submission.js";
+import { hasOpenTasks, type Receiving, type Submission, toItems, toQuarantine, toReports } from "./submission.js";
 
 /** Shows what became of a confirmed delivery, and what is left to do about it. */
 export function Outcome({ submission, receiving }: { submission: Submission; receiving: Receiving }): ReactNode {
@@ -67,7 +59,7 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
   return (
     <>
       {isReceived && <Result submission={submission} />}
-      {!receiving.isSending && <Obstacle submission={submission} receiving={receiving} />}
+      {!isReceived && <Obstacle submission={submission} receiving={receiving} />}
       <ErrorAlert error={quarantine.error} />
       {quarantine.data && (
         <Card size="small">
@@ -139,36 +131,28 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
 /** Shows what keeps the submission from being complete, and offers to try again or to override contracts. */
 function Obstacle({ submission, receiving }: { submission: Submission; receiving: Receiving }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const { isReceived, isAcknowledged, overridden } = submission;
-  const [isRefused, { objections, lines }] = [
-    objectionsOf(receiving.error).length > 0,
-    refusedPart(submission, receiving.error),
-  ];
+  const isRefused = objectionsOf(receiving.error).length > 0;
   // The node remembers its refusal under the old key.
-  const resend = (override: Override): void =>
-    receiving.send({ ...submission, key: randomKey(), override, overridden: lines });
-  const isUnconfirmed = !isReceived || overridden !== undefined;
+  const resend = (override: Override): void => receiving.send({ ...submission, key: randomKey(), override });
   return (
     <>
       <ErrorAlert error={!isRefused && receiving.error} />
-      {(isUnconfirmed || !isAcknowledged) && (
-        <Alert
-          type="warning"
-          showIcon
-          title={t(!isUnconfirmed ? "notAcknowledged" : isRefused ? "stoppedByContract" : "unconfirmed")}
-          description={isRefused ? undefined : t("retrySafe")}
-          action={
-            !isRefused && (
-              <Button type="primary" onClick={() => receiving.send(submission)}>
-                {common("retry")}
-              </Button>
-            )
-          }
-        />
-      )}
+      <Alert
+        type="warning"
+        showIcon
+        title={t(isRefused ? "stoppedByContract" : "unconfirmed")}
+        description={isRefused ? undefined : t("retrySafe")}
+        action={
+          !isRefused && (
+            <Button type="primary" onClick={() => receiving.send(submission)}>
+              {common("retry")}
+            </Button>
+          )
+        }
+      />
       <OverrideOffer
-        objections={objections}
-        scope={lines ? t("overrideRefused", { count: lines.length }) : t("overrideDelivery")}
+        objections={isRefused ? objectionsOf(receiving.error, submission.override?.objections) : []}
+        scope={t("overrideDelivery")}
         reason={submission.override?.reason}
         hint={t("overrideHint")}
         onOverride={resend}
@@ -187,10 +171,7 @@ function Result({
   // The answer to a repeated request has no warning, so the preview counts too.
   const quarantined = accepted.filter(({ preview }) => preview?.quarantine);
   const hasQuarantine = hasContractQuarantine === true || quarantined.length > 0;
-  // Goods-in accepts or refuses the whole delivery. Other members' overridden lines can be refused again.
-  const isOverridden =
-    Boolean(override?.objections.length) &&
-    accepted.some(({ finding }) => receipt !== undefined || finding === "contract");
+  const isOverridden = Boolean(override?.objections.length) && accepted.length > 0;
   const title =
     accepted.length === 0
       ? "receivedNothing"
@@ -220,6 +201,9 @@ function Result({
           )
         }
       />
+      {warningTexts(receipt?.warnings, t).map((text) => (
+        <Alert key={text} type="warning" showIcon title={text} />
+      ))}
       {quarantined.length > 0 && (
         <Card size="small" title={<h2>{t("inQuarantine", { count: quarantined.length })}</h2>}>
           <LineTable rows={quarantined} />

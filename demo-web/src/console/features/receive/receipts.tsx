@@ -8,11 +8,13 @@ import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { BatchLink, StatusTag } from "../../components/display.js";
 import { Page } from "../../components/page.js";
+import { QuantityText } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { LoadedPages } from "../orders/load_more.js";
+import { useLocationNames } from "../stock/queries.js";
 import { MESSAGES } from "./messages.js";
 
 type Receipt = Schema<"GoodsReceipt">;
@@ -39,7 +41,7 @@ export function Receipts(): ReactNode {
   return (
     <Page
       title={t("receipts")}
-      {...(user.may("post /v1/packs/receive") && { parent: { path: "/receive", label: t("receiving") } })}
+      {...(user.may("post /v1/goods-in") && { parent: { path: "/receive", label: t("receiving") } })}
     >
       <LoadedPages query={query}>
         {() => (
@@ -86,13 +88,16 @@ export function Receipts(): ReactNode {
 /** A receipt's packs by batch. */
 export function ReceiptLines({ receipt }: { receipt: Receipt }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const locationName = useLocationNames();
   const nameOf = useMedicineNames(receipt.lines.map(({ product }) => product));
   return (
     <>
       {!receipt.is_complete && <p>{t("interruptedHint")}</p>}
       <DataTable
         rows={receipt.lines}
-        rowKey={({ product, lot, action }) => `${product} ${lot} ${action}`}
+        rowKey={({ product, lot, action, ward, units_per_pack: size }) =>
+          JSON.stringify([product, lot, action, ward, size])
+        }
         empty=""
         hasCard={false}
         hasFilter={false}
@@ -100,7 +105,13 @@ export function ReceiptLines({ receipt }: { receipt: Receipt }): ReactNode {
         columns={[
           { title: common("medicine"), render: ({ product }) => nameOf(product) },
           { title: common("batch"), render: ({ product, lot }) => <BatchLink product={product} lot={lot} /> },
-          { title: t("packs"), align: "right", value: ({ packs }) => packs },
+          {
+            title: common("quantity"),
+            align: "right",
+            render: ({ quantity, packs }) =>
+              quantity ? <QuantityText quantity={quantity} /> : t("packCount", { count: packs }),
+          },
+          { title: common("location"), render: ({ ward }) => locationName(ward) },
           { title: t("source"), render: ({ action }) => t(`action.${action}`) },
         ]}
       />

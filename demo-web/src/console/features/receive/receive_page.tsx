@@ -1,7 +1,6 @@
 import { Alert } from "antd";
 import { type ReactNode, useEffect } from "react";
 import { useLocation, useSearchParams } from "react-router";
-import { useUser } from "../../auth/user.js";
 import { LinkButton } from "../../components/display.js";
 import { Page } from "../../components/page.js";
 import { useMessages } from "../../i18n/messages.js";
@@ -14,7 +13,7 @@ import { hasOpenTasks, useReceiving } from "./submission.js";
 /** Receives a delivery. The order in the address applies once no other delivery is in progress. */
 export function ReceivePage(): ReactNode {
   const t = useMessages(MESSAGES);
-  const [[draft, update], receiving, user] = [useDraft(), useReceiving(), useUser()];
+  const [[draft, update], receiving] = [useDraft(), useReceiving()];
   const [params, setParams] = useSearchParams();
   const wanted = params.get("order");
   const isBusy = isUnfinished(draft);
@@ -24,10 +23,7 @@ export function ReceivePage(): ReactNode {
     setParams({}, { replace: true });
   }, [wanted, isBusy, draft.order]);
   return (
-    <Page
-      title={t("receiving")}
-      actions={user.may("post /v1/goods-in") && <LinkButton to="/receive/history">{t("receipts")}</LinkButton>}
-    >
+    <Page title={t("receiving")} actions={<LinkButton to="/receive/history">{t("receipts")}</LinkButton>}>
       {wanted !== null && isBusy && wanted !== draft.order && (
         <Alert type="warning" showIcon title={t("otherDelivery")} />
       )}

@@ -1,7 +1,6 @@
 import { Alert, Button, Card, Flex, Form } from "antd";
 import { type ReactNode, useState } from "react";
 import { Refusal } from "../../api/client.js";
-import { useUser } from "../../auth/user.js";
 import { StatusTag } from "../../components/display.js";
 import { ErrorAlert } from "../../components/error_alert.js";
 import { CodeInput } from "../../components/fields.js";
@@ -17,10 +16,22 @@ import { type Check, type CheckedLine, FINDINGS, useCheck, withEffect } from "./
 import { DespatchComparison, OrderComparison } from "./comparison.js";
 import { ConfirmDialog } from "./confirm_dialog.js";
 import { DetailsDialog, hasDetails } from "./details_dialog.js";
-import { addLine, type Draft, EMPTY, hasCode, isCounted, type Line, removeLine, useDraft } from "./draft.js";
-import { IncomingList, OrderSelect } from "./incoming.js";
+import {
+  addLine,
+  type Draft,
+  EMPTY,
+  forgetAnswer,
+  hasCode,
+  isCounted,
+  type Line,
+  productOf,
+  removeLine,
+  useDraft,
+} from "./draft.js";
+import { IncomingList, OrderSelect, OrderSuggestion } from "./incoming.js";
 import { LineTable, type Row } from "./line_table.js";
 import { MESSAGES } from "./messages.js";
+import { SameMedicineDialog } from "./same_medicine_dialog.js";
 import type { Receiving } from "./submission.js";
 
 /** Collects a delivery's codes, and shows how they compare with the order and the despatch advice. */
@@ -29,6 +40,7 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
   const [draft, update] = useDraft();
   const { check, order, isCurrent, error, retry } = useCheck(draft);
   const [editing, setEditing] = useState<CheckedLine>();
+  const [comparing, setComparing] = useState<CheckedLine>();
   const [confirming, setConfirming] = useState<Check>();
   const [isDiscarding, setDiscarding] = useState(false);
   const isBegun = draft.lines.length > 0;
@@ -44,13 +56,14 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
           <ScanField />
           <ErrorAlert error={error} onRetry={retry} />
           {isBegun && check && <DespatchComparison check={check} isCurrent={isCurrent} />}
+          {isBegun && !draft.order && check?.openOrders.map((open) => <OrderSuggestion key={open.id} order={open} />)}
           {order && <OrderComparison order={order} check={check} />}
           <div aria-busy={isBegun && !isCurrent && !error}>
             {isBegun ? (
               <LineTable
                 rows={toRows(draft, check)}
                 toolbar={<Counts total={draft.lines.length} check={check} />}
-                actions={(row) => <LineActions row={row} onEdit={setEditing} />}
+                actions={(row) => <LineActions row={row} onEdit={setEditing} onCompare={setComparing} />}
               />
             ) : (
               <p className="secondary">{t("nothingScanned")}</p>
@@ -83,6 +96,7 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
           onClose={() => setEditing(undefined)}
         />
       )}
+      {comparing && <SameMedicineDialog checked={comparing} order={order} onClose={() => setComparing(undefined)} />}
       {confirming && (
         <ConfirmDialog
           check={confirming}
@@ -116,11 +130,11 @@ function toRows({ lines }: Draft, check: Check | undefined): Row[] {
   return newest ? [newest, ...rest.toSorted((a, b) => isFine(a) - isFine(b))] : [];
 }
 
-type ScanProblem = "duplicate" | "duplicateCounted" | "unreadable" | "ambiguous" | "noSerial";
+type ScanProblem = "duplicate" | "duplicateCounted" | "unreadable" | "ambiguous";
 
 function ScanField(): ReactNode {
   const [t, scanText, common] = [useMessages(MESSAGES), useMessages(SCAN_MESSAGES), useMessages(COMMON)];
-  const [[{ openCase }, update], hasGoodsIn] = [useDraft(), useUser().may("post /v1/goods-in")];
+  const [{ openCase }, update] = useDraft();
   const [notice, setNotice] = useState<{ problem?: ScanProblem; name?: string; error?: unknown }>({});
   const [isChoosing, setChoosing] = useState(false);
   const refuse = (problem: ScanProblem, name = ""): void => {
@@ -141,7 +155,7 @@ function ScanField(): ReactNode {
     const code = await normaliseCode(input);
     const [reading, another] = (await parseCode(code)).readings;
     if (!reading || another) return refuse(reading ? "ambiguous" : "unreadable");
-    return isCounted({ reading }) && !hasGoodsIn ? refuse("noSerial") : add(code, reading);
+    add(code, reading);
   };
   const onCode = (input: string): void =>
     void read(input).catch((error: unknown) => (playSound("refusal"), setNotice({ error })));
@@ -155,11 +169,9 @@ function ScanField(): ReactNode {
         <div style={{ flex: "1 1 280px" }}>
           <CodeInput onCode={onCode} />
         </div>
-        {hasGoodsIn && (
-          <Button size="large" onClick={() => setChoosing(true)}>
-            {t("addWithoutCode")}
-          </Button>
-        )}
+        <Button size="large" onClick={() => setChoosing(true)}>
+          {t("addWithoutCode")}
+        </Button>
       </Flex>
       <ErrorAlert error={error} />
       {problem && (
@@ -211,16 +223,35 @@ function Counts({ total, check }: { total: number; check: Check | undefined }): 
   );
 }
 
-function LineActions({ row, onEdit }: { row: Row; onEdit: (line: CheckedLine) => void }): ReactNode {
+interface LineActionsProps {
+  row: Row;
+  onEdit: (line: CheckedLine) => void;
+  onCompare: (line: CheckedLine) => void;
+}
+
+function LineActions({ row, onEdit, onCompare }: LineActionsProps): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const [{ openCase }, update] = useDraft();
+  const [draft, update] = useDraft();
+  const { openCase, sameAs } = draft;
   const { line, finding } = row;
+  const answer = sameAs?.[productOf(line)];
+  const mayBeOrdered = finding === "surplus" && row.problem?.type === "request.order.product" && !row.advice;
   const checked = finding && (row as CheckedLine);
   const { sscc } = line.reading;
   const mayOpen = (finding === "emptyCase" || finding === "outsideCase") && sscc !== null && sscc !== openCase;
   return (
     <Flex gap={4} wrap>
-      {checked && hasDetails(checked) && (
+      {checked && answer === undefined && (finding === "lookalike" || mayBeOrdered) && (
+        <Button size="small" type={mayBeOrdered ? "link" : "primary"} onClick={() => onCompare(checked)}>
+          {t(mayBeOrdered ? "matchOrder" : "compare")}
+        </Button>
+      )}
+      {answer !== undefined && (
+        <Button size="small" type="link" onClick={() => update((current) => forgetAnswer(current, productOf(line)))}>
+          {t(answer === null ? "askAgain" : "unlink")}
+        </Button>
+      )}
+      {checked && hasDetails(checked, draft) && (
         <Button size="small" type={finding === "incomplete" ? "primary" : "link"} onClick={() => onEdit(checked)}>
           {t(finding === "incomplete" ? "enterDetails" : "edit")}
         </Button>
@@ -229,12 +260,12 @@ function LineActions({ row, onEdit }: { row: Row; onEdit: (line: CheckedLine) =>
         <Button
           size="small"
           type={finding === "emptyCase" ? "primary" : "link"}
-          onClick={() => update((draft) => ({ ...draft, openCase: sscc }))}
+          onClick={() => update((current) => ({ ...current, openCase: sscc }))}
         >
           {t("openCase")}
         </Button>
       )}
-      <Button size="small" type="link" onClick={() => update((draft) => removeLine(draft, line))}>
+      <Button size="small" type="link" onClick={() => update((current) => removeLine(current, line))}>
         {common("remove")}
       </Button>
     </Flex>
