@@ -22,6 +22,9 @@ const upload = (page, name, rows) =>
     buffer: Buffer.from(`\ufeff${rows.map((cells) => cells.join(";")).join("\r\n")}`, "utf16le"),
   });
 
+/** Answers whose goods the new medicines are. */
+const answerGoods = (page, goods) => page.locator(`input[type="radio"][value="${goods}"]`).check();
+
 test("a list is previewed with each row's problem, and registered once", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock" });
   await click(page, "Import a list");
@@ -43,6 +46,7 @@ test("a list is previewed with each row's problem, and registered once", async (
   );
   assert.deepEqual(await onHand(node, "IMP1"), {});
   await checkScreen(page, "import-preview");
+  await answerGoods(page, "own");
   await click(page, "Import the rest");
   await shows(page, "some rows were skipped");
   await shows(page, "Medicines: 1 · Batches: 1 · Packs with a serial number: 2");
@@ -90,6 +94,7 @@ test("an unclear column is a question, and the answer is saved for the supplier"
   await shows(page, "S/N has values such as 1.");
   await choose(page, "Use a supplier's columns", "North Trading");
   await shows(page, "7 packs without serials will be received");
+  await answerGoods(page, "outside");
   await click(page, "Import");
   await shows(page, "Import finished");
   assert.deepEqual([await onHand(node, "MAP1"), await onHand(node, "MAP3")], [{}, { store: 7 }]);
@@ -110,9 +115,10 @@ for (const [index, [locale, template, submit, done]] of [
     const medicine = [gtin, "Saline", "0.9%", "infusion", "1", "Example Pharma", "H20260001"];
     await upload(page, "stock.csv", [
       headings,
-      [...medicine, lot, `${YEAR}-05-31`, "", "600"],
-      [...medicine, `${lot}S`, `${YEAR}-05-31`, "S1", ""],
+      [...medicine, lot, `${YEAR}-05-31`, "", "600", "pack", "Store"],
+      [...medicine, `${lot}S`, `${YEAR}-05-31`, "S1", "", "", ""],
     ]);
+    await answerGoods(page, "outside");
     await click(page, submit);
     await page.getByText(done, { exact: true }).waitFor();
     assert.deepEqual([await onHand(node, lot), await onHand(node, `${lot}S`)], [{ store: 600 }, { store: 1 }]);
@@ -127,6 +133,7 @@ test("a packing line's file registers its packs and cases", async (t) => {
     ["GTIN", "Name"],
     ["3:8999001", "Examplol"],
   ]);
+  await answerGoods(page, "own");
   await click(page, "Import");
   await shows(page, "Import finished");
   const codes =

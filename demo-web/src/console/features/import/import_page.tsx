@@ -1,6 +1,6 @@
 import { DownloadOutlined, UploadOutlined } from "@ant-design/icons";
 import { keepPreviousData, useMutation, useQuery } from "@tanstack/react-query";
-import { Alert, Button, Card, Flex, Progress } from "antd";
+import { Alert, Button, Card, Flex, Progress, Radio } from "antd";
 import { type ReactNode, useRef, useState } from "react";
 import { printable } from "../../../shared/printable.js";
 import { randomKey } from "../../api/client.js";
@@ -100,8 +100,9 @@ function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isB
   const [sent, objections] = [run.variables, objectionsOf(run.error, objectionsIn(run.data?.problems ?? []))];
   // While a new preview loads, the old one stays on screen but cannot be imported.
   const { data, isPlaceholderData: isOutdated } = preview;
+  const isUnanswered = data?.stock.is_origin_assumed === true;
   const button = data && hasNews(data) && !run.isSuccess && (
-    <Button type="primary" disabled={isOutdated} loading={run.isPending} onClick={() => start(data)}>
+    <Button type="primary" disabled={isOutdated || isUnanswered} loading={run.isPending} onClick={() => start(data)}>
       {t(data.refused_rows > 0 ? "submitRest" : "submit")}
     </Button>
   );
@@ -124,6 +125,13 @@ function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isB
         ) : (
           <ErrorAlert error={run.error} />
         )}
+        {!run.isSuccess && (isUnanswered || choices.goods) && (
+          <OriginQuestion
+            value={choices.goods}
+            isDisabled={run.isPending}
+            onChange={(goods) => setChoices({ ...choices, goods })}
+          />
+        )}
         {!run.isSuccess && !preview.isPending && (
           <ColumnChoices
             choices={choices}
@@ -135,6 +143,45 @@ function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isB
         {content}
       </Flex>
     </Card>
+  );
+}
+
+/** Asks whose goods the new medicines are. No answer is preselected, because a wrong one needs the regulator to undo. */
+function OriginQuestion({
+  value,
+  isDisabled,
+  onChange,
+}: {
+  value: Choices["goods"];
+  isDisabled: boolean;
+  onChange: (goods: Choices["goods"]) => void;
+}): ReactNode {
+  const t = useMessages(MESSAGES);
+  const options = (["outside", "own"] as const).map((goods) => ({
+    value: goods,
+    label: (
+      <>
+        <strong>{t(`goods.${goods}`)}</strong>
+        <div>{t(`goods.${goods}.effect`)}</div>
+      </>
+    ),
+  }));
+  return (
+    <Alert
+      type={value === "outside" ? "info" : "warning"}
+      showIcon
+      title={t("goods")}
+      description={
+        <Radio.Group
+          vertical
+          aria-label={t("goods")}
+          options={options}
+          value={value}
+          disabled={isDisabled}
+          onChange={({ target }) => onChange(target.value as Choices["goods"])}
+        />
+      }
+    />
   );
 }
 

@@ -12,8 +12,8 @@ export const MESSAGES = defineMessages({
   ],
   ruleLot: ["A new batch needs its expiry date, such as 2030-05-31.", "新批次要填写有效期至，如 2030-05-31。"],
   ruleSerial: [
-    "Give each pack with a serial number its own row. For stock without serials, enter a quantity instead.",
-    "有序列号的药品每盒一行；无追溯码的药品不填序列号，填写数量。",
+    "Give each pack with a serial number its own row. For stock without serials, enter a quantity instead. Without a unit and a location, it counts packs in the store.",
+    "有序列号的药品每盒一行；无追溯码的药品不填序列号，填写数量。未填单位和库位的，按整包装计入药库。",
   ],
   ruleRelations: [
     "A Chinese packing line's relation file (.xml) registers batches, packs and cases. Register its medicine first.",
@@ -26,6 +26,18 @@ export const MESSAGES = defineMessages({
   dmy: ["Day, month, year", "日、月、年"],
   mdy: ["Month, day, year", "月、日、年"],
   ymd: ["Year, month, day", "年、月、日"],
+
+  goods: ["Who makes the new medicines in this list?", "清单中的新药品由谁生产？"],
+  "goods.outside": ["Other companies", "外购药品"],
+  "goods.outside.effect": [
+    "They are received like a delivery. Choose this for opening stock.",
+    "由其他企业生产，按到货入库。导入期初库存请选此项。",
+  ],
+  "goods.own": ["We make them ourselves", "本单位生产（含院内制剂）"],
+  "goods.own.effect": [
+    "You become their manufacturer on the ledger. Any pack that you have not registered then counts as suspect, everywhere.",
+    "本单位将登记为其生产企业，未经本单位登记的包装在任何地方扫码都将提示可疑。",
+  ],
 
   column: ["Column", "表头"],
   examples: ["Examples", "内容示例"],
@@ -56,8 +68,8 @@ export const MESSAGES = defineMessages({
   known: ["Already registered", "已登记"],
   refused: ["Skipped", "跳过"],
   stock: [
-    "{count} pack without serials will be received into the store.|{count} packs without serials will be received into the store.",
-    "{count} 件无追溯码药品将入库至药库。",
+    "{count} pack without serials will be received.|{count} packs without serials will be received.",
+    "{count} 件无追溯码药品将入库。",
   ],
   refusedRows: [
     "{count} row has a problem. Correct the file and choose it again, or import the rest.|{count} rows have a problem. Correct the file and choose it again, or import the rest.",
@@ -99,7 +111,9 @@ export const FIELDS = defineMessages({
   lot: ["Batch", "批号"],
   expiry: ["Expiry date", "有效期至"],
   serial: ["Serial number", "序列号"],
-  quantity: ["Quantity in packs", "数量（最小包装）"],
+  quantity: ["Quantity", "数量"],
+  unit: ["Unit of the quantity", "单位"],
+  location: ["Location", "库位"],
   status: ["Status", "状态"],
   strength: ["Strength", "规格"],
   form: ["Dosage form", "剂型"],

@@ -4,24 +4,29 @@ import { printable } from "../../../shared/printable.js";
 import { localName, productCode } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, StatusTag } from "../../components/display.js";
+import { QuantityText } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
+import { useLocationNames } from "../stock/queries.js";
 import { MESSAGES } from "./messages.js";
 import { MAX_ROWS, type Preview, type RowProblem } from "./requests.js";
 
 const KINDS = ["products", "lots", "packs", "cases"] as const;
+/** The note that the page replaces with a question. */
+const ORIGIN_NOTE = "list.note.own-goods";
 const TONES = { new: "info", known: "neutral", refused: "error" } as const;
 
 /** Returns true if importing would register or receive anything. */
 export const hasNews = (preview: Preview): boolean =>
-  KINDS.some((kind) => preview[kind].new > 0) || preview.stock.packs > 0;
+  KINDS.some((kind) => preview[kind].new > 0) || preview.stock.batches.new > 0;
 
 /** The totals, problems and rows of a list that is not imported yet. */
 export function ListPreview({ preview }: { preview: Preview }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
   const { rows, refused, refused_rows: refusedRows, notes, stock } = preview;
-  const quantities = new Map(stock.rows.map(({ row, quantity }) => [row, quantity]));
+  const quantities = new Map(stock.rows.map((listed) => [listed.row, listed]));
+  const store = useLocationNames()(null);
   return (
     <Flex vertical gap="middle">
       {!hasNews(preview) && <Alert type="info" showIcon title={t("nothingNew")} />}
@@ -34,15 +39,17 @@ export function ListPreview({ preview }: { preview: Preview }): ReactNode {
         />
       )}
       <Problems problems={refused} />
-      {notes.map(({ title, detail, next }, index) => (
-        <Alert
-          key={index}
-          type="warning"
-          showIcon
-          title={printable(title)}
-          description={printable([detail, consoleAdvice(next, t)].filter(Boolean).join(" "))}
-        />
-      ))}
+      {notes
+        .filter(({ type }) => type !== ORIGIN_NOTE)
+        .map(({ title, detail, next }, index) => (
+          <Alert
+            key={index}
+            type="warning"
+            showIcon
+            title={printable(title)}
+            description={printable([detail, consoleAdvice(next, t)].filter(Boolean).join(" "))}
+          />
+        ))}
       <DataTable
         rows={KINDS.map((kind) => ({ kind, ...preview[kind] })).filter(
           (counts) => counts.kind !== "cases" || counts.new + counts.known > 0,
@@ -75,7 +82,18 @@ export function ListPreview({ preview }: { preview: Preview }): ReactNode {
             value: ({ serial }) => serial,
             render: ({ serial }) => <Code>{serial ?? ""}</Code>,
           },
-          quantities.size > 0 && { title: common("quantity"), align: "right", value: ({ row }) => quantities.get(row) },
+          quantities.size > 0 && {
+            title: common("quantity"),
+            align: "right",
+            render: ({ row }) => {
+              const units = quantities.get(row)?.units;
+              return units && <QuantityText quantity={units} />;
+            },
+          },
+          quantities.size > 0 && {
+            title: common("location"),
+            value: ({ row }) => (quantities.has(row) ? (quantities.get(row)?.location ?? store) : ""),
+          },
           {
             title: t("fate"),
             value: ({ fate }) => t(fate),

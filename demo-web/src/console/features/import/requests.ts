@@ -19,6 +19,8 @@ export interface Preview extends Schema<"ListPreviewWithColumns"> {
   refused: RowProblem[];
   notes: RowProblem[];
   parts: Schema<"ListPart">[];
+  /** The answer with which it was made. */
+  goods: Choices["goods"];
 }
 
 /** The user's choices of how to read a file. */
@@ -28,6 +30,8 @@ export interface Choices {
   headingRow?: number | undefined;
   /** The order in which to read ambiguous dates. */
   dates?: string | undefined;
+  /** Whose goods the new medicines are. */
+  goods?: "outside" | "own" | undefined;
   /** The supplier whose saved choices apply as well. */
   supplier?: string | undefined;
 }
@@ -43,21 +47,24 @@ export interface ImportResult extends Schema<"Registered"> {
 export const MAX_ROWS = 1_000;
 
 /** Asks the node what importing `file` would do. */
-export function loadPreview(file: File, { columns, headingRow, dates, supplier }: Choices): Promise<Preview> {
+export async function loadPreview(
+  file: File,
+  { columns, headingRow, dates, supplier, goods }: Choices,
+): Promise<Preview> {
   const query = new URLSearchParams({
     parts: "true",
     ask: "true",
     most: String(MAX_ROWS),
     columns: columns.join("\n"),
   });
-  for (const [name, value] of Object.entries({ "heading-row": headingRow, dates, supplier }))
+  for (const [name, value] of Object.entries({ "heading-row": headingRow, dates, supplier, goods }))
     if (value !== undefined) query.set(name, String(value));
-  return uploadFile(`/v1/import/preview?${query}`, file);
+  return { ...(await uploadFile<Preview>(`/v1/import/preview?${query}`, file)), goods };
 }
 
 /** Imports a previewed list part by part, and reports the percentage that is done. */
 export async function importList(
-  { parts, refused }: Preview,
+  { parts, refused, goods }: Preview,
   onProgress: (percent: number) => void,
   override?: Override,
 ): Promise<ImportResult> {
@@ -67,7 +74,7 @@ export async function importList(
     onProgress(Math.round((100 * index) / parts.length));
     const answer = await body(
       api.POST("/v1/import", {
-        params: { query: { proceed: "true" } },
+        params: { query: { proceed: "true", ...(goods && { goods }) } },
         headers: overrideHeaders(override),
         body: part,
       }),
