@@ -113,31 +113,30 @@ test("a box is shared between patients, and a part of the earlier dispensing com
   await scanFor(page, box, "error", "The quantity is missing or not a number");
   await fill(page, { "Quantity from the next pack": "８" });
   await scanFor(page, node.demo.outcomes.recalled.scan, "error", "recalled");
-  await scanFor(page, box, "success", "8 (16 left)");
+  await scanFor(page, box, "success", "8 units (16 left)");
   await scanFor(page, box, "warning", "Scanned twice");
-  await scanFor(page, whole, "success", "Whole pack (24)");
+  await scanFor(page, whole, "success", "BOX24 · 1 pack");
   await wristband(page, "20002", "Hopper");
   await page.getByRole("tab", { name: "Opened packs" }).click();
   await row(page, "BOX24").getByRole("button", { name: "Dispense" }).click();
-  await shows(page, "How many for Hopper? The pack has 16 left.");
+  await shows(page, "How many for Hopper? The pack has 16 units left.");
   await page.keyboard.insertText("20");
   await page.keyboard.press("Enter");
   await shows(page, "Enter a number from 1 to 16");
   await checkScreen(page, "dispense-quantity", WIDTHS);
   await page.getByRole("textbox", { name: "Quantity" }).fill("5");
   await page.keyboard.press("Enter");
-  await answers(page, "success", "5 (11 left)");
+  await answers(page, "success", "5 units (11 left)");
   await page.getByRole("tab", { name: "All scans" }).click();
-  await row(page, "8 (16 left)").getByRole("button", { name: "Undo" }).click();
-  await page.getByLabel("Returned by the patient").check();
+  await row(page, "8 units (16 left)").getByRole("button", { name: "Return" }).click();
   await fill(page, { "Quantity returned": "9" });
-  await click(page, "Undo dispensing");
+  await click(page, "Take back and hold");
   await shows(page, "Enter a number from 1 to 8");
   await page.getByRole("dialog").getByText("Curie").waitFor();
-  await checkScreen(page, "dispense-undo", WIDTHS);
+  await checkScreen(page, "dispense-return", WIDTHS);
   await fill(page, { "Quantity returned": "2" });
-  await click(page, "Undo dispensing");
-  await row(page, "2 returned").waitFor();
+  await click(page, "Take back and hold");
+  await row(page, "2 units returned").waitFor();
   assert.deepEqual(await recorded(node, box), [
     [hopper, 5],
     [curie, 6],
@@ -225,10 +224,9 @@ test("stock without serials is dispensed by batch and location, and comes back",
   assert.deepEqual(await balances(), [3, 4]);
   // The earlier patient returns a bag later, which is recorded on their page.
   await goTo(page, `/patients/${curie}`);
-  await row(page, "BAG1").getByRole("button", { name: "Undo dispensing" }).click();
-  await page.getByLabel("Returned by the patient").check();
+  await row(page, "BAG1").getByRole("button", { name: "Patient's return" }).click();
   await fill(page, { "Quantity returned": "1" });
-  await click(page, "Undo dispensing");
+  await click(page, "Take back and hold");
   await page.getByRole("dialog").waitFor({ state: "hidden" });
   assert.deepEqual(await balances(), [4, 4]);
 });

@@ -5,10 +5,12 @@ import { after, before, test } from "node:test";
 import { launch } from "../../packaging/npm/browser.js";
 import { openBranch, until } from "../branch.js";
 import { startDemo } from "../demo.js";
-import { asked, newPacks, newWearer } from "../staff.js";
+import { asked, checked, newPacks, newWearer } from "../staff.js";
 import { recorded, scanFor, wristband } from "./bedside.js";
 import { checkScreen, click, goTo, openConsole, row, shows } from "./driver.js";
+import { gs1 } from "./hospital_setup.js";
 
+const COUNTED = checked("0690123400030");
 let node, browser, branch, packs, curie;
 
 before(
@@ -17,6 +19,12 @@ before(
     packs = await newPacks(node, 3);
     curie = await newWearer(node, "Curie", "20001");
     await newWearer(node, "Hopper", "20002");
+    const line = {
+      code: gs1(COUNTED, "LATE1"),
+      quantity: 2,
+      medicine: { name_en: "Aspirin", pack_size: "30 tablets" },
+    };
+    await asked(node, "/v1/goods-in", { lines: [line] }, node.demo.tokens.pharmacist);
     branch = await openBranch(node);
     await branch.cut();
   },
@@ -43,6 +51,7 @@ test("a queued dispensing is amber until the ledger takes it, and a later refusa
   await wristband(page, "20002", "Hopper");
   await scanFor(page, accepted, "error", "already queued");
   await scanFor(page, held, "error", "put on hold");
+  await scanFor(page, gs1(COUNTED, "LATE1", "S1"), "warning", "could not check whether this box was dispensed");
   await goTo(page, "/");
   await click(page, "3 items are waiting for the ledger");
   await row(page, "Quarantine or lock").waitFor();
@@ -52,7 +61,7 @@ test("a queued dispensing is amber until the ledger takes it, and a later refusa
   await until(async () => (await asked(node, "/v1/outbox")).waiting.length === 0);
   await shows(page, "Nothing is waiting");
   await row(page, "Refused by the ledger").waitFor();
-  await page.locator(".dispense-success").waitFor();
+  for (const medicine of ["Ibuprofen", "Aspirin"]) await row(page, medicine).locator(".dispense-success").waitFor();
   await click(page, "Back to dispensing");
   await shows(page, "The ledger refused a pack that Curie was given");
   assert.deepEqual([await recorded(node, accepted), await recorded(node, refused)], [[[curie, 1]], []]);

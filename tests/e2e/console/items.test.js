@@ -254,6 +254,9 @@ test("the manufacturer corrects an expiry date and the details, and takes over a
   await click(page, "Correct the expiry date");
   await fill(page, { "Correct expiry date": `${year}-07-31` });
   await shows(page, "you can only set an earlier date");
+  await choose(page, "Reason", "Entered by mistake");
+  await click(page, "Save");
+  await page.getByRole("dialog").locator(".error-alert").waitFor();
   const lot = "UNMOVED";
   await newLot(node, gtin, lot, 12, maker);
   await click(page, "Cancel");
@@ -287,6 +290,11 @@ test("the manufacturer corrects an expiry date and the details, and takes over a
   );
   await goTo(page, `/medicines/${product}`);
   await shows(page, "Recorded by a hospital");
+  const regulator = await openConsole(t, browser, node, "regulator", { path: `/medicines/${product}?action=consent` });
+  const { name_en: name } = (await asked(node, "/v1/members")).members.find(({ member }) => member === MAKER);
+  await choose(regulator, "Manufacturer", name, name);
+  await click(regulator, "Approve");
+  await shows(regulator, "Recorded on the ledger");
   await act(page, "Take over");
   await row(page, "Taken over").waitFor();
   assert.equal((await asked(node, `/v1/medicines/details?product=${product}`, undefined, maker)).owner.member, MAKER);

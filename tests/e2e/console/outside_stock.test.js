@@ -51,7 +51,7 @@ test("a pharmacist orders from an outside supplier, and records a case of packs 
   await choose(page, "Medicine", "Use the code", SALINE.slice(1));
   await fill(page, { "Name on the order": "Saline 500 ml", Packs: 600 });
   await checkScreen(page, "order-new-outside");
-  await click(page, "Place order");
+  await click(page, "Save order");
   await row(page, "Saline 500 ml").waitFor();
   await click(page, "Receive goods");
   await shows(page, "Scanned / expected");
@@ -78,7 +78,7 @@ test("a pharmacist orders from an outside supplier, and records a case of packs 
     "Pack size": "500 ml",
     Batch: "B7",
     "Expiry date": `${YEAR}-02-31`,
-    Packs: 500,
+    Quantity: 500,
   });
   await click(page, "Save");
   await shows(page, "Enter a date such as");
@@ -157,7 +157,7 @@ test("a delivery note is not received twice, and the refused delivery can still 
   await shows(page, "Scan each pack");
   await scan(page, code);
   await enterDetails(page, "Glucose");
-  await fill(page, { Packs: 40 });
+  await fill(page, { Quantity: 40 });
   await click(page, "Save");
   await click(page, "Receive");
   await fill(page, { Supplier: "Example Infusions", "Delivery note": "DN-3" });
@@ -185,7 +185,7 @@ test("a batch that looks mistyped is received only after a comparison, and a pac
   await enterDetails(page, "Cetirizine");
   await fill(page, { "Tablets or other units in one pack": 10 });
   await click(page, "Save");
-  await row(page, "Check the batch").waitFor();
+  await row(page, "Check the pack").waitFor();
   await click(page, "Receive");
   await shows(page, "1 item is not received");
   await page.getByRole("checkbox", { name: /I have compared/ }).check();
@@ -259,7 +259,7 @@ test("a stocktake lists a trace code in full, with its medicine", async (t) => {
   await row(page, "81234560000000000017").getByText("布洛芬缓释胶囊").first().waitFor();
 });
 
-test("the journal names a shortfall in Chinese", async (t) => {
+test("the stock card names a shortfall in Chinese", async (t) => {
   const created = await fetch(`${node.url}/fhir/Patient`, {
     method: "POST",
     headers: {
@@ -272,6 +272,6 @@ test("the journal names a shortfall in Chinese", async (t) => {
   const { id: patient } = await created.json();
   await asked(node, "/v1/dispensings", { patient, code: `]d201${checked("0950400007000")}10G1`, amount: 41 }, token);
   const page = await openConsole(t, browser, node, token, { locale: "zh-CN" });
-  await goTo(page, "/stock?tab=journal");
+  await goTo(page, `/stock/card?product=1:${checked("0950400007000")}`);
   assert.doesNotMatch(await row(page, "发药时账面不足补记").innerText(), /shortfall|盘点/);
 });

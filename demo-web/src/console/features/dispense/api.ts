@@ -16,10 +16,13 @@ export interface Check extends Verdict {
   reading: Reading | null;
   /** The kind of event that is queued for the pack, if any. */
   waiting: number | null;
+  /** The ID of the organisation's recall notice that covers the code. */
+  recall_notice?: string;
+  /** The batches that the box may be from, if it was only counted on arrival. */
+  counted_lots?: Schema<"BatchReference">[];
 }
 
 export const DISPENSE: Operation = "post /v1/dispensings";
-export const UNDO: Operation = "post /v1/dispensings/undo";
 export const REPORT: Operation = "post /v1/alerts";
 export const READ_OUTBOX: Operation = "get /v1/outbox";
 
@@ -41,9 +44,10 @@ export async function findMedicine(product: string): Promise<Schema<"Medicine"> 
   return [...found.values()][0];
 }
 
-/** Loads the balances of a medicine's stock without serials. */
-export function loadBalances(product: string): Promise<Schema<"CountedBalances">> {
-  return body(api.GET("/v1/stock/counted", { params: { query: { product } } }));
+/** Loads the unit and size of one pack with a serial. */
+export async function loadContents(code: string): Promise<Schema<"PackContents">> {
+  const item = await body(api.GET("/v1/items", { params: { query: { code } } }));
+  return item.quantity_left ?? { unit: "unit", per_pack: null };
 }
 
 /** Dispenses to a patient. The node acts only once for each `key`. */
@@ -71,8 +75,9 @@ export async function listDispensings(
 /** Loads the events that wait for a quorum. */
 export const loadOutbox = async (): Promise<Schema<"WaitingEvent">[]> => (await body(api.GET("/v1/outbox"))).waiting;
 
-/** Returns the number of units that the patient still has. */
-export const outstanding = ({ amount, returned }: Dispensing): number => amount - returned;
+/** Returns the number of base units that the patient still has. */
+export const outstanding = ({ quantity, returned_quantity: returned }: Dispensing): number =>
+  quantity.value - returned.value;
 
 /** Parses a typed quantity from 1 to `max`. Chinese input methods type full-width digits. */
 export function parseQuantity(text: string, max: number): number | undefined {

@@ -69,7 +69,7 @@ export function Failures(): ReactNode {
   const pinned = lines.filter(({ isPinned }) => isPinned);
   const describe = (line: Line): ReactNode => {
     const { title, detail } = words.outcome(line);
-    const context = line.outcome.state === "rejected" ? detail : line.round && patientName(line.round.patient);
+    const context = "dispensing" in line.outcome ? detail : line.round && patientName(line.round.patient);
     return (
       <li key={line.id}>
         <strong>{title}</strong> · {[words.summary(line), context].filter(Boolean).join(" · ")}

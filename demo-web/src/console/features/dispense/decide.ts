@@ -1,11 +1,13 @@
 // Decides what a scan is, and whether it can be dispensed without a question. The node checks every dispensing again.
 
-import { hospitalWarnings } from "../../../shared/answer/hospital_warnings.js";
-import type { Schema } from "../../api/client.js";
+import { hospitalWarnings, RECALL_REPORTED } from "../../../shared/answer/hospital_warnings.js";
+import { api, body } from "../../api/client.js";
+import { isDivisible } from "../../components/quantity.js";
 import { parseCode } from "../../scanner/codes.js";
 import { findByWristband, isPackScan, type Patient, patientNumber } from "../patients/api.js";
-import { type Check, findMedicine, loadBalances } from "./api.js";
-import { type Cause, isVaccine, type Line, type Outcome, type Question } from "./lines.js";
+import { type Check, findMedicine, loadContents } from "./api.js";
+import { type Cause, isCountedBox, isVaccine, type Line, type Outcome, type Question } from "./lines.js";
+import { loadEmptyShelves, loadShelves, type Shelf } from "./shelves.js";
 
 /** The meaning of a scan: a known patient, a wristband that nobody wears, or a code on goods. */
 export type ScanKind = Patient | "unknown-wristband" | "goods";
@@ -32,11 +34,11 @@ export async function identify(code: string): Promise<string> {
 }
 
 /** Returns the reasons of a verdict that speak against dispensing. */
-export const objections = ({ reasons }: Check): string[] =>
-  reasons.filter((reason) => !HARMLESS_REASONS.includes(reason));
+export const objections = ({ reasons, counted_lots: lots }: Check): string[] =>
+  reasons.filter((reason) => !HARMLESS_REASONS.includes(reason) && !(lots && reason === "identifier.not-recorded"));
 
 /** Returns the refusal or question that stops a pack, or nothing if it can be dispensed at once. */
-export function decidePack(line: Line, check: Check): Outcome | undefined {
+export async function decidePack(line: Line, check: Check): Promise<Outcome | undefined> {
   const {
     overall,
     axes: { states, quantity_left: left },
@@ -47,8 +49,11 @@ export function decidePack(line: Line, check: Check): Outcome | undefined {
   if (!["ok", "warn"].includes(overall) || !(isOpened || states.effective === "active"))
     return refused({ verdict: check });
   if (left !== null) {
-    const needsQuantity = line.amount === undefined ? isOpened || (isVaccine(line) && left > 1) : line.amount > left;
-    if (needsQuantity) return ask({ about: "quantity", left });
+    // Part of a pack that has only one unit would be the whole pack.
+    const needsQuantity = line.quantity
+      ? line.quantity.value > left || (left === 1 && !isOpened)
+      : isOpened || (isVaccine(line) && left > 1);
+    if (needsQuantity) return ask({ about: "quantity", left, contents: await loadContents(line.code) });
   }
   return overall === "warn" && objections(check).length > 0 ? ask({ about: "warning" }) : undefined;
 }
@@ -57,29 +62,41 @@ export function decidePack(line: Line, check: Check): Outcome | undefined {
 export interface BatchContext {
   /** True if this patient already got the same code. A second bag cannot be told from a double scan. */
   isRepeat: boolean;
-  /** The location that the user chose last. */
-  site: number | undefined;
+  /** The ward that the user chose last, or null for the store. */
+  ward: number | null | undefined;
 }
 
-/** Returns the balance to dispense a scan without a serial from, or the refusal or question that stops it. */
-export async function decideBatch(
-  line: Line,
-  check: Check,
-  { isRepeat, site }: BatchContext,
-): Promise<Outcome | Schema<"CountedBalance">> {
-  if (check.reading?.level === "unit") return refused({ refusal: "caseCode" });
-  const isWarned = hospitalWarnings(check.reasons).length > 0;
-  if (check.overall === "unknown" && !isWarned) return refused({ refusal: "unknownBarcode" });
-  if (!["ok", "warn"].includes(check.overall) || !line.medicine) return refused({ verdict: check });
-  const lot = check.reading?.lot;
-  const { store, balances: all } = await loadBalances(line.medicine.product);
-  const balances = all.filter((balance) => !lot || balance.lot === lot);
-  if (lot && all.length > 0 && balances.length === 0) balances.push(emptyBalance(line.medicine.product, lot, store));
-  if (balances.length === 0) return refused({ refusal: "noSerial" });
-  const balance =
-    site === undefined && balances.length === 1 ? balances[0] : balances.find((candidate) => candidate.site === site);
-  const isClear = lot && !isRepeat && !isWarned && balance && balance.quantity >= (line.amount ?? 1);
-  return isClear ? balance : ask({ about: "batch", stock: { store, balances } });
+/** Returns the shelf to dispense counted stock from, or the refusal or question that stops it. */
+export async function decideBatch(line: Line, { isRepeat, ward }: BatchContext): Promise<Outcome | Shelf> {
+  const { check, medicine } = line;
+  if (check?.reading?.level === "unit") return refused({ refusal: "caseCode" });
+  // The ledger knows neither a counted box nor a code that only this hospital has linked.
+  if (check && !["ok", "warn", "unknown"].includes(check.overall)) return refused({ verdict: check });
+  const lot = check?.reading?.lot;
+  const stock = await loadShelves(medicine?.product ?? check?.reading?.products[0] ?? "", lot);
+  const isUsedUp = !stock.hasStock && medicine && !isCountedBox(line);
+  const shelves = isUsedUp ? await loadEmptyShelves(medicine.product, lot, ward ?? null) : stock.shelves;
+  const [first] = shelves;
+  if (!first) return refused({ refusal: medicine ? "noSerial" : "unknownBarcode" });
+  if (line.quantity && shelves.every(({ contents }) => contents.per_pack === null))
+    return ask({ about: "packSize", product: first.product });
+  const shelf = ward === undefined && shelves.length === 1 ? first : shelves.find((other) => other.ward === ward);
+  const isWarned = hospitalWarnings(check?.reasons ?? []).length > 0;
+  const isClear = lot && !isRepeat && !isWarned && shelf && isQuantityClear(line, shelf);
+  return isClear ? shelf : ask({ about: "batch", shelves });
+}
+
+/** Asks about a reported recall of the batch that the user chose, which a code without a batch could not show. */
+export async function decideShelf({ check }: Line, { product, lot }: Shelf): Promise<Outcome | undefined> {
+  if (check?.reasons.includes(RECALL_REPORTED)) return undefined;
+  const batch = await body(api.GET("/v1/lots/details", { params: { query: { product, lot } } }));
+  return batch.is_reported && batch.restrictions.length === 0 ? ask({ about: "reported" }) : undefined;
+}
+
+/** Returns false for a part that is more than one pack, and for a box of several vaccine doses. */
+function isQuantityClear(line: Line, { contents }: Shelf): boolean {
+  if (!line.quantity) return !(isVaccine(line) && isDivisible(contents));
+  return isDivisible(contents) && line.quantity.value <= (contents.per_pack ?? 1);
 }
 
 /** Returns true if an event of this kind dispenses all or part of a pack. */
@@ -88,12 +105,8 @@ export const isDispensingKind = (kind: number): boolean => kind === 1000 || kind
 /** Builds the outcome of a refused scan. */
 export const refused = (cause: Cause): Outcome => ({ state: "refused", cause });
 
-const ask = (question: Question): Outcome => ({ state: "question", question });
-
-/** A bag can be on the shelf although the books have none of its batch. The node then books the difference. */
-function emptyBalance(product: string, lot: string, site: number): Schema<"CountedBalance"> {
-  return { product, lot, site, quantity: 0, expiry: "", is_usable: true, name_en: "", name_zh: "", state: "" };
-}
+/** Builds the outcome of a scan that needs an answer. */
+export const ask = (question: Question): Outcome => ({ state: "question", question });
 
 /** The start of a GS1 code with a GTIN. Such a code is no wristband, even if the rest is damaged. */
 const GS1_PRODUCT_PREFIX = /^(\]\w\w)?(\(01\)|01)\d{14}./;

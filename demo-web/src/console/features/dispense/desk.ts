@@ -5,18 +5,22 @@ import { randomKey, Refusal, type Schema } from "../../api/client.js";
 import { normaliseCode } from "../../scanner/codes.js";
 import { playSound, type Sound } from "../../scanner/sounds.js";
 import { CapsLockError, loadPatient, mergedInto, type Patient } from "../patients/api.js";
+import { checkCode, dispense, type Dispensing, findMedicine, loadOutbox, parseQuantity } from "./api.js";
+import { ask, classify, decideBatch, decidePack, decideShelf, identify, refused } from "./decide.js";
 import {
-  checkCode,
-  dispense,
-  type Dispensing,
-  findMedicine,
-  listDispensings,
-  loadBalances,
-  loadOutbox,
-  parseQuantity,
-} from "./api.js";
-import { classify, decideBatch, decidePack, identify, refused } from "./decide.js";
-import { type Cause, dispensingOf, isGiven, isPack, type Line, type Outcome, type Round, sourceOf } from "./lines.js";
+  type Cause,
+  dispensingOf,
+  hasWarning,
+  isCountedBox,
+  isGiven,
+  isPack,
+  type Line,
+  type Outcome,
+  requestFor,
+  type Round,
+} from "./lines.js";
+import { followQueued } from "./queued.js";
+import type { Shelf } from "./shelves.js";
 
 /** The quantity typed for the next pack. It is used once, and outlasts a refused pack. */
 interface NextAmount {
@@ -53,7 +57,7 @@ export class Desk {
   readonly #listeners = new Set<() => void>();
   #queue: Promise<void> = Promise.resolve();
   #activeMs = 0;
-  #site: number | undefined;
+  #ward: number | null | undefined;
 
   readonly state = (): DeskState => this.#state;
 
@@ -79,15 +83,13 @@ export class Desk {
   /** Takes a medicine without a barcode, and asks for its batch and quantity. */
   readonly pick = (product: string): void => {
     const timeMs = Date.now();
+    const { nextAmount } = this.#state;
     this.#enqueue(async () => {
       this.#noteActivity(timeMs);
-      const [id, obstacle] = [this.#add("", { identity: product }), this.#findObstacle([], undefined)];
-      const ask = async (): Promise<Outcome> => {
-        const [medicine, stock] = await Promise.all([findMedicine(product), loadBalances(product)]);
-        this.#update(id, { medicine });
-        return obstacle ? refused(obstacle) : { state: "question", question: { about: "batch", stock } };
-      };
-      this.#settle(id, await ask().catch((error: unknown) => refused({ error })));
+      const amount = nextAmount?.isUsed ? undefined : nextAmount;
+      const id = this.#add("", { identity: product, quantity: partOf(amount) });
+      await this.#process(id, undefined, this.#findObstacle([], amount));
+      this.#useUp(amount, id);
     });
   };
 
@@ -114,11 +116,23 @@ export class Desk {
   }
 
   /** Dispenses a line with the user's answer to its question. */
-  answer(id: number, answer: Pick<Line, "amount" | "balance">): void {
+  answer(id: number, answer: Pick<Line, "quantity" | "shelf" | "allowsShortfall">): void {
     if (this.#line(id).outcome.state !== "question") return;
-    this.#site = answer.balance?.site ?? this.#site;
+    if (answer.shelf) this.#ward = answer.shelf.ward;
     this.#update(id, { ...answer, outcome: { state: "checking" } });
-    this.#enqueue(() => this.#send(id));
+    this.#enqueue(async () => {
+      const outcome =
+        answer.shelf && (await decideShelf(this.#line(id), answer.shelf).catch((error: unknown) => refused({ error })));
+      if (outcome) this.#settle(id, outcome);
+      else await this.#send(id);
+    });
+  }
+
+  /** Checks a line again, after the user has entered what its question lacked. */
+  recheck(id: number): void {
+    if (this.#line(id).outcome.state !== "question") return;
+    this.#update(id, { outcome: { state: "checking" } });
+    this.#enqueue(() => this.#process(id, undefined, undefined));
   }
 
   /** Leaves a line's question unanswered, so that nothing is dispensed. */
@@ -138,33 +152,27 @@ export class Desk {
     this.#set({ lines: this.#state.lines.map((line) => (line.isPinned ? { ...line, isPinned: false } : line)) });
   }
 
-  /** Takes note that all or part of a dispensing was undone. */
-  noteUndo({ id, returned }: Dispensing): void {
+  /** Takes note that a dispensing was undone, or that the patient returned some of it. */
+  noteReversal({ id, returned_quantity }: Dispensing, isReturned: boolean): void {
     for (const line of this.#state.lines) {
       const dispensing = dispensingOf(line);
       if (dispensing?.id === id)
-        this.#update(line.id, { outcome: { state: "dispensed", dispensing: { ...dispensing, returned } } });
+        this.#update(line.id, {
+          isReturned,
+          outcome: { state: "dispensed", dispensing: { ...dispensing, returned_quantity } },
+        });
     }
   }
 
-  /** Finds out what became of the queued dispensings. One that left the outbox without reaching the ledger was rejected. */
+  /** Finds out what became of the queued dispensings. */
   async refreshQueued(): Promise<void> {
     const queued = this.#state.lines.filter(({ outcome }) => outcome.state === "queued");
     const outbox = await loadOutbox();
     for (const line of queued) {
-      const dispensing = dispensingOf(line);
-      // An event gets a new ID when the node signs it again.
-      const isWaiting = outbox.some(
-        ({ event, items }) =>
-          event === dispensing?.event || items.some(({ serial }) => serial === line.check?.reading?.serial),
-      );
-      if (!dispensing || isWaiting) continue;
-      const recorded = (await listDispensings(sourceOf(line))).find(({ id }) => id === dispensing.id);
-      this.#update(line.id, {
-        outcome: { state: recorded ? "dispensed" : "rejected", dispensing: recorded ?? dispensing },
-        isPinned: !recorded,
-      });
-      if (!recorded) playSound("refusal");
+      const outcome = await followQueued(line, outbox);
+      if (!outcome) continue;
+      this.#update(line.id, { outcome, isPinned: outcome.state === "rejected" });
+      if (outcome.state === "rejected") playSound("refusal");
     }
   }
 
@@ -209,12 +217,20 @@ export class Desk {
     if (lost && !obstacle) return this.#send(lost.id);
     if (!nextAmount && earlier.some(({ outcome }) => outcome.state === "question")) return playSound("warning");
     for (const { id } of earlier) this.cancel(id);
-    const id = this.#add(code, { identity, amount: parseQuantity(nextAmount?.text ?? "", MAX_AMOUNT) });
+    const id = this.#add(code, { identity, quantity: partOf(nextAmount) });
     const given = earlier.find((line) => isGiven(line) && line.round?.patient.id === this.#state.round?.patient.id);
+    await this.#process(id, given, obstacle);
+    this.#useUp(nextAmount, id);
+  }
+
+  async #process(id: number, given: Line | undefined, obstacle: Cause | undefined): Promise<void> {
     const outcome = await this.#decide(id, given, obstacle).catch((error: unknown) => refused({ error }));
     if (outcome === "repeat") return this.#ignoreRepeat(id, given);
     if (outcome) this.#settle(id, outcome);
     else await this.#send(id);
+  }
+
+  #useUp(nextAmount: NextAmount | undefined, id: number): void {
     if (nextAmount && this.#line(id).outcome.state !== "refused") {
       nextAmount.isUsed = true;
       if (this.#state.nextAmount === nextAmount) this.setNextAmount(undefined);
@@ -239,20 +255,27 @@ export class Desk {
     given: Line | undefined,
     obstacle: Cause | undefined,
   ): Promise<Outcome | "repeat" | undefined> {
-    const { code, amount } = this.#line(id);
+    const { code, identity, quantity } = this.#line(id);
     // A double scan is no sign of a copied code, so it must not raise an alert.
-    const check = await checkCode(code, given !== undefined || obstacle !== undefined);
-    const [product] = check.reading?.products ?? [];
-    const line = this.#update(id, { check, medicine: product === undefined ? undefined : await findMedicine(product) });
+    const check = code ? await checkCode(code, given !== undefined || obstacle !== undefined) : undefined;
+    const product = check ? (check.counted_lots?.[0]?.product ?? check.reading?.products[0]) : identity;
+    const line = this.#update(id, {
+      ...(check && { check }),
+      medicine: product === undefined ? undefined : await findMedicine(product),
+    });
     if (obstacle) return refused(obstacle);
-    if (isPack(line)) {
+    if (check && isPack(line)) {
       // Somebody else may have undone the earlier dispensing.
-      const isStillOut = check.waiting !== null || check.axes.states.effective !== "active";
-      return given && isStillOut && amount === undefined ? "repeat" : decidePack(line, check);
+      const isStillOut = isCountedBox(line) || check.waiting !== null || check.axes.states.effective !== "active";
+      if (given && isStillOut && !quantity) return "repeat";
+      if (!isCountedBox(line)) return decidePack(line, check);
     }
-    const decided = await decideBatch(line, check, { isRepeat: given !== undefined, site: this.#site });
-    if (!("quantity" in decided)) return decided;
-    this.#update(id, { balance: decided });
+    const decided = await decideBatch(line, { isRepeat: given !== undefined, ward: this.#ward });
+    // A code that only this hospital has linked has no name of its own.
+    const shelf = "state" in decided ? firstShelf(decided) : decided;
+    if (shelf && !line.medicine) this.#update(id, { medicine: await findMedicine(shelf.product) });
+    if ("state" in decided) return decided;
+    this.#update(id, { shelf: decided });
     return undefined;
   }
 
@@ -273,6 +296,8 @@ export class Desk {
       if (dispensing.ledger) this.#update(id, { wasQueued: true });
       this.#settle(id, { state: dispensing.ledger ? "queued" : "dispensed", dispensing });
     } catch (error) {
+      if (error instanceof Refusal && error.told.isConfirmable && line.shelf && !isPack(line))
+        return this.#settle(id, ask({ about: "shortfall", shelf: line.shelf }));
       // A refused login says nothing about an earlier attempt.
       const isRefused = error instanceof Refusal && (error.isFinal || (!lost && [401, 403].includes(error.status)));
       this.#settle(id, isRefused ? refused({ error }) : { state: "unknown", error, request, key });
@@ -280,10 +305,11 @@ export class Desk {
   }
 
   #settle(id: number, outcome: Outcome): void {
-    // The answer to the next scan would replace this refusal before anybody has read it.
-    this.#update(id, { outcome, isPinned: outcome.state === "refused" && this.#state.pending > 1 });
+    const isWarned = "dispensing" in outcome && hasWarning(outcome.dispensing);
+    // The answer to the next scan would replace this refusal or warning before anybody has read it.
+    this.#update(id, { outcome, isPinned: (isWarned || outcome.state === "refused") && this.#state.pending > 1 });
     this.#set({ latest: { id } });
-    playSound(SOUNDS[outcome.state] ?? "warning");
+    playSound(isWarned ? "warning" : (SOUNDS[outcome.state] ?? "warning"));
   }
 
   #enqueue(task: () => unknown): void {
@@ -328,14 +354,14 @@ export class Desk {
   }
 }
 
-function requestFor({ code, round, amount, balance }: Line): Schema<"DispenseRequest"> {
-  const batch = balance && {
-    lot: balance.lot,
-    location: String(balance.site),
-    ...(!code && { product: balance.product }),
-  };
-  return { code, patient: round?.patient.id ?? "", ...batch, ...(amount !== undefined && { amount }) };
+/** Converts the typed part of a pack, which always counts base units. */
+function partOf(nextAmount: NextAmount | undefined): Schema<"RequestedQuantity"> | undefined {
+  const value = parseQuantity(nextAmount?.text ?? "", MAX_AMOUNT);
+  return value === undefined ? undefined : { value, unit: "unit" };
 }
+
+const firstShelf = (outcome: Outcome): Shelf | undefined =>
+  outcome.state === "question" && outcome.question.about === "batch" ? outcome.question.shelves[0] : undefined;
 
 const SOUNDS: Partial<Record<Outcome["state"], Sound>> = {
   dispensed: "success",

@@ -17,11 +17,11 @@ import { PatientBar } from "./patient_bar.js";
 import { useDesk, useDeskScanner, useDeskState } from "./provider.js";
 import { Questions } from "./questions.js";
 import { ReportDialog } from "./report_dialog.js";
-import { UndoDialog } from "./undo_dialog.js";
+import { type Reversal, ReversalDialog } from "./reversal_dialog.js";
 import { useLineWords } from "./wording.js";
 
 interface OpenDialog {
-  kind: "undo" | "report" | "leaflet";
+  kind: Reversal | "report" | "leaflet";
   line: Line;
 }
 
@@ -94,6 +94,8 @@ function ScanFields(): ReactNode {
             autoFocus
             inputMode="numeric"
             autoComplete="off"
+            aria-label={t("nextQuantity")}
+            suffix={t("baseUnits")}
             value={nextAmount.text}
             onChange={({ target }) => desk.setNextAmount(target.value)}
           />
@@ -117,7 +119,7 @@ const Lists = memo(function Lists({
   onDialog: (dialog: OpenDialog) => void;
 }): ReactNode {
   const t = useMessages(MESSAGES);
-  const onUndo = (line: Line): void => onDialog({ kind: "undo", line });
+  const onReverse = (line: Line, kind: Reversal): void => onDialog({ kind, line });
   const onLeaflet = (line: Line): void => onDialog({ kind: "leaflet", line });
   const [params, setParams] = useSearchParams();
   const items = [
@@ -130,7 +132,7 @@ const Lists = memo(function Lists({
               <LineTable
                 lines={lines.filter((line) => line.round === round)}
                 showsPatient={false}
-                onUndo={onUndo}
+                onReverse={onReverse}
                 onLeaflet={onLeaflet}
               />
             ),
@@ -140,7 +142,7 @@ const Lists = memo(function Lists({
     {
       key: "all",
       label: t("allScans"),
-      children: <LineTable lines={lines} showsPatient onUndo={onUndo} onLeaflet={onLeaflet} />,
+      children: <LineTable lines={lines} showsPatient onReverse={onReverse} onLeaflet={onLeaflet} />,
     },
     { key: "opened", label: t("opened"), children: <OpenedPacks /> },
   ];
@@ -173,6 +175,14 @@ function LineDialog({ kind, line, onClose }: OpenDialog & { onClose: () => void 
     );
   }
   const shared = { medicine: words.summary(line), onScan, onClose };
-  if (kind === "report") return <ReportDialog code={line.code} reasons={line.check?.reasons ?? []} {...shared} />;
-  return <UndoDialog source={sourceOf(line)} dispensingId={dispensingOf(line)?.id ?? ""} {...shared} />;
+  if (kind === "report")
+    return (
+      <ReportDialog
+        countedLots={line.check?.counted_lots}
+        code={line.code}
+        reasons={line.check?.reasons ?? []}
+        {...shared}
+      />
+    );
+  return <ReversalDialog kind={kind} source={sourceOf(line)} dispensingId={dispensingOf(line)?.id ?? ""} {...shared} />;
 }

@@ -11,20 +11,20 @@ import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { MESSAGES as LEAFLET_MESSAGES } from "../leaflets/messages.js";
 import { patientName } from "../patients/api.js";
-import { UNDO } from "./api.js";
-import { expiryOf, isGiven, isPack, type Line, lotOf } from "./lines.js";
+import { dispensingOf, expiryOf, isGiven, isPack, type Line, lotOf } from "./lines.js";
 import { MESSAGES } from "./messages.js";
+import { allowedReversals, type Reversal } from "./reversal_dialog.js";
 import { useLineWords } from "./wording.js";
 
 interface LineTableProps {
   lines: Line[];
   showsPatient: boolean;
-  onUndo?: (line: Line) => void;
+  onReverse?: (line: Line, kind: Reversal) => void;
   onLeaflet?: (line: Line) => void;
 }
 
 /** A table of scans and their outcomes. On narrow screens it has fewer columns, so that the result stays in sight. */
-export function LineTable({ lines, showsPatient, onUndo, onLeaflet }: LineTableProps): ReactNode {
+export function LineTable({ lines, showsPatient, onReverse, onLeaflet }: LineTableProps): ReactNode {
   const [t, common, words, user] = [useMessages(MESSAGES), useMessages(COMMON), useLineWords(), useUser()];
   const leaflets = useMessages(LEAFLET_MESSAGES);
   const { md: isWide = true, xl: isWidest = true } = Grid.useBreakpoint();
@@ -38,18 +38,21 @@ export function LineTable({ lines, showsPatient, onUndo, onLeaflet }: LineTableP
     );
   };
   const actions = (line: Line): ReactNode => (
-    <Flex gap="small" align="center" wrap={!isWide} className="dispense-actions">
-      {isPack(line) && <Link to={paths.item(line.code)}>{t("details")}</Link>}
+    <Flex gap="small" align="center" wrap={!isWidest} className="dispense-actions">
+      {isPack(line) && !dispensingOf(line)?.counted && <Link to={paths.item(line.code)}>{t("details")}</Link>}
       {onLeaflet && line.medicine && (
         <Button type="link" size="small" onClick={() => onLeaflet(line)}>
           {leaflets("leaflet")}
         </Button>
       )}
-      {onUndo && user.may(UNDO) && line.outcome.state === "dispensed" && isGiven(line) && (
-        <Button type="link" size="small" onClick={() => onUndo(line)}>
-          {t("undo")}
-        </Button>
-      )}
+      {onReverse &&
+        line.outcome.state === "dispensed" &&
+        isGiven(line) &&
+        allowedReversals(user).map((kind) => (
+          <Button key={kind} type="link" size="small" onClick={() => onReverse(line, kind)}>
+            {t(kind)}
+          </Button>
+        ))}
     </Flex>
   );
   const compact = (line: Line): ReactNode => (
@@ -89,7 +92,7 @@ export function LineTable({ lines, showsPatient, onUndo, onLeaflet }: LineTableP
                 value: (line) => words.outcome(line).label,
                 render: result,
               },
-              { title: common("actions"), width: 170, render: actions },
+              { title: common("actions"), width: isWidest ? 240 : 150, render: actions },
             ]
           : [
               { title: common("medicine"), render: compact },

@@ -4,6 +4,7 @@ import type { Schema } from "../../api/client.js";
 import type { Patient } from "../patients/api.js";
 import { type Check, type Dispensing, outstanding, type Source } from "./api.js";
 import type { REFUSALS } from "./messages.js";
+import type { Shelf } from "./shelves.js";
 
 /** A visit to one patient, from their wristband to the next one. */
 export interface Round {
@@ -12,7 +13,12 @@ export interface Round {
 
 /** A question that the user must answer before a scan is dispensed. */
 export type Question =
-  { about: "quantity"; left: number } | { about: "warning" } | { about: "batch"; stock: Schema<"CountedBalances"> };
+  | { about: "quantity"; left: number; contents: Schema<"PackContents"> }
+  | { about: "warning" }
+  | { about: "batch"; shelves: Shelf[] }
+  | { about: "packSize"; product: string }
+  | { about: "shortfall"; shelf: Shelf }
+  | { about: "reported" };
 
 /** The reason for a refusal: the console's own, the pack's verdict, or a failed request. */
 export type Cause = { refusal: keyof typeof REFUSALS } | { verdict: Check } | { error: unknown };
@@ -39,9 +45,13 @@ export interface Line {
   check?: Check;
   medicine?: Schema<"Medicine"> | undefined;
   /** The quantity that the user asked for. Without it, the whole pack is dispensed. */
-  amount?: number | undefined;
-  /** The batch and location, for stock without serials. */
-  balance?: Schema<"CountedBalance">;
+  quantity?: Schema<"RequestedQuantity"> | undefined;
+  /** The batch and location, for counted stock. */
+  shelf?: Shelf;
+  /** True once the user has confirmed that the shelf has more than the books. */
+  allowsShortfall?: boolean;
+  /** True if the latest reversal was a patient's return, and not the undo of a mistake. */
+  isReturned?: boolean;
   wasQueued?: boolean;
   /** True for a failure that the user may have missed. It stays on screen until dismissed. */
   isPinned?: boolean;
@@ -62,21 +72,43 @@ export const isUnsettled = ({ outcome }: Line): boolean => ["checking", "questio
 /** Returns true if the line is about one pack with a serial number. */
 export const isPack = ({ check }: Line): boolean => check?.reading?.level === "pack";
 
+/** Returns true for the serial of a box that was only counted on arrival. */
+export const isCountedBox = ({ check }: Line): boolean => check?.counted_lots !== undefined;
+
+/** Returns true if the node booked a dispensing that somebody should check. */
+export const hasWarning = ({ warnings = [], counted }: Dispensing): boolean =>
+  warnings.length > 0 || Boolean(counted?.shortfall);
+
 /** Returns true for a vaccine, which has an ATC code in group J07. */
 export const isVaccine = ({ medicine }: Line): boolean => medicine?.info?.atc.startsWith("J07") ?? false;
 
 /** Returns the pack or batch that the line dispenses from. */
-export const sourceOf = ({ code, balance }: Line): Source =>
-  balance ? { product: balance.product, lot: balance.lot } : { code };
+export function sourceOf(line: Line): Source {
+  const { code, shelf } = line;
+  return shelf && dispensingOf(line)?.counted ? { product: shelf.product, lot: shelf.lot } : { code };
+}
+
+/** Builds the request that dispenses the line. */
+export function requestFor(line: Line): Schema<"DispenseRequest"> {
+  const { code, round, shelf, quantity = ONE_PACK, allowsShortfall = false } = line;
+  const request = { code, patient: round?.patient.id ?? "", quantity };
+  if (!shelf) return request;
+  const counted = { ...request, location: shelf.ward?.toString() ?? null, allow_shortfall: allowsShortfall };
+  if (line.check?.reading?.lot) return counted;
+  return { ...counted, lot: shelf.lot, ...(!isPack(line) && { code: "", product: shelf.product }) };
+}
 
 /** Returns the batch number as printed, or else as the ledger has it. */
-export const lotOf = ({ balance, check }: Line): string =>
-  balance?.lot ?? check?.reading?.lot ?? check?.axes.lot_ledger ?? "";
+export const lotOf = ({ shelf, check }: Line): string =>
+  shelf?.lot ?? check?.reading?.lot ?? check?.axes.lot_ledger ?? "";
 
 /** Returns the expiry date as `YYYY-MM-DD`, or an empty string. */
-export function expiryOf({ balance, check }: Line): string {
+export function expiryOf({ shelf, check }: Line): string {
   const day = check?.axes.expiry_day;
-  return balance?.expiry ?? (typeof day === "number" ? new Date(day * DAY_MS).toISOString().slice(0, 10) : "");
+  return shelf?.expiry ?? (typeof day === "number" ? new Date(day * DAY_MS).toISOString().slice(0, 10) : "");
 }
+
+/** The quantity of a plain scan. */
+export const ONE_PACK: Schema<"RequestedQuantity"> = { value: 1, unit: "pack" };
 
 const DAY_MS = 86_400_000;

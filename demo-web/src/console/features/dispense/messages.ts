@@ -1,4 +1,5 @@
-import { defineMessages } from "../../i18n/messages.js";
+import type { Schema } from "../../api/client.js";
+import { defineMessages, type Text } from "../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
   dispense: ["Dispense", "发药"],
@@ -26,7 +27,8 @@ export const MESSAGES = defineMessages({
   scanIgnored: ["The scan was ignored. Close this dialog first.", "本次扫码未处理，请先关闭当前对话框。"],
   part: ["Part of a pack", "拆零发药"],
   byName: ["No barcode? Choose by name", "无条码药品：按名称选择"],
-  noCounted: ["No such stock without serial numbers", "没有符合条件的无追溯码库存"],
+  noCounted: ["No such medicine. Scan the code on its pack.", "未找到该药品，请扫描包装上的追溯码"],
+  baseUnits: ["tablets, vials…", "片/粒/支"],
   wholePack: ["Whole pack", "整盒发药"],
   nextQuantity: ["Quantity from the next pack", "下一盒的拆零数量"],
   checking: ["Checking {count} scan…|Checking {count} scans…", "正在核验 {count} 条扫码……"],
@@ -34,8 +36,15 @@ export const MESSAGES = defineMessages({
   dispensedTo: ["Dispensed to {name}", "已发药：{name}"],
   vaccinatedTo: ["Vaccination recorded for {name}", "已登记接种：{name}"],
   shortfall: [
-    "The books had {count} too few at this location. The pharmacy has been alerted.",
-    "该库位账面数量少 {count}，已通知药剂科。",
+    "This was more than the books had. The pharmacy has been alerted.",
+    "发药数量超出账面库存，已通知药剂科核查。",
+  ],
+  otherWarning: ["Ask a pharmacist to check this dispensing.", "请药师复核本次发药。"],
+  deceased: ["Recorded as deceased", "已登记死亡"],
+  returnedBy: ["{name} returned {quantity}", "{name} 已退药 {quantity}"],
+  returnedDetail: [
+    "Keep it apart. It is on hold until a pharmacist decides.",
+    "退回药品已隔离，请单独存放，等待药师处理。",
   ],
   queuedTo: ["Queued for {name}: not on the ledger yet", "待同步：{name} 的发药尚未写入账本"],
   queuedDetail: [
@@ -67,17 +76,40 @@ export const MESSAGES = defineMessages({
   dismiss: ["Dismiss", "知道了"],
   askQuantity: ["How many for {name}? The pack has {left} left.", "发给 {name} 多少？本盒剩余 {left}。"],
   askWarning: ["Check this pack before you dispense it to {name}", "发给 {name} 之前请先核实该药品"],
-  askBatch: [
-    "No serial number: confirm the batch and quantity for {name}",
-    "无追溯码药品：请确认发给 {name} 的批号和数量",
+  askReported: [
+    "A hospital has reported a recall of this batch. Dispense it to {name}?",
+    "有医院报告该批次已召回，是否仍发给 {name}？",
   ],
+  askBatch: ["Read the pack: confirm the batch and quantity for {name}", "请对照包装，确认发给 {name} 的批号和数量"],
+  batchHint: [
+    "If the printed batch is not listed, cancel and ask the pharmacy.",
+    "如列表中没有包装上的批号，请取消并联系药剂科。",
+  ],
+  onHand: ["{quantity} on hand", "库存 {quantity}"],
+  unit: ["Unit", "单位"],
+  askShortfall: ["This is more than the books have. Dispense it to {name}?", "超出账面库存，是否仍发给 {name}？"],
+  shortfallDetail: [
+    "To dispense: {wanted}. On the books when scanned: {booked}.",
+    "本次发药 {wanted}，扫码时账面库存 {booked}。",
+  ],
+  shortfallHint: [
+    "Check the quantity and its unit. If you go on, the difference is booked and the pharmacy is alerted.",
+    "请核对数量和单位。继续发药将补记差额，并通知药剂科。",
+  ],
+  confirmShortfall: ["It is on the shelf: dispense", "实物充足，继续发药"],
+  askPackSize: ["The pack size is needed before a pack is split", "拆零前需先填写包装规格"],
+  packSize: ["Pack size", "包装规格"],
+  packSizeHint: [
+    "As printed, such as 10 ampoules. It is saved with the medicine.",
+    "按包装填写，如 10支/盒，将保存到药品信息中。",
+  ],
+  packSizeRequired: ["Enter the number of units in a pack, such as 10 ampoules", "请填写每盒所含数量，如 10支/盒"],
+  savePackSize: ["Save and continue", "保存并继续"],
+  askPharmacist: ["Ask a pharmacist to enter it, or dispense whole packs.", "请联系药师补录，或按整包装发药。"],
   notYet: ["Not dispensed yet.", "尚未发药。"],
   dispenseAnyway: ["Dispense anyway", "仍然发药"],
   batchAndLocation: ["Batch and location", "批号和库位"],
   chooseBatch: ["Choose the batch that is printed on the pack", "请选择包装上印的批号"],
-  balance: ["{lot} · {location} · {count} on hand", "{lot} · {location} · 库存 {count}"],
-  store: ["Store", "药库"],
-  otherLocation: ["Other location", "其他库位"],
   badQuantity: ["Enter a number from 1 to {max}", "请输入 1 至 {max} 的整数"],
   thisPatient: ["This patient", "当前患者"],
   allScans: ["All scans", "全部扫码"],
@@ -88,9 +120,7 @@ export const MESSAGES = defineMessages({
   result: ["Result", "结果"],
   unknownCode: ["Code {code}", "条码 {code}"],
   batchOf: ["batch {lot}", "批号 {lot}"],
-  packs: ["{count} pack|{count} packs", "{count} 盒"],
-  whole: ["Whole pack ({count})", "整盒（{count}）"],
-  partOf: ["{count} ({left} left)", "{count}（余 {left}）"],
+  partOf: ["{quantity} ({left} left)", "{quantity}（余 {left}）"],
   stateChecking: ["Checking…", "核验中……"],
   stateQuestion: ["Needs your answer", "待确认"],
   stateUnknown: ["No answer", "结果未知"],
@@ -99,7 +129,8 @@ export const MESSAGES = defineMessages({
   stateQueued: ["Queued", "待同步"],
   stateRejected: ["Refused by the ledger", "账本已拒绝"],
   stateUndone: ["Undone", "已撤销"],
-  stateReturned: ["{count} returned", "已退 {count}"],
+  stateReturned: ["{quantity} returned", "已退 {quantity}"],
+  return: ["Return", "退药"],
   undo: ["Undo", "撤销"],
   details: ["Details", "详情"],
   journey: ["View journey", "查看流向"],
@@ -118,6 +149,26 @@ export const MESSAGES = defineMessages({
   ],
   resume: ["Back to dispensing", "返回发药"],
 });
+
+/** The node's warnings about a dispensing that it has booked. */
+export const WARNINGS: Partial<Record<Schema<"RequestWarning">, Text>> = {
+  "deceased-patient": [
+    "This patient is recorded as deceased. Check who the medicine is for.",
+    "该患者已登记死亡，请核对患者身份。",
+  ],
+  "part-on-hold": [
+    "Part of this batch is on hold here. Check that you took none of that part.",
+    "本库位该批号有部分药品已隔离，请确认未从隔离药品中取药。",
+  ],
+  "serial-not-checked": [
+    "The node could not check whether this box was dispensed elsewhere.",
+    "暂时无法核验该追溯码是否已在其他机构发出。",
+  ],
+  "repeated-dispensing": [
+    "This patient got the same batch a few minutes ago. Undo this if it was entered twice.",
+    "该患者刚领过同批号药品，如属重复录入请撤销。",
+  ],
+};
 
 /** The console's own reasons for not dispensing a scan. */
 export const REFUSALS = defineMessages({
@@ -138,7 +189,7 @@ export const REFUSALS = defineMessages({
   unanswered: ["The question was not answered", "未完成确认"],
 });
 
-/** The next step for a pack that is known, but must not be used. */
+/** The next step for a pack that is not suspect, but must not be used. */
 export const ADVICE = defineMessages({
   recalled: [
     "Take another pack. Keep this one apart and give it to the pharmacy for the recall.",
@@ -147,6 +198,10 @@ export const ADVICE = defineMessages({
   expired: [
     "Take another pack. Keep this one apart so that the pharmacy can write it off.",
     "请另取一盒。该药品请单独存放，交药剂科报损。",
+  ],
+  unlinked: [
+    "If this medicine was received by its barcode, scan that, or ask a pharmacist to link both codes on the medicine's page.",
+    "如该药品按商品条码入库，请改扫商品条码，或请药师在药品页面关联两个编码。",
   ],
   held: [
     "Take another pack. Keep this one apart until quality assurance releases it.",
@@ -189,30 +244,30 @@ export const NEXT_STEPS = defineMessages<keyof typeof REFUSALS>({
   unanswered: SCAN_AGAIN,
 });
 
-export const UNDO_MESSAGES = defineMessages({
-  title: ["Undo dispensing", "撤销发药"],
-  dispensing: ["Dispensing", "发药记录"],
-  chooseOne: ["Choose the dispensing to undo", "请选择要撤销的发药记录"],
-  nothing: ["The ledger has no dispensing that can be undone", "账本中没有可撤销的发药记录"],
-  quantity: ["quantity {count}", "数量 {count}"],
-  patientUnavailable: ["Patient could not be loaded", "患者信息加载失败"],
-  mistake: ["Recorded by mistake", "录入错误，实际未发"],
-  returned: ["Returned by the patient", "患者退药"],
-  mistakeEffect: [
-    "Everything goes back into stock. The record is marked as entered in error.",
-    "全部退回库存，用药记录标记为录入错误。",
+/** The texts of undoing a mistake and of a patient's return. */
+export const REVERSAL_MESSAGES = defineMessages({
+  undo: ["Undo dispensing", "撤销发药"],
+  undoEffect: [
+    "Only for a mistake: the patient never had this medicine. It goes back into stock, and the record is marked as entered in error.",
+    "仅用于录入错误、药品实际未交给患者的情况。药品恢复库存，用药记录标记为录入错误。",
   ],
+  undoDone: ["The dispensing was undone", "已撤销发药"],
+  return: ["Patient's return", "患者退药"],
   returnEffect: [
-    "The record shows the smaller quantity. A recall still finds the patient.",
-    "用药记录改为退药后的数量，召回时仍能查到该患者。",
+    "The medicine goes on hold until a pharmacist decides. The record shows the smaller quantity, and a recall still finds the patient.",
+    "退回药品先隔离，由药师决定放行或报损。用药记录改为退药后的数量，召回时仍能查到该患者。",
   ],
+  returnSubmit: ["Take back and hold", "退药并隔离"],
+  returnDone: ["Returned and on hold. Keep it apart.", "已退药并隔离，请单独存放"],
   returnedQuantity: ["Quantity returned", "退药数量"],
-  badQuantity: MESSAGES.badQuantity,
+  dispensing: ["Dispensing", "发药记录"],
+  chooseOne: ["Choose the dispensing", "请选择发药记录"],
+  nothing: ["Nothing is left to undo or return", "没有可撤销或退药的发药记录"],
+  patientUnavailable: ["Patient could not be loaded", "患者信息加载失败"],
   noRecord: [
     "If another system wrote the patient's record, correct it there too.",
     "如用药记录由其他系统写入，请同时在该系统中更正。",
   ],
-  done: ["The dispensing was undone", "已撤销发药"],
 });
 
 export const REPORT_MESSAGES = defineMessages({

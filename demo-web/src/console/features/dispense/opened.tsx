@@ -7,6 +7,7 @@ import { useMedicineNames } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, Figure } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
+import { QuantityText } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
@@ -43,7 +44,12 @@ export function OpenedPacks(): ReactNode {
           pageSize={10}
           columns={[
             { title: common("medicine"), value: ({ product }) => nameOf(product) },
-            { title: t("left"), align: "right", value: ({ left }) => left },
+            {
+              title: t("left"),
+              align: "right",
+              value: ({ left }) => left,
+              render: ({ quantity }) => <QuantityText quantity={quantity} />,
+            },
             { title: common("batch"), value: ({ lot }) => lot, render: ({ lot }) => <Code>{lot ?? ""}</Code> },
             { title: common("serial"), value: ({ serial }) => serial, render: ({ serial }) => <Code>{serial}</Code> },
             { title: t("lastUsed"), value: ({ since }) => since },

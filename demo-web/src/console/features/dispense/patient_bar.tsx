@@ -55,7 +55,10 @@ function Details({ round: { patient } }: { round: Round }): ReactNode {
     <span>
       {[patient.gender && gender(patient.gender), age, birthDate, number && t("number", { number })]
         .filter(Boolean)
-        .join(" · ")}
+        .join(" · ")}{" "}
+      {(patient.deceasedBoolean === true || patient.deceasedDateTime) && (
+        <StatusTag tone="error">{t("deceased")}</StatusTag>
+      )}
     </span>
   );
 }

@@ -1,113 +1,120 @@
 // Questions about a scan. They are not dialogs, so the scanner keeps working while one is open.
 
-import { Alert, Button, Flex, Form, Input, Select } from "antd";
+import { useMutation } from "@tanstack/react-query";
+import { Form, Input } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
-import type { Schema } from "../../api/client.js";
-import { useWards } from "../../api/queries.js";
+import { api } from "../../api/client.js";
+import { loadMedicineDetails } from "../../api/queries.js";
+import { useUser } from "../../auth/user.js";
+import { ErrorAlert, InputError } from "../../components/error_alert.js";
+import { formatUnits, unitName } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
-import { patientName } from "../patients/api.js";
-import { parseQuantity } from "./api.js";
-import type { Line, Question } from "./lines.js";
+import { BatchQuestion } from "./batch_question.js";
+import { type Line, ONE_PACK, type Question } from "./lines.js";
 import { MESSAGES } from "./messages.js";
 import { useDesk, useDeskState } from "./provider.js";
-import { useLineWords } from "./wording.js";
+import { QuantityField, toQuantity } from "./quantity_field.js";
+import { QuestionForm } from "./question_form.js";
 
 /** Shows every open question. */
 export function Questions(): ReactNode {
   return useDeskState().lines.map(
     (line) =>
-      line.outcome.state === "question" && <QuestionForm key={line.id} line={line} question={line.outcome.question} />,
+      line.outcome.state === "question" && <OpenQuestion key={line.id} line={line} question={line.outcome.question} />,
   );
 }
 
-interface Answer {
-  quantity?: string;
-  /** The index of the chosen balance. */
-  balance?: number;
-}
-
-function QuestionForm({ line, question }: { line: Line; question: Question }): ReactNode {
-  const [t, common, words, desk] = [useMessages(MESSAGES), useMessages(COMMON), useLineWords(), useDesk()];
-  const name = line.round ? patientName(line.round.patient) : "";
-  const max = question.about === "quantity" ? question.left : MAX_PACKS;
-  const balances = question.about === "batch" ? question.stock.balances : [];
-  const submit = ({ quantity, balance: index }: Answer): void => {
-    const balance = balances[index ?? -1];
-    desk.answer(line.id, {
-      ...(quantity !== undefined && { amount: parseQuantity(quantity, max) }),
-      ...(balance && { balance }),
-    });
-  };
-  const validator = (_: unknown, text = ""): Promise<void> =>
-    parseQuantity(text, max) ? Promise.resolve() : Promise.reject(new Error(t("badQuantity", { max })));
-  // A product's barcode does not name the batch, so the user must read it from the pack.
-  const initial: Answer =
-    question.about === "batch"
-      ? { quantity: String(line.amount ?? 1), ...(balances.length === 1 && line.check?.reading?.lot && { balance: 0 }) }
-      : {};
-  const { check } = line;
-  const reported = check ? words.hospitalWarnings(check) : [];
-  const warnings = question.about !== "batch" && check ? words.objections(check) : reported;
-  const form = (
-    <Form<Answer>
-      name={`question-${line.id}`}
-      layout="vertical"
-      requiredMark={false}
-      validateTrigger="onSubmit"
-      initialValues={initial}
-      onFinish={submit}
-    >
-      <p>{[words.summary(line), ...warnings, t("notYet")].join(" · ")}</p>
-      <Flex gap="small" align="start" wrap>
-        {question.about === "batch" && <BalanceField stock={question.stock} />}
-        {question.about !== "warning" && (
-          <Form.Item name="quantity" label={common("quantity")} rules={[{ validator }]}>
-            <Input autoFocus inputMode="numeric" autoComplete="off" />
-          </Form.Item>
-        )}
-      </Flex>
-      <Flex gap="small">
-        <Button type="primary" htmlType="submit">
-          {t(question.about === "warning" || reported.length > 0 ? "dispenseAnyway" : "dispense")}
-        </Button>
-        <Button onClick={() => desk.cancel(line.id)}>{common("cancel")}</Button>
-      </Flex>
-    </Form>
-  );
-  return (
-    <Alert
-      className="dispense-alert"
-      type="warning"
-      showIcon
-      title={t(TITLES[question.about], { name, left: max })}
-      description={form}
-    />
-  );
-}
-
-function BalanceField({ stock: { store, balances } }: { stock: Schema<"CountedBalances"> }): ReactNode {
+function OpenQuestion({ line, question }: { line: Line; question: Question }): ReactNode {
   const t = useMessages(MESSAGES);
-  const wards = useWards().data;
-  const locationOf = (site: number): string =>
-    site === store ? t("store") : printable(wards?.find((ward) => ward.site === site)?.name ?? t("otherLocation"));
-  const options = balances.map(({ lot, site, quantity }, value) => ({
-    value,
-    label: t("balance", { lot: printable(lot), location: locationOf(site), count: quantity }),
-  }));
-  return (
-    <Form.Item
-      className="dispense-balance"
-      name="balance"
-      label={t("batchAndLocation")}
-      rules={[{ required: true, message: t("chooseBatch") }]}
-    >
-      <Select options={options} />
-    </Form.Item>
-  );
+  const common = useMessages(COMMON);
+  const language = useLanguage();
+  const desk = useDesk();
+  switch (question.about) {
+    case "batch":
+      return <BatchQuestion line={line} shelves={question.shelves} />;
+    case "packSize":
+      return <PackSizeQuestion line={line} product={question.product} />;
+    case "reported":
+    case "warning":
+      return (
+        <QuestionForm
+          line={line}
+          title={question.about === "reported" ? "askReported" : "askWarning"}
+          submitLabel={t("dispenseAnyway")}
+          onFinish={() => desk.answer(line.id, {})}
+        />
+      );
+    case "shortfall": {
+      const { contents, units } = question.shelf;
+      const { value, unit } = line.quantity ?? ONE_PACK;
+      const wanted = formatUnits(unit === "pack" ? value * (contents.per_pack ?? 1) : value, contents, language);
+      return (
+        <QuestionForm
+          line={line}
+          title="askShortfall"
+          submitLabel={t("confirmShortfall")}
+          onFinish={() => desk.answer(line.id, { allowsShortfall: true })}
+        >
+          <p>
+            <strong>{t("shortfallDetail", { wanted, booked: formatUnits(units, contents, language) })}</strong>{" "}
+            {t("shortfallHint")}
+          </p>
+        </QuestionForm>
+      );
+    }
+    case "quantity": {
+      const { left, contents } = question;
+      return (
+        <QuestionForm<{ quantity: string }>
+          line={line}
+          title="askQuantity"
+          values={{ left: `${left} ${unitName(contents.unit, language, left)}` }}
+          onFinish={({ quantity }) => desk.answer(line.id, { quantity: toQuantity(quantity, contents.unit) })}
+        >
+          <QuantityField label={common("quantity")} unit={unitName(contents.unit, language)} max={left} />
+        </QuestionForm>
+      );
+    }
+  }
 }
 
-const TITLES = { quantity: "askQuantity", warning: "askWarning", batch: "askBatch" } as const;
-/** Keeps a patient number that a slow scanner typed into the field from being taken as a quantity. */
-const MAX_PACKS = 99;
+/** Asks for the pack size before a pack is split, and saves it with the medicine. */
+function PackSizeQuestion({ line, product }: { line: Line; product: string }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const desk = useDesk();
+  const save = useMutation({
+    mutationFn: async ({ size }: { size: string }) => {
+      const { info } = await loadMedicineDetails(product);
+      if (info) await api.POST("/v1/medicines/change", { body: { ...info, product, pack_size: size.trim() } });
+      if ((await loadMedicineDetails(product)).contents.per_pack === null) throw new InputError(t("packSizeRequired"));
+    },
+    onSuccess: () => desk.recheck(line.id),
+  });
+  if (!useUser().may("post /v1/medicines/change"))
+    return (
+      <QuestionForm line={line} title="askPackSize">
+        <p>{t("askPharmacist")}</p>
+      </QuestionForm>
+    );
+  return (
+    <QuestionForm<{ size: string }>
+      line={line}
+      title="askPackSize"
+      submitLabel={t("savePackSize")}
+      disabled={save.isPending}
+      onFinish={(values) => save.mutate(values)}
+    >
+      <Form.Item
+        name="size"
+        label={t("packSize")}
+        extra={t("packSizeHint")}
+        rules={[{ required: true, pattern: /[1-9１-９]/, message: t("packSizeRequired") }]}
+      >
+        <Input className="dispense-quantity" maxLength={66} autoComplete="off" />
+      </Form.Item>
+      <ErrorAlert error={save.error} />
+    </QuestionForm>
+  );
+}

@@ -8,13 +8,14 @@ import { Refusal } from "../../api/client.js";
 import { medicineName } from "../../api/queries.js";
 import type { Tone } from "../../components/display.js";
 import { describeError } from "../../components/error_alert.js";
+import { quantityText } from "../../components/quantity.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
 import { type Translate, translate, translator } from "../../i18n/messages.js";
 import { patientName } from "../patients/api.js";
 import { type Check, type Dispensing, outstanding } from "./api.js";
 import { objections } from "./decide.js";
-import { type Cause, dispensingOf, type Line, lotOf } from "./lines.js";
-import { ADVICE, MESSAGES, NEXT_STEPS, REFUSALS } from "./messages.js";
+import { type Cause, dispensingOf, hasWarning, isCountedBox, type Line, lotOf } from "./lines.js";
+import { ADVICE, MESSAGES, NEXT_STEPS, REFUSALS, WARNINGS } from "./messages.js";
 
 /** A line's outcome: `label` for the table, `title` and `detail` for the banner. */
 export interface Wording {
@@ -60,11 +61,13 @@ export class LineWords {
 
   /** Returns the quantity that was dispensed, or an empty string. */
   quantity(line: Line): string {
-    const count = dispensingOf(line)?.amount;
-    if (count === undefined) return "";
-    const left = (line.check?.axes.quantity_left ?? count) - count;
-    if (line.balance || (count === 1 && line.amount === undefined)) return this.#t("packs", { count });
-    return line.amount === undefined ? this.#t("whole", { count }) : this.#t("partOf", { count, left });
+    const dispensing = dispensingOf(line);
+    if (!dispensing) return "";
+    const { value, per_pack: size } = dispensing.quantity;
+    const quantity = quantityText(dispensing.quantity, this.#language);
+    const before = isCountedBox(line) ? size : line.check?.axes.quantity_left;
+    if (dispensing.counted || !before || value === (size ?? 1)) return quantity;
+    return this.#t("partOf", { quantity, left: before - value });
   }
 
   /** Returns the node's reasons against a pack. */
@@ -82,7 +85,7 @@ export class LineWords {
   }
 
   /** Describes the outcome. Only a dispensing that is on the ledger or in the stock journal is green. */
-  outcome({ outcome, round }: Line): Wording {
+  outcome({ outcome, round, isReturned = false }: Line): Wording {
     const t = this.#t;
     const name = round ? patientName(round.patient) : "";
     switch (outcome.state) {
@@ -98,7 +101,12 @@ export class LineWords {
           detail: t("unknownDetail"),
         };
       case "queued":
-        return { tone: "warning", label: t("stateQueued"), title: t("queuedTo", { name }), detail: t("queuedDetail") };
+        return {
+          tone: "warning",
+          label: t("stateQueued"),
+          title: t("queuedTo", { name }),
+          detail: [...warningsOf(outcome.dispensing, this.#language), t("queuedDetail")].join(" "),
+        };
       case "rejected":
         return {
           tone: "error",
@@ -107,24 +115,32 @@ export class LineWords {
           detail: t("rejectedDetail"),
         };
       case "dispensed":
-        return this.#dispensed(outcome.dispensing, name);
+        return this.#dispensed(outcome.dispensing, name, isReturned);
       case "refused":
         return { tone: "error", ...this.#refused(outcome.cause) };
     }
   }
 
-  #dispensed(dispensing: Dispensing, name: string): Wording {
+  #dispensed(dispensing: Dispensing, name: string, isReturned: boolean): Wording {
     const t = this.#t;
+    if (isReturned) {
+      const quantity = quantityText(dispensing.returned_quantity, this.#language);
+      return {
+        tone: "neutral",
+        label: t("stateReturned", { quantity }),
+        title: t("returnedBy", { name, quantity }),
+        detail: t("returnedDetail"),
+      };
+    }
     if (outstanding(dispensing) === 0)
       return { tone: "neutral", label: t("stateUndone"), title: t("undoneFor", { name }), detail: "" };
     const isVaccination = dispensing.record_type === "Immunization";
-    const returned = dispensing.returned > 0 ? t("stateReturned", { count: dispensing.returned }) : "";
-    const shortfall = dispensing.counted?.shortfall ?? 0;
+    const detail = warningsOf(dispensing, this.#language).join(" ");
     return {
-      tone: "success",
-      label: [t(isVaccination ? "stateVaccinated" : "stateDispensed"), returned].filter(Boolean).join(" · "),
+      tone: hasWarning(dispensing) ? "warning" : "success",
+      label: [t(isVaccination ? "stateVaccinated" : "stateDispensed"), detail].filter(Boolean).join(" · "),
       title: t(isVaccination ? "vaccinatedTo" : "dispensedTo", { name }),
-      detail: shortfall > 0 ? t("shortfall", { count: shortfall }) : returned,
+      detail,
     };
   }
 
@@ -156,7 +172,14 @@ export class LineWords {
   }
 }
 
-/** Returns the next step for a recalled, expired or held pack. Returns nothing if a reason suggests a scanning error or a forgery. */
+/** Puts the node's warnings about a dispensing into words. */
+export function warningsOf({ warnings = [], counted }: Dispensing, language: Language): string[] {
+  const texts = warnings.map((warning) => WARNINGS[warning] ?? MESSAGES.otherWarning);
+  if (counted?.shortfall) texts.push(MESSAGES.shortfall);
+  return texts.map((text) => translate(text, language));
+}
+
+/** Returns the next step for a recalled, expired, held or unknown pack. Returns nothing if a reason suggests a scanning error or a forgery. */
 export function adviceFor(reasons: readonly string[], language: Language): string | undefined {
   if (
     reasons.some((reason) =>
@@ -172,8 +195,9 @@ export function adviceFor(reasons: readonly string[], language: Language): strin
 export const useLineWords = (): LineWords => new LineWords(useLanguage(), useCatalogue());
 
 const ADVICE_BY_REASON = [
-  [/^state\.(recalled|withdrawn)-/, ADVICE.recalled],
+  [/^(state\.(recalled|withdrawn)-|node\.notice\.recalled)/, ADVICE.recalled],
   [/^expiry\./, ADVICE.expired],
-  [/^state\.(quarantined|locked)-/, ADVICE.held],
+  [/^(state\.(quarantined|locked)-|node\.stock\.(held|similar-))/, ADVICE.held],
+  [/^identifier\.unknown-product/, ADVICE.unlinked],
 ] as const;
 const MAX_CODE_LENGTH = 40;

@@ -31,7 +31,10 @@ export interface ItemDialogProps {
 
 /** The form's fields, which have the names of the request's parameters. */
 type Values = Partial<
-  Record<"reason" | "consignee" | "site" | "country" | "allowance_minutes" | "note", string | number | null>
+  Record<
+    "reason" | "consignee" | "site" | "country" | "allowance_minutes" | "note" | "supplier" | "delivery_note",
+    string | number | null
+  >
 >;
 
 /** Names the item that a dialog is about. */
@@ -47,16 +50,27 @@ export function Subject({ name, id }: { name: string; id: string }): ReactNode {
 interface ActionResult {
   ledger?: string | null;
   isQuarantined?: boolean;
+  /** The node's warnings, in words. */
+  notes?: string[];
 }
 
 /** Returns a function that announces a result: green if the ledger has it, and amber if it is queued or quarantined. */
 export function useAnnounce(): (result: ActionResult) => void {
   const [t, { message }] = [useMessages(FORM_MESSAGES), App.useApp()];
-  return ({ ledger, isQuarantined }) => {
-    const warning = isQuarantined ? t("quarantinedByContract") : ledger && t("queued");
+  return ({ ledger, isQuarantined, notes = [] }) => {
+    const state = isQuarantined ? t("quarantinedByContract") : ledger && t("queued");
+    const warning = notes.length > 0 ? [state || t("done"), ...notes].join(" · ") : state;
     playSound(warning ? "warning" : "success");
-    void (warning ? message.warning(warning) : message.success(t("done")));
+    void (warning ? message.warning(warning, WARNING_SECONDS) : message.success(t("done")));
   };
+}
+
+/** Returns a function that says whether a correction reached the ledger, or applies only to the member's own stock. */
+export function useAnnounceChange(): (result: Schema<"ChangeResult">) => void {
+  const t = useMessages(FORM_MESSAGES);
+  const { message } = App.useApp();
+  return (result) =>
+    void ("is_own_only" in result ? message.info(t("ownOnly"), WARNING_SECONDS) : message.success(t("done")));
 }
 
 /** Asks for an action's parameters and sends it. */
@@ -81,7 +95,11 @@ export function ActionDialog({ allowed, item, code, name, onClose }: ItemDialogP
       title={translate(label, language)}
       submitLabel={translate(label, language)}
       isDangerous={isFinal}
-      initialValues={action === "return" && supplier ? { consignee: supplier } : {}}
+      initialValues={
+        action === "return" && supplier
+          ? { consignee: supplier }
+          : { supplier: item.receipt?.supplier ?? null, delivery_note: item.receipt?.delivery_note ?? null }
+      }
       onSubmit={submit}
       onClose={onClose}
     >
@@ -113,6 +131,16 @@ function Fields({ action, item }: { action: Schema<"ItemAction">; item: Item }):
         >
           <MemberSelect filter={isPartner} />
         </Form.Item>
+      )}
+      {action === "return-outside" && (
+        <>
+          <Form.Item name="supplier" label={common("supplier")} rules={[{ required: true, whitespace: true }]}>
+            <Input maxLength={100} />
+          </Form.Item>
+          <Form.Item name="delivery_note" label={words("deliveryNote")}>
+            <Input maxLength={40} autoComplete="off" />
+          </Form.Item>
+        </>
       )}
       {action === "ward-issue" && <WardField />}
       {action === "export" && (
@@ -169,7 +197,7 @@ async function send(
   if (action === "unpack")
     return body(api.POST("/v1/units/unpack", { body: { sscc: sscc ?? "", items: [] } })).then(() => ({}));
   const query = Object.entries({ ...parameters, ...values }).flatMap(([name, value]) =>
-    value === null || value === undefined ? [] : [[name, String(value)]],
+    value === null || value === undefined || value === "" ? [] : [[name, String(value)]],
   );
   const init = {
     method: "POST",
@@ -183,3 +211,4 @@ async function send(
 
 const FINAL: Schema<"ItemAction">[] = ["destroy", "stolen", "take-back", "return-outside", "unpack"];
 const REQUIRED = [{ required: true }];
+const WARNING_SECONDS = 10;

@@ -1,8 +1,10 @@
+import { sentence } from "@medproof/verify/explain";
 import { useQuery } from "@tanstack/react-query";
 import { Alert, Button, Form, Input, Select } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link, useParams } from "react-router";
 import { printable } from "../../../shared/printable.js";
+import { useCatalogue } from "../../api/catalogue.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { localName, medicineName, useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
@@ -11,12 +13,12 @@ import { Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
-import { formatNumber } from "../../i18n/format.js";
+import { formatTime } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { translate, useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { LeafletButton } from "../leaflets/leaflet_dialog.js";
-import { Subject } from "./action_dialog.js";
+import { Subject, useAnnounceChange } from "./action_dialog.js";
 import {
   batchStates,
   Facts,
@@ -32,6 +34,7 @@ import {
 import { History } from "./history.js";
 import { reasonsOf, stateOf } from "./labels.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
+import { OwnStock } from "./own_stock.js";
 import { useNodePage } from "./paging.js";
 
 type Batch = Schema<"BatchDetails">;
@@ -73,15 +76,10 @@ export function BatchPage(): ReactNode {
 function Content({ batch }: { batch: Batch }): ReactNode {
   const [t, common, language, user] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage(), useUser()];
   const { stock, issuer } = batch;
-  const locations = stock?.map(({ ward, is_serialised: isSerialised, packs }, index) => (
-    <div key={index}>
-      {locationName(t, ward)} · {formatNumber(packs)}{" "}
-      {!isSerialised && <span className="secondary">{t("counted")}</span>}
-    </div>
-  ));
   return (
     <>
       <RestrictionAlert goods={batch} lot={batch.lot} />
+      {batch.state === "active" && <OwnRestrictions batch={batch} />}
       <Facts
         facts={[
           [
@@ -93,13 +91,50 @@ function Content({ batch }: { batch: Batch }): ReactNode {
           [common("expiry"), batch.expiry],
           [t("issuer"), issuer ? localName(issuer, language) : t("recorded")],
           [t("released"), batch.released],
-          [t("onHand"), locations && (locations.length > 0 ? locations : 0)],
         ]}
       />
+      <OwnStock product={batch.product} lot={batch.lot} />
+      {batch.receipts.length > 0 && <Receipts receipts={batch.receipts} />}
       {user.may("get /v1/recalls/impact") && <Holders batch={batch} />}
       {stock?.some(({ is_serialised: isSerialised }) => isSerialised) && <Packs batch={batch} />}
       <History history={batch.history} />
     </>
+  );
+}
+
+/** The reasons against a batch that is not recalled: the organisation's own, and other hospitals' reports. */
+function OwnRestrictions({ batch }: { batch: Batch }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const catalogue = useCatalogue();
+  const state = catalogue && batch.restrictions.map((code) => sentence(catalogue, code).title).join(" · ");
+  return (
+    <>
+      {state && <Alert type="error" showIcon title={t("restricted", { state })} />}
+      {batch.is_reported && <Alert type="warning" showIcon title={t("reported")} description={t("reportedDetail")} />}
+    </>
+  );
+}
+
+function Receipts({ receipts }: Pick<Batch, "receipts">): ReactNode {
+  const t = useMessages(MESSAGES);
+  const common = useMessages(COMMON);
+  return (
+    <Section title={t("receipts")}>
+      <DataTable
+        rows={receipts}
+        rowKey={({ number }) => number}
+        empty=""
+        hasCard={false}
+        hasFilter={false}
+        pageSize={5}
+        columns={[
+          { title: common("time"), width: 160, value: (receipt) => formatTime(receipt.time_ms) },
+          { title: common("supplier"), value: ({ supplier }) => supplier },
+          { title: t("deliveryNote"), value: (receipt) => receipt.delivery_note },
+          { title: t("orderNumber"), value: ({ order }) => order },
+        ]}
+      />
+    </Section>
   );
 }
 
@@ -176,34 +211,23 @@ function Packs({ batch }: { batch: Batch }): ReactNode {
 
 function ExpiryDialog({ batch, onClose }: { batch: Batch; onClose: () => void }): ReactNode {
   const [t, common, language] = [useMessages(FORM_MESSAGES), useMessages(COMMON), useLanguage()];
-  const { product, lot, actions } = batch;
-  const validator = (_: unknown, expiry = ""): Promise<void> => {
-    const problem =
-      expiry === batch.expiry
-        ? "expiryUnchanged"
-        : expiry > batch.expiry && !actions.includes("extend-expiry")
-          ? "earlierOnly"
-          : undefined;
-    return problem ? Promise.reject(new Error(t(problem))) : Promise.resolve();
-  };
+  const { product, lot } = batch;
+  const validator = (_: unknown, expiry = ""): Promise<void> =>
+    expiry === batch.expiry ? Promise.reject(new Error(t("expiryUnchanged"))) : Promise.resolve();
   const options = reasonsOf("lot-correct")
     .map((text, index) => ({ value: index + 1, label: translate(text, language) }))
     .filter(({ value }) => CORRECTION_REASONS.includes(value));
-  const submit = (values: { expiry: string; reason: number }): Promise<unknown> =>
-    body(api.POST("/v1/lots/correct", { body: { product, lot, ...values } }));
+  const announce = useAnnounceChange();
+  const submit = async (values: { expiry: string; reason: number }): Promise<void> =>
+    announce(await body(api.POST("/v1/lots/correct", { body: { product, lot, ...values } })));
   return (
-    <FormDialog
-      title={t("correctExpiry")}
-      success={t("done")}
-      initialValues={{ expiry: batch.expiry }}
-      onSubmit={submit}
-      onClose={onClose}
-    >
+    <FormDialog title={t("correctExpiry")} initialValues={{ expiry: batch.expiry }} onSubmit={submit} onClose={onClose}>
       <Subject name={medicineName(batch, language)} id={lot} />
       <Alert className="spaced" type="warning" showIcon title={t("expiryEffect")} />
       <Form.Item
         name="expiry"
         label={t("newExpiry")}
+        extra={!batch.actions.includes("extend-expiry") && t("earlierOnly")}
         validateFirst
         rules={[{ required: true, pattern: /^\d{4}-\d{2}-\d{2}$/, message: t("dateFormat") }, { validator }]}
       >

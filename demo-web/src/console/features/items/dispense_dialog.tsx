@@ -5,9 +5,11 @@ import { useUser } from "../../auth/user.js";
 import { Code } from "../../components/display.js";
 import { ErrorAlert, InputError } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
+import { unitName } from "../../components/quantity.js";
 import { useLanguage } from "../../i18n/language.js";
 import { translate, useMessages } from "../../i18n/messages.js";
 import { playSound } from "../../scanner/sounds.js";
+import { warningsOf } from "../dispense/wording.js";
 import { findByWristband, type Patient, patientName, patientNumber } from "../patients/api.js";
 import { PatientSearch } from "../patients/patient_search.js";
 import { type ItemDialogProps, Subject, useAnnounce } from "./action_dialog.js";
@@ -17,12 +19,13 @@ import { FORM_MESSAGES } from "./messages.js";
 /** Dispenses all or part of one pack, to a patient who is chosen by name or by wristband. */
 export function DispenseDialog({ item, code, name, onClose }: ItemDialogProps): ReactNode {
   const [t, user, announce] = [useMessages(FORM_MESSAGES), useUser(), useAnnounce()];
-  const label = translate(ACTIONS.dispense[0], useLanguage());
+  const language = useLanguage();
+  const label = translate(ACTIONS.dispense[0], language);
   const [patient, setPatient] = useState<Patient>();
   const [scanError, setScanError] = useState<unknown>();
   const hasRecords = user.may("post /v1/dispensings");
   const [isAnonymous, setAnonymous] = useState(!hasRecords);
-  const left = item.units_left ?? 1;
+  const { value: left = 1, unit = "pack" } = item.quantity_left ?? {};
   const latestScan = useRef(0);
   const choose = (chosen: Patient | undefined): void => {
     latestScan.current += 1;
@@ -51,7 +54,10 @@ export function DispenseDialog({ item, code, name, onClose }: ItemDialogProps): 
         ),
       );
     if (!patient) throw new InputError(t("choosePatient"));
-    announce(await body(api.POST("/v1/dispensings", { body: { code, patient: patient.id, amount } })));
+    const done = await body(
+      api.POST("/v1/dispensings", { body: { code, patient: patient.id, quantity: { value: amount, unit } } }),
+    );
+    announce({ ...done, notes: warningsOf(done, language) });
   };
   return (
     <FormDialog<{ amount?: number }>
@@ -88,7 +94,7 @@ export function DispenseDialog({ item, code, name, onClose }: ItemDialogProps): 
       </Flex>
       {left > 1 && (
         <Form.Item name="amount" label={t("amount")} rules={[{ required: true, type: "integer", min: 1, max: left }]}>
-          <InputNumber />
+          <InputNumber className="quantity-input" controls={false} suffix={unitName(unit, language)} />
         </Form.Item>
       )}
     </FormDialog>

@@ -2,15 +2,20 @@
 
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { Button } from "antd";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { useNavigate } from "react-router";
 import { api, body, type Schema } from "../../api/client.js";
+import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
+import { QuantityText } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
+import { outstanding } from "../dispense/api.js";
+import { REVERSAL_MESSAGES } from "../dispense/messages.js";
+import { ReversalDialog } from "../dispense/reversal_dialog.js";
 import { readFhir } from "../patients/api.js";
 import { Section } from "./display.js";
 import { MESSAGES } from "./messages.js";
@@ -27,6 +32,9 @@ async function loadPatientId({ record, record_type: type }: Dispensing): Promise
 /** Lists the dispensings. It reads a patient's record only on request, because each read is logged. */
 export function Dispensings({ code }: { code: string }): ReactNode {
   const [t, common, navigate] = [useMessages(MESSAGES), useMessages(COMMON), useNavigate()];
+  const reversal = useMessages(REVERSAL_MESSAGES);
+  const mayReturn = useUser().may("post /v1/dispensings/return");
+  const [returning, setReturning] = useState<string>();
   const query = useQuery({
     queryKey: ["item-dispensings", code],
     queryFn: () => body(api.GET("/v1/dispensings", { params: { query: { code } } })),
@@ -52,8 +60,16 @@ export function Dispensings({ code }: { code: string }): ReactNode {
             columns={[
               { title: common("time"), value: ({ time_ms: time }) => formatTime(time), width: 160 },
               { title: t("staff"), value: ({ staff }) => staff },
-              { title: common("quantity"), align: "right", value: ({ amount }) => amount },
-              { title: t("returned"), align: "right", value: ({ returned }) => returned },
+              {
+                title: common("quantity"),
+                align: "right",
+                render: ({ quantity }) => <QuantityText quantity={quantity} />,
+              },
+              {
+                title: t("returned"),
+                align: "right",
+                render: ({ returned_quantity: returned }) => returned.value > 0 && <QuantityText quantity={returned} />,
+              },
               rows.some(({ record }) => record) && {
                 title: common("patient"),
                 render: (row) =>
@@ -63,10 +79,27 @@ export function Dispensings({ code }: { code: string }): ReactNode {
                     </Button>
                   ),
               },
+              mayReturn && {
+                title: common("actions"),
+                render: (row) =>
+                  outstanding(row) > 0 && (
+                    <Button type="link" size="small" onClick={() => setReturning(row.id)}>
+                      {reversal("return")}
+                    </Button>
+                  ),
+              },
             ]}
           />
         )}
       </Loaded>
+      {returning && (
+        <ReversalDialog
+          kind="return"
+          source={{ code }}
+          dispensingId={returning}
+          onClose={() => setReturning(undefined)}
+        />
+      )}
     </Section>
   );
 }

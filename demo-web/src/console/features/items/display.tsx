@@ -5,7 +5,7 @@ import type { ReactNode } from "react";
 import { Link } from "react-router";
 import { printable } from "../../../shared/printable.js";
 import type { Schema } from "../../api/client.js";
-import { useUser } from "../../auth/user.js";
+import { type User, useUser } from "../../auth/user.js";
 import { Code, LinkButton, StatusTag } from "../../components/display.js";
 import { useLanguage } from "../../i18n/language.js";
 import { type Translate, translate, useMessages } from "../../i18n/messages.js";
@@ -16,8 +16,12 @@ import { MESSAGES } from "./messages.js";
 export type Words = Translate<keyof typeof MESSAGES>;
 
 /** Returns the states to show for a batch. */
-export function batchStates({ state, is_expired: isExpired }: Schema<"BatchSummary">): string[] {
-  return isExpired ? [state, "expired"] : [state];
+export function batchStates(batch: Schema<"BatchSummary">): string[] {
+  const states = [batch.state];
+  if (batch.is_expired) states.push("expired");
+  else if (batch.state === "active" && batch.restrictions.length > 0) states.push("held");
+  if (batch.state !== "recalled" && batch.is_reported) states.push("reported");
+  return states;
 }
 
 /** Returns the states to show for an item, including those of its batch. */
@@ -100,6 +104,9 @@ export const locationName = (t: Words, ward: Schema<"Ward"> | null | undefined):
 export const limitsText = (t: Words, limits: Schema<"Limits"> | null | undefined): string =>
   limits ? t("range", { min: limits.min_decicelsius / 10, max: limits.max_decicelsius / 10 }) : "";
 
+/** Returns false for a regulator, which has no stock. */
+export const holdsStock = (user: User): boolean => user.member_roles.some((role) => role !== "regulator");
+
 interface GoodsProps {
   goods: Pick<Schema<"BatchDetails">, "product" | "state" | "notice" | "measures" | "actions">;
   lot?: string;
@@ -124,13 +131,17 @@ export function RestrictionAlert({ goods: { product, state, notice }, lot }: Goo
   );
 }
 
-/** The buttons that lead to a new order and a new recall. Restrictions are lifted on the recall's own page. */
+/** The buttons that lead to the stock card, a hold, an order and a recall. Restrictions are lifted on the recall's own page. */
 export function GoodsLinks({ goods: { product, state, measures, actions }, lot }: GoodsProps): ReactNode {
   const [t, user] = [useMessages(MESSAGES), useUser()];
   const mayRecall = measures.includes("recall");
   const mayEnterNotice = actions.includes("enter-notice") && state !== "recalled";
   return (
     <>
+      {holdsStock(user) && user.may("get /v1/stock/card") && (
+        <LinkButton to={paths.stockCard(product, lot)}>{t("stockCard")}</LinkButton>
+      )}
+      {user.may("post /v1/stock/holds") && <LinkButton to={paths.newHold(product, lot)}>{t("hold")}</LinkButton>}
       {(mayRecall || mayEnterNotice) && (
         <LinkButton danger to={paths.newRecall(product, lot)}>
           {t(mayRecall ? "recall" : "enterNotice")}

@@ -8,6 +8,7 @@ import { useCatalogue } from "../../api/catalogue.js";
 import type { Schema } from "../../api/client.js";
 import { localName } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
+import { formatUnits } from "../../components/quantity.js";
 import { COMMON, MEMBER_ROLES } from "../../i18n/common.js";
 import { formatNumber, formatTime } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
@@ -18,6 +19,7 @@ import { eventName, reasonsOf } from "./labels.js";
 import { MESSAGES } from "./messages.js";
 
 type Entry = Schema<"HistoryEntry">;
+type Contents = Schema<"PackContents"> | null | undefined;
 type Info = Schema<"MedicineInfo">;
 
 /** An event in words. */
@@ -43,11 +45,12 @@ export const INFO_FIELDS = [
 ] as const;
 
 /** Puts a history into words, oldest first. It leaves out the packing and unpacking of other items in the same case. */
-export function useSteps(history: Entry[]): Step[] {
+export function useSteps(history: Entry[], contents?: Contents): Step[] {
   const [t, language, catalogue] = [useMessages(MESSAGES), useLanguage(), useCatalogue()];
   const reasonOf = ({ kind, reason }: Entry): string => {
     if (!reason) return "";
-    if (kind.endsWith("recall-reason")) return catalogue ? sentence(catalogue, `recall.reason.${reason}`).title : "";
+    if (kind.endsWith("recall-reason") || kind === "lot-report")
+      return catalogue ? sentence(catalogue, `recall.reason.${reason}`).title : "";
     const text = reasonsOf(kind)[reason - 1];
     return text ? translate(text, language) : "";
   };
@@ -57,7 +60,7 @@ export function useSteps(history: Entry[]): Step[] {
     const details = [
       entry.consignee && t("to", { name: localName(entry.consignee, language) }),
       entry.ward && locationName(t, entry.ward),
-      entry.amount && t("units", { count: entry.amount }),
+      entry.amount && contents && formatUnits(entry.amount, contents, language),
       entry.severity && t("recallClass", { class: "I".repeat(entry.severity) }),
       [entry.previous_expiry, entry.expiry].filter(Boolean).join(" → "),
       reasonOf(entry),
@@ -89,9 +92,9 @@ function changes(t: Words, before: Info, after: Info): string[] {
 }
 
 /** A table of events, newest first. */
-export function History({ history }: { history: Entry[] }): ReactNode {
+export function History({ history, contents }: { history: Entry[]; contents?: Contents }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const steps = useSteps(history).toReversed();
+  const steps = useSteps(history, contents).toReversed();
   return (
     <Section title={t("history")}>
       <DataTable

@@ -6,9 +6,10 @@ import { useUser } from "../../auth/user.js";
 import { useLanguage } from "../../i18n/language.js";
 import { translate, useMessages } from "../../i18n/messages.js";
 import { ReportDialog } from "../dispense/report_dialog.js";
-import { UndoDialog } from "../dispense/undo_dialog.js";
+import { ReversalDialog } from "../dispense/reversal_dialog.js";
 import { LeafletButton } from "../leaflets/leaflet_dialog.js";
 import { ActionDialog, type ItemDialogProps } from "./action_dialog.js";
+import { CorrectBatchDialog } from "./correct_batch_dialog.js";
 import { DispenseDialog } from "./dispense_dialog.js";
 import { itemStates } from "./display.js";
 import { ACTIONS, stateOf } from "./labels.js";
@@ -21,6 +22,7 @@ type Allowed = Schema<"AllowedItemAction">;
 export function ItemActions({ found, name, isCurrent }: { found: Found; name: string; isCurrent: boolean }): ReactNode {
   const [t, language, user] = [useMessages(FORM_MESSAGES), useLanguage(), useUser()];
   const [open, setOpen] = useState<{ allowed: Allowed; item: Item } | "report">();
+  const [isCorrecting, setCorrecting] = useState(false);
   const { item, code, reading } = found;
   // One dialog dispenses the whole pack or a part.
   const actions = isCurrent && item ? item.actions.filter(({ action }) => action !== "dispense-partly") : [];
@@ -48,6 +50,7 @@ export function ItemActions({ found, name, isCurrent }: { found: Found; name: st
           {label(allowed)}
         </Button>
       ))}
+      {isCurrent && item?.can_correct_batch && <Button onClick={() => setCorrecting(true)}>{t("correctBatch")}</Button>}
       {item?.batch && <LeafletButton medicine={item.batch} lot={item.batch.lot} />}
       {serial && user.may("post /v1/alerts") && <Button onClick={() => setOpen("report")}>{t("report")}</Button>}
       {others.length > 0 && (
@@ -57,8 +60,17 @@ export function ItemActions({ found, name, isCurrent }: { found: Found; name: st
           </Button>
         </Dropdown>
       )}
+      {isCorrecting && item && (
+        <CorrectBatchDialog item={item} code={code} name={name} onClose={() => setCorrecting(false)} />
+      )}
       {open === "report" ? (
-        <ReportDialog code={code} medicine={name} reasons={suspicions(found)} onClose={close} />
+        <ReportDialog
+          countedLots={found.countedLots}
+          code={code}
+          medicine={name}
+          reasons={suspicions(found)}
+          onClose={close}
+        />
       ) : (
         open && <Dialog {...open} code={code} name={name} onClose={close} />
       )}
@@ -67,15 +79,15 @@ export function ItemActions({ found, name, isCurrent }: { found: Found; name: st
 }
 
 /** Returns the verdict's reasons from which the report suggests its own. */
-function suspicions({ item }: Found): string[] {
-  if (!item) return ["identifier.absent-pack"];
+function suspicions({ item, countedLots }: Found): string[] {
+  if (!item) return countedLots.length > 0 ? [] : ["identifier.absent-pack"];
   return item.mismatch ? [item.mismatch] : [`state.${item.state}-pack`];
 }
 
 function Dialog(props: ItemDialogProps): ReactNode {
   if (props.allowed.action === "dispense") return <DispenseDialog {...props} />;
   return props.allowed.action === "undo-dispensing" ? (
-    <UndoDialog source={{ code: props.code }} medicine={props.name} onClose={props.onClose} />
+    <ReversalDialog kind="undo" source={{ code: props.code }} medicine={props.name} onClose={props.onClose} />
   ) : (
     <ActionDialog {...props} />
   );

@@ -2,6 +2,7 @@ import { skipToken, useQuery } from "@tanstack/react-query";
 import { Flex } from "antd";
 import { type ReactNode, useRef } from "react";
 import { Link, Navigate, useLocation, useParams } from "react-router";
+import { printable } from "../../../shared/printable.js";
 import type { Schema } from "../../api/client.js";
 import { localName, medicineName, productCode } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
@@ -9,6 +10,7 @@ import { DataTable } from "../../components/data_table.js";
 import { BatchLink, Code, LinkButton } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
 import { Page } from "../../components/page.js";
+import { QuantityText } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
@@ -105,7 +107,7 @@ function Content({ visit, found, isScanned }: { visit: string; found: Found; isS
             item.history.some(({ kind, member }) => kind.startsWith("dispense") && member?.member === user.member) && (
               <Dispensings code={found.code} />
             )}
-          <History history={item.history} />
+          <History history={item.history} contents={item.quantity_left} />
         </>
       )}
     </>
@@ -113,11 +115,15 @@ function Content({ visit, found, isScanned }: { visit: string; found: Found; isS
 }
 
 /** The data in a code that the ledger does not know, for comparing with the pack. */
-function Printed({ found: { reading, refusal, hasNotice } }: { found: Found }): ReactNode {
+function Printed({ found: { reading, refusal, hasNotice, countedLots } }: { found: Found }): ReactNode {
   const [t, common, user] = [useMessages(MESSAGES), useMessages(COMMON), useUser()];
   if (!reading) return null;
   const code = (text: string | null | undefined): ReactNode => text && <Code>{text}</Code>;
-  const isOutside = refusal?.told.code === "rules.product.absent" && !hasNotice && user.may("post /v1/goods-in");
+  const isOutside =
+    refusal?.told.code === "rules.product.absent" &&
+    !hasNotice &&
+    countedLots.length === 0 &&
+    user.may("post /v1/goods-in");
   return (
     <>
       <Facts
@@ -125,6 +131,15 @@ function Printed({ found: { reading, refusal, hasNotice } }: { found: Found }): 
           [t("productCode"), code(productCode(reading.products[0] ?? ""))],
           [common("serial"), code(reading.serial)],
           [common("batch"), code(reading.lot)],
+          [
+            t("countedLots"),
+            countedLots.length > 0 &&
+              countedLots.map((batch) => (
+                <div key={`${batch.product} ${batch.lot}`}>
+                  <BatchLink {...batch} />
+                </div>
+              )),
+          ],
           [t("sscc"), code(reading.sscc)],
         ]}
       />
@@ -160,10 +175,12 @@ function ItemFacts({ item }: { item: Item }): ReactNode {
             </Link>
           ),
         ],
-        [t("unitsLeft"), item.units_left],
+        [t("unitsLeft"), item.quantity_left && <QuantityText quantity={item.quantity_left} />],
         [t(holderLabel), holder ? localName(holder, language) : t("otherMember")],
         [common("location"), item.is_on_hand && locationName(t, item.ward)],
         [t("inside"), sscc && <ItemLink item={{ sscc, code: `]C100${sscc}` }} />],
+        [common("supplier"), printable(item.receipt?.supplier ?? "")],
+        [t("deliveryNote"), printable(item.receipt?.delivery_note ?? "")],
         [t("storage"), limitsText(t, batch?.info?.limits)],
       ]}
     />

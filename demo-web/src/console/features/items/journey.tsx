@@ -28,7 +28,7 @@ import { isSameHistory, type Proof } from "./proof.js";
 /** An item's way from the manufacturer, as a picture. It is grey until the browser has verified it. */
 export function Journey({ item, proof }: { item: Item; proof: UseQueryResult<Proof> }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const stops = merge(useSteps(item.history));
+  const stops = merge(useSteps(item.history, item.quantity_left));
   const { timeline, bundle, verdict } = proof.isSuccess ? proof.data : {};
   const isProved = Boolean(timeline && isSameHistory(timeline, item.history));
   const height = Number(verdict?.axes.height);

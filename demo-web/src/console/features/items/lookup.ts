@@ -5,6 +5,7 @@ import { api, body, Refusal, type Schema } from "../../api/client.js";
 import type { User } from "../../auth/user.js";
 import { paths } from "../../paths.js";
 import { normaliseCode, parseCode } from "../../scanner/codes.js";
+import type { Check } from "../dispense/api.js";
 
 export type Item = Schema<"ItemDetails">;
 
@@ -21,6 +22,10 @@ export interface Found {
   refusal: Refusal | undefined;
   /** True if one of the organisation's recall notices covers the code. */
   hasNotice: boolean;
+  /** The codes of the reasons why the organisation must not use the batch. */
+  restrictions: string[];
+  /** The batches that the box may be from, if it was only counted on arrival. */
+  countedLots: Schema<"BatchReference">[];
 }
 
 /** The page that shows a code which names no single pack or case. */
@@ -46,7 +51,7 @@ export async function lookUp(input: string, user: User, isScanned: boolean): Pro
   const isCase = reading?.level === "unit" || Boolean(item?.sscc);
   const purpose = user.may("post /v1/packs/dispense") && !isCase ? "dispenser" : "receiver";
   const isChecked = readings.length > 0 && (isScanned || !item) && user.may("post /v1/packs/verify");
-  const hasNotice = (isChecked && (await check(code, purpose, isScanned))) || Boolean(item?.batch?.notice);
+  const verdict = isChecked ? await check(code, purpose, isScanned) : undefined;
   return {
     code,
     provable: reading && !item?.sscc ? code : (item?.code ?? undefined),
@@ -54,7 +59,11 @@ export async function lookUp(input: string, user: User, isScanned: boolean): Pro
     purpose,
     item,
     refusal,
-    hasNotice,
+    hasNotice: Boolean(verdict?.recall_notice ?? item?.batch?.notice),
+    restrictions:
+      item?.batch?.restrictions ??
+      (verdict?.counted_lots && verdict.overall === "do-not-use" ? verdict.reasons.slice(0, 1) : []),
+    countedLots: verdict?.counted_lots ?? [],
   };
 }
 
@@ -76,12 +85,12 @@ async function findGoods({ products: [product = ""], lot }: Reading): Promise<El
   };
 }
 
-/** Has the node check a code, and returns true if a recall notice covers it. */
-async function check(code: string, purpose: Purpose, isScanned: boolean): Promise<boolean> {
+/** Has the node check a code against the ledger and the organisation's own books. */
+async function check(code: string, purpose: Purpose, isScanned: boolean): Promise<Check | undefined> {
   const { verdicts } = await body(
     api.POST("/v1/packs/verify", { params: { query: { purpose, lookup: String(!isScanned) } }, body: [code] }),
   );
-  return verdicts.some((verdict) => "recall_notice" in verdict);
+  return verdicts[0] as unknown as Check | undefined;
 }
 
 function keepRefusal(error: unknown): Refusal {

@@ -1,17 +1,15 @@
 import { useQuery } from "@tanstack/react-query";
-import { Alert, Button, Checkbox, Col, Form, Input, InputNumber, Row } from "antd";
+import { Button } from "antd";
 import { type ReactNode, useState } from "react";
-import { useParams } from "react-router";
+import { useParams, useSearchParams } from "react-router";
 import { printable } from "../../../shared/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
-import { localName, medicineName, productCode } from "../../api/queries.js";
+import { loadMedicineDetails, localName, medicineName, productCode } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
 import { BatchLink, Code } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
-import { FormDialog } from "../../components/form_dialog.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
-import { formatNumber } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { useShowsManufacturing } from "../../layout/manufacturing.js";
@@ -28,35 +26,61 @@ import {
   StateTags,
 } from "./display.js";
 import { History, INFO_FIELDS } from "./history.js";
+import {
+  ConsentDialog,
+  DetailsDialog,
+  GiveUpDialog,
+  LinkDialog,
+  type MedicineDialogProps,
+  UnlinkDialog,
+} from "./medicine_dialogs.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
+import { OwnStock } from "./own_stock.js";
 import { useNodePage } from "./paging.js";
 
 type Medicine = Schema<"MedicineOverview">;
-type Edit = { medicine: Medicine; isTakeOver: boolean };
+
+/** The label and the dialog of each action. The address names the open one, so that a task can link to it. */
+const DIALOGS = [
+  {
+    action: "take-over",
+    label: "takeOver",
+    Dialog: (props: MedicineDialogProps) => <DetailsDialog {...props} isTakeOver />,
+  },
+  { action: "change", label: "change", Dialog: DetailsDialog },
+  { action: "link", label: "link", Dialog: LinkDialog },
+  { action: "give-up", label: "giveUp", Dialog: GiveUpDialog },
+  { action: "consent", label: "consent", Dialog: ConsentDialog },
+] as const;
 
 /** The page of a medicine. */
 export function MedicinePage(): ReactNode {
   const [t, form, language] = [useMessages(MESSAGES), useMessages(FORM_MESSAGES), useLanguage()];
   const { product = "" } = useParams();
   const showsManufacturing = useShowsManufacturing();
-  const [edit, setEdit] = useState<Edit>();
+  const [params, setParams] = useSearchParams();
   const query = useQuery({
     queryKey: ["medicine", product],
-    queryFn: () => body(api.GET("/v1/medicines/details", { params: { query: { product } } })),
+    queryFn: () => loadMedicineDetails(product),
     gcTime: 0,
   });
   const medicine = query.isSuccess ? query.data : undefined;
   const title = medicine ? medicineName(medicine, language) : printable(productCode(product));
+  const allowed = DIALOGS.filter(({ action }) => query.data?.actions.includes(action));
+  const open = allowed.find(({ action }) => action === params.get("action"));
   const actions = medicine && (
     <>
-      {showsManufacturing && medicine.actions.includes("take-over") && (
-        <Button type="primary" onClick={() => setEdit({ medicine, isTakeOver: true })}>
-          {form("takeOver")}
-        </Button>
-      )}
-      {medicine.actions.includes("change") && (
-        <Button onClick={() => setEdit({ medicine, isTakeOver: false })}>{form("change")}</Button>
-      )}
+      {allowed
+        .filter(({ action }) => showsManufacturing || action !== "take-over")
+        .map(({ action, label }) => (
+          <Button
+            key={action}
+            type={action === "take-over" ? "primary" : "default"}
+            onClick={() => setParams({ action }, { replace: true })}
+          >
+            {form(label)}
+          </Button>
+        ))}
       <LeafletButton medicine={medicine} />
       <GoodsLinks goods={medicine} />
     </>
@@ -69,14 +93,14 @@ export function MedicinePage(): ReactNode {
       actions={actions}
     >
       <Loaded query={query}>{(loaded) => <Content medicine={loaded} />}</Loaded>
-      {edit && <DetailsDialog {...edit} onClose={() => setEdit(undefined)} />}
+      {open && query.data && <open.Dialog medicine={query.data} onClose={() => setParams({}, { replace: true })} />}
     </Page>
   );
 }
 
 function Content({ medicine }: { medicine: Medicine }): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
-  const { product, info, aliases, owner, on_hand: onHand } = medicine;
+  const { product, info, aliases, owner } = medicine;
   return (
     <>
       <RestrictionAlert goods={medicine} />
@@ -85,19 +109,40 @@ function Content({ medicine }: { medicine: Medicine }): ReactNode {
           [t("productCode"), <Code key="code">{productCode(product)}</Code>],
           ...INFO_FIELDS.map(([field, label]): [string, string] => [t(label), printable(info?.[field] ?? "")]),
           [t("aliases"), aliases.length > 0 && <Code>{aliases.map(productCode).join(", ")}</Code>],
+          [t("linkedCodes"), medicine.linked_codes.length > 0 && <LinkedCodes medicine={medicine} />],
           [t("storage"), limitsText(t, info?.limits)],
           [t("owner"), owner ? localName(owner, language) : t("recorded")],
-          [t("onHand"), typeof onHand === "number" && formatNumber(onHand)],
         ]}
       />
-      <Batches product={product} hasStock={typeof onHand === "number"} />
+      <OwnStock product={product} />
+      <Batches product={product} />
       <LeafletList medicine={medicine} />
       <History history={medicine.history} />
     </>
   );
 }
 
-function Batches({ product, hasStock }: { product: string; hasStock: boolean }): ReactNode {
+function LinkedCodes({ medicine }: { medicine: Medicine }): ReactNode {
+  const t = useMessages(FORM_MESSAGES);
+  const [other, setOther] = useState<string>();
+  return (
+    <>
+      {medicine.linked_codes.map((code) => (
+        <div key={code}>
+          <Code>{productCode(code)}</Code>
+          {medicine.actions.includes("link") && (
+            <Button type="link" size="small" onClick={() => setOther(code)}>
+              {t("unlink")}
+            </Button>
+          )}
+        </div>
+      ))}
+      {other && <UnlinkDialog medicine={medicine} other={other} onClose={() => setOther(undefined)} />}
+    </>
+  );
+}
+
+function Batches({ product }: { product: string }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const [query, pagination] = useNodePage(["medicine-batches", product], (page) =>
     body(api.GET("/v1/lots", { params: { query: { product, ...page } } })),
@@ -117,95 +162,10 @@ function Batches({ product, hasStock }: { product: string; hasStock: boolean }):
               { title: common("batch"), render: ({ lot }) => <BatchLink product={product} lot={lot} /> },
               { title: common("expiry"), render: ({ expiry }) => expiry },
               { title: common("status"), render: (batch) => <StateTags states={batchStates(batch)} /> },
-              hasStock && { title: t("onHand"), align: "right", render: ({ packs }) => formatNumber(packs ?? 0) },
             ]}
           />
         )}
       </Loaded>
     </Section>
-  );
-}
-
-type Values = Omit<Schema<"MedicineInfo">, "limits"> & {
-  hasLimits: boolean;
-  min: number;
-  max: number;
-  minutes: number;
-};
-
-/** Corrects a medicine's details, or takes the medicine over with them. */
-function DetailsDialog({
-  medicine: { product, info },
-  isTakeOver,
-  onClose,
-}: Edit & { onClose: () => void }): ReactNode {
-  const [t, words] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES)];
-  const [form] = Form.useForm<Values>();
-  const isMonitored = Form.useWatch("hasLimits", form);
-  const { limits, ...texts } = info ?? {};
-  const range = limits && {
-    min: limits.min_decicelsius / 10,
-    max: limits.max_decicelsius / 10,
-    minutes: limits.cumulative_minutes,
-  };
-  const submit = ({ hasLimits, min, max, minutes, ...typed }: Values): Promise<unknown> => {
-    const storage = hasLimits
-      ? { min_decicelsius: Math.round(min * 10), max_decicelsius: Math.round(max * 10), cumulative_minutes: minutes }
-      : null;
-    return body(
-      api.POST(isTakeOver ? "/v1/medicines/take-over" : "/v1/medicines/change", {
-        body: { ...typed, product, limits: storage },
-      }),
-    );
-  };
-  return (
-    <FormDialog<Values>
-      form={form}
-      title={t(isTakeOver ? "takeOver" : "change")}
-      width={680}
-      success={t("done")}
-      {...(isTakeOver && { submitLabel: t("takeOver") })}
-      initialValues={{ ...texts, ...range, hasLimits: Boolean(limits) }}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      <Alert
-        className="spaced"
-        type={isTakeOver ? "warning" : "info"}
-        showIcon
-        title={t(isTakeOver ? "takeOverEffect" : "changeEffect")}
-      />
-      <Row gutter={16}>
-        {INFO_FIELDS.map(([field, label]) => (
-          <Col key={field} xs={24} sm={12}>
-            <Form.Item
-              name={field}
-              label={words(label)}
-              rules={[{ required: field.startsWith("name") && Boolean(info?.[field]) }]}
-            >
-              <Input />
-            </Form.Item>
-          </Col>
-        ))}
-      </Row>
-      <Form.Item name="hasLimits" valuePropName="checked">
-        <Checkbox>{t("hasLimits")}</Checkbox>
-      </Form.Item>
-      {isMonitored && (
-        <Row gutter={16}>
-          {(["min", "max", "minutes"] as const).map((field) => (
-            <Col key={field} xs={24} sm={8}>
-              <Form.Item
-                name={field}
-                label={t(field)}
-                rules={[{ required: true, type: field === "minutes" ? "integer" : "number" }]}
-              >
-                <InputNumber />
-              </Form.Item>
-            </Col>
-          ))}
-        </Row>
-      )}
-    </FormDialog>
   );
 }

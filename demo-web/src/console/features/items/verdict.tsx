@@ -7,6 +7,7 @@ import { useCatalogue } from "../../api/catalogue.js";
 import { useUser } from "../../auth/user.js";
 import { LinkButton } from "../../components/display.js";
 import { describeError } from "../../components/error_alert.js";
+import { quantityText } from "../../components/quantity.js";
 import { formatDate } from "../../i18n/format.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
 import { translate, translator, useMessages } from "../../i18n/messages.js";
@@ -41,6 +42,8 @@ export function VerdictAlert({
   const warnings = catalogue ? hospitalWarnings(reasons).map((code) => sentence(catalogue, code).title) : [];
   const finding =
     withWarnings(fromNode(found, user.member, language), warnings) ??
+    (proved?.type === "error" ? proved : undefined) ??
+    withWarnings(catalogue && fromBooks(found, catalogue, language), warnings) ??
     proved ??
     (found.refusal && !proof.isFetching
       ? { type: "error" as const, ...describeError(found.refusal, language) }
@@ -105,6 +108,20 @@ function fromNode({ item, hasNotice }: Found, member: number, language: Language
     : undefined;
 }
 
+/** Returns what only the organisation's own books know: a hold, an earlier date, or that a box was counted. */
+function fromBooks(
+  { restrictions, countedLots }: Found,
+  catalogue: Catalogue,
+  language: Language,
+): Finding | undefined {
+  const t = translator(MESSAGES, language);
+  if (restrictions.length > 0) {
+    const title = restrictions.map((code) => sentence(catalogue, code).title).join(" · ");
+    return { type: "error", title, detail: adviceFor(restrictions, language) ?? t("keepApart") };
+  }
+  return countedLots.length > 0 ? { type: "info", title: t("countedBox"), detail: t("countedBoxDetail") } : undefined;
+}
+
 function fromProof(
   { item }: Found,
   { verdict, purpose, reading, timeline }: Proof,
@@ -130,7 +147,11 @@ function fromProof(
     verdict.reasons.every((code) => HARMLESS_REASONS.includes(code)) &&
     item.history.every(({ kind, member }) => kind !== "dispense-partly" || member?.member === item.holder?.member);
   if (isOpenedHere)
-    return { type: "info", title: t("openedHere", { count: item.units_left ?? 0 }), detail: t("openedDetail") };
+    return {
+      type: "info",
+      title: t("openedHere", { quantity: item.quantity_left ? quantityText(item.quantity_left, language) : "" }),
+      detail: t("openedDetail"),
+    };
   const type = overall.severity === "bad" ? "error" : "warning";
   // The catalogue's advice addresses patients, so staff get the overall instruction in its place.
   const advice =

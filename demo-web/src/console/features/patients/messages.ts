@@ -67,7 +67,6 @@ export const MESSAGES = defineMessages({
   notGiven: ["Not given", "未给药"],
   unfinished: ["Not completed", "未完成"],
   recalled: ["Recalled", "已召回"],
-  withdrawn: ["Withdrawn", "已撤市"],
   hasRecalled: [
     "This patient received a medicine that has been recalled or withdrawn",
     "该患者领用过已召回或已撤市的药品",

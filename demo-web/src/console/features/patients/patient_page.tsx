@@ -25,7 +25,7 @@ import { Paged, usePatientResources } from "./paging.js";
 import { EditPatientDialog } from "./patient_form.js";
 import { PatientTable, useDetailColumns } from "./patient_search.js";
 import { RecordTable } from "./record_table.js";
-import { findRecall, type PatientRecord, type Recall, useRecallsInForce } from "./records.js";
+import { type PatientRecord, type Recalls, useRecalls } from "./records.js";
 
 /** A patient's page. Auditors may not read patients, so they get only the access log. */
 export function PatientPage(): ReactNode {
@@ -157,8 +157,8 @@ function Records({ patient }: { patient: Patient }): ReactNode {
     queryKey: ["patient-duplicates", patient.id],
     queryFn: async () => resources(await queryPatients({ link: `Patient/${patient.id}` })),
   });
-  const recallQuery = useRecallsInForce();
-  const recalls = recallQuery.data ?? [];
+  const recallQuery = useRecalls([...(dispensings.data ?? []), ...(vaccinations.data ?? [])]);
+  const recalls: Recalls = recallQuery.data ?? new Map();
   const tabs = [
     {
       key: "dispensings",
@@ -194,7 +194,7 @@ function Records({ patient }: { patient: Patient }): ReactNode {
     <>
       {patient.active === false && <Alert type="warning" showIcon title={t("inactiveNotice")} />}
       {recallQuery.isError && <Alert type="warning" showIcon title={t("recallsUnknown")} />}
-      <RecallNotice records={[...(dispensings.data ?? []), ...(vaccinations.data ?? [])]} recalls={recalls} />
+      <RecallNotice recalls={recalls} />
       {!dispensings.isError && <ErrorAlert error={vaccinations.error ?? duplicates.error} />}
       <Card size="small">
         <Tabs
@@ -208,9 +208,9 @@ function Records({ patient }: { patient: Patient }): ReactNode {
   );
 }
 
-function RecallNotice({ records, recalls }: { records: PatientRecord[]; recalls: Recall[] }): ReactNode {
+function RecallNotice({ recalls }: { recalls: Recalls }): ReactNode {
   const t = useMessages(MESSAGES);
-  const affected = [...new Set(records.flatMap((record) => findRecall(record, recalls) ?? []))];
+  const affected = [...recalls.values()];
   const medicineName = useMedicineNames(affected.map(({ product }) => product));
   if (affected.length === 0) return null;
   const links = affected.map(({ product, lot }) => (

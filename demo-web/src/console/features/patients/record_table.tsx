@@ -1,7 +1,9 @@
 import { Button, Flex, Form, Input } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link } from "react-router";
+import { batchKey, lotOf, productOf } from "../../../shared/hospital/batches.js";
 import { wasGiven, whatIn } from "../../../shared/hospital/fhir.js";
+import { quantityIn } from "../../../shared/hospital/units.js";
 import { printable } from "../../../shared/printable.js";
 import { productCode, useMedicineNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
@@ -10,14 +12,15 @@ import { BatchLink, Code, StatusTag } from "../../components/display.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { type Source, UNDO } from "../dispense/api.js";
-import { UNDO_MESSAGES } from "../dispense/messages.js";
-import { UndoDialog } from "../dispense/undo_dialog.js";
+import type { Source } from "../dispense/api.js";
+import { REVERSAL_MESSAGES } from "../dispense/messages.js";
+import { allowedReversals, type Reversal, ReversalDialog } from "../dispense/reversal_dialog.js";
 import { updateResource } from "./changes.js";
 import { MESSAGES } from "./messages.js";
-import { findRecall, lotOf, packOf, type PatientRecord, productOf, type Recall } from "./records.js";
+import { packOf, type PatientRecord, type Recalls } from "./records.js";
 
 /** A patient's dispensings or vaccinations. */
 export function RecordTable({
@@ -26,14 +29,16 @@ export function RecordTable({
   isVaccines,
 }: {
   records: PatientRecord[];
-  recalls: Recall[];
+  recalls: Recalls;
   isVaccines: boolean;
 }): ReactNode {
-  const [t, common, undo] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(UNDO_MESSAGES)];
+  const [t, common, reversal] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(REVERSAL_MESSAGES)];
   const user = useUser();
+  const language = useLanguage();
+  const reversals = allowedReversals(user);
   const [mistake, setMistake] = useState<PatientRecord>();
-  const [undone, setUndone] = useState<{ record: PatientRecord; name: string }>();
-  const source = undone && sourceOf(undone.record);
+  const [reversed, setReversed] = useState<{ kind: Reversal; record: PatientRecord; name: string }>();
+  const source = reversed && sourceOf(reversed.record);
   const medicineName = useMedicineNames(records.flatMap((record) => productOf(record) ?? []));
   const registered = (record: PatientRecord): string | undefined => {
     const product = productOf(record);
@@ -47,7 +52,7 @@ export function RecordTable({
       name: product ? medicineName(product) : printable(whatIn(record)),
       lot: lotOf(record),
       pack: packOf(record),
-      recall: findRecall(record, recalls),
+      isRecalled: wasGiven(record) && recalls.has(batchKey(record)),
     };
   });
   const mayOpenPacks = user.may("post /v1/packs/verify");
@@ -91,28 +96,30 @@ export function RecordTable({
             title: common("quantity"),
             align: "right",
             value: ({ record }) => (record.quantity ?? record.doseQuantity)?.value,
+            render: ({ record }) => quantityIn(record, language),
           },
           {
             title: common("status"),
-            value: ({ record, recall }) =>
-              [t(statusOf(record)), recall && t(recallStatus(recall))].filter(Boolean).join(" "),
-            render: ({ record, recall }) => (
+            value: ({ record, isRecalled }) =>
+              [t(statusOf(record)), isRecalled && t("recalled")].filter(Boolean).join(" "),
+            render: ({ record, isRecalled }) => (
               <Flex gap="small">
                 <StatusTag tone={record.status === "completed" ? "info" : "neutral"}>{t(statusOf(record))}</StatusTag>
-                {recall && <StatusTag tone="error">{t(recallStatus(recall))}</StatusTag>}
+                {isRecalled && <StatusTag tone="error">{t("recalled")}</StatusTag>}
               </Flex>
             ),
           },
-          (mayMark || user.may(UNDO)) && {
+          (mayMark || reversals.length > 0) && {
             title: common("actions"),
             render: ({ record, name }) =>
               wasGiven(record) && (
                 <>
-                  {user.may(UNDO) && sourceOf(record) && (
-                    <Button type="link" size="small" onClick={() => setUndone({ record, name })}>
-                      {undo("title")}
-                    </Button>
-                  )}
+                  {sourceOf(record) &&
+                    reversals.map((kind) => (
+                      <Button key={kind} type="link" size="small" onClick={() => setReversed({ kind, record, name })}>
+                        {reversal(kind)}
+                      </Button>
+                    ))}
                   {mayMark && (
                     <Button type="link" size="small" onClick={() => setMistake(record)}>
                       {t("markError")}
@@ -125,11 +132,12 @@ export function RecordTable({
       />
       {mistake && <MarkErrorDialog record={mistake} onClose={() => setMistake(undefined)} />}
       {source && (
-        <UndoDialog
+        <ReversalDialog
+          kind={reversed.kind}
           source={source}
-          recordId={undone.record.id}
-          medicine={undone.name}
-          onClose={() => setUndone(undefined)}
+          recordId={reversed.record.id}
+          medicine={reversed.name}
+          onClose={() => setReversed(undefined)}
         />
       )}
     </>
@@ -166,11 +174,13 @@ function MarkErrorDialog({ record, onClose }: { record: PatientRecord; onClose: 
   );
 }
 
-/** Returns the pack or batch that a record was dispensed from. A vaccination does not say whether its pack had a serial. */
+/** Returns the pack or batch that a record was dispensed from. */
 function sourceOf(record: PatientRecord): Source | undefined {
   const [code, product, lot] = [packOf(record), productOf(record), lotOf(record)];
   if (code) return { code };
-  return product && lot && record.resourceType === "MedicationDispense" ? { product, lot } : undefined;
+  return product && lot && (record.contained || record.resourceType === "MedicationDispense")
+    ? { product, lot }
+    : undefined;
 }
 
 /** Formats the record's time. Other systems may record only a day, a month or a year. */
@@ -184,7 +194,5 @@ function statusOf(record: PatientRecord): keyof typeof MESSAGES {
   if (record.status === "entered-in-error") return "enteredInError";
   return wasGiven(record) ? "unfinished" : "notGiven";
 }
-
-const recallStatus = ({ state }: Recall): keyof typeof MESSAGES => (state === "withdrawn" ? "withdrawn" : "recalled");
 
 const serialOf = (pack: string): string => pack.replace(/^\(01\)\d{14}\(21\)/, "");

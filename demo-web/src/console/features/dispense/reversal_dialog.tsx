@@ -1,20 +1,31 @@
 import { useQuery } from "@tanstack/react-query";
-import { Alert, Form, Input, Radio, Select } from "antd";
+import { Alert, Form, Select } from "antd";
 import type { ReactNode } from "react";
 import type { Entry } from "../../../shared/hospital/fhir.js";
 import { printable } from "../../../shared/printable.js";
 import { api, body } from "../../api/client.js";
+import type { User } from "../../auth/user.js";
 import { InputError, Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
-import { COMMON } from "../../i18n/common.js";
+import { formatUnits, unitName } from "../../components/quantity.js";
 import { formatTime } from "../../i18n/format.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { loadPatient, patientName, readFhir } from "../patients/api.js";
-import { type Dispensing, listDispensings, outstanding, parseQuantity, type Source } from "./api.js";
-import { UNDO_MESSAGES } from "./messages.js";
+import { type Dispensing, listDispensings, outstanding, type Source } from "./api.js";
+import { REVERSAL_MESSAGES } from "./messages.js";
 import { useDesk } from "./provider.js";
+import { QuantityField, toQuantity } from "./quantity_field.js";
 
-interface UndoDialogProps {
+/** The undo of a mistake, which restocks, or a patient's return, which goes on hold. */
+export type Reversal = "undo" | "return";
+
+/** Lists the reversals that the user may book. */
+export const allowedReversals = (user: User): Reversal[] =>
+  (["return", "undo"] as const).filter((kind) => user.may(`post /v1/dispensings/${kind}`));
+
+interface ReversalDialogProps {
+  kind: Reversal;
   /** The pack, or the batch without serials. */
   source: Source;
   /** Offers only the dispensing with this ID. */
@@ -29,13 +40,21 @@ interface UndoDialogProps {
 
 interface Values {
   id?: string;
-  reason: "mistake" | "return";
-  amount?: string;
+  quantity?: string;
 }
 
-/** Undoes a dispensing as a mistake, or takes back some of its units. Offer it if `user.may("post /v1/dispensings/undo")`. */
-export function UndoDialog({ source, dispensingId, recordId, medicine, onScan, onClose }: UndoDialogProps): ReactNode {
-  const [t, desk] = [useMessages(UNDO_MESSAGES), useDesk()];
+/** Undoes a dispensing, or takes back what a patient returns. */
+export function ReversalDialog({
+  kind,
+  source,
+  dispensingId,
+  recordId,
+  medicine,
+  onScan,
+  onClose,
+}: ReversalDialogProps): ReactNode {
+  const [t, desk] = [useMessages(REVERSAL_MESSAGES), useDesk()];
+  const language = useLanguage();
   const [form] = Form.useForm<Values>();
   const wanted = dispensingId ?? recordId;
   const isWanted = ({ id, record }: Dispensing): boolean =>
@@ -53,27 +72,24 @@ export function UndoDialog({ source, dispensingId, recordId, medicine, onScan, o
   const choose = (id: string | undefined): Dispensing | undefined =>
     candidates.data?.find((found, _, all) => found.id === id || all.length === 1);
   const chosen = choose(Form.useWatch("id", form));
-  const submit = async ({ id, reason, amount: typed = "1" }: Values): Promise<void> => {
+  const submit = async ({ id, quantity = "" }: Values): Promise<void> => {
     const dispensing = choose(id);
     if (!dispensing) throw new InputError(t(candidates.data?.length ? "chooseOne" : "nothing"));
-    const max = outstanding(dispensing);
-    const amount = reason === "return" ? parseQuantity(typed, max) : null;
-    if (amount === undefined) throw new InputError(t("badQuantity", { max }));
-    desk.noteUndo(
-      await body(
-        api.POST("/v1/dispensings/undo", {
-          body: { ...("code" in source && source), dispensing: dispensing.id, amount },
-        }),
-      ),
-    );
+    const request = { ...("code" in source && source), dispensing: dispensing.id };
+    const pending =
+      kind === "undo"
+        ? api.POST("/v1/dispensings/undo", { body: request })
+        : api.POST("/v1/dispensings/return", {
+            body: { ...request, quantity: toQuantity(quantity, dispensing.quantity.unit) },
+          });
+    desk.noteReversal(await body(pending), kind === "return");
   };
   return (
     <FormDialog<Values>
-      title={t("title")}
-      submitLabel={t("title")}
+      title={t(kind)}
+      submitLabel={t(kind === "undo" ? "undo" : "returnSubmit")}
       form={form}
-      initialValues={{ reason: "mistake" }}
-      success={t("done")}
+      success={t(`${kind}Done`)}
       onSubmit={submit}
       onClose={onClose}
       {...(onScan && { onScan })}
@@ -104,7 +120,19 @@ export function UndoDialog({ source, dispensingId, recordId, medicine, onScan, o
                   />
                 </Form.Item>
               )}
-              <ReasonFields max={chosen ? outstanding(chosen) : 1} />
+              <Alert
+                className="spaced"
+                type={kind === "undo" ? "warning" : "info"}
+                showIcon
+                title={t(`${kind}Effect`)}
+              />
+              {kind === "return" && chosen && (
+                <QuantityField
+                  label={t("returnedQuantity")}
+                  unit={`/ ${outstanding(chosen)} ${unitName(chosen.quantity.unit, language, outstanding(chosen))}`}
+                  max={outstanding(chosen)}
+                />
+              )}
               {chosen && !chosen.record && <p className="secondary">{t("noRecord")}</p>}
             </>
           )
@@ -114,32 +142,10 @@ export function UndoDialog({ source, dispensingId, recordId, medicine, onScan, o
   );
 }
 
-function ReasonFields({ max }: { max: number }): ReactNode {
-  const [t, common] = [useMessages(UNDO_MESSAGES), useMessages(COMMON)];
-  const isReturn = Form.useWatch<Values["reason"]>("reason") === "return";
-  return (
-    <>
-      <Form.Item name="reason" label={common("reason")} extra={t(isReturn ? "returnEffect" : "mistakeEffect")}>
-        <Radio.Group
-          vertical
-          options={[
-            { value: "mistake", label: t("mistake") },
-            { value: "return", label: t("returned") },
-          ]}
-        />
-      </Form.Item>
-      {isReturn && max > 1 && (
-        <Form.Item name="amount" label={t("returnedQuantity")} initialValue="" preserve={false}>
-          <Input inputMode="numeric" autoComplete="off" suffix={`/ ${max}`} />
-        </Form.Item>
-      )}
-    </>
-  );
-}
-
 /** The patient, time and quantity of a dispensing. The patient is read only when shown, because each read is logged. */
 function Summary({ dispensing }: { dispensing: Dispensing }): ReactNode {
-  const t = useMessages(UNDO_MESSAGES);
+  const t = useMessages(REVERSAL_MESSAGES);
+  const language = useLanguage();
   const { record, record_type: type, time_ms: time, staff } = dispensing;
   const patient = useQuery({
     queryKey: ["dispensing-patient", record],
@@ -150,7 +156,12 @@ function Summary({ dispensing }: { dispensing: Dispensing }): ReactNode {
     enabled: Boolean(record),
   });
   const name = patient.isError ? t("patientUnavailable") : patient.data && patientName(patient.data);
-  return [name, formatTime(time), t("quantity", { count: outstanding(dispensing) }), printable(staff ?? "")]
+  return [
+    name,
+    formatTime(time),
+    formatUnits(outstanding(dispensing), dispensing.quantity, language),
+    printable(staff ?? ""),
+  ]
     .filter(Boolean)
     .join(" · ");
 }

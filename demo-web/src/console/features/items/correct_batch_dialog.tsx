@@ -1,0 +1,33 @@
+import { Form, Input } from "antd";
+import type { ReactNode } from "react";
+import { api } from "../../api/client.js";
+import { FormDialog } from "../../components/form_dialog.js";
+import { COMMON } from "../../i18n/common.js";
+import { useMessages } from "../../i18n/messages.js";
+import { type ItemDialogProps, Subject } from "./action_dialog.js";
+import { FORM_MESSAGES } from "./messages.js";
+
+/** Corrects the batch that staff chose for a box whose code names none. */
+export function CorrectBatchDialog({ item, code, name, onClose }: Omit<ItemDialogProps, "allowed">): ReactNode {
+  const t = useMessages(FORM_MESSAGES);
+  const common = useMessages(COMMON);
+  const submit = ({ lot, expiry }: { lot: string; expiry?: string }): Promise<unknown> =>
+    api.POST("/v1/packs/correct-batch", { body: { code, lot: lot.trim(), ...(expiry && { expiry }) } });
+  return (
+    <FormDialog title={t("correctBatch")} success={t("done")} onSubmit={submit} onClose={onClose}>
+      <Subject name={name} id={item.serial ?? ""} />
+      <p>{t("correctBatchEffect", { lot: item.batch?.lot ?? "" })}</p>
+      <Form.Item name="lot" label={t("printedBatch")} rules={[{ required: true, whitespace: true }]}>
+        <Input maxLength={20} autoComplete="off" />
+      </Form.Item>
+      <Form.Item
+        name="expiry"
+        label={common("expiry")}
+        extra={t("newBatchOnly")}
+        rules={[{ pattern: /^\d{4}-\d{2}-\d{2}$/, message: t("dateFormat") }]}
+      >
+        <Input autoComplete="off" />
+      </Form.Item>
+    </FormDialog>
+  );
+}
