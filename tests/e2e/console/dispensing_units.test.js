@@ -125,3 +125,16 @@ test("a counted box is not called suspect, and goes on hold when it is reported"
   await confirm(page, "Send report");
   assert.deepEqual(await stock(gtin), ["R1: 30 / 20"]);
 });
+
+test("one broken ampoule is written off from a box with a serial", async (t) => {
+  const gtin = checked("0690123400019");
+  await receive({ code: gs1(gtin, "W1", "S1"), medicine: { name_en: "Atropine", pack_size: "10 ampoules" } });
+  const page = await open(t, "/stock/write-off");
+  await scan(page, gs1(gtin, "W1", "S1"));
+  await click(page, "Only a part");
+  await fill(page, { Quantity: 1 });
+  await choose(page, "Reason", "Damaged");
+  await confirm(page, "Write off a part");
+  assert.deepEqual(await stock(gtin), ["W1: 9 / 9"]);
+  assert.equal(await row(page, "W1").count(), 0);
+});

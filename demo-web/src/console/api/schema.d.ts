@@ -2645,6 +2645,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/packs/write-off-partly": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Writes off some units of a pack; this cannot be undone */
+        post: operations["post_packs_write_off_partly"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/parameters": {
         parameters: {
             query?: never;
@@ -5501,7 +5518,7 @@ export interface components {
             quantity: number;
         };
         /** @description An action on a pack or unit. Unless stated otherwise, its endpoint is `POST /v1/packs/` followed by its name. */
-        ItemAction: "receive" | "dispense" | "dispense-partly" | "undo-dispensing" | "release" | "unlock" | "ward-issue" | "put-away" | "unpack" | "quarantine" | "lock" | "ship" | "ship-cancel" | "return" | "return-outside" | "sample" | "export" | "undo" | "take-back" | "stolen" | "destroy";
+        ItemAction: "receive" | "dispense" | "dispense-partly" | "undo-dispensing" | "release" | "unlock" | "ward-issue" | "put-away" | "unpack" | "quarantine" | "lock" | "ship" | "ship-cancel" | "return" | "return-outside" | "sample" | "export" | "undo" | "take-back" | "stolen" | "destroy" | "write-off-partly";
         /** @description A pack, case or pallet as the caller may see it. */
         ItemDetails: {
             /** @description The actions that the caller may take now. */
@@ -8639,6 +8656,8 @@ export interface components {
             quantity: components["schemas"]["Quantity"] | null;
             /** @description The reason. */
             reason: components["schemas"]["PackHoldReason"];
+            /** @description The serial of the counted box that was scanned for it. */
+            serial: string | null;
             /**
              * Format: uint64
              * @description The site number of the location, or null for a hold on everything that the member has or receives.
@@ -16494,6 +16513,57 @@ export interface operations {
                 reason?: string;
                 /** @description The name or site number of a known ward, instead of `site`. */
                 ward?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PackItem"][];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PacksDone"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PacksDone"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_packs_write_off_partly: {
+        parameters: {
+            query: {
+                /** @description The member role in which to act. */
+                as?: string;
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
+                capacity?: string;
+                /** @description A GLN as a number; defaults to the node's site. */
+                site?: string;
+                /** @description A reason number from events.md. */
+                reason?: string;
+                /** @description The number of base units, such as ampoules, to take from each pack. At least one must remain. */
+                units: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */

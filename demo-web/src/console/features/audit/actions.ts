@@ -31,7 +31,11 @@ export const ACTIONS: readonly Action[] = [
     ["Return to the supplier", "退货"],
     "Returned to the supplier",
   ],
-  ["POST /v1/packs/destroy,POST /v1/stock/write-off", ["Write off stock", "报损"], "Wrote off stock"],
+  [
+    "POST /v1/packs/destroy,POST /v1/packs/write-off-partly,POST /v1/stock/write-off",
+    ["Write off stock", "报损"],
+    "Wrote off stock",
+  ],
   ["POST /v1/packs/stolen", ["Report a theft", "报告失窃"], "Reported a theft"],
   ["POST /v1/packs/sample", ["Take a sample", "抽样"], "Took a sample"],
   ["POST /v1/packs/export", ["Export packs", "出口"], "Exported packs"],

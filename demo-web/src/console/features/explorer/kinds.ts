@@ -74,6 +74,7 @@ export const EVENT_KINDS: readonly (readonly [number, string, Text])[] = [
   [1008, "dispense-return", ["Took back dispensed medicine", "退药"]],
   [1009, "return-outside", ["Returned to an outside supplier", "退货给非成员供应商"]],
   [1010, "lost", ["Wrote off as lost", "盘亏核销"]],
+  [1011, "write-off-partly", ["Wrote off part of a pack", "部分报损"]],
   [1100, "lock", ["Locked", "锁定"]],
   [1101, "unlock", ["Unlocked", "解锁"]],
   [1102, "quarantine", ["Quarantined", "隔离"]],

@@ -10,6 +10,7 @@ import { Code } from "../../components/display.js";
 import { ErrorAlert } from "../../components/error_alert.js";
 import { MemberSelect } from "../../components/fields.js";
 import { FormDialog } from "../../components/form_dialog.js";
+import { unitName } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { translate, useMessages } from "../../i18n/messages.js";
@@ -32,7 +33,7 @@ export interface ItemDialogProps {
 /** The form's fields, which have the names of the request's parameters. */
 type Values = Partial<
   Record<
-    "reason" | "consignee" | "site" | "country" | "allowance_minutes" | "note" | "supplier" | "delivery_note",
+    "units" | "reason" | "consignee" | "site" | "country" | "allowance_minutes" | "note" | "supplier" | "delivery_note",
     string | number | null
   >
 >;
@@ -142,6 +143,19 @@ function Fields({ action, item }: { action: Schema<"ItemAction">; item: Item }):
           </Form.Item>
         </>
       )}
+      {action === "write-off-partly" && item.quantity_left && (
+        <Form.Item
+          name="units"
+          label={common("quantity")}
+          rules={[{ required: true, type: "integer", min: 1, max: item.quantity_left.value - 1 }]}
+        >
+          <InputNumber
+            className="quantity-input"
+            controls={false}
+            suffix={unitName(item.quantity_left.unit, language)}
+          />
+        </Form.Item>
+      )}
       {action === "ward-issue" && <WardField />}
       {action === "export" && (
         <Form.Item
@@ -209,6 +223,13 @@ async function send(
   return { ...((await response.json()) as Schema<"PacksDone">), isQuarantined: hasQuarantined(response) };
 }
 
-const FINAL: Schema<"ItemAction">[] = ["destroy", "stolen", "take-back", "return-outside", "unpack"];
+const FINAL: Schema<"ItemAction">[] = [
+  "destroy",
+  "write-off-partly",
+  "stolen",
+  "take-back",
+  "return-outside",
+  "unpack",
+];
 const REQUIRED = [{ required: true }];
 const WARNING_SECONDS = 10;

@@ -62,6 +62,10 @@ const EVENTS: Record<string, Text> = {
   sample: ["Taken as a sample", "抽样"],
   export: ["Exported", "出口"],
   destroy: ["Destroyed", "销毁"],
+  "write-off-partly": ["Part written off", "部分报损"],
+  lost: ["Written off as lost", "盘亏核销"],
+  "pack-recall": ["Marked as recalled", "标记为已召回"],
+  "pack-recall-lift": ["Recall mark removed", "取消召回标记"],
   stolen: ["Reported stolen", "报告失窃"],
   undo: ["Last step undone", "撤销上一步"],
   "take-back": ["Registration cancelled", "注销登记"],
@@ -119,7 +123,7 @@ const BATCH_REASONS: Text[] = [
 export function reasonsOf(kind: string): Text[] {
   if (/^(lot|product)-/.test(kind)) return BATCH_REASONS;
   if (kind.startsWith("return")) return RETURN_REASONS;
-  if (kind === "destroy") return DESTROY_REASONS;
+  if (kind === "destroy" || kind === "write-off-partly") return DESTROY_REASONS;
   return kind === "lock" || kind === "quarantine" ? PACK_HOLD_REASONS : [];
 }
 
@@ -189,6 +193,10 @@ export const ACTIONS: Record<Schema<"ItemAction">, [label: Text, effect?: Text]>
   stolen: [
     ["Report stolen", "报告失窃"],
     ["Every later scan warns that it was stolen.", "此后任何人扫码都会看到失窃警示。"],
+  ],
+  "write-off-partly": [
+    ["Write off a part", "部分报损"],
+    ["For broken or dropped units. The rest stays in stock.", "适用于盒内部分药品破损或污染，其余仍计入库存。"],
   ],
   destroy: [
     ["Destroy", "销毁"],

@@ -27,6 +27,12 @@ export function HeldExtent({ item }: { item: HeldItem }): ReactNode {
         ))}
       <div className="secondary">
         {location}
+        {hold?.serial && (
+          <>
+            {" "}
+            · <Code>{hold.serial}</Code>
+          </>
+        )}
         {sscc && ` · ${t("case", { count: packs })}`}
       </div>
     </>

@@ -85,6 +85,8 @@ export const MESSAGES = defineMessages({
   heldAt: ["{location} (quarantined: {reason})", "{location}（已隔离：{reason}）"],
   scanThese: ["{quantity}: scan each pack", "{quantity}，须逐盒扫码"],
   tooMuch: ["More than is here", "超出在库数量"],
+  extent: ["To write off", "报损范围"],
+  onlyPart: ["Only a part", "部分报损"],
   all: ["All", "全部"],
   holdIntro: [
     "Scan or add what you are setting aside. The rest of the batch stays usable.",

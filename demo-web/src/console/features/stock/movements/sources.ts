@@ -21,12 +21,12 @@ export interface Source extends Schema<"BatchReference"> {
   hold?: Schema<"StockHold">;
 }
 
-/** The treatment of units on hold: a source for each hold, a part of their batch's source, or none. */
+/** The treatment of units on hold: a source for each hold, a part of their batch's source, or none once they are set aside. */
 export type HeldUnits = "separate" | "included" | "excluded";
 
 /** Queries the sources. */
 export function useSources(heldUnits: HeldUnits): UseQueryResult<Source[]> {
-  const hasHolds = useUser().may("get /v1/stock/quarantine") && heldUnits === "separate";
+  const hasHolds = useUser().may("get /v1/stock/quarantine") && heldUnits !== "included";
   const load = async (): Promise<Source[]> => {
     const [{ balances }, quarantine] = await Promise.all([
       queryClient.fetchQuery(countedStockQuery),
@@ -41,13 +41,23 @@ function split(balance: Schema<"CountedBalance">, holds: Schema<"StockHold">[], 
   const { product, lot, site, on_hand: contents } = balance;
   const shared = { product, lot, site, contents, names: `${balance.name_en} ${balance.name_zh}` };
   const own = holds.filter((hold) => hold.product === product && hold.lot === lot && hold.site === site);
+  const setAside = own.filter(({ reason }) => !AUTOMATIC_REASONS.includes(reason));
+  const held =
+    heldUnits === "excluded" && setAside.length < own.length
+      ? setAside.reduce((units, { quantity }) => units + (quantity?.value ?? 0), 0)
+      : balance.held.value;
   return [
     {
       ...shared,
       key: [product, lot, site].join(" "),
-      available: contents.value - (heldUnits === "included" ? 0 : balance.held.value),
+      available: contents.value - (heldUnits === "included" ? 0 : held),
     },
-    ...own.map((hold) => ({ ...shared, key: hold.id, available: hold.quantity?.value ?? 0, hold })),
+    ...(heldUnits === "separate" ? own : []).map((hold) => ({
+      ...shared,
+      key: hold.id,
+      available: hold.quantity?.value ?? 0,
+      hold,
+    })),
   ].filter(({ available }) => available > 0);
 }
 
@@ -59,3 +69,6 @@ export function usePlaceNames(): (source: Source) => string {
   return ({ site, hold }) =>
     hold ? t("heldAt", { location: siteName(site), reason: reasonOf(hold.reason) }) : siteName(site);
 }
+
+/** The holds that the node places by itself. Their units are still on the shelf. */
+const AUTOMATIC_REASONS = ["temperature", "contract"];

@@ -1,9 +1,14 @@
-import { Alert, Checkbox, Form, Input } from "antd";
+import { useMutation } from "@tanstack/react-query";
+import { Alert, Button, Checkbox, Form, Input } from "antd";
 import type { ReactNode } from "react";
 import { api, body } from "../../../api/client.js";
 import type { ScannedItem } from "../../../components/scan_list.js";
+import { medicineName } from "../../../api/queries.js";
+import { ErrorAlert } from "../../../components/error_alert.js";
 import { COMMON } from "../../../i18n/common.js";
+import { useLanguage } from "../../../i18n/language.js";
 import { useMessages } from "../../../i18n/messages.js";
+import { ActionDialog } from "../../items/action_dialog.js";
 import { useGoods } from "./goods.js";
 import { MESSAGES, WRITE_OFF_REASONS } from "./messages.js";
 import { MovementPage, ReasonField, useReasonText } from "./movement_page.js";
@@ -12,6 +17,13 @@ import { MovementPage, ReasonField, useReasonText } from "./movement_page.js";
 export function WriteOffPage(): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const goods = useGoods("write-off");
+  const language = useLanguage();
+  const part = useMutation({
+    mutationFn: (code: string) => body(api.GET("/v1/items", { params: { query: { code } } })),
+    // The pack leaves the list, so that it cannot be written off whole by mistake.
+    onSuccess: (_, code) => goods.list.remove([code]),
+    meta: { skipReload: true },
+  });
   const reasonText = useReasonText(WRITE_OFF_REASONS);
   const fields = ({ hasCounted, items }: { hasCounted: boolean; items: readonly ScannedItem[] }): ReactNode => (
     <>
@@ -30,6 +42,7 @@ export function WriteOffPage(): ReactNode {
     <MovementPage<{ reason: number; note?: string }>
       kind="writeOff"
       goods={goods}
+      columns={[{ title: t("extent"), render: (item) => <PackExtent item={item} onPart={part.mutate} /> }]}
       fields={fields}
       sendCounted={({ reason, note }, location, lines) =>
         api.POST("/v1/stock/write-off", {
@@ -39,7 +52,18 @@ export function WriteOffPage(): ReactNode {
       sendPacks={({ reason }, codes) =>
         body(api.POST("/v1/packs/destroy", { params: { query: { reason: String(reason) } }, body: codes }))
       }
-    />
+    >
+      <ErrorAlert error={part.error} />
+      {part.data && (
+        <ActionDialog
+          allowed={{ action: "write-off-partly" }}
+          item={part.data}
+          code={part.variables}
+          name={part.data.batch ? medicineName(part.data.batch, language) : ""}
+          onClose={part.reset}
+        />
+      )}
+    </MovementPage>
   );
 }
 
@@ -73,4 +97,25 @@ function DoubtfulQuestion({ count }: { count: number }): ReactNode {
 function UsableWarning({ count }: { count: number }): ReactNode {
   const t = useMessages(MESSAGES);
   return count > 0 && <Alert className="spaced" type="error" showIcon title={t("stillUsable", { count })} />;
+}
+
+/** Says that a scan writes off the whole pack, and offers to write off only a part. */
+function PackExtent({
+  item: { code, verdict },
+  onPart,
+}: {
+  item: ScannedItem;
+  onPart: (code: string) => void;
+}): ReactNode {
+  const t = useMessages(MESSAGES);
+  return (
+    <>
+      {t("all")}{" "}
+      {(verdict?.axes.quantity_left ?? 0) > 1 && (
+        <Button size="small" onClick={() => onPart(code)}>
+          {t("onlyPart")}
+        </Button>
+      )}
+    </>
+  );
 }

@@ -1,1 +1,0 @@
-export { countedStockQuery } from "../queries.js";
