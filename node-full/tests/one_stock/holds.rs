@@ -1,11 +1,12 @@
 //! Holds that overlap, and the bookings that must not end them.
 
 use super::{
-    HOSPITAL, Staff,
+    HOSPITAL, Staff, batch_code,
     counter::{holds, three_boxes},
     gtin, pack_code, region, tablets, units, warnings,
 };
 use crate::stock_balance::fields;
+use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 
 async fn hold(staff: Staff<'_>, reason: &str, line: Value) {
@@ -125,4 +126,21 @@ async fn a_pack_lists_all_its_reasons_and_keeps_them_when_a_part_is_written_off(
     assert_eq!(fields(&card["entries"], &["kind"]), json!([["dispensed"], ["written_off"], ["received"]]));
     hold(staff, "quality", json!({ "code": code })).await;
     assert_eq!(reasons().await, json!([["quality"]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_logger_file_is_refused_until_the_medicine_has_limits() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    three_boxes(staff).await;
+    let file = STANDARD.encode("Time,Temperature (°C)\n2025-03-14 10:00:00,25\n2025-03-14 10:10:00,25");
+    let request = json!({ "items": [batch_code(&gtin(1), "L1")], "file": file, "zone": "UTC" });
+    assert_eq!(staff.refusal("/v1/readings/import", request.clone()).await, "rules.reading.no-limits");
+    let mut cooled = tablets("Examplol");
+    cooled["limits"] = json!({ "min_decicelsius": 20, "max_decicelsius": 80, "cumulative_minutes": 5 });
+    staff.receive(json!([{ "code": batch_code(&gtin(2), "L1"), "quantity": 1, "medicine": cooled }])).await;
+    staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": gtin(2), "is_same": true })).await;
+    assert_eq!(staff.units(&gtin(1), "usable").await, 40);
+    staff.post("/v1/readings/import", request).await;
+    assert_eq!(staff.units(&gtin(1), "usable").await, 0);
 }

@@ -2,7 +2,7 @@
 
 use super::series::excursions;
 use crate::domain::{
-    medicines::service::own,
+    medicines::service::{links, own},
     restrictions::{stock_holds, types::HoldReason},
     stock::counted::{
         service::{Booking, batch::Batch, holds::hold_on_hand, writer},
@@ -83,9 +83,14 @@ pub(super) fn stored(
     READINGS.under(rows, &batch.key(member)).keys().map(|key| read(key?)).collect()
 }
 
-/// Returns the storage limits of the batch's medicine.
+/// Returns the storage limits of the batch's medicine, under any of its codes.
 pub(super) fn limits(index: &LedgerIndex<'_>, member: MemberId, batch: &Batch) -> error::Result<Option<StorageLimits>> {
-    Ok(own::info(index, member, &batch.product)?.and_then(|info| info.limits))
+    for product in links::products(index, member, &batch.product)? {
+        if let Some(limits) = own::info(index, member, &product)?.and_then(|info| info.limits) {
+            return Ok(Some(limits));
+        }
+    }
+    Ok(None)
 }
 
 /// Returns true if any of the batch is on hold because of its temperature.

@@ -141,6 +141,10 @@ fn stock_of(
     if in_books.is_empty() && packs.is_empty() {
         return Err(invalid::value("items", scan, "invalid.batch-not-in-stock"));
     }
+    // The rules refuse a pack without limits. Accepting counted stock would pass it at any temperature.
+    for batch in &in_books {
+        counted::limits(index, member, batch)?.ok_or_else(|| Problem::new(Rule::ReadingNoLimits))?;
+    }
     batches.extend(in_books);
     Ok(packs)
 }
