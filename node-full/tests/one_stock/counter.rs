@@ -274,3 +274,20 @@ async fn a_deceased_patient_is_a_warning_and_a_suspended_member_receives_nothing
     staff.refusal("/v1/goods-in", json!({ "lines": [{ "code": batch_code(&product, "L1"), "quantity": 1 }] })).await;
     assert_eq!(staff.balanced_units(&product).await, 20);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_from_a_traced_box_leaves_the_other_boxes_dispensable() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let (product, patient) = three_boxes(staff).await;
+    staff.post("/v1/medicines/link", json!({ "product": product, "other": trace_code(1, 0).0, "is_same": true })).await;
+    let request = |serial| json!({ "patient": patient, "code": trace_code(1, serial).1, "lot": "L1" });
+    let given = staff.post("/v1/dispensings", request(1)).await;
+    let returned =
+        json!({ "dispensing": given["id"], "code": trace_code(1, 1).1, "quantity": units(4), "location": "药库" });
+    staff.post("/v1/dispensings/return", returned).await;
+    let counted = staff.get("/v1/stock/counted").await;
+    assert_eq!(fields(&counted["balances"], &["lot"]), json!([["L1"]]));
+    staff.post("/v1/dispensings", request(2)).await;
+    assert_eq!((staff.balanced_units(&product).await, staff.units(&product, "usable").await), (14, 10));
+}

@@ -13,7 +13,7 @@ use crate::{
             service::{
                 batch::{Amount, Batch, signed},
                 dispensing::{self as journal, Reversal},
-                location,
+                location, scan,
                 writer::{self, JournalWriter},
             },
             types::EntryKind,
@@ -105,7 +105,14 @@ fn append(
         return Err(Problem::new(if outstanding == 0 { Rule::UndoNothing } else { Rule::QuantityOver }));
     }
     let lot = index.lot_of(pack)?.ok_or_else(|| Problem::new(Rule::LotAbsent))?.lot;
-    let batch = Batch::find(&index, &pack.product, &lot)?;
+    let mut batch = Batch::find(&index, &pack.product, &lot)?;
+    // Join the boxes that are counted under a linked code. A second line would hide them from scans of this code.
+    for counted in scan::in_stock(&index, member, &pack.product, Some(&lot))? {
+        if journal.stock(&counted, site)?.contents.size() == u64::from(dispensing.full) {
+            batch = counted;
+            break;
+        }
+    }
     if let Some(full) = NonZeroU16::new(dispensing.full).filter(|full| full.get() > 1) {
         own::fix_pack_size(journal.tx, &batch.key(member), full)?;
     }

@@ -15,7 +15,7 @@ pub fn location(node: &Node, member: MemberId, text: Option<&str>) -> Result<Sit
     let similar: Vec<_> = wards.iter().filter(|ward| ward.name.eq_ignore_ascii_case(text)).collect();
     let named = exact.or(if let [only] = similar.as_slice() { Some(*only) } else { None });
     let site = named.map(|ward| ward.site).or_else(|| text.parse().ok()).map(SiteId);
-    let is_store = |language| phrase("word.store", &[], language).eq_ignore_ascii_case(text);
+    let is_store = |language| text == "药库" || phrase("word.store", &[], language).eq_ignore_ascii_case(text);
     let by_name = || [Language::English, Language::Chinese].into_iter().any(is_store).then(|| store(node));
     site.or_else(by_name).ok_or_else(|| unknown(text))
 }
