@@ -32,9 +32,13 @@ const LEAVES: Record<number, [GroupName, Part[]]> = {
   18: ["lot", [state, ["expiry", 4, "day"], ["recorder", 4, "number"], ["role", 1, "role"], ["keyNumber", 2, "number"], ["recordDay", 4, "day"], lot]],
 };
 
+/** The type of a lot whose recall a hospital has reported. Its flag says whether it begins like type 3 or type 18. */
+const REPORTED_LOT = 26;
+
 /** What the record is called whose value lies so far ahead. */
 export function recordAt(cursor: Cursor, ahead: number): GroupName {
-  return LEAVES[cursor.peek(ahead + 1)]?.[0] ?? "record";
+  const type = cursor.peek(ahead + 1);
+  return type === REPORTED_LOT ? "lot" : (LEAVES[type]?.[0] ?? "record");
 }
 
 /** Names the fields of a leaf's value. What is newer than this page, or of no interest here, is one field. */
@@ -43,7 +47,9 @@ export function leaf(cursor: Cursor, length: number): void {
   const isKnown = cursor.peek() === 0;
   cursor.take("leafVersion", 1, "number");
   if (cursor.at < end) {
-    const [, parts] = (isKnown && LEAVES[cursor.number("leafType", 1)]) || ["record", []];
+    let type = isKnown ? cursor.number("leafType", 1) : 0;
+    if (type === REPORTED_LOT && end - cursor.at >= 2) type = cursor.peek(end - cursor.at - 2) === 1 ? 18 : 3;
+    const [, parts] = LEAVES[type] ?? ["record", []];
     for (const [name, size, as] of parts) {
       const next = typeof size === "number" ? size : cursor.at < end ? size(cursor) : 1;
       // A damaged record may be too short for its fields.
