@@ -186,7 +186,9 @@ async fn counted_boxes(node: &TestNode) -> Value {
     };
     post(node, ME, "/v1/goods-in", json!({ "lines": [line("A"), line("B")] })).await;
     let clerk = node.token_of(ME, &[StaffRole::Records], PurposeOfUse::Treat);
-    let created = node.call("POST", "/fhir/Patient", Some(&clerk), r#"{"resourceType":"Patient"}"#).await;
+    let created = node
+        .call("POST", "/fhir/Patient", Some(&clerk), r#"{"resourceType":"Patient","name":[{"text":"Example"}]}"#)
+        .await;
     assert_eq!(created.status, 201, "{}", created.text());
     json!({ "patient": created.headers["location"].to_str().unwrap().split('/').nth(3), "code": TRACE_CODE, "lot": "A" })
 }

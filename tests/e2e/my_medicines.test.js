@@ -89,7 +89,7 @@ test("packs with Chinese and German codes are known by them", { timeout: 60_000 
 });
 
 async function isKnown(t, product, family, serial, code) {
-  const lot = "LOT-C";
+  const lot = `LOT-${family.toUpperCase()}`;
   const info = { name_zh: "阿莫西林", name_en: "Amoxicillin", holder: "华北制药", form: "capsule", strength: "250 mg", pack_size: "24" };
   await asked(node, "/v1/medicines", { product, ...info });
   await asked(node, "/v1/lots", { product, lot, expiry: `${new Date().getUTCFullYear() + 2}-06-30` });

@@ -297,6 +297,14 @@ impl ReleaseFixture {
             if path == "/v1/stock/levels" && self.release.ends_with("22be789") {
                 before["levels"][0]["packs"] = json!(before["levels"][0]["packs"].as_u64().expect("a count") - 1);
             }
+            // This release missed a recall under the medicine's other code. The node applies it soon after it starts.
+            if path == "/v1/stock/counted" && self.release.ends_with("released-pharmacy/6fa3dd4") {
+                before["balances"][0]["is_usable"] = json!(false);
+                let deadline = Instant::now() + Duration::from_secs(60);
+                while api.get(path)["balances"][0]["is_usable"] == true && Instant::now() < deadline {
+                    thread::sleep(Duration::from_millis(100));
+                }
+            }
             // Stock levels count only unexpired packs, so ignore the pack count once the lot has expired.
             let is_outdated = path == "/v1/stock/levels" && has_expired(&verdict(self, &scan("A1"), "holder"));
             let before = without(before, if is_outdated { &["packs"] } else { &[] });
