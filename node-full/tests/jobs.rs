@@ -47,20 +47,39 @@ impl WriteBarrier for CrashImages {
     }
 }
 
+/// Copies the folder as it was at one moment. Another thread may still be writing, and no crash leaves files of
+/// different ages, so this reads until two passes agree.
 pub(crate) fn copy_folder(from: &Path, to: &Path) {
-    fs::create_dir(to).unwrap();
-    fs::set_permissions(to, fs::metadata(from).unwrap().permissions()).unwrap();
-    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
-        let target = to.join(entry.file_name());
-        if entry.path().is_dir() {
-            copy_folder(&entry.path(), &target);
-        } else if entry.file_name() != FOLDER_MARKER
-            && let Err(error) = fs::copy(entry.path(), target)
-        {
-            // A temporary file can disappear meanwhile.
-            assert_eq!(error.kind(), std::io::ErrorKind::NotFound);
+    let mut entries = read_folder(from);
+    loop {
+        let again = read_folder(from);
+        if again == entries {
+            break;
+        }
+        entries = again;
+    }
+    for (path, permissions, contents) in entries {
+        let target = to.join(path.strip_prefix(from).unwrap());
+        contents.map_or_else(|| fs::create_dir(&target), |bytes| fs::write(&target, bytes)).unwrap();
+        fs::set_permissions(target, permissions).unwrap();
+    }
+}
+
+/// Reads a folder and everything in it, parents first. Folders have no contents.
+fn read_folder(folder: &Path) -> Vec<(PathBuf, fs::Permissions, Option<Vec<u8>>)> {
+    let mut entries = vec![(folder.to_owned(), fs::metadata(folder).unwrap().permissions(), None)];
+    for path in fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
+        if path.is_dir() {
+            entries.extend(read_folder(&path));
+        } else if !path.ends_with(FOLDER_MARKER) {
+            match fs::read(&path).and_then(|bytes| Ok((fs::metadata(&path)?.permissions(), bytes))) {
+                Ok((permissions, bytes)) => entries.push((path, permissions, Some(bytes))),
+                // A temporary file can disappear meanwhile.
+                Err(error) => assert_eq!(error.kind(), std::io::ErrorKind::NotFound),
+            }
         }
     }
+    entries
 }
 
 /// Sends a request, and restarts a copy of the node from each of its writes. Unless nothing was stored yet, each copy
