@@ -52,18 +52,24 @@ impl ProvedHeightCache {
 
     /// Returns the greatest height at which `path` was seen.
     pub(super) fn newest(&self, path: &Path) -> Option<Height> {
-        self.0.iter().find(|(known, _)| known == path).map(|(_, height)| *height)
+        self.0.get(self.position(path)?).map(|(_, height)| *height)
     }
 
     /// Records that `path` was seen at `height`. Evicts the oldest entry if a new one would exceed [`MAX_SEEN`].
     pub(super) fn remember(&mut self, path: &Path, height: Height) {
-        let position = self.0.iter().position(|(known, _)| known == path);
+        let position = self.position(path);
         let newest = position.and_then(|index| self.0.get(index)).map_or(height, |(_, known)| height.max(*known));
         let oldest = (self.0.len() >= MAX_SEEN).then_some(0);
         if let Some(place) = position.or(oldest) {
             self.0.remove(place);
         }
         self.0.push((*path, newest));
+    }
+
+    fn position(&self, path: &Path) -> Option<usize> {
+        // Paths of one product start alike, and WebAssembly compares arrays byte by byte.
+        let last = path.as_bytes()[31];
+        self.0.iter().position(|(known, _)| known.as_bytes()[31] == last && known == path)
     }
 
     /// Iterates over paths and heights, oldest entry first.
