@@ -25,6 +25,10 @@ use medproof_core::{genesis::Genesis, header::UnixMillis, identity::MemberId};
 use medproof_ledger::node::Node;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use sha2::{Digest, Sha256};
+use std::{
+    collections::HashSet,
+    sync::{Arc, Mutex, PoisonError},
+};
 
 /// The signer of one node's tokens.
 pub struct TokenIssuer {
@@ -38,6 +42,8 @@ pub struct TokenVerifier {
     key: VerifyingKey,
     kid: String,
     name: String,
+    /// The hashes of tokens whose signature is valid. Their claims are still checked at each use.
+    verified: Arc<Mutex<HashSet<[u8; 32]>>>,
 }
 
 /// A token's claims: those of RFC 7519 section 4, and MedProof's own.
@@ -104,7 +110,7 @@ impl TokenIssuer {
     /// Returns the matching verifier.
     pub fn verifier(&self) -> TokenVerifier {
         let key = self.key.verifying_key();
-        TokenVerifier { key, kid: kid(&key), name: self.name.clone() }
+        TokenVerifier { key, kid: kid(&key), name: self.name.clone(), verified: Arc::default() }
     }
 
     /// Issues a token for `caller` that is valid for `hours`, at most [`MAX_HOURS`].
@@ -157,6 +163,9 @@ impl TokenIssuer {
     }
 }
 
+/// Maximum number of tokens whose signature is cached.
+const MAX_CACHED_TOKENS: usize = 10_000;
+
 impl TokenVerifier {
     /// Verifies a token's signature and its validity at `now`, and returns the caller that it identifies. This does not
     /// check whether the token's session has ended: see `Accounts::authenticate`.
@@ -175,11 +184,25 @@ impl TokenVerifier {
         let signature = URL_SAFE_NO_PAD.decode(signature).ok();
         let signature = signature.and_then(|bytes| Signature::from_slice(&bytes).ok());
         let signature = signature.ok_or_else(|| NodeError::new(Code::TokenMalformed))?;
-        let verified = self.key.verify_strict(message.as_bytes(), &signature);
-        verified.map_err(|_| NodeError::new(Code::TokenSignature))?;
+        self.check_signature(message, &signature)?;
         // Parse the claims only after the signature has been verified.
         let TokenPayload { claims, scope } = parse(claims)?;
         Ok((self.check_claims(claims, now.0 / 1_000)?, scope))
+    }
+
+    fn check_signature(&self, message: &str, signature: &Signature) -> Result {
+        let cache = || self.verified.lock().unwrap_or_else(PoisonError::into_inner);
+        let hash = Sha256::new_with_prefix(signature.to_bytes()).chain_update(message).finalize().into();
+        if cache().contains(&hash) {
+            return Ok(());
+        }
+        self.key.verify_strict(message.as_bytes(), signature).map_err(|_| NodeError::new(Code::TokenSignature))?;
+        let mut cache = cache();
+        if cache.len() >= MAX_CACHED_TOKENS {
+            cache.clear();
+        }
+        cache.insert(hash);
+        Ok(())
     }
 
     fn check_header(&self, text: &str) -> Result {

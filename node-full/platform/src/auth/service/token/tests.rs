@@ -124,3 +124,17 @@ fn only_a_bearer_header_carries_a_token() {
     assert_eq!(code(""), "token.malformed");
     assert_eq!(code(".."), "token.malformed");
 }
+
+#[test]
+fn a_cached_signature_covers_no_other_claims_and_no_later_time() {
+    let verifier = issuer().verifier();
+    let check = |token: &str, now| verifier.check(token, now).map(drop).map_err(|error| error.code());
+    let token = issuer().sign(&claims()).expect("signed");
+    let other = Claims { mp_member: 5, ..claims() };
+    let forged = token.replace(&part(&claims()).expect("JSON"), &part(&other).expect("JSON"));
+    for _ in 0..2 {
+        assert_eq!(check(&token, NOW), Ok(()));
+        assert_eq!(check(&forged, NOW), Err(Code::TokenSignature));
+        assert_eq!(check(&token, UnixMillis(NOW.0 + 60_000)), Err(Code::TokenExpired));
+    }
+}
