@@ -186,3 +186,17 @@ async fn client_advances_with_updates() {
     assert!(advanced.history_shown && advanced.newer);
     server.consensus.stop().await.expect("stopped");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_forged_event_is_refused_beside_the_nodes_own() {
+    use medproof_core::{event::Event, hash::Digest, keys::Signature};
+    let server = stocked(2).await;
+    let dispense =
+        |number| Act::Dispense(ItemsAtSite { site: SITE, items: server.items(Capacity::Holder, &[pack(number)]) });
+    let body = medproof_rules::body::EventBody::new(Digest::ZERO, dispense(1));
+    let signed = server.node.sign(ME, Role::Hospital, &body).expect("signed");
+    let forged = Event::new(signed.head().clone(), signed.body().to_vec(), Signature([1; 64])).expect("an event");
+    let ((), refused) = tokio::join!(server.submit(Role::Hospital, dispense(0)), server.node.submit(forged));
+    assert_eq!(refused.map_err(|error| error.code().as_str()), Err("rules.event.signature"));
+    server.consensus.stop().await.expect("stopped");
+}

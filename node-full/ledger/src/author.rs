@@ -119,9 +119,19 @@ impl EventSigner {
         body: Vec<u8>,
         leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
     ) -> Result<Event> {
+        self.sign_returning_key(intent, body, leaf).map(|(event, _)| event)
+    }
+
+    /// Like [`Self::sign`], and also returns the key that signed.
+    pub(crate) fn sign_returning_key(
+        &self,
+        intent: EventSigningParams,
+        body: Vec<u8>,
+        leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
+    ) -> Result<(Event, PublicKey)> {
         let key = self.key(intent.member, leaf)?;
-        let counter = self.take_counter(&key, leaf)?;
-        self.sign_with(&key, EventSequence { key: key.number, lane: self.lane, counter }, None, intent, body)
+        let at = EventSequence { key: key.number, lane: self.lane, counter: self.take_counter(&key, leaf)? };
+        Ok((self.sign_with(&key, at, None, intent, body)?, key.public()))
     }
 
     /// Signs an event in the lane reserved for documents, using the next unused counter. The callback `leaf` reads the

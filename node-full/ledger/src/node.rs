@@ -42,7 +42,7 @@ use medproof_core::{
     header::{Height, UnixMillis},
     identity::{Day, MemberId},
     info::MemberInfo,
-    keys::KeyNumber,
+    keys::{KeyNumber, PublicKey},
     leaf::Leaf,
 };
 use medproof_rules::{
@@ -378,7 +378,11 @@ impl Node {
 
     /// Submits an event and waits until it is in a block on disk.
     pub async fn submit(&self, event: Event) -> Result<EventReceipt> {
-        match self.submit_bundle(EventBundle::new(vec![event])).await? {
+        self.submit_single(EventBundle::new(vec![event])).await
+    }
+
+    async fn submit_single(&self, bundle: EventBundle) -> Result<EventReceipt> {
+        match self.submit_bundle(bundle).await? {
             BundleOutcome::Accepted(receipts) => {
                 receipts.into_iter().next().ok_or_else(|| NodeError::new(Code::NodeStopped))
             }
@@ -397,7 +401,7 @@ impl Node {
     fn dry_run(&self, intent: EventSigningParams, body: Vec<u8>) -> Result<Option<NodeError>> {
         let view = self.view();
         let (event, key) = self.author.unsigned_next(intent, body, &|path| LedgerIndex::new(&view).leaf(path))?;
-        Ok(self.ledger.dry_run(&EventBundle::new(vec![event]), Some(key))?.map(|(_, error)| error))
+        Ok(self.ledger.refusal(&EventBundle::of_own_event(event, key))?.map(|(_, error)| error))
     }
 
     /// Returns the reason why the rules refuse an event in the newest state, if they do.
@@ -459,11 +463,12 @@ impl Node {
             if dispenses_one_pack(&body.act) { check() } else { block_in_place(check) }?;
         }
         let started = Instant::now();
-        let mut event = self.sign(member, role, body)?;
+        let (mut event, mut key) = self.sign_returning_key(member, role, body)?;
         on_signed(&event)?;
         let mut tries = 0;
         loop {
-            match timeout(max_wait.saturating_sub(started.elapsed()), self.submit(event.clone())).await {
+            let submitted = self.submit_single(EventBundle::of_own_event(event.clone(), key));
+            match timeout(max_wait.saturating_sub(started.elapsed()), submitted).await {
                 Err(_) => return Ok(SubmitStatus::Waiting(event)),
                 Ok(Ok(receipt)) => return Ok(SubmitStatus::Accepted(receipt)),
                 Ok(Err(error)) if error.code() == Code::NodeBusy && max_wait < Duration::MAX => {
@@ -480,7 +485,7 @@ impl Node {
                         return Ok(SubmitStatus::Accepted(receipt));
                     }
                     if !is_counter_ahead(&error) {
-                        event = self.sign(member, role, body)?;
+                        (event, key) = self.sign_returning_key(member, role, body)?;
                         on_signed(&event)?;
                     }
                 }
@@ -536,9 +541,13 @@ impl Node {
 
     /// Signs an event for `member` in `role`.
     pub fn sign(&self, member: MemberId, role: Role, body: &EventBody) -> Result<Event> {
+        self.sign_returning_key(member, role, body).map(|(event, _)| event)
+    }
+
+    fn sign_returning_key(&self, member: MemberId, role: Role, body: &EventBody) -> Result<(Event, PublicKey)> {
         let view = self.view();
         let intent = EventSigningParams { member, role, kind: body.kind() };
-        self.author.sign(intent, self.encode(intent, body)?, &|path| LedgerIndex::new(&view).leaf(path))
+        self.author.sign_returning_key(intent, self.encode(intent, body)?, &|path| LedgerIndex::new(&view).leaf(path))
     }
 
     /// Encodes a body with the attachment that the sender's contracts need. An overridden contract still runs, unless a
@@ -611,6 +620,7 @@ pub fn peers(folder: &DataFolder, config: &Config) -> Result<Vec<PeerAddress>> {
 
 fn dispenses_one_pack(act: &Act) -> bool {
     matches!(act, Act::Dispense(fields) if fields.items.units.is_empty() && fields.items.packs.len() == 1)
+        || matches!(act, Act::DispensePartly(fields) if fields.portions.len() == 1)
 }
 
 fn member_row(member: MemberId, info: &MemberInfo) -> RowWrite {

@@ -14,6 +14,7 @@ use medproof_core::{
     event::Event,
     hash::{Digest, sha256},
     header::{Height, UnixMillis},
+    keys::PublicKey,
     log::LeafIndex,
 };
 use std::{
@@ -49,6 +50,8 @@ pub struct EventReceipt {
 pub struct EventBundle {
     name: Digest,
     events: Arc<[Event]>,
+    /// The key whose signatures need no verification.
+    assumed_signer: Option<PublicKey>,
     len_bytes: usize,
 }
 
@@ -82,7 +85,18 @@ impl EventBundle {
         let len_bytes =
             events.iter().map(|event| event.body().len() + event.head().to_wire().len() + EVENT_OVERHEAD_BYTES);
         let ids: Vec<u8> = events.iter().flat_map(|event| event.head().id().0).collect();
-        Self { name: sha256(&ids), len_bytes: len_bytes.sum(), events: events.into() }
+        Self { name: sha256(&ids), len_bytes: len_bytes.sum(), events: events.into(), assumed_signer: None }
+    }
+
+    /// Creates a bundle of an event that this process has just signed with `key`, or only dry-runs. Other nodes still
+    /// verify the signature.
+    pub(crate) fn of_own_event(event: Event, key: PublicKey) -> Self {
+        Self { assumed_signer: Some(key), ..Self::new(vec![event]) }
+    }
+
+    /// Returns the key that was passed to [`Self::of_own_event`].
+    pub(crate) const fn assumed_signer(&self) -> Option<PublicKey> {
+        self.assumed_signer
     }
 
     /// Returns the bundle's identifier, which is the hash of its event ids.

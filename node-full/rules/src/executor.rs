@@ -80,8 +80,8 @@ impl<'s> BlockExecutor<'s> {
         Self { contract_runner: Some(runner), ..self }
     }
 
-    /// Treats every event as signed by `key`, for a dry run of events that are not signed yet. The result must never
-    /// become a block.
+    /// Treats every event as signed by `key`, for a dry run or for events that the caller has just signed. Never use it
+    /// for events that were received or stored.
     #[must_use]
     pub fn assuming_signer(self, key: Option<PublicKey>) -> Self {
         Self { assumed_signer: key, ..self }

@@ -17,7 +17,6 @@ use medproof_core::{
     event::Event,
     hash::Digest,
     header::{Header, HeaderFields, Height, UnixMillis},
-    keys::PublicKey,
     leaf::{Leaf, LeafPathBuilder},
     state::Path,
 };
@@ -60,14 +59,9 @@ impl CandidateBlock {
     }
 
     /// Dry-runs a bundle on `view` at `time` and returns any refusal. With several validators, a bundle that is too
-    /// slow to execute is also refused. If the events are not signed yet, `assumed_signer` is the key that will sign them.
-    pub(crate) fn refused(
-        view: &StoreView,
-        bundle: &EventBundle,
-        time: UnixMillis,
-        assumed_signer: Option<PublicKey>,
-    ) -> Result<Vec<RefusedBundle>> {
-        let limits = BlockBuildLimits { assumed_signer, ..BlockBuildLimits::of(view)? };
+    /// slow to execute is also refused.
+    pub(crate) fn refused(view: &StoreView, bundle: &EventBundle, time: UnixMillis) -> Result<Vec<RefusedBundle>> {
+        let limits = BlockBuildLimits::of(view)?;
         execute(view, std::slice::from_ref(bundle), time, &limits).map(|executed| executed.refused)
     }
 
@@ -154,20 +148,12 @@ struct BlockBuildLimits {
     leaves: usize,
     /// The fuel for contracts.
     budget: Budget,
-    /// The key whose signatures are not verified. Only dry runs set it.
-    assumed_signer: Option<PublicKey>,
 }
 
 impl BlockBuildLimits {
     /// No limits. Use this to execute other validators' blocks, because a block's validity must not depend on this
     /// node's speed.
-    const NONE: Self = Self {
-        start_deadline: None,
-        finish_deadline: None,
-        leaves: usize::MAX,
-        budget: Budget::Replay,
-        assumed_signer: None,
-    };
+    const NONE: Self = Self { start_deadline: None, finish_deadline: None, leaves: usize::MAX, budget: Budget::Replay };
 
     fn of(view: &StoreView) -> Result<Self> {
         let now = Instant::now();
@@ -179,7 +165,6 @@ impl BlockBuildLimits {
             finish_deadline: Some(now + MAX_BUNDLE_TIME),
             leaves: MAX_BLOCK_LEAVES,
             budget: Budget::Propose,
-            assumed_signer: None,
         })
     }
 
@@ -207,9 +192,7 @@ fn execute(
     limits: &BlockBuildLimits,
 ) -> Result<ExecutionResult> {
     let (state, runner, index) = (StoreViewAdapter(view), BlockRunner::new(limits.budget), LedgerIndex::new(view));
-    let mut executor = BlockExecutor::new(*chain_id(view), &state, time)
-        .with_contracts(&runner)
-        .assuming_signer(limits.assumed_signer);
+    let mut executor = BlockExecutor::new(*chain_id(view), &state, time).with_contracts(&runner);
     let mut quota = ContractQuota::of_fuel(index);
     let (mut events, mut applied, mut refused) = (Vec::new(), Vec::new(), Vec::new());
     for (number, bundle) in bundles.iter().enumerate() {
@@ -219,6 +202,7 @@ fn execute(
         if !quota.admits(bundle) {
             continue;
         }
+        executor = executor.assuming_signer(bundle.assumed_signer());
         let fuel_before = runner.fuel_used();
         let outcome = executor.apply_all_while(bundle.events(), || !has_passed(limits.finish_deadline));
         quota.charge(bundle, runner.fuel_used() - fuel_before);

@@ -44,7 +44,6 @@ use medproof_core::{
     handover::ValidatorSetChange,
     hash::Digest,
     header::{Header, Height, UnixMillis},
-    keys::PublicKey,
     leaf::{ChainParameters, Leaf, LeafPathBuilder},
     log::LeafIndex,
     validators::ValidatorSet,
@@ -202,21 +201,12 @@ impl Ledger {
     /// Checks a bundle against the newest state, and returns the index of the refused event and the reason. A later
     /// block may change the result.
     pub fn refusal(&self, bundle: &EventBundle) -> Result<Option<(usize, NodeError)>> {
-        self.dry_run(bundle, None)
-    }
-
-    /// Like [`Self::refusal`], but treats the events as signed by `assumed_signer`, if it is given.
-    pub(crate) fn dry_run(
-        &self,
-        bundle: &EventBundle,
-        assumed_signer: Option<PublicKey>,
-    ) -> Result<Option<(usize, NodeError)>> {
         let view = self.view();
         if let Some(error) = deduplication::refusal(&view, bundle)? {
             return Ok(Some((0, error)));
         }
         let time = UnixMillis(self.clock.now().0.max(tip(&view)?.time().0 + 1));
-        let refused = CandidateBlock::refused(&view, bundle, time, assumed_signer)?.pop();
+        let refused = CandidateBlock::refused(&view, bundle, time)?.pop();
         Ok(refused.map(|(_, position, refusal)| (position, refusal)))
     }
 
