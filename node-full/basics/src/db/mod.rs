@@ -66,6 +66,11 @@ impl Database {
         Snapshot::of(&self.rows)
     }
 
+    /// Runs `work` on a snapshot of the durable rows, and discards its writes. Takes no lock.
+    pub fn inspect<T>(&self, work: impl FnOnce(&Transaction<'_>) -> T) -> T {
+        work(&Transaction::new(&self.read()))
+    }
+
     /// Runs `work` in a transaction, and returns once everything that it wrote or read is durable. If `work` fails,
     /// nothing is written.
     ///
@@ -77,6 +82,16 @@ impl Database {
         work: impl FnOnce(&Transaction<'_>) -> std::result::Result<T, E>,
     ) -> std::result::Result<T, E> {
         self.queue.run(&*self.rows, scope.into(), work)
+    }
+
+    /// Like [`Self::write`], but waits without occupying a thread. `work` runs on the runtime's worker, so it must be
+    /// short. If the future is dropped, the transaction may still be written.
+    pub async fn write_async<T, E: From<NodeError>>(
+        &self,
+        scope: impl Into<Scope>,
+        work: impl FnOnce(&Transaction<'_>) -> std::result::Result<T, E>,
+    ) -> std::result::Result<T, E> {
+        self.queue.run_async(&*self.rows, scope.into(), work).await
     }
 
     /// Runs `fill`, which derives rows from those of earlier releases, unless it has already completed under this name.
@@ -122,5 +137,5 @@ pub fn write_to<T>(
     rows.commit_queue().run(rows, scope.into(), work)
 }
 
-/// The names of the backfills that are complete.
-const BACKFILLED: Table<String, ()> = Table::new("backfilled");
+/// The names of the backfills that need not start again. See [`Database::backfill`].
+pub const BACKFILLED: Table<String, ()> = Table::new("backfilled");

@@ -8,12 +8,12 @@ use crate::{
     code::Code,
     db::rows::{KeyValuePair, RowStore},
     error::{NodeError, Result},
-    group_commit::blocking,
+    group_commit::{GroupCommit, blocking},
 };
 use medproof_core::identity::MemberId;
 use std::{
     cell::Cell,
-    collections::HashSet,
+    collections::HashMap,
     mem,
     sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError},
 };
@@ -32,14 +32,15 @@ pub enum Scope {
 #[derive(Debug, Default)]
 pub struct CommitQueue {
     state: Mutex<State>,
-    scope_released: Condvar,
+    scopes: Mutex<HashMap<Scope, Arc<ScopeLock>>>,
+    /// The tasks that wait for the disk. One of them blocks for all.
+    waiting_tasks: GroupCommit<Outcome>,
     group_written: Condvar,
     pub(super) mutexes: super::keyed_mutex::KeyedMutexes,
 }
 
 #[derive(Debug, Default)]
 struct State {
-    locked: HashSet<Scope>,
     /// The transactions that are being written.
     writing: Option<Group>,
     /// The transactions for the next write.
@@ -63,8 +64,18 @@ struct QueuedLayer<'a> {
     was_read: Cell<bool>,
 }
 
-/// The lock on a scope.
-struct ScopeGuard<'a>(&'a CommitQueue, Scope);
+/// The lock of one scope.
+#[derive(Debug, Default)]
+struct ScopeLock {
+    threads: Mutex<()>,
+    /// Tasks queue up here first, so that only one of them can occupy a thread.
+    tasks: tokio::sync::Mutex<()>,
+}
+
+/// A held [`ScopeLock`].
+struct ScopeGuard<'a> {
+    _locked: MutexGuard<'a, ()>,
+}
 
 /// Ends the write in progress when dropped, even if the store panicked.
 struct WriteGuard<'a>(&'a CommitQueue, Result);
@@ -80,14 +91,27 @@ impl CommitQueue {
         scope: Scope,
         work: impl FnOnce(&Transaction<'_>) -> std::result::Result<T, E>,
     ) -> std::result::Result<T, E> {
-        // Erasing the closure's type keeps one copy of `execute` and of Tokio's code in the program.
-        let mut work = Some(work);
-        let mut result = None;
-        self.execute(rows, scope, &mut |tx| {
-            result = work.take().map(|work| work(tx));
-            matches!(result, Some(Ok(_)))
-        })?;
-        result.ok_or_else(|| NodeError::new(Code::NodeStopped))?
+        let mut result = Err(NodeError::new(Code::NodeStopped));
+        self.execute(rows, scope, &mut storing_result(work, &mut result))?;
+        result?
+    }
+
+    pub(super) async fn run_async<T, E: From<NodeError>>(
+        &self,
+        rows: &dyn RowStore,
+        scope: Scope,
+        work: impl FnOnce(&Transaction<'_>) -> std::result::Result<T, E>,
+    ) -> std::result::Result<T, E> {
+        let scope = self.scope_lock(scope);
+        let mut result = Err(NodeError::new(Code::NodeStopped));
+        let turn = scope.tasks.lock().await;
+        let outcome = self.stage(rows, &scope, &mut storing_result(work, &mut result))?;
+        drop(turn);
+        if let Some(outcome) = outcome {
+            let wait = |outcomes: &[Arc<Outcome>]| outcomes.iter().try_for_each(|outcome| self.wait(rows, outcome));
+            self.waiting_tasks.submit(outcome, wait).await?;
+        }
+        result?
     }
 
     /// Runs `work`, and commits its writes if it returns true.
@@ -96,7 +120,7 @@ impl CommitQueue {
             return Err(NodeError::new(Code::NodeStore).with("cause", "a transaction was started inside another"));
         }
         blocking(|| {
-            let outcome = self.stage(rows, scope, work)?;
+            let outcome = self.stage(rows, &self.scope_lock(scope), work)?;
             outcome.map_or(Ok(()), |outcome| self.wait(rows, &outcome))
         })
     }
@@ -105,10 +129,10 @@ impl CommitQueue {
     fn stage(
         &self,
         rows: &dyn RowStore,
-        scope: Scope,
+        scope: &ScopeLock,
         work: &mut dyn FnMut(&Transaction<'_>) -> bool,
     ) -> Result<Option<Outcome>> {
-        let _guard = self.lock_scope(scope);
+        let _guard = scope.lock();
         let state = self.state();
         // Under the lock, no group can leave the queue without being in the snapshot.
         let (view, unversioned) = (rows.snapshot(), Indirect(rows));
@@ -149,16 +173,36 @@ impl CommitQueue {
         }
     }
 
-    fn lock_scope(&self, scope: Scope) -> ScopeGuard<'_> {
-        let is_locked = |state: &mut State| state.locked.contains(&scope);
-        let mut state = self.scope_released.wait_while(self.state(), is_locked).unwrap_or_else(PoisonError::into_inner);
-        state.locked.insert(scope);
-        IS_IN_TRANSACTION.set(true);
-        ScopeGuard(self, scope)
+    fn scope_lock(&self, scope: Scope) -> Arc<ScopeLock> {
+        Arc::clone(self.scopes.lock().unwrap_or_else(PoisonError::into_inner).entry(scope).or_default())
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl ScopeLock {
+    fn lock(&self) -> ScopeGuard<'_> {
+        let wait = || blocking(|| self.threads.lock().unwrap_or_else(PoisonError::into_inner));
+        let guard = ScopeGuard { _locked: self.threads.try_lock().ok().unwrap_or_else(wait) };
+        IS_IN_TRANSACTION.set(true);
+        guard
+    }
+}
+
+/// Wraps `work` so that it stores its result and returns true on success. Erasing the closure's type this way keeps one
+/// copy of the queue's and of Tokio's code in the program.
+fn storing_result<T, E>(
+    work: impl FnOnce(&Transaction<'_>) -> std::result::Result<T, E>,
+    result: &mut Result<std::result::Result<T, E>>,
+) -> impl FnMut(&Transaction<'_>) -> bool {
+    let mut work = Some(work);
+    move |tx| {
+        if let Some(work) = work.take() {
+            *result = Ok(work(tx));
+        }
+        matches!(result, Ok(Ok(_)))
     }
 }
 
@@ -209,8 +253,6 @@ impl Drop for WriteGuard<'_> {
 impl Drop for ScopeGuard<'_> {
     fn drop(&mut self) {
         IS_IN_TRANSACTION.set(false);
-        self.0.state().locked.remove(&self.1);
-        self.0.scope_released.notify_all();
     }
 }
 

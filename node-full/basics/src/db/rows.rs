@@ -79,7 +79,7 @@ impl InMemoryRowStore {
 #[cfg(any(test, feature = "test-support"))]
 impl RowStore for InMemoryRowStore {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        Ok(self.pairs(table).into_iter().find(|(at, _)| at == key).map(|(_, value)| value))
+        Ok(self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner).get(&(table, key.to_vec())).cloned())
     }
 
     fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {

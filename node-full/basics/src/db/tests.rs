@@ -258,3 +258,29 @@ fn a_transaction_fails_if_a_write_that_it_read_fails_while_it_runs() {
         assert_eq!(second, Err(error.clone()));
     });
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn tasks_and_threads_share_a_scope_and_return_only_what_is_durable() {
+    let (_, db) = open();
+    let mut callers = tokio::task::JoinSet::new();
+    for number in 0..200 {
+        let db = db.clone();
+        callers.spawn(async move {
+            let count =
+                if number % 5 == 0 { db.write("test", increment) } else { db.write_async("test", increment).await };
+            assert!(NUMBERS.require(&db.read(), &(0, 0)).unwrap() >= count.unwrap());
+        });
+    }
+    callers.join_all().await;
+    assert_eq!(NUMBERS.get(&db.read(), &(0, 0)), Ok(Some(200)));
+}
+
+#[tokio::test]
+async fn a_failed_write_fails_its_task() {
+    let (store, db) = open();
+    let (_starts, verdict) = hold_writes(&store);
+    let error = NodeError::new(Code::NodeStore);
+    verdict.send(Err(error.clone())).unwrap();
+    assert_eq!(db.write_async("test", increment).await, Err(error));
+    assert_eq!(NUMBERS.get(&db.read(), &(0, 0)), Ok(None));
+}

@@ -5,11 +5,11 @@ use crate::{
     db::rows::{KeyValuePair, RowChange},
     error::Result,
 };
-use std::{collections::BTreeMap, iter};
+use std::{collections::BTreeMap, iter, sync::Arc};
 
-/// New values by table and key. `None` removes a row.
+/// New values by table and key. `None` removes a row. Copies share each table until they change it.
 #[derive(Clone, Debug, Default)]
-pub(super) struct WriteSet(BTreeMap<&'static str, TableChanges>);
+pub(super) struct WriteSet(BTreeMap<&'static str, Arc<TableChanges>>);
 
 type TableChanges = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 
@@ -19,7 +19,7 @@ impl WriteSet {
     }
 
     pub(super) fn len(&self) -> usize {
-        self.0.values().map(BTreeMap::len).sum()
+        self.0.values().map(|changes| changes.len()).sum()
     }
 
     pub(super) fn touches(&self, table: &str) -> bool {
@@ -27,13 +27,13 @@ impl WriteSet {
     }
 
     pub(super) fn set(&mut self, table: &'static str, key: Vec<u8>, value: Option<Vec<u8>>) {
-        self.0.entry(table).or_default().insert(key, value);
+        Arc::make_mut(self.0.entry(table).or_default()).insert(key, value);
     }
 
     /// Applies `later` on top of these changes.
     pub(super) fn extend(&mut self, later: Self) {
         for (table, changes) in later.0 {
-            self.0.entry(table).or_default().extend(changes);
+            Arc::make_mut(self.0.entry(table).or_default()).extend(Arc::unwrap_or_clone(changes));
         }
     }
 
