@@ -5,7 +5,7 @@ use crate::{
     damaged,
     seal::RowLocation,
     storage::ResourceMeta,
-    tables::{ACCESSES, LockedStore},
+    tables::{ACCESSES, RecordTransaction},
 };
 use medproof_basics::{alert::Alert, caller::PurposeOfUse, db::Codec, error::Result, keyring};
 use serde_json::json;
@@ -45,7 +45,7 @@ impl PatientRecordStore {
     }
 }
 
-impl LockedStore<'_> {
+impl RecordTransaction<'_> {
     /// Logs an access to resources. Emergency access also raises an alert for review, at most once per hour and patient.
     pub(crate) fn log_access(
         &self,

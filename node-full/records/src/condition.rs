@@ -7,7 +7,7 @@ use crate::{
     element::{ScalarElement, shortened},
     reference::{self, rewrite_references},
     resource::expected_format,
-    storage::RecordStoreState,
+    tables::RecordTransaction,
 };
 use medproof_basics::{
     code::Code,
@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A resolver of conditional references, and of references to other entries of a bundle.
 pub(crate) struct Resolver<'a> {
-    pub(crate) storage: &'a RecordStoreState,
+    pub(crate) storage: &'a RecordTransaction<'a>,
     pub(crate) member: MemberId,
     /// Returns `TYPE/ID` for a reference to another entry.
     pub(crate) local: &'a dyn Fn(&ScalarElement) -> Result<Option<String>>,
@@ -36,7 +36,7 @@ impl PatientRecordStore {
         if draft.conditional_types().next().is_none() {
             return draft.validate().map(|()| draft);
         }
-        self.search_transaction(draft.searches_records(), |storage| {
+        self.transaction(|storage| {
             Resolver { storage, member: context.caller.member, local: &|_| Ok(None) }.resolve(&draft)
         })
     }
@@ -81,17 +81,19 @@ impl Resolver<'_> {
     }
 }
 
-impl RecordStoreState {
+impl RecordTransaction<'_> {
     /// Returns the member's resources of `kind` that match `search`.
     pub(crate) fn matches(
         &self,
         member: MemberId,
         kind: FhirResourceType,
         search: &FhirSearch,
-    ) -> BTreeSet<ResourceId> {
-        let mut found = self.find_kept(member, kind, search.criteria());
-        found.retain(|id| self.is_about(member, *id, search.patient()));
-        found
+    ) -> Result<BTreeSet<ResourceId>> {
+        let mut found = BTreeSet::new();
+        for id in self.find_kept(member, kind, search.criteria())? {
+            found.extend(self.is_about(member, id, search.patient())?.then_some(id));
+        }
+        Ok(found)
     }
 
     /// Returns the resource that a condition matches. Fails if several match, or if the match is a record about
@@ -103,10 +105,10 @@ impl RecordStoreState {
         search: &FhirSearch,
         patient: Option<ResourceId>,
     ) -> Result<Option<ResourceId>> {
-        let mut found = self.matches(member, kind, search).into_iter();
+        let mut found = self.matches(member, kind, search)?.into_iter();
         match (found.next(), found.next()) {
             (_, Some(_)) => Err(NodeError::new(Code::RecordSeveral)),
-            (Some(id), _) if id.is_record() && !self.is_about(member, id, patient) => {
+            (Some(id), _) if id.is_record() && !self.is_about(member, id, patient)? => {
                 Err(NodeError::new(Code::RecordPatient))
             }
             (id, _) => Ok(id),
@@ -114,17 +116,12 @@ impl RecordStoreState {
     }
 
     /// Returns true if `id` belongs to `patient`, following merges, or if no patient is given.
-    fn is_about(&self, member: MemberId, id: ResourceId, patient: Option<ResourceId>) -> bool {
-        patient.is_none_or(|patient| self.kept(member, patient) == self.kept(member, id.patient()))
+    fn is_about(&self, member: MemberId, id: ResourceId, patient: Option<ResourceId>) -> Result<bool> {
+        patient.map_or(Ok(true), |patient| Ok(self.kept(member, patient)? == self.kept(member, id.patient())?))
     }
 }
 
 impl FhirResource {
-    /// Returns true if a conditional reference searches for a record.
-    pub(crate) fn searches_records(&self) -> bool {
-        self.conditional_types().any(FhirResourceType::is_record)
-    }
-
     /// Returns the resource type of each conditional reference.
     fn conditional_types(&self) -> impl Iterator<Item = FhirResourceType> {
         self.references().filter_map(|element| Some(conditional(&element.value)?.0))

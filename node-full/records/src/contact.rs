@@ -3,7 +3,7 @@
 //! A call to a patient is a `Communication` whose `topic.text` is `recall PRODUCT LOT`, or `recall PRODUCT` for all lots.
 //! The patient is reached if the last call has the status `completed`.
 
-use crate::{FhirResource, FhirResourceType, PatientRecordStore, ResourceId};
+use crate::{FhirResource, PatientRecordStore, ResourceId, damaged, index::RecordTag};
 use medproof_basics::error::Result;
 use medproof_core::identity::MemberId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,16 +44,15 @@ impl PatientRecordStore {
 
     /// Returns the calls to a patient and to the duplicates merged into them, oldest first.
     fn calls(&self, member: MemberId, patient: ResourceId) -> Result<Vec<FhirResource>> {
-        let mut calls = Vec::new();
-        self.transaction(|storage| {
-            for patient in storage.merged_group(member, patient) {
-                for (id, meta) in storage.all_about(patient)? {
-                    if meta.kind == FhirResourceType::Communication {
-                        calls.push((meta.since, storage.version(id, &meta, meta.version)?.0.resource));
-                    }
+        let mut calls = self.snapshot(|storage| {
+            let mut calls = Vec::new();
+            for patient in storage.merged_group(member, patient)? {
+                for id in storage.tagged_about(member, &RecordTag::Call, patient)? {
+                    let meta = storage.metadata(id)?.ok_or_else(damaged)?;
+                    calls.push((meta.since, storage.version(id, &meta, meta.version)?.0.resource));
                 }
             }
-            Ok(())
+            Ok(calls)
         })?;
         calls.retain(|(_, call)| call.value("status") != Some("entered-in-error"));
         calls.sort_by_cached_key(|(since, call)| (call.value("sent").map(str::to_owned), *since));

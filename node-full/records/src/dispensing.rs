@@ -11,13 +11,13 @@
 use crate::{
     AccessAction, AccessContext, FhirResource, FhirResourceType, PAGE, PatientRecordStore, ResourceId, damaged,
     seal::RowSecret,
-    storage::{RecordStoreState, ResourceMeta},
-    tables::{EpochSealed, LockedStore},
+    storage::ResourceMeta,
+    tables::{EpochSealed, METADATA, RecordTransaction},
 };
 use medproof_basics::{
     clock::format_day,
     code::Code,
-    db::{Codec, Readable, Table},
+    db::{Codec, Table, Transaction},
     error::{NodeError, Result},
     struct_codec,
 };
@@ -63,14 +63,35 @@ impl PatientRecordStore {
     /// Links a dispensing to `patient`, unless an earlier attempt did. Refuses an unknown, merged or inactive
     /// patient.
     pub fn link(&self, context: AccessContext<'_>, key: &DispensingKey, patient: ResourceId) -> Result {
-        self.transaction(|storage| {
-            storage.require_patient(context, patient)?;
-            if LINKS.contains(storage.tx, key)? {
-                return Ok(());
-            }
-            storage.require_active(context, patient)?;
-            let link = DispensingRecordRef { record: patient.new_record(&Digest::ZERO)?, returned: 0 };
-            storage.save_link(key, &link)
+        self.link_with(context, key, patient, |_| Ok(()))
+    }
+
+    /// Like [`Self::link`], and runs `also` in the same transaction.
+    pub fn link_with(
+        &self,
+        context: AccessContext<'_>,
+        key: &DispensingKey,
+        patient: ResourceId,
+        also: impl FnOnce(&Transaction<'_>) -> Result,
+    ) -> Result {
+        self.transaction(|storage| storage.link(context, key, patient).and_then(|()| also(storage.tx)))
+    }
+
+    /// Like [`Self::link_with`], but waits without occupying a thread.
+    pub async fn link_async(
+        &self,
+        context: AccessContext<'_>,
+        key: &DispensingKey,
+        patient: ResourceId,
+        also: impl FnOnce(&Transaction<'_>) -> Result,
+    ) -> Result {
+        self.transaction_async(|storage| storage.link(context, key, patient).and_then(|()| also(storage.tx))).await
+    }
+
+    /// Returns true if the record of a linked dispensing is on disk.
+    pub fn is_recorded(&self, key: &DispensingKey) -> Result<bool> {
+        self.snapshot(|storage| {
+            storage.read_link(key)?.map_or(Ok(false), |link| METADATA.contains(storage.tx, &link.record))
         })
     }
 
@@ -82,19 +103,37 @@ impl PatientRecordStore {
         key: &DispensingKey,
         build: impl FnOnce(ResourceId) -> Result<Value>,
     ) -> Result<Option<ResourceId>> {
-        self.transaction(|storage| {
-            let Some(DispensingRecordRef { record, .. }) = storage.read_link(storage.tx, key)? else { return Ok(None) };
-            if storage.metadata(record)?.is_none() {
-                let built = build(record.patient())?;
-                let kind = built.get("resourceType").and_then(Value::as_str).and_then(FhirResourceType::find);
-                let kind = kind.ok_or_else(damaged)?;
-                let resource = FhirResource::stored(kind, &built.to_string())?;
-                let (secret, member) = (RowSecret::generate()?, context.caller.member);
-                let meta = ResourceMeta { secret, kind, version: 1, member, since: context.now, lots: 0 };
-                self.write(storage, context, (record, meta), resource)?;
-            }
-            Ok(Some(record))
-        })
+        self.transaction(|storage| self.record_in(storage, context, key, build))
+    }
+
+    /// Like [`Self::record_dispensing`], but waits without occupying a thread.
+    pub async fn record_dispensing_async(
+        &self,
+        context: AccessContext<'_>,
+        key: &DispensingKey,
+        build: impl FnOnce(ResourceId) -> Result<Value>,
+    ) -> Result<Option<ResourceId>> {
+        self.transaction_async(|storage| self.record_in(storage, context, key, build)).await
+    }
+
+    fn record_in(
+        &self,
+        storage: &RecordTransaction<'_>,
+        context: AccessContext<'_>,
+        key: &DispensingKey,
+        build: impl FnOnce(ResourceId) -> Result<Value>,
+    ) -> Result<Option<ResourceId>> {
+        let Some(DispensingRecordRef { record, .. }) = storage.read_link(key)? else { return Ok(None) };
+        if storage.metadata(record)?.is_none() {
+            let built = build(record.patient())?;
+            let kind = built.get("resourceType").and_then(Value::as_str).and_then(FhirResourceType::find);
+            let kind = kind.ok_or_else(damaged)?;
+            let resource = FhirResource::stored(kind, &built.to_string())?;
+            let (secret, member) = (RowSecret::generate()?, context.caller.member);
+            let meta = ResourceMeta { secret, kind, version: 1, member, since: context.now, lots: 0 };
+            self.write(storage, context, (record, meta), resource)?;
+        }
+        Ok(Some(record))
     }
 
     /// Writes a new version of the record after the patient has returned the quantity `returned`, unless the record
@@ -121,7 +160,7 @@ impl PatientRecordStore {
         (outstanding, unit): (Option<u16>, Option<&str>),
     ) -> Result {
         self.transaction(|storage| {
-            let Some(link) = storage.read_link(storage.tx, key)?.filter(|link| link.returned < returned) else {
+            let Some(link) = storage.read_link(key)?.filter(|link| link.returned < returned) else {
                 return Ok(());
             };
             let (newest, next) = storage.revision(context, link.record)?;
@@ -133,7 +172,7 @@ impl PatientRecordStore {
     /// Writes a new version of the record with a corrected batch, unless the record already names that lot.
     pub fn correct_batch(&self, context: AccessContext<'_>, key: &DispensingKey, lot: &str, expiry: Day) -> Result {
         self.transaction(|storage| {
-            let Some(link) = storage.read_link(storage.tx, key)? else { return Ok(()) };
+            let Some(link) = storage.read_link(key)? else { return Ok(()) };
             let (newest, next) = storage.revision(context, link.record)?;
             if !newest.has_lot(lot) {
                 self.write(storage, context, (link.record, next), with_batch(&newest, lot, expiry)?)?;
@@ -145,7 +184,7 @@ impl PatientRecordStore {
     /// Returns the ID of a dispensing's record. The ID identifies the patient, so this is logged as a read.
     pub fn linked_record(&self, context: AccessContext<'_>, key: &DispensingKey) -> Result<Option<ResourceId>> {
         self.transaction(|storage| {
-            let Some(DispensingRecordRef { record, .. }) = storage.read_link(storage.tx, key)? else { return Ok(None) };
+            let Some(DispensingRecordRef { record, .. }) = storage.read_link(key)? else { return Ok(None) };
             let Some(meta) = storage.metadata(record)? else { return Ok(None) };
             storage.log_access(context, &[(record, &meta)], AccessAction::Read)?;
             Ok(Some(record))
@@ -154,28 +193,37 @@ impl PatientRecordStore {
 
     /// Returns true if two dispensings are linked to the same patient.
     pub fn is_same_patient(&self, one: &DispensingKey, other: &DispensingKey) -> Result<bool> {
-        let state = self.lock()?;
-        let snapshot = self.db.read();
-        let links = state.read_link(&snapshot, one)?.zip(state.read_link(&snapshot, other)?);
-        Ok(links.is_some_and(|(one, other)| one.record.patient() == other.record.patient()))
+        self.snapshot(|storage| {
+            let links = storage.read_link(one)?.zip(storage.read_link(other)?);
+            Ok(links.is_some_and(|(one, other)| one.record.patient() == other.record.patient()))
+        })
     }
 
     /// Returns the type of a dispensing's record.
     pub fn record_type(&self, record: ResourceId) -> Result<Option<FhirResourceType>> {
-        Ok(self.lock()?.read_metadata(&self.db.read(), record)?.map(|meta| meta.kind))
+        self.snapshot(|storage| Ok(storage.metadata(record)?.map(|meta| meta.kind)))
     }
 }
 
-impl LockedStore<'_> {
+impl RecordTransaction<'_> {
+    fn link(&self, context: AccessContext<'_>, key: &DispensingKey, patient: ResourceId) -> Result {
+        self.require_patient(context, patient)?;
+        if LINKS.contains(self.tx, key)? {
+            return Ok(());
+        }
+        self.require_active(context, patient)?;
+        self.save_link(key, &DispensingRecordRef { record: patient.new_record(&Digest::ZERO)?, returned: 0 })
+    }
+
     /// Re-encrypts the page of links after `last` with the newest epoch secret, and removes the links of erased
     /// patients. Returns the page's last key.
-    pub(crate) fn renew_links(&mut self, last: Option<&DispensingKey>) -> Result<Option<DispensingKey>> {
+    pub(crate) fn renew_links(&self, last: Option<&DispensingKey>) -> Result<Option<DispensingKey>> {
         let mut newest = None;
         for row in LINKS.all(self.tx).after(last).limit(PAGE) {
             let (key, sealed) = row?;
-            match self.open_link(self.tx, &key, &sealed)? {
-                Some(link) => self.save_link(&key, &link)?,
-                None => LINKS.remove(self.tx, &key)?,
+            match self.open_link(&key, &sealed)? {
+                Some(link) if !self.was_erased(link.record.patient())? => self.save_link(&key, &link)?,
+                _ => LINKS.remove(self.tx, &key)?,
             }
             newest = Some(key);
         }
@@ -183,37 +231,32 @@ impl LockedStore<'_> {
     }
 
     /// Returns the newest version of one of the caller's records, and the metadata for the next.
-    fn revision(&mut self, context: AccessContext<'_>, record: ResourceId) -> Result<(FhirResource, ResourceMeta)> {
+    fn revision(&self, context: AccessContext<'_>, record: ResourceId) -> Result<(FhirResource, ResourceMeta)> {
         let meta = self.metadata(record)?.filter(|meta| meta.member == context.caller.member);
         let meta = meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
         let (newest, _) = self.version(record, &meta, meta.version)?;
         Ok((newest.resource, ResourceMeta { version: meta.version + 1, ..meta }))
     }
 
-    fn save_link(&mut self, key: &DispensingKey, link: &DispensingRecordRef) -> Result {
+    fn save_link(&self, key: &DispensingKey, link: &DispensingRecordRef) -> Result {
         let sealed = self.seal(LINKS.name(), &key.0, &link.encoded())?;
         LINKS.insert(self.tx, key, &sealed)
     }
-}
 
-impl RecordStoreState {
-    fn read_link(&self, source: &impl Readable, key: &DispensingKey) -> Result<Option<DispensingRecordRef>> {
-        LINKS.get(source, key)?.map_or(Ok(None), |sealed| self.open_link(source, key, &sealed))
+    /// Reads a link. Returns `None` if its patient was erased or its epoch's key file is lost.
+    fn read_link(&self, key: &DispensingKey) -> Result<Option<DispensingRecordRef>> {
+        let Some(sealed) = LINKS.get(self.tx, key)? else { return Ok(None) };
+        let Some(link) = self.open_link(key, &sealed)? else { return Ok(None) };
+        Ok(METADATA.contains(self.tx, &link.record.patient())?.then_some(link))
     }
 
-    /// Decrypts a link. Returns `None` if its patient was erased or its epoch's key file is lost.
-    fn open_link(
-        &self,
-        source: &impl Readable,
-        key: &DispensingKey,
-        sealed: &EpochSealed,
-    ) -> Result<Option<DispensingRecordRef>> {
+    /// Decrypts a link. Returns `None` if its epoch's key file is lost.
+    fn open_link(&self, key: &DispensingKey, sealed: &EpochSealed) -> Result<Option<DispensingRecordRef>> {
         let text = match self.unseal(LINKS.name(), &key.0, sealed) {
             Err(error) if error.code() == Code::RecordSealed => return Ok(None),
             text => text?,
         };
-        let link = DispensingRecordRef::decode_exact(&text).map_err(|_| damaged())?;
-        Ok(self.read_metadata(source, link.record.patient())?.map(|_| link))
+        DispensingRecordRef::decode_exact(&text).map(Some).map_err(|_| damaged())
     }
 }
 

@@ -39,7 +39,12 @@ impl PatientRecordStore {
 
     /// Removes a commitment from the queue once it is on the ledger.
     pub fn committed(&self, due: PendingCommitment) -> Result {
-        self.db.write(PENDING.name(), |tx| PENDING.remove(tx, &(due.due_at, due.record)))
+        self.all_committed(&[due])
+    }
+
+    /// Like [`Self::committed`], for several commitments in one write.
+    pub fn all_committed(&self, due: &[PendingCommitment]) -> Result {
+        self.db.write(PENDING.name(), |tx| due.iter().try_for_each(|due| PENDING.remove(tx, &(due.due_at, due.record))))
     }
 }
 

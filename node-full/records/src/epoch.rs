@@ -68,10 +68,12 @@ impl EpochSecrets {
             // Setting up a backup creates the first file ahead of time.
             self.read()?;
         }
-        match self.secrets.last_key_value() {
-            Some((epoch, secret)) => Ok((*epoch, secret.clone())),
-            None => self.begin(0),
-        }
+        self.last().map_or_else(|| self.begin(0), Ok)
+    }
+
+    /// Returns the newest epoch, if there is one.
+    pub(crate) fn last(&self) -> Option<(u32, RowSecret)> {
+        self.secrets.last_key_value().map(|(epoch, secret)| (*epoch, secret.clone()))
     }
 
     /// Starts the next epoch, with a number above `min`. Its file is on disk when this returns.

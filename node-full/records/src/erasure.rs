@@ -10,7 +10,7 @@
 
 use crate::{
     AccessContext, PatientRecordStore, ResourceId, due,
-    tables::{self, LockedStore},
+    tables::{self, METADATA, RecordTransaction},
 };
 use medproof_basics::{
     clock,
@@ -28,40 +28,42 @@ impl PatientRecordStore {
             if storage.was_erased(patient)? {
                 return Ok(());
             }
-            let mut indexed = Vec::new();
             for patient in storage.visible_group(context, patient)? {
-                for (id, meta) in storage.all_about(patient)? {
-                    indexed.push((id, storage.version(id, &meta, meta.version)?.0.resource.search_terms()));
-                }
                 self.remove_patient(storage, context, patient)?;
             }
             storage.begin_epoch(0)?;
-            for (id, terms) in indexed {
-                storage.remove_terms(context.caller.member, id, terms);
-                storage.remove_lot_filter(id);
-            }
-            Ok(())
+            // With the root of the index in the new epoch, a start notices if that key file is missing.
+            storage.renew_index(None).map(drop)
         })?;
         self.finish_erasure()
     }
 
-    /// Re-encrypts all secrets from older epochs, then destroys the older files. Other requests can run between
+    /// Re-encrypts the index and all secrets from older epochs, then destroys the older files. Other requests can run between
     /// batches.
     pub(crate) fn finish_erasure(&self) -> Result {
-        let Some(epoch) = self.lock()?.unfinished()? else { return Ok(()) };
+        let Some(epoch) = self.keys.unfinished() else { return Ok(()) };
         let mut last = None;
-        while let Some(id) = self.transaction(|storage| storage.renew_metadata(last))? {
+        while let Some(page) = self.transaction(|storage| storage.renew_index(last))? {
+            last = Some(page);
+        }
+        let mut last = None;
+        while let Some(id) = self.transaction(|storage| storage.renew(METADATA, last.as_ref()))? {
             last = Some(id);
         }
         let mut last = None;
         while let Some(key) = self.transaction(|storage| storage.renew_links(last.as_ref()))? {
             last = Some(key);
         }
-        self.lock()?.end_before(epoch)
+        self.keys.end_before(epoch)
     }
 
     /// Deletes a patient's rows. Fails while a record is within its retention period.
-    fn remove_patient(&self, storage: &LockedStore<'_>, context: AccessContext<'_>, patient: ResourceId) -> Result {
+    fn remove_patient(
+        &self,
+        storage: &RecordTransaction<'_>,
+        context: AccessContext<'_>,
+        patient: ResourceId,
+    ) -> Result {
         let erased = storage.all_about(patient)?;
         let records = erased.iter().filter(|(id, _)| !id.is_patient());
         if let Some(newest) = records.map(|(_, meta)| meta.since.0).max() {
@@ -74,7 +76,9 @@ impl PatientRecordStore {
         let mut names = BTreeSet::new();
         for (id, meta) in &erased {
             for version in 1..=meta.version {
-                names.extend(storage.version(*id, meta, version)?.1.map(|committed| *committed.record()));
+                let (stored, committed) = storage.version(*id, meta, version)?;
+                names.extend(committed.map(|committed| *committed.record()));
+                storage.reindex((meta.member, *id), Some(&stored.resource), None)?;
             }
         }
         due::cancel(storage.tx, &names)?;
@@ -83,7 +87,7 @@ impl PatientRecordStore {
     }
 }
 
-impl LockedStore<'_> {
+impl RecordTransaction<'_> {
     /// Returns true if a patient with this ID was erased.
     pub(crate) fn was_erased(&self, patient: ResourceId) -> Result<bool> {
         Ok(self.erased_at(patient)?.is_some())
@@ -92,15 +96,6 @@ impl LockedStore<'_> {
     /// Returns the time at which a patient was erased.
     pub(crate) fn erased_at(&self, patient: ResourceId) -> Result<Option<UnixMillis>> {
         ERASED.get(self.tx, &patient)
-    }
-
-    /// Re-encrypts the page of secrets after `last` under the newest epoch, and returns its last ID.
-    fn renew_metadata(&mut self, last: Option<ResourceId>) -> Result<Option<ResourceId>> {
-        let page = self.page(last)?;
-        for (id, meta) in &page {
-            self.save_metadata(*id, meta)?;
-        }
-        Ok(page.last().map(|(id, _)| *id))
     }
 }
 

@@ -7,14 +7,15 @@
 //! | record-access | patient 16 ‖ time, ms, u64 ‖ random 8 | [`AccessLogEntry`], sealed by the patient's secret |
 //! | record-due | time, ms, u64 ‖ ledger ID 32 | member u32 ‖ commitment 32 |
 //! | record-erased | patient 16 | time, ms, u64 |
+//! | record-index | page u64 | epoch u32 ‖ a page of the search index, sealed by the epoch's secret |
+//! | record-index-cursor | | the last indexed resource, while the index is being built |
 //! | record-found | the id that a conditional create would have given 16 | the patient that it found instead 16 |
 //!
 //! ```text
 //! epoch's secret (a file, in no backup) ─► a secret for each resource ─► its versions
 //! ```
 //!
-//! The search index of patients and medications is held in memory only and rebuilt at startup. Records'
-//! identifiers are added to it on first use. The ledger holds commitments to dispensing, immunization and communication
+//! The ledger holds commitments to dispensing, immunization and communication
 //! records, but not to `Patient` or standalone `Medication` resources.
 
 mod access_log;
@@ -32,6 +33,7 @@ mod element;
 mod epoch;
 mod erasure;
 mod id;
+mod index;
 mod invitation;
 mod kind;
 mod link;
@@ -40,7 +42,6 @@ mod merge;
 mod order;
 mod plausibility;
 mod record_filter;
-mod record_index;
 mod reference;
 mod report_store;
 mod resource;
@@ -90,13 +91,10 @@ pub use search::{FhirSearch, codes};
 pub use search_terms::SearchParameter;
 pub use search_value::SearchValue;
 use serde::{Deserialize, Serialize};
-use std::{
-    cmp::Reverse,
-    sync::{Mutex, MutexGuard},
-};
-use storage::{RecordStoreState, ResourceMeta};
+use std::cmp::Reverse;
+use storage::{RecordKeys, ResourceMeta};
 pub use stored::StoredResource;
-use tables::LockedStore;
+use tables::RecordTransaction;
 pub use vaccine::record_for_product;
 pub use write::WriteResult;
 
@@ -104,8 +102,7 @@ pub use write::WriteResult;
 pub struct PatientRecordStore {
     db: Database,
     config: config::RecordsConfig,
-    /// The epoch secrets and the search index. Take this lock inside a transaction, never around one.
-    storage: Mutex<RecordStoreState>,
+    keys: RecordKeys,
     invitations: InvitationStore,
     links: PagingLinkKey,
 }
@@ -195,9 +192,18 @@ impl PagingOptions {
 impl AccessContext<'_> {
     /// Returns true if the caller may see `id`. Patients see only their own data and standalone medications. Staff and
     /// other callers see all data of their member organisation.
-    fn may_see(&self, storage: &LockedStore<'_>, id: ResourceId) -> bool {
-        let owners = || [id.patient(), storage.kept(self.caller.member, id.patient())];
-        id.is_medicine() || self.caller.own_patient().is_none_or(|own| owners().iter().any(|id| own == id.to_string()))
+    fn may_see(&self, storage: &RecordTransaction<'_>, id: ResourceId) -> Result<bool> {
+        let Some(own) = self.caller.own_patient().filter(|_| !id.is_medicine()) else { return Ok(true) };
+        Ok(own == id.patient().to_string() || own == storage.kept(self.caller.member, id.patient())?.to_string())
+    }
+
+    /// Returns the IDs that the caller may see.
+    fn visible(
+        &self,
+        storage: &RecordTransaction<'_>,
+        ids: impl IntoIterator<Item = ResourceId>,
+    ) -> Result<Vec<ResourceId>> {
+        ids.into_iter().filter_map(|id| self.may_see(storage, id).map(|is| is.then_some(id)).transpose()).collect()
     }
 }
 
@@ -233,8 +239,7 @@ impl PatientRecordStore {
         paging: &PagingOptions,
     ) -> Result<SearchResults> {
         self.transaction(|storage| {
-            let mut found = storage.find_kept(context.caller.member, kind, criteria);
-            found.retain(|id| context.may_see(storage, *id));
+            let found = context.visible(storage, storage.find_kept(context.caller.member, kind, criteria)?)?;
             let total = found.len();
             let meta = |id: ResourceId| Ok((id, storage.visible_metadata(context, kind, id)?));
             let chosen: Vec<_> = if paging.is_sorted(total) {
@@ -277,6 +282,24 @@ impl PatientRecordStore {
         })
     }
 
+    /// Runs a search for records by identifier.
+    fn by_identifier(
+        &self,
+        context: AccessContext<'_>,
+        kind: FhirResourceType,
+        search: &FhirSearch,
+        filter: RecordFilter<'_>,
+        paging: &PagingOptions,
+    ) -> Result<SearchResults> {
+        self.transaction(|storage| {
+            let mut found = Vec::new();
+            for id in context.visible(storage, storage.matches(context.caller.member, kind, search)?)? {
+                found.push((id, storage.visible_metadata(context, kind, id)?));
+            }
+            storage.page_of_records(context, storage.filtered(found, filter)?, paging)
+        })
+    }
+
     /// Returns selected fields of a record, with proofs against its ledger commitment.
     pub fn disclose(
         &self,
@@ -294,15 +317,9 @@ impl PatientRecordStore {
             Ok(disclosure)
         })
     }
-
-    fn lock(&self) -> Result<MutexGuard<'_, RecordStoreState>> {
-        let storage = self.guard();
-        storage.check()?;
-        Ok(storage)
-    }
 }
 
-impl LockedStore<'_> {
+impl RecordTransaction<'_> {
     /// Returns the metadata of a resource that the caller may see.
     fn visible_metadata(
         &self,
@@ -310,18 +327,18 @@ impl LockedStore<'_> {
         kind: FhirResourceType,
         id: ResourceId,
     ) -> Result<ResourceMeta> {
-        let meta = self.metadata(id)?;
-        let meta =
-            meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member) && context.may_see(self, id));
-        meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))
+        match self.metadata(id)? {
+            Some(meta) if (meta.kind, meta.member) == (kind, context.caller.member) && context.may_see(self, id)? => {
+                Ok(meta)
+            }
+            _ => Err(NodeError::new(Code::RequestNotFound)),
+        }
     }
 
     /// Returns `patient` and all patients merged with them, as far as the caller may see them.
     fn visible_group(&self, context: AccessContext<'_>, patient: ResourceId) -> Result<Vec<ResourceId>> {
         self.visible_metadata(context, FhirResourceType::Patient, patient)?;
-        let mut group = self.merged_group(context.caller.member, patient);
-        group.retain(|id| context.may_see(self, *id));
-        Ok(group)
+        context.visible(self, self.merged_group(context.caller.member, patient)?)
     }
 
     /// Returns one page of the records in `found`, newest first by default.
@@ -390,7 +407,7 @@ fn damaged() -> NodeError {
 const MAX_SORTED: usize = 1_000;
 
 /// Number of rows read per batch.
-const PAGE: usize = 1_000;
+const PAGE: usize = 500;
 
 /// The soft limit on response size. The resource that takes a response past this size is the last one included.
 const MAX_RESPONSE_BYTES: usize = 4 << 20;

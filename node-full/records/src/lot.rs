@@ -1,21 +1,19 @@
 //! Finds the patients who received packs of a lot, as needed for a recall.
-//!
-//! Each record's key row holds a small Bloom filter of its lots, and the filters are also kept in memory. A search
-//! decrypts only the few records whose filter matches.
 
 use crate::{
     AccessAction, AccessContext, FhirResource, FhirResourceType, MAX_RESPONSE_BYTES, PatientRecordStore, ResourceId,
     SearchParameter, SearchResults, SearchValue,
     coding::{is_pack_system, is_same_code},
     damaged,
+    index::RecordTag,
     record_filter::RecordFilter,
-    tables::LockedStore,
+    tables::RecordTransaction,
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
 };
-use medproof_core::identity::MemberId;
+use medproof_core::{header::UnixMillis, identity::MemberId};
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,8 +32,6 @@ pub struct LotQuery<'a> {
 struct LotMatcher<'a> {
     batch: LotQuery<'a>,
     medicines: BTreeSet<ResourceId>,
-    /// The Bloom filter bits of the lot number and of each medication ID.
-    masks: Vec<u64>,
 }
 
 impl PatientRecordStore {
@@ -77,7 +73,7 @@ impl PatientRecordStore {
                 None => filter.is_medicine(record),
             };
             let (candidates, mut last) = match &matcher {
-                Some(matcher) => storage.candidates_of_lot(matcher, from),
+                Some(matcher) => storage.candidates_of_lot(member, matcher, from, MAX_CANDIDATES)?,
                 None => storage.candidates_of_kind(member, kind, from)?,
             };
             let (mut resources, mut seen, mut len_bytes) = (Vec::new(), Vec::new(), 0);
@@ -104,58 +100,72 @@ impl PatientRecordStore {
         })
     }
 
-    /// Returns the patients of `members` who received any of `lots`, each with the lots that they received. Other requests
-    /// can run between pages.
+    /// Returns the patients of `members` who received any of `lots`, each with the lots that they received.
     pub(crate) fn patients_with_lots<'a>(
         &self,
         members: &BTreeSet<MemberId>,
         codes: &'a [String],
         lots: &[&'a str],
     ) -> Result<BTreeMap<(MemberId, ResourceId), BTreeSet<&'a str>>> {
-        let mut matchers = BTreeMap::<MemberId, Vec<LotMatcher<'a>>>::new();
-        for (member, lot) in members.iter().flat_map(|member| lots.iter().map(move |lot| (*member, *lot))) {
-            let batch = LotQuery { codes, lot };
-            let medicines = self.transaction(|storage| storage.medicines(member, batch))?;
-            matchers.entry(member).or_default().push(LotMatcher::new(batch, medicines));
-        }
-        let may_match = |lots| matchers.values().flatten().any(|matcher| matcher.may_match(lots));
         let mut found = BTreeMap::<_, BTreeSet<_>>::new();
-        let mut read_page = |storage: &LockedStore<'_>, from| {
-            let candidates = storage.lot_candidates(from, MAX_CANDIDATES, may_match);
-            let last = candidates.last().copied();
-            for id in candidates {
-                let meta = storage.metadata(id)?.filter(|meta| GIVEN.contains(&meta.kind));
-                let Some((own, meta)) = meta.and_then(|meta| Some((matchers.get(&meta.member)?, meta))) else {
-                    continue;
-                };
-                let (record, _) = storage.version(id, &meta, meta.version)?;
-                for matcher in own.iter().filter(|matcher| matcher.matches(&record.resource)) {
-                    let patient = storage.kept(meta.member, id.patient());
-                    found.entry((meta.member, patient)).or_default().insert(matcher.batch.lot);
-                }
+        for (member, lot) in members.iter().flat_map(|member| lots.iter().map(move |lot| (*member, *lot))) {
+            for patient in self.snapshot(|storage| storage.patients_with_lot(member, LotQuery { codes, lot }))? {
+                found.entry((member, patient)).or_default().insert(lot);
             }
-            Ok(last)
-        };
-        let mut from = None;
-        while let Some(last) = self.transaction(|storage| read_page(storage, from))? {
-            from = Some(last);
         }
         Ok(found)
+    }
+
+    /// Returns true if the patient of `record` has another record with this lot number, written at `since` or later.
+    pub fn has_other_of_lot(&self, member: MemberId, record: ResourceId, lot: &str, since: UnixMillis) -> Result<bool> {
+        self.snapshot(|storage| {
+            for id in storage.tagged_about(member, &lot_tag(lot), record.patient())? {
+                if id != record && storage.metadata(id)?.is_some_and(|meta| meta.since >= since) {
+                    return Ok(true);
+                }
+            }
+            Ok(false)
+        })
     }
 }
 
 /// The records to examine in one request, and the cursor for the next if more remain.
 type Candidates = (Vec<ResourceId>, Option<ResourceId>);
 
-impl LockedStore<'_> {
-    /// Returns the next records whose Bloom filter may have the lot.
-    fn candidates_of_lot(&self, matcher: &LotMatcher<'_>, from: Option<ResourceId>) -> Candidates {
-        let candidates = self.lot_candidates(from, MAX_CANDIDATES, |lots| matcher.may_match(lots));
-        let last = candidates.last().copied().filter(|_| candidates.len() == MAX_CANDIDATES);
-        (candidates, last)
+impl RecordTransaction<'_> {
+    /// Returns the member's patients who received a lot.
+    fn patients_with_lot(&self, member: MemberId, batch: LotQuery<'_>) -> Result<BTreeSet<ResourceId>> {
+        let matcher = LotMatcher::new(batch, self.medicines(member, batch)?);
+        let mut patients = BTreeSet::new();
+        for id in self.candidates_of_lot(member, &matcher, None, usize::MAX)?.0 {
+            if !patients.contains(&id.patient())
+                && let Some(meta) = self.metadata(id)?.filter(|meta| GIVEN.contains(&meta.kind))
+                && matcher.matches(&self.version(id, &meta, meta.version)?.0.resource)
+            {
+                patients.insert(id.patient());
+            }
+        }
+        patients.into_iter().map(|patient| self.kept(member, patient)).collect()
     }
 
-    /// Returns the member's next records of `kind`. A record without a lot has no filter, so this reads the key rows.
+    /// Returns the next `limit` records that have the lot number, or reference one of the lot's medications.
+    fn candidates_of_lot(
+        &self,
+        member: MemberId,
+        matcher: &LotMatcher<'_>,
+        from: Option<ResourceId>,
+        limit: usize,
+    ) -> Result<Candidates> {
+        let mut ids = BTreeSet::new();
+        for tag in matcher.medicines.iter().copied().map(RecordTag::Medication).chain([lot_tag(matcher.batch.lot)]) {
+            ids.extend(self.tagged(member, &tag, from, limit)?);
+        }
+        let candidates: Vec<_> = ids.into_iter().take(limit).collect();
+        let last = candidates.last().copied().filter(|_| candidates.len() == limit);
+        Ok((candidates, last))
+    }
+
+    /// Returns the member's next records of `kind`. The index has no entry for that, so this reads the key rows.
     fn candidates_of_kind(
         &self,
         member: MemberId,
@@ -183,7 +193,7 @@ impl LockedStore<'_> {
     fn medicines(&self, member: MemberId, batch: LotQuery<'_>) -> Result<BTreeSet<ResourceId>> {
         let criteria = [vec![SearchValue::whole(SearchParameter::LotNumber, batch.lot.trim())]];
         let mut found = BTreeSet::new();
-        for id in self.find(member, FhirResourceType::Medication, &criteria) {
+        for id in self.find(member, FhirResourceType::Medication, &criteria)? {
             let meta = self.metadata(id)?.ok_or_else(damaged)?;
             if self.version(id, &meta, meta.version)?.0.resource.mentions_lot(batch) {
                 found.insert(id);
@@ -195,13 +205,7 @@ impl LockedStore<'_> {
 
 impl<'a> LotMatcher<'a> {
     fn new(batch: LotQuery<'a>, medicines: BTreeSet<ResourceId>) -> Self {
-        let masks = medicines.iter().map(|id| filter_bits(&id.to_string())).chain(lot_bits(batch.lot)).collect();
-        Self { batch, medicines, masks }
-    }
-
-    /// Returns true if a record whose Bloom filter is `lots` might be about the lot.
-    fn may_match(&self, lots: u64) -> bool {
-        self.masks.iter().any(|mark| lots & mark == *mark)
+        Self { batch, medicines }
     }
 
     /// Returns true if the record says that the patient received medicine from the lot.
@@ -217,8 +221,14 @@ impl<'a> LotMatcher<'a> {
 }
 
 impl FhirResource {
-    /// Builds a Bloom filter from the record's lot numbers and the ID of the standalone medication that it references.
-    /// The medication's own lot number is not used, because it may be corrected later.
+    /// Returns the tags of the record's lot numbers, and of the standalone medication that it references. The
+    /// medication's own lot number is not used, because it may be corrected later.
+    pub(crate) fn lot_tags(&self) -> impl Iterator<Item = RecordTag> {
+        let lots = self.elements().filter(|element| is_lot(&element.path)).map(|element| lot_tag(&element.value));
+        lots.chain(self.medicine().map(RecordTag::Medication))
+    }
+
+    /// Builds the Bloom filter of the same facts, by which earlier releases find the record.
     pub(crate) fn lot_filter(&self) -> u64 {
         let lots = self.elements().filter(|element| is_lot(&element.path)).flat_map(|element| lot_bits(&element.value));
         lots.chain(self.medicine().map(|medicine| filter_bits(&medicine.to_string())))
@@ -248,6 +258,10 @@ pub(crate) fn is_lot(path: &str) -> bool {
     matches!(path, "lotNumber" | "batch.lotNumber") || path.ends_with("].batch.lotNumber")
 }
 
+fn lot_tag(lot: &str) -> RecordTag {
+    RecordTag::Lot(without_spaces(lot).to_ascii_uppercase())
+}
+
 fn same(one: &str, other: &str) -> bool {
     without_spaces(one).eq_ignore_ascii_case(&without_spaces(other))
 }
@@ -272,7 +286,7 @@ fn filter_bits(lot: &str) -> u64 {
 const MAX_CANDIDATES: usize = 1_000;
 
 /// Maximum number of pages of key rows that a search without a lot reads while holding the lock.
-const MAX_SCANNED_PAGES: usize = 10;
+const MAX_SCANNED_PAGES: usize = 20;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]

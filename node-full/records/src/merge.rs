@@ -8,11 +8,8 @@
 
 use crate::{
     AccessAction, AccessContext, FhirResource, FhirResourceType, PatientRecordStore, ResourceId, SearchParameter,
-    StoredResource, damaged, reference,
-    resource::expected_format,
-    rewrite_references,
-    storage::{RecordStoreState, ResourceMeta},
-    tables::LockedStore,
+    SearchValue, StoredResource, damaged, reference, resource::expected_format, rewrite_references,
+    storage::ResourceMeta, tables::RecordTransaction,
 };
 use medproof_basics::{
     code::Code,
@@ -20,15 +17,16 @@ use medproof_basics::{
 };
 use medproof_core::identity::MemberId;
 use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
 
 impl PatientRecordStore {
     /// Merges `duplicate` into `kept`, and makes the duplicate inactive. Does nothing if that is already done.
     pub fn merge(&self, context: AccessContext<'_>, duplicate: ResourceId, kept: ResourceId) -> Result {
         self.transaction(|storage| {
             let newest = storage.newest_patient(context, duplicate)?;
-            match storage.replaced_by(context.caller.member, duplicate) {
+            match storage.replaced_by(context.caller.member, duplicate)? {
                 Some(current) if current == kept => return Ok(()),
-                Some(current) => return Err(merged_error(storage.kept(context.caller.member, current))),
+                Some(current) => return Err(merged_error(storage.kept(context.caller.member, current)?)),
                 None => {}
             }
             let link = json!({ "other": { "reference": format!("Patient/{kept}") }, "type": REPLACED_BY });
@@ -63,14 +61,14 @@ impl PatientRecordStore {
 
     /// Returns the patient under whom a patient or a record is shown, following merges. Use this to count patients.
     pub fn kept_patient(&self, member: MemberId, id: ResourceId) -> Result<ResourceId> {
-        Ok(self.lock()?.kept(member, id.patient()))
+        self.snapshot(|storage| storage.kept(member, id.patient()))
     }
 }
 
-impl LockedStore<'_> {
+impl RecordTransaction<'_> {
     /// Fails unless `patient` can receive medicines, that is, is neither merged nor inactive.
     pub(crate) fn require_active(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
-        let kept = self.kept(context.caller.member, patient);
+        let kept = self.kept(context.caller.member, patient)?;
         if kept != patient {
             return Err(merged_error(kept));
         }
@@ -97,11 +95,11 @@ impl LockedStore<'_> {
         }
         if let Some(target) = target {
             self.require_patient(context, target)?;
-            if self.replaced_by(member, target).is_some() {
-                return Err(merged_error(self.kept(member, target)));
+            if self.replaced_by(member, target)?.is_some() {
+                return Err(merged_error(self.kept(member, target)?));
             }
         }
-        for (other, operation) in [(self.replaced_by(member, id), UNMERGE), (target, MERGE)] {
+        for (other, operation) in [(self.replaced_by(member, id)?, UNMERGE), (target, MERGE)] {
             let Some(other) = other else { continue };
             let other_meta = self.visible_metadata(context, FhirResourceType::Patient, other)?;
             for (patient, named) in [((id, meta), other), ((other, &other_meta), id)] {
@@ -116,32 +114,48 @@ impl LockedStore<'_> {
         let meta = self.visible_metadata(context, FhirResourceType::Patient, patient)?;
         Ok(self.version(patient, &meta, meta.version)?.0)
     }
-}
 
-impl RecordStoreState {
+    /// Like [`Self::find`], but returns the kept patient in place of a merged one, unless the search asks for links.
+    pub(crate) fn find_kept(
+        &self,
+        member: MemberId,
+        kind: FhirResourceType,
+        search: &[Vec<SearchValue>],
+    ) -> Result<BTreeSet<ResourceId>> {
+        let found = self.find(member, kind, search)?;
+        let is_by_link = search.iter().flatten().any(|value| value.parameter() == SearchParameter::Link);
+        if is_by_link || kind != FhirResourceType::Patient {
+            return Ok(found);
+        }
+        let duplicates = self.duplicates(member, found.len() * LINKS_PER_LOOKUP)?;
+        let may_be_merged = |id| duplicates.as_ref().is_none_or(|duplicates| duplicates.contains(&id));
+        found.into_iter().map(|id| if may_be_merged(id) { self.kept(member, id) } else { Ok(id) }).collect()
+    }
+
     /// Returns the patient at the end of the `replaced-by` links that start at `patient`.
-    pub(crate) fn kept(&self, member: MemberId, patient: ResourceId) -> ResourceId {
+    pub(crate) fn kept(&self, member: MemberId, mut patient: ResourceId) -> Result<ResourceId> {
         let mut chain = vec![patient];
-        while let Some(next) = chain.last().and_then(|last| self.replaced_by(member, *last)) {
+        while let Some(next) = self.replaced_by(member, patient)? {
             // Links from earlier releases can form a cycle. Pick the same patient from every starting point.
             if chain.contains(&next) {
-                return chain.into_iter().skip_while(|id| *id != next).min().unwrap_or(next);
+                return Ok(chain.into_iter().skip_while(|id| *id != next).min().unwrap_or(next));
             }
             chain.push(next);
+            patient = next;
         }
-        chain.pop().unwrap_or(patient)
+        Ok(patient)
     }
 
     /// Returns the kept patient for `patient`, followed by all patients who were merged into that one.
-    pub(crate) fn merged_group(&self, member: MemberId, patient: ResourceId) -> Vec<ResourceId> {
-        let (mut group, mut visited) = (vec![self.kept(member, patient)], 0);
+    pub(crate) fn merged_group(&self, member: MemberId, patient: ResourceId) -> Result<Vec<ResourceId>> {
+        let (mut group, mut visited) = (vec![self.kept(member, patient)?], 0);
         while let Some(next) = group.get(visited).copied() {
-            let mut duplicates = self.linked(member, SearchParameter::Link, next);
+            let mut duplicates = self.linked(member, SearchParameter::Link, next)?;
             duplicates.retain(|duplicate| !group.contains(duplicate));
             group.extend(duplicates);
             visited += 1;
         }
-        group
+        Ok(group)
     }
 
     /// Makes a record name the kept patient, if its own patient was merged.
@@ -149,13 +163,13 @@ impl RecordStoreState {
         if !stored.id.is_record() {
             return Ok(stored);
         }
-        let resource = stored.resource.with_subject(self.kept(member, stored.id.patient()))?;
+        let resource = stored.resource.with_subject(self.kept(member, stored.id.patient())?)?;
         Ok(StoredResource { resource, ..stored })
     }
 
-    fn replaced_by(&self, member: MemberId, patient: ResourceId) -> Option<ResourceId> {
-        let exists = |other: &ResourceId| !self.linked(member, SearchParameter::Id, *other).is_empty();
-        self.linked(member, SearchParameter::Replaces, patient).into_iter().find(exists)
+    fn replaced_by(&self, member: MemberId, patient: ResourceId) -> Result<Option<ResourceId>> {
+        let Some(other) = self.linked(member, SearchParameter::Replaces, patient)?.pop_first() else { return Ok(None) };
+        Ok(self.linked(member, SearchParameter::Id, other)?.pop_first())
     }
 }
 
@@ -206,6 +220,9 @@ fn relinked(patient: &FhirResource, link: Option<Value>, active: Option<bool>) -
 fn merged_error(kept: ResourceId) -> NodeError {
     NodeError::new(Code::RecordMerged).with("patient", kept)
 }
+
+/// Number of links that can be listed in the time that it takes to look up one patient.
+const LINKS_PER_LOOKUP: usize = 32;
 
 const REPLACED_BY: &str = "replaced-by";
 

@@ -57,7 +57,7 @@ impl PatientRecordStore {
 
     /// Reads a resource for one of the node's own checks. Nobody sees it, so this is no access.
     fn newest(&self, member: MemberId, id: ResourceId) -> Result<Option<FhirResource>> {
-        self.transaction(|storage| {
+        self.snapshot(|storage| {
             let meta = storage.metadata(id)?.filter(|meta| meta.member == member);
             meta.map(|meta| Ok(storage.version(id, &meta, meta.version)?.0.resource)).transpose()
         })
@@ -75,9 +75,11 @@ impl PatientRecordStore {
         if values.is_empty() {
             return Ok(false);
         }
-        let storage = self.lock()?;
-        let own = storage.kept(member, stored.id);
-        Ok(storage.find_kept(member, FhirResourceType::Patient, &[values]).into_iter().any(|other| other != own))
+        let search = [values];
+        self.snapshot(|storage| {
+            let own = storage.kept(member, stored.id)?;
+            Ok(storage.find_kept(member, FhirResourceType::Patient, &search)?.into_iter().any(|other| other != own))
+        })
     }
 }
 

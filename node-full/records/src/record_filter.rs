@@ -2,7 +2,7 @@
 
 use crate::{
     FhirResource, FhirResourceType, ResourceId, SearchValue, search_terms::IndexedTerm, storage::ResourceMeta,
-    tables::LockedStore,
+    tables::RecordTransaction,
 };
 use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 use medproof_basics::error::Result;
@@ -123,7 +123,7 @@ impl RecordFilter<'_> {
     }
 }
 
-impl LockedStore<'_> {
+impl RecordTransaction<'_> {
     /// Keeps the records that pass the filter.
     pub(crate) fn filtered(
         &self,

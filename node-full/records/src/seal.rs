@@ -4,15 +4,12 @@
 //! sealed = nonce 24 ‖ ciphertext ‖ tag 16;  associated data = table ‖ 0 ‖ the row's key
 //! ```
 
-use chacha20poly1305::{
-    KeyInit, XChaCha20Poly1305,
-    aead::{Aead, Payload},
-};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring,
 };
+use medproof_store::Cipher;
 use zeroize::Zeroizing;
 
 /// The table and key of the row that a ciphertext is bound to. The ciphertext cannot be decrypted in any other row.
@@ -25,13 +22,13 @@ pub(crate) struct RowLocation<'a> {
 }
 
 /// A row encryption key. It is wiped from memory when dropped.
-#[derive(Clone)]
-pub(crate) struct RowSecret(Zeroizing<[u8; 32]>);
+#[derive(Clone, Debug)]
+pub(crate) struct RowSecret(Cipher);
 
 impl RowSecret {
     /// Wraps an existing key.
     pub(crate) fn new(bytes: [u8; 32]) -> Self {
-        Self(Zeroizing::new(bytes))
+        Self(Cipher::new(&bytes))
     }
 
     /// Generates a random key.
@@ -41,33 +38,17 @@ impl RowSecret {
 
     /// Returns the key's bytes, for encryption under another key.
     pub(crate) fn as_bytes(&self) -> &[u8; 32] {
-        &self.0
+        self.0.key()
     }
 
     /// Encrypts `text` for the row at `location`.
     pub(crate) fn seal(&self, location: RowLocation<'_>, text: &[u8]) -> Result<Vec<u8>> {
-        let mut nonce = [0; NONCE_BYTES];
-        getrandom::fill(&mut nonce).map_err(|cause| NodeError::new(Code::NodeRandom).caused_by(cause))?;
-        let payload = Payload { msg: text, aad: &location.bytes() };
-        let sealed = self.cipher().encrypt(&nonce.into(), payload).map_err(|_| NodeError::new(Code::RecordDamaged))?;
-        Ok([&nonce[..], &sealed].concat())
+        self.0.seal(&location.bytes(), text).map_err(|cause| NodeError::new(Code::NodeRandom).caused_by(cause))
     }
 
     /// Decrypts a value. Returns `None` if it was modified or encrypted for another row or key.
     pub(crate) fn open(&self, location: RowLocation<'_>, sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
-        let (nonce, sealed) = sealed.split_first_chunk::<NONCE_BYTES>()?;
-        let payload = Payload { msg: sealed, aad: &location.bytes() };
-        self.cipher().decrypt(nonce.into(), payload).ok().map(Zeroizing::new)
-    }
-
-    fn cipher(&self) -> XChaCha20Poly1305 {
-        XChaCha20Poly1305::new((&*self.0).into())
-    }
-}
-
-impl std::fmt::Debug for RowSecret {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str("Secret")
+        self.0.open(&location.bytes(), sealed).map(Zeroizing::new)
     }
 }
 
@@ -76,8 +57,6 @@ impl RowLocation<'_> {
         [self.table.as_bytes(), &[0], self.key].concat()
     }
 }
-
-const NONCE_BYTES: usize = 24;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]

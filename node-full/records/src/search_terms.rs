@@ -7,7 +7,7 @@ use medproof_basics::search::{
 };
 use std::collections::BTreeSet;
 
-/// A FHIR search parameter.
+/// A FHIR search parameter. The index stores its position, so add new ones at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum SearchParameter {
@@ -53,7 +53,7 @@ pub(crate) enum IndexedTerm {
 pub(crate) struct SearchTerms(pub(super) BTreeSet<(SearchParameter, IndexedTerm)>);
 
 impl SearchParameter {
-    /// Returns the search parameters for `kind`. Records are also found by patient and by lot, which need no index.
+    /// Returns the search parameters for `kind`. Records are also found by patient and by lot.
     pub const fn of(kind: FhirResourceType) -> &'static [Self] {
         match kind {
             FhirResourceType::Patient => &[

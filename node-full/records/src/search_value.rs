@@ -175,6 +175,11 @@ impl SearchValue {
         matches!(self.modifier, MatchMode::StartsWith | MatchMode::EqualsIgnoreCase | MatchMode::Exact)
     }
 
+    /// Returns true if only one term matches.
+    pub(crate) const fn is_whole(&self) -> bool {
+        matches!(self.modifier, MatchMode::EqualsIgnoreCase | MatchMode::Exact)
+    }
+
     /// Returns true if the term matches.
     pub(crate) fn matches(&self, word: &IndexedTerm) -> bool {
         match (self.modifier, word) {

@@ -1,64 +1,56 @@
-//! Loads the records at startup, and recovers from a lost key file.
+//! Opens the records at startup, and recovers from a lost key file.
 
 use crate::{
     PAGE, PatientRecordStore, ResourceId,
     epoch::EpochSecrets,
     invitation::InvitationStore,
     link::PagingLinkKey,
-    storage::RecordStoreState,
-    tables::{self, METADATA, SCOPE, read_version},
+    storage::RecordKeys,
+    tables::{self, METADATA, RecordTransaction, SCOPE},
 };
 use medproof_basics::{
     code::Code,
     config,
-    db::{Database, Readable, Transaction},
-    error::Result,
+    db::{Database, Transaction},
+    error::{NodeError, Result},
     folder::DataFolder,
     rows::RowStore,
 };
-use std::{
-    sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc},
-    thread,
-};
+use std::{sync::Arc, thread};
 
 impl PatientRecordStore {
-    /// Opens the records in `rows`, with the secrets in `folder`. The search index is built in the background, and
-    /// patient requests wait for it. If loading fails, those requests get the error and the rest of the node keeps
-    /// running.
+    /// Opens the records in `rows`, with the secrets in `folder`. If that fails, patient requests get the error and the
+    /// rest of the node keeps running. Records of an earlier release are indexed once, and patient requests wait for it.
     pub fn open(folder: &DataFolder, rows: Arc<dyn RowStore>, config: config::RecordsConfig) -> Arc<Self> {
         let records = Arc::new(Self::unloaded(folder, rows, config));
-        let (loader, (locked_sender, locked_receiver)) = (Arc::clone(&records), mpsc::channel());
-        thread::spawn(move || {
-            let mut storage = loader.guard();
-            // Tell `open` that this thread holds the lock, so that it can return. Requests will then wait on the lock
-            // until loading finishes.
-            let _ = locked_sender.send(());
-            let read = load(&loader.db.read(), &mut storage);
-            drop(storage);
-            if let Err(error) = read.and_then(|()| loader.finish_erasure()) {
-                tracing::error!(fault = %error, "patients' records are not as they should be");
+        let log = |error: NodeError| tracing::error!(fault = %error, "patients' records are not as they should be");
+        match records.db.inspect(|tx| records.unchecked(tx).load()).and_then(|()| records.needs_index()) {
+            Ok(needs_index) if needs_index || records.keys.unfinished().is_some() => {
+                let records = Arc::clone(&records);
+                thread::spawn(move || records.resume(needs_index).unwrap_or_else(log));
             }
-        });
-        // Wait until the loading thread holds the lock. Receiving fails only if that thread has already ended, in which
-        // case there is nothing to wait for.
-        let _ = locked_receiver.recv();
+            Ok(_) => {}
+            Err(error) => log(error),
+        }
         records
+    }
+
+    /// Completes the index and an interrupted erasure.
+    fn resume(&self, needs_index: bool) -> Result {
+        if needs_index {
+            tracing::info!("building the search index of patients' records; requests about patients wait");
+            self.prepare()?;
+            tracing::info!("the search index of patients' records is complete");
+        }
+        self.finish_erasure()
     }
 
     /// Decrypts the newest version of every record with the keys in `folder`, and returns the number of patients.
     /// Changes nothing.
     pub fn verify(folder: &DataFolder, rows: Arc<dyn RowStore>) -> Result<usize> {
         let records = Self::unloaded(folder, rows, config::RecordsConfig::default());
-        let snapshot = records.db.read();
-        let mut storage = records.guard();
-        storage.read_files()?;
-        let mut patients = 0;
-        for row in METADATA.all(&snapshot) {
-            let (id, meta) = storage.open(row?)?;
-            read_version(&snapshot, id, &meta, meta.version)?;
-            patients += usize::from(id.is_patient());
-        }
-        Ok(patients)
+        records.keys.read_files()?;
+        records.db.inspect(|tx| records.unchecked(tx).decrypt_all())
     }
 
     /// Creates the first key file if there are no records yet, so that a copy of the keys also opens future records.
@@ -73,7 +65,7 @@ impl PatientRecordStore {
         Self {
             db: Database::new(rows),
             config,
-            storage: Mutex::new(RecordStoreState::new(EpochSecrets::new(folder))),
+            keys: RecordKeys::new(EpochSecrets::new(folder)),
             invitations: InvitationStore::default(),
             links: PagingLinkKey::default(),
         }
@@ -82,9 +74,10 @@ impl PatientRecordStore {
     /// Deletes the patients and records whose epoch key file is lost, and returns their count. They cannot be
     /// decrypted, and they block access to all other records. If loading fails for another reason, nothing is deleted.
     pub fn remove_unreadable(&self) -> Result<usize> {
-        match self.reload() {
-            Err(error) if error.code() == Code::RecordSealed => {}
-            read => return read.map(|()| 0),
+        let loaded = self.db.write(SCOPE, |tx| self.unchecked(tx).load());
+        match loaded.and_then(|()| self.snapshot(|storage| storage.decrypt_all())) {
+            Err(error) if error.code() == Code::RecordSealed => self.keys.set_load_error(Some(error)),
+            read => return read.map(|_| 0),
         }
         let mut lost_epochs = Vec::new();
         let mut last = None;
@@ -94,16 +87,10 @@ impl PatientRecordStore {
         // Start an epoch with a higher number than any lost one. A lost key file may be found again, so its number must
         // never be reused.
         self.db.write(SCOPE, |tx| {
-            let mut storage = self.guard();
-            storage.begin_epoch(lost_epochs.iter().copied().max().unwrap_or(0))?;
-            load(tx, &mut storage)
+            self.keys.begin_epoch(lost_epochs.iter().copied().fold(self.unchecked(tx).index_epoch()?, u32::max))?;
+            self.unchecked(tx).load()
         })?;
         Ok(lost_epochs.len())
-    }
-
-    /// Loads the key files and builds the search index again.
-    pub(crate) fn reload(&self) -> Result {
-        self.db.write(SCOPE, |tx| load(tx, &mut self.guard()))
     }
 
     /// Deletes the undecryptable resources in the page after `last`, and adds each one's epoch to `lost_epochs`.
@@ -114,7 +101,8 @@ impl PatientRecordStore {
         last: Option<ResourceId>,
         lost_epochs: &mut Vec<u32>,
     ) -> Result<Option<ResourceId>> {
-        let storage = self.guard();
+        let storage = self.unchecked(tx);
+        storage.discard_index()?;
         let page = METADATA.all(tx).after(last.as_ref()).limit(PAGE).collect::<Result<Vec<_>>>()?;
         for (id, (epoch, _)) in page.iter().filter(|(_, (epoch, _))| storage.is_lost(*epoch)) {
             tables::remove_resource(tx, *id)?;
@@ -122,29 +110,26 @@ impl PatientRecordStore {
         }
         Ok(page.last().map(|(id, _)| *id))
     }
-
-    /// Locks the storage even if it failed to load.
-    pub(crate) fn guard(&self) -> MutexGuard<'_, RecordStoreState> {
-        self.storage.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
-/// Loads the key files and builds the search index. Requests fail until both succeed.
-fn load(source: &impl Readable, storage: &mut RecordStoreState) -> Result {
-    storage.clear_index();
-    let read = storage.read_files().and_then(|()| build_index(source, storage));
-    storage.set_load_error(read.clone().err());
-    read
-}
-
-fn build_index(source: &impl Readable, storage: &mut RecordStoreState) -> Result {
-    for row in METADATA.all(source) {
-        let (id, meta) = storage.open(row?)?;
-        storage.add_lot_filter(id, &meta);
-        if id.is_patient() || id.is_medicine() {
-            let (stored, _) = read_version(source, id, &meta, meta.version)?;
-            storage.add_terms(meta.member, id, stored.resource.search_terms());
-        }
+impl RecordTransaction<'_> {
+    /// Loads the key files, and checks that they open the first resource and the index. Requests fail until they do.
+    fn load(&self) -> Result {
+        let loaded = self.read_files().and_then(|()| {
+            METADATA.all(self.tx).first()?.map(|row| self.open(row)).transpose()?;
+            self.check_index()
+        });
+        self.set_load_error(loaded.clone().err());
+        loaded
     }
-    Ok(())
+
+    /// Decrypts the newest version of every resource, and returns the number of patients.
+    fn decrypt_all(&self) -> Result<usize> {
+        self.check_index()?;
+        METADATA.all(self.tx).try_fold(0, |patients, row| {
+            let (id, meta) = self.open(row?)?;
+            self.version(id, &meta, meta.version)?;
+            Ok(patients + usize::from(id.is_patient()))
+        })
+    }
 }

@@ -6,60 +6,99 @@ use crate::{
     damaged,
     resource::FhirResource,
     seal::RowLocation,
-    storage::{RecordStoreState, ResourceMeta},
+    storage::{RecordKeys, ResourceMeta},
 };
 use medproof_basics::{
-    db::{Codec, Prefix, Readable, Scope, Table, Transaction, Value},
-    error::Result,
+    code::Code,
+    db::{Codec, Prefix, Scope, Table, Transaction, Value},
+    error::{NodeError, Result},
 };
 use medproof_core::header::UnixMillis;
-use std::{
-    ops::{Deref, DerefMut},
-    sync::MutexGuard,
-};
+use std::ops::Deref;
 
-/// A transaction, together with the lock on the epoch secrets and the search index.
-pub(crate) struct LockedStore<'a> {
+/// A transaction, together with the keys of its rows.
+pub(crate) struct RecordTransaction<'a> {
     pub(crate) tx: &'a Transaction<'a>,
-    state: MutexGuard<'a, RecordStoreState>,
+    pub(crate) keys: &'a RecordKeys,
 }
 
 /// A value that is encrypted with an epoch's secret: the epoch's number and the ciphertext.
 pub(crate) type EpochSealed = (u32, Vec<u8>);
 
 impl PatientRecordStore {
-    /// Runs `work` in a transaction that also covers the search index. The lock is released before the disk write.
-    pub(crate) fn transaction<T>(&self, work: impl FnOnce(&mut LockedStore<'_>) -> Result<T>) -> Result<T> {
-        let mut has_changed_index = false;
-        let result = self.db.write(SCOPE, |tx| {
-            let mut storage = LockedStore { tx, state: self.lock()? };
-            storage.begin();
-            let result = work(&mut storage);
-            has_changed_index = storage.end(result.is_ok());
-            result
-        });
-        // Later transactions may have built on the index changes of a failed write, so undoing them is not enough.
-        if result.is_err()
-            && has_changed_index
-            && let Err(error) = self.reload()
-        {
-            tracing::error!(code = error.code().as_str(), "the search index of patients could not be rebuilt");
+    /// Runs `work` in a transaction.
+    pub(crate) fn transaction<T>(&self, work: impl FnOnce(&RecordTransaction<'_>) -> Result<T>) -> Result<T> {
+        self.prepare()?;
+        self.db.write(SCOPE, |tx| work(&self.begin(tx)?))
+    }
+
+    /// Like [`Self::transaction`], for short work. Waits without occupying a thread.
+    pub(crate) async fn transaction_async<T>(
+        &self,
+        work: impl FnOnce(&RecordTransaction<'_>) -> Result<T>,
+    ) -> Result<T> {
+        self.prepare()?;
+        self.db.write_async(SCOPE, |tx| work(&self.begin(tx)?)).await
+    }
+
+    /// Runs `work` on a snapshot, without waiting for other requests. It must not write, so it logs no access.
+    pub(crate) fn snapshot<T>(&self, work: impl Fn(&RecordTransaction<'_>) -> Result<T>) -> Result<T> {
+        self.prepare()?;
+        match self.db.inspect(|tx| work(&self.begin(tx)?)) {
+            // An erasure may have destroyed the key of the snapshot's rows meanwhile.
+            Err(error) if error.code() == Code::RecordSealed => self.transaction(work),
+            result => result,
         }
-        result
+    }
+
+    /// Adds the keys to a transaction, without checking them or the index.
+    pub(crate) const fn unchecked<'a>(&'a self, tx: &'a Transaction<'a>) -> RecordTransaction<'a> {
+        RecordTransaction { tx, keys: &self.keys }
+    }
+
+    /// Completes the index, unless there are no resources yet.
+    pub(crate) fn prepare(&self) -> Result {
+        self.keys.check()?;
+        while self.needs_index()? {
+            self.db.write(SCOPE, |tx| self.unchecked(tx).build_index())?;
+        }
+        Ok(())
+    }
+
+    /// Returns true if there are rows that the index does not cover.
+    pub(crate) fn needs_index(&self) -> Result<bool> {
+        self.db.inspect(|tx| Ok(!self.unchecked(tx).is_indexed()? && !self.unchecked(tx).is_empty()?))
+    }
+
+    fn begin<'a>(&'a self, tx: &'a Transaction<'a>) -> Result<RecordTransaction<'a>> {
+        self.keys.check()?;
+        let storage = self.unchecked(tx);
+        // An empty store gets its index here. Otherwise it is incomplete only if it was discarded a moment ago.
+        if storage.build_index()? { Ok(storage) } else { Err(NodeError::new(Code::NodeBusy)) }
     }
 }
 
-impl LockedStore<'_> {
+impl RecordTransaction<'_> {
     /// Returns the metadata of a resource, if it exists.
     pub(crate) fn metadata(&self, id: ResourceId) -> Result<Option<ResourceMeta>> {
-        self.read_metadata(self.tx, id)
+        METADATA.get(self.tx, &id)?.map(|sealed| Ok(self.open((id, sealed))?.1)).transpose()
     }
 
     /// Stores a resource's metadata, encrypted with the newest epoch's secret.
-    pub(crate) fn save_metadata(&mut self, id: ResourceId, meta: &ResourceMeta) -> Result {
-        self.add_lot_filter(id, meta);
+    pub(crate) fn save_metadata(&self, id: ResourceId, meta: &ResourceMeta) -> Result {
         let sealed = self.seal(METADATA.name(), &id.encoded(), &meta.to_bytes())?;
         METADATA.insert(self.tx, &id, &sealed)
+    }
+
+    /// Encrypts the page of rows after `last` with the newest epoch's secret, and returns its last key.
+    pub(crate) fn renew<K: Codec>(&self, table: Table<K, EpochSealed>, last: Option<&K>) -> Result<Option<K>> {
+        let (epoch, _) = self.newest_epoch()?;
+        let mut page = table.all(self.tx).after(last).limit(crate::PAGE).collect::<Result<Vec<_>>>()?;
+        for (key, sealed) in page.iter().filter(|(_, sealed)| sealed.0 != epoch) {
+            let row = key.encoded();
+            table.insert(self.tx, key, &self.seal(table.name(), &row, &self.unseal(table.name(), &row, sealed)?)?)?;
+        }
+        Ok(page.pop().map(|(key, _)| key))
     }
 
     /// Returns the metadata of the next [`PAGE`](crate::PAGE) resources after `last`.
@@ -79,38 +118,22 @@ impl LockedStore<'_> {
         meta: &ResourceMeta,
         version: u32,
     ) -> Result<(StoredResource, Option<CommitmentKey>)> {
-        read_version(self.tx, id, meta, version)
+        let key = (id, version);
+        let sealed = VERSIONS.get(self.tx, &key)?.ok_or_else(damaged)?;
+        let location = RowLocation { table: VERSIONS.name(), key: &key.encoded() };
+        let text = meta.secret.open(location, &sealed).ok_or_else(damaged)?;
+        let ResourceVersion { time_ms, text, committed } = serde_json::from_slice(&text).map_err(|_| damaged())?;
+        let resource = FhirResource::stored(meta.kind, &text)?;
+        Ok((StoredResource { id, version, time: UnixMillis(time_ms), resource }, committed))
     }
 }
 
-impl Deref for LockedStore<'_> {
-    type Target = RecordStoreState;
+impl Deref for RecordTransaction<'_> {
+    type Target = RecordKeys;
 
-    fn deref(&self) -> &RecordStoreState {
-        &self.state
+    fn deref(&self) -> &RecordKeys {
+        self.keys
     }
-}
-
-impl DerefMut for LockedStore<'_> {
-    fn deref_mut(&mut self) -> &mut RecordStoreState {
-        &mut self.state
-    }
-}
-
-/// Like [`LockedStore::version`], for any source.
-pub(crate) fn read_version(
-    source: &impl Readable,
-    id: ResourceId,
-    meta: &ResourceMeta,
-    version: u32,
-) -> Result<(StoredResource, Option<CommitmentKey>)> {
-    let key = (id, version);
-    let sealed = VERSIONS.get(source, &key)?.ok_or_else(damaged)?;
-    let location = RowLocation { table: VERSIONS.name(), key: &key.encoded() };
-    let text = meta.secret.open(location, &sealed).ok_or_else(damaged)?;
-    let ResourceVersion { time_ms, text, committed } = serde_json::from_slice(&text).map_err(|_| damaged())?;
-    let resource = FhirResource::stored(meta.kind, &text)?;
-    Ok((StoredResource { id, version, time: UnixMillis(time_ms), resource }, committed))
 }
 
 /// Deletes a resource. For a patient, also deletes their records and their access log.

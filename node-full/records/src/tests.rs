@@ -15,7 +15,7 @@ use std::{
     os::unix::fs::PermissionsExt,
     sync::{
         Arc,
-        atomic::{AtomicBool, Ordering},
+        atomic::{AtomicBool, AtomicUsize, Ordering},
     },
     thread,
     time::{Duration, Instant},
@@ -23,22 +23,22 @@ use std::{
 
 const NOW: UnixMillis = UnixMillis(1_800_000_000_000);
 const CONFIG: config::RecordsConfig = config::RecordsConfig { window_minutes: 15, keep_days: 0 };
-const TABLES: [&str; 4] = ["record-key", "record", "record-access", "record-due"];
+const TABLES: [&str; 6] = ["backfilled", "record-index", "record-key", "record", "record-access", "record-due"];
 
-struct Fixture {
-    dir: tempfile::TempDir,
-    rows: Arc<dyn RowStore>,
-    records: Arc<PatientRecordStore>,
+pub(crate) struct Fixture {
+    pub(crate) dir: tempfile::TempDir,
+    pub(crate) rows: Arc<dyn RowStore>,
+    pub(crate) records: Arc<PatientRecordStore>,
 }
 
 impl Fixture {
-    fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let dir = tempfile::tempdir().expect("a folder");
         DataFolder::new(dir.path()).create().expect("made");
         Self::on(dir, Arc::new(InMemoryRowStore::default()))
     }
 
-    fn on(dir: tempfile::TempDir, rows: Arc<dyn RowStore>) -> Self {
+    pub(crate) fn on(dir: tempfile::TempDir, rows: Arc<dyn RowStore>) -> Self {
         let records = PatientRecordStore::open(&DataFolder::new(dir.path()), Arc::clone(&rows), CONFIG);
         Self { dir, rows, records }
     }
@@ -61,12 +61,12 @@ impl Fixture {
         names
     }
 
-    fn enter(&self, kind: FhirResourceType, text: &str) -> ResourceId {
+    pub(crate) fn enter(&self, kind: FhirResourceType, text: &str) -> ResourceId {
         let resource = FhirResource::read(kind, text).expect("a resource");
         self.records.create(context(&nurse()), &Digest::ZERO, resource).expect("entered").id
     }
 
-    fn patient(&self, name: &str) -> ResourceId {
+    pub(crate) fn patient(&self, name: &str) -> ResourceId {
         self.enter(FhirResourceType::Patient, &format!(r#"{{"resourceType":"Patient","name":[{{"text":"{name}"}}]}}"#))
     }
 
@@ -78,7 +78,7 @@ impl Fixture {
         self.enter(FhirResourceType::Immunization, &text)
     }
 
-    fn read(&self, kind: FhirResourceType, id: ResourceId) -> std::result::Result<String, &'static str> {
+    pub(crate) fn read(&self, kind: FhirResourceType, id: ResourceId) -> std::result::Result<String, &'static str> {
         let stored = self.records.read(context(&nurse()), kind, id, None);
         stored.map(|stored| stored.resource.text().to_owned()).map_err(|error| error.code().as_str())
     }
@@ -105,11 +105,11 @@ impl Fixture {
     }
 }
 
-fn context(caller: &Caller) -> AccessContext<'_> {
+pub(crate) fn context(caller: &Caller) -> AccessContext<'_> {
     AccessContext { caller, now: NOW }
 }
 
-fn nurse() -> Caller {
+pub(crate) fn nurse() -> Caller {
     Caller { subject: "nurse".into(), member: MemberId(1), staff: Vec::new(), purpose: Some(PurposeOfUse::Treat) }
 }
 
@@ -170,7 +170,7 @@ fn old_backup_cannot_restore_an_erased_patient() {
 fn interrupted_erasure_finishes_at_the_next_start() {
     let fixture = Fixture::new();
     let (ada, eve) = (fixture.patient("Lovelace"), fixture.patient("Moneypenny"));
-    fixture.records.guard().begin_epoch(0).expect("begun");
+    fixture.records.keys.begin_epoch(0).expect("begun");
     assert_eq!(fixture.keys(), ["records-1.key", "records-2.key"]);
     let fixture = Fixture::on(fixture.dir, fixture.rows).settled();
     assert_eq!(fixture.keys(), ["records-2.key"]);
@@ -221,7 +221,13 @@ fn swapped_rows_fail_to_decrypt() {
         let folder = DataFolder::new(fixture.dir.path());
         let started = PatientRecordStore::open(&folder, Arc::clone(&fixture.rows), CONFIG);
         for _ in 0..2 {
-            assert_eq!(started.lock().map(drop).map_err(|error| error.code().as_str()), Err("record.damaged"));
+            assert_eq!(
+                started
+                    .read(context(&nurse()), FhirResourceType::Patient, ada, None)
+                    .map(drop)
+                    .map_err(|error| error.code().as_str()),
+                Err("record.damaged")
+            );
             assert_eq!(started.remove_unreadable().map_err(|error| error.code().as_str()), Err("record.damaged"));
         }
         fixture.rows.put(vec![RowChange { table, key: row(ada), value: mine }]).expect("written");
@@ -250,8 +256,10 @@ fn patients_whose_stored_identifiers_differ_only_in_padding_can_be_merged() {
     };
     let kept = fixture.enter(FhirResourceType::Patient, &text("7"));
     // Hide the first patient from the check for unique identifiers, which earlier releases made without trimming.
-    fixture.records.guard().clear_index();
+    let first = FhirResource::read(FhirResourceType::Patient, &text("7")).expect("a patient");
+    fixture.records.transaction(|storage| storage.reindex((nurse.member, kept), Some(&first), None)).expect("hidden");
     let duplicate = fixture.enter(FhirResourceType::Patient, &text(" 7"));
+    fixture.records.db.repeat_backfills().expect("written");
     let fixture = Fixture::on(fixture.dir, fixture.rows);
     let third = FhirResource::read(FhirResourceType::Patient, &text("7 ")).expect("a patient");
     let refused = fixture.records.create(context(&nurse), &Digest::ZERO, third).expect_err("taken");
@@ -292,19 +300,38 @@ fn a_failed_write_leaves_nothing_in_the_search_index() {
     fixture.enter(FhirResourceType::Patient, text);
 }
 
+#[test]
+fn a_start_and_the_first_searches_read_few_rows() {
+    let disk = Arc::new(FailingRows::default());
+    let fixture = Fixture::on(Fixture::new().dir, disk.clone());
+    for number in 0..200 {
+        fixture.vaccine_of_lot(fixture.patient(&format!("Name{number:03}")), &format!("L{number}"));
+    }
+    disk.rows_read.store(0, Ordering::Relaxed);
+    let fixture = Fixture::on(fixture.dir, fixture.rows);
+    assert_eq!(fixture.count(FhirResourceType::Patient, "name", "name007"), 1);
+    assert_eq!(fixture.count(FhirResourceType::Immunization, "identifier", "dose-L7"), 1);
+    let contacts = fixture.records.count_contacts(&[MemberId(1)].into(), &[], &["l7"]).expect("counted");
+    assert_eq!(contacts.values().map(|counts| counts.affected).sum::<u64>(), 1);
+    let rows_read = disk.rows_read.load(Ordering::Relaxed);
+    assert!(rows_read < 100, "{rows_read}");
+}
+
 #[derive(Default)]
 struct FailingRows {
     rows: InMemoryRowStore,
     is_full: AtomicBool,
+    rows_read: AtomicUsize,
 }
 
 impl RowStore for FailingRows {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        self.rows_read.fetch_add(1, Ordering::Relaxed);
         self.rows.get(table, key)
     }
 
     fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {
-        self.rows.from(table, key, limit)
+        self.rows.from(table, key, limit).inspect(|rows| _ = self.rows_read.fetch_add(rows.len(), Ordering::Relaxed))
     }
 
     fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<KeyValuePair>> {

@@ -14,7 +14,7 @@ use crate::{
     element::{ScalarElement, shortened},
     resource::{expected_format, invalid_element},
     search_terms::SearchTerms,
-    tables::LockedStore,
+    tables::RecordTransaction,
     write::NewId,
 };
 use medproof_basics::{
@@ -48,7 +48,7 @@ enum Target {
 /// A transaction in progress.
 struct Transaction<'a, 'tx> {
     records: &'a PatientRecordStore,
-    storage: &'a mut LockedStore<'tx>,
+    storage: &'a RecordTransaction<'tx>,
     context: AccessContext<'a>,
     bundle: &'a FhirBundle,
     /// For each name that the caller gave to an entry, the references on this node: `Patient/ID`.
@@ -88,7 +88,7 @@ impl PatientRecordStore {
     ) -> Result<Vec<WriteResult>> {
         // A record's ID contains its patient's, and a condition must see the entries that have none.
         steps.sort_by_key(|step| (step.rank(), step.is_conditional(), step.entry.sort_key()));
-        self.search_transaction(steps.iter().any(Step::searches_records), |storage| {
+        self.transaction(|storage| {
             Transaction { records: self, storage, context, bundle, aliases: BTreeMap::new() }.run(&steps)
         })
     }
@@ -120,10 +120,10 @@ impl Transaction<'_, '_> {
         if let Target::Update(..) = target {
             let meta = self.storage.visible_metadata(self.context, kind, id)?;
             let (newest, _) = self.storage.version(id, &meta, meta.version)?;
-            self.storage.remove_terms(member, id, terms_without_links(&newest.resource));
+            self.storage.set_terms((member, id), terms_without_links(&newest.resource), false)?;
         }
         if matches!(target, Target::Update(..) | Target::Create(NewId { is_retry: false, .. })) {
-            self.storage.add_terms(member, id, terms_without_links(&step.draft));
+            self.storage.set_terms((member, id), terms_without_links(&step.draft), true)?;
         }
         for alias in step.entry.aliases(&step.draft) {
             self.aliases.entry(alias).or_default().insert(format!("{}/{id}", kind.name()));
@@ -197,10 +197,6 @@ impl<'a> Step<'a> {
 
     const fn is_conditional(&self) -> bool {
         matches!(self.operation, Operation::Create(Some(_)))
-    }
-
-    fn searches_records(&self) -> bool {
-        (self.is_conditional() && self.draft.kind().is_record()) || self.draft.searches_records()
     }
 }
 

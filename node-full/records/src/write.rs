@@ -7,7 +7,7 @@ use crate::{
     damaged, due, resource,
     seal::{RowLocation, RowSecret},
     storage::ResourceMeta,
-    tables::{LockedStore, VERSIONS},
+    tables::{RecordTransaction, VERSIONS},
 };
 use medproof_basics::{
     code::Code,
@@ -44,7 +44,7 @@ impl PatientRecordStore {
         (unless, resource): (Option<&FhirSearch>, FhirResource),
     ) -> Result<WriteResult> {
         let kind = resource.kind();
-        self.search_transaction(unless.is_some() && kind.is_record(), |storage| {
+        self.transaction(|storage| {
             if let Some(search) = unless
                 && let Some(id) = storage.existing(context.caller.member, kind, search, resource.subject())?
             {
@@ -79,7 +79,7 @@ impl PatientRecordStore {
 
     pub(crate) fn create_in(
         &self,
-        storage: &mut LockedStore<'_>,
+        storage: &RecordTransaction<'_>,
         context: AccessContext<'_>,
         NewId { id, is_retry }: NewId,
         resource: FhirResource,
@@ -101,21 +101,21 @@ impl PatientRecordStore {
         }
         let meta =
             ResourceMeta { secret, kind, version: 1, member: context.caller.member, since: context.now, lots: 0 };
-        let stored = self.write(storage, context, (id, meta), resource)?;
-        storage.add_terms(context.caller.member, id, stored.resource.search_terms());
-        Ok(stored)
+        self.write(storage, context, (id, meta), resource)
     }
 
     pub(crate) fn update_in(
         &self,
-        storage: &mut LockedStore<'_>,
+        storage: &RecordTransaction<'_>,
         context: AccessContext<'_>,
         (id, version): (ResourceId, u32),
         resource: FhirResource,
     ) -> Result<StoredResource> {
         let meta = storage.visible_metadata(context, resource.kind(), id)?;
         let kept = |patient| storage.kept(meta.member, patient);
-        if resource.subject().is_some_and(|patient| kept(patient) != kept(id.patient())) {
+        if let Some(patient) = resource.subject()
+            && kept(patient)? != kept(id.patient())?
+        {
             return Err(NodeError::new(Code::RecordPatient));
         }
         // Store the record's own patient even if the client names the kept one, so that a merge can be undone.
@@ -131,16 +131,13 @@ impl PatientRecordStore {
                 Err(NodeError::new(Code::RecordVersion).with("newest", meta.version))
             };
         }
-        let stored = self.write(storage, context, (id, ResourceMeta { version: version + 1, ..meta }), resource)?;
-        storage.remove_terms(context.caller.member, id, newest.resource.search_terms());
-        storage.add_terms(context.caller.member, id, stored.resource.search_terms());
-        Ok(stored)
+        self.write(storage, context, (id, ResourceMeta { version: version + 1, ..meta }), resource)
     }
 
     /// Writes a version and its related rows. Fails if another patient has one of its identifiers.
     pub(crate) fn write(
         &self,
-        storage: &mut LockedStore<'_>,
+        storage: &RecordTransaction<'_>,
         context: AccessContext<'_>,
         (id, meta): (ResourceId, ResourceMeta),
         resource: FhirResource,
@@ -167,13 +164,14 @@ impl PatientRecordStore {
         let sealed = meta.secret.seal(RowLocation { table: VERSIONS.name(), key: &key.encoded() }, &text)?;
         VERSIONS.insert(storage.tx, &key, &sealed)?;
         storage.save_metadata(id, &meta)?;
+        storage.reindex((meta.member, id), storage.previous(id, &meta)?.as_ref(), Some(&resource))?;
         let action = if meta.version == 1 { AccessAction::Create } else { AccessAction::Update };
         storage.log_access(context, &[(id, &meta)], action)?;
         Ok(StoredResource { id, version: meta.version, time: context.now, resource })
     }
 }
 
-impl LockedStore<'_> {
+impl RecordTransaction<'_> {
     /// Returns the resource that a conditional create has matched, and logs the access.
     pub(crate) fn read_existing(
         &self,
@@ -229,15 +227,19 @@ impl LockedStore<'_> {
         Ok(())
     }
 
+    /// Returns the version before the one that `meta` describes.
+    fn previous(&self, id: ResourceId, meta: &ResourceMeta) -> Result<Option<FhirResource>> {
+        (meta.version > 1).then(|| Ok(self.version(id, meta, meta.version - 1)?.0.resource)).transpose()
+    }
+
     /// Fails if a patient's version adds an identifier that another patient has.
     fn require_unique_identifiers(&self, (id, meta): (ResourceId, &ResourceMeta), patient: &FhirResource) -> Result {
         for identifier in patient.unique_identifiers() {
             let criteria = [vec![SearchValue::patient_identifier(&identifier)]];
-            let owners = self.find(meta.member, FhirResourceType::Patient, &criteria);
+            let owners = self.find(meta.member, FhirResourceType::Patient, &criteria)?;
             let Some(other) = owners.into_iter().find(|other| *other != id) else { continue };
             // Earlier releases accepted identifiers that differ only in padding. Such patients must stay editable.
-            let previous = (meta.version > 1).then(|| self.version(id, meta, meta.version - 1)).transpose()?;
-            if !previous.is_some_and(|(old, _)| old.resource.unique_identifiers().any(|had| had == identifier)) {
+            if !self.previous(id, meta)?.is_some_and(|old| old.unique_identifiers().any(|had| had == identifier)) {
                 return Err(NodeError::new(Code::RecordIdentifier).with("patient", other));
             }
         }

@@ -35,6 +35,7 @@ mod batch;
 mod block;
 mod block_writer;
 mod check;
+mod cipher;
 mod compat;
 mod dense;
 mod disk;
@@ -70,6 +71,7 @@ mod writer;
 pub use backup::{BACKUP_FILES, BackupManifest};
 pub use block::{LoggedEvent, NewBlock, UndecidedProposal};
 pub use check::{CheckProgress, CheckReport, StoreSection};
+pub use cipher::Cipher;
 #[doc(hidden)]
 pub use compat::*;
 pub use disk::{Disk, FileDisk};

@@ -4,21 +4,18 @@
 //! object = version u8 (1) ‖ nonce 24 ‖ XChaCha20-Poly1305(bytes), bound to the object's name
 //! ```
 
-use chacha20poly1305::{
-    KeyInit, XChaCha20Poly1305,
-    aead::{Aead, Payload},
-};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring,
 };
 use medproof_core::hash::Digest;
+use medproof_store::Cipher;
 use ring::hmac;
 
 /// The cipher for one chain's objects.
 pub struct ObjectCipher {
-    cipher: XChaCha20Poly1305,
+    cipher: Cipher,
     names: hmac::Key,
 }
 
@@ -32,7 +29,7 @@ impl ObjectCipher {
             key
         };
         Self {
-            cipher: XChaCha20Poly1305::new((&*derived(b"medproof objects: seal")).into()),
+            cipher: Cipher::new(&derived(b"medproof objects: seal")),
             names: hmac::Key::new(hmac::HMAC_SHA256, &*derived(b"medproof objects: name")),
         }
     }
@@ -44,16 +41,13 @@ impl ObjectCipher {
 
     /// Encrypts an object. Its name is authenticated too, so the result cannot be decrypted under another name.
     pub fn encrypt(&self, name: &str, bytes: &[u8]) -> Result<Vec<u8>> {
-        let [nonce @ .., _, _, _, _, _, _, _, _] = keyring::random()?;
-        let sealed = self.cipher.encrypt(&nonce.into(), Payload { msg: bytes, aad: name.as_bytes() });
-        Ok([&[VERSION][..], &nonce, &sealed.map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?]
-            .concat())
+        let sealed = self.cipher.seal(name.as_bytes(), bytes);
+        Ok([&[VERSION][..], &sealed.map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?].concat())
     }
 
     /// Decrypts an object. Returns `None` unless it was sealed with this key, for this chain and under this name.
     pub fn open(&self, name: &str, object: &[u8]) -> Option<Vec<u8>> {
-        let (nonce, sealed) = object.strip_prefix(&[VERSION])?.split_first_chunk::<24>()?;
-        self.cipher.decrypt(nonce.into(), Payload { msg: sealed, aad: name.as_bytes() }).ok()
+        self.cipher.open(name.as_bytes(), object.strip_prefix(&[VERSION])?)
     }
 }
 

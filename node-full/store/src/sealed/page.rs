@@ -1,22 +1,17 @@
 //! Encryption of a single page.
 
-use super::key::{StoreKey, fill_random};
-use chacha20poly1305::{AeadInOut, KeyInit, XChaCha20Poly1305, aead::inout::InOutBuf};
-use std::{fmt, io};
+use super::key::StoreKey;
+use crate::cipher::{Cipher, NONCE_BYTES, TAG_BYTES};
+use std::io;
 
 /// Length of a page as the engine sees it, in bytes.
 pub(super) const PAGE_BYTES: usize = 4096;
-
-/// Length of a nonce, in bytes.
-pub(super) const NONCE_BYTES: usize = 24;
 
 /// Length of an encrypted page, including its nonce and tag, in bytes.
 pub(super) const SEALED_BYTES: usize = PAGE_BYTES + SEAL_OVERHEAD_BYTES;
 
 /// Length of the nonce and the tag, in bytes.
 pub(crate) const SEAL_OVERHEAD_BYTES: usize = NONCE_BYTES + TAG_BYTES;
-
-const TAG_BYTES: usize = 16;
 
 /// The position of a page, used as associated data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,40 +29,30 @@ pub(crate) enum PagePosition {
 }
 
 /// The cipher that encrypts and decrypts the pages of one file.
+#[derive(Debug)]
 pub(crate) struct PageCipher {
-    aead: XChaCha20Poly1305,
+    aead: Cipher,
     file_id: [u8; 16],
 }
 
 impl PageCipher {
     pub(crate) fn new(key: &StoreKey, file_id: [u8; 16]) -> Self {
-        Self { aead: XChaCha20Poly1305::new(key.as_bytes().into()), file_id }
+        Self { aead: Cipher::new(key.as_bytes()), file_id }
     }
 
     /// Encrypts `plain` into `out`, which must already start with the nonce and have room for the tag.
     pub(super) fn seal(&self, place: PagePosition, plain: &[u8], out: &mut [u8]) -> io::Result<()> {
-        let (nonce, text) = out.split_first_chunk_mut::<NONCE_BYTES>().ok_or_else(length_error)?;
-        let (text, tag_out) = text.split_last_chunk_mut::<TAG_BYTES>().ok_or_else(length_error)?;
-        let buffer = InOutBuf::new(plain, text).map_err(|_| length_error())?;
-        let tag = self.aead.encrypt_inout_detached((&*nonce).into(), &self.associated_data(place), buffer);
-        *tag_out = tag.map_err(|_| length_error())?.into();
-        Ok(())
+        self.aead.seal_into(&self.associated_data(place), plain, out)
     }
 
     /// Decrypts `sealed` into `out`. Returns false if it was not encrypted by this cipher for this position.
     pub(crate) fn open(&self, place: PagePosition, sealed: &[u8], out: &mut [u8]) -> bool {
-        let Some((nonce, text)) = sealed.split_first_chunk::<NONCE_BYTES>() else { return false };
-        let Some((text, tag)) = text.split_last_chunk::<TAG_BYTES>() else { return false };
-        let Ok(buffer) = InOutBuf::new(text, out) else { return false };
-        self.aead.decrypt_inout_detached(nonce.into(), &self.associated_data(place), buffer, tag.into()).is_ok()
+        self.aead.open_into(&self.associated_data(place), sealed, out).is_some()
     }
 
     /// Encrypts one message with a fresh nonce.
     pub(crate) fn seal_one(&self, place: PagePosition, plain: &[u8]) -> io::Result<Vec<u8>> {
-        let mut out = vec![0; plain.len() + SEAL_OVERHEAD_BYTES];
-        fill_random(out.get_mut(..NONCE_BYTES).unwrap_or_default())?;
-        self.seal(place, plain, &mut out)?;
-        Ok(out)
+        self.aead.seal(&self.associated_data(place), plain)
     }
 
     fn associated_data(&self, place: PagePosition) -> [u8; 25] {
@@ -83,14 +68,4 @@ impl PageCipher {
         bound.iter_mut().skip(1).zip(parts).for_each(|(to, from)| *to = from);
         bound
     }
-}
-
-impl fmt::Debug for PageCipher {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Cipher")
-    }
-}
-
-fn length_error() -> io::Error {
-    io::Error::other("a sealed page has a fixed length")
 }

@@ -5,9 +5,9 @@
 
 use super::{
     key::fill_random,
-    page::{NONCE_BYTES, PAGE_BYTES, PageCipher, PagePosition, SEALED_BYTES},
+    page::{PAGE_BYTES, PageCipher, PagePosition, SEALED_BYTES},
 };
-use crate::disk::Disk;
+use crate::{cipher::NONCE_BYTES, disk::Disk};
 use std::{
     collections::BTreeMap,
     io,
