@@ -15,6 +15,7 @@ use medproof_rules::Rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use std::cell::RefCell;
 
 /// Returns the scanned pack or unit.
 pub(crate) fn subject(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<ItemReference, Problem> {
@@ -34,12 +35,8 @@ pub(crate) fn confirmed_subject(index: &LedgerIndex<'_>, scan: &str) -> std::res
 /// If the scan can be parsed in several ways, uses the [`ScanInterpretation`] that the core verifier selects. If the
 /// scan contains several codes for one pack, uses the first registered code.
 pub fn read(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<(ItemReference, ScanInterpretation), Problem> {
-    let scan = parse(scan, ParseMode::Tolerant);
-    if let Scan::Unreadable(error) = scan {
-        return Err(Problem::new(error));
-    }
     let none = || Problem::new(Code::RequestBody).with("cause", "a scan names no pack and no unit");
-    let mut readings = scan.plausible();
+    let mut readings = plausible_readings(scan)?;
     if let Some((sscc, mut reading)) = labelled_case(index, &readings)? {
         reading.target = ScanTarget::Unit(sscc);
         return Ok((ItemReference::Unit(sscc), reading));
@@ -47,6 +44,20 @@ pub fn read(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<(ItemRef
     let reading =
         if readings.len() > 1 { select_reading(index, &readings)? } else { readings.pop().ok_or_else(none)? };
     Ok((subject_of(index, &reading)?.ok_or_else(none)?, reading))
+}
+
+/// Parses a scan. The last result is cached, because a dispensing tries its scan as each kind of stock in turn.
+pub(crate) fn plausible_readings(scan: &str) -> std::result::Result<Vec<ScanInterpretation>, Problem> {
+    thread_local! {
+        static LAST: RefCell<Option<(String, Vec<ScanInterpretation>)>> = const { RefCell::new(None) };
+    }
+    LAST.with_borrow_mut(|last| match last {
+        Some((text, readings)) if text == scan => Ok(readings.clone()),
+        _ => match parse(scan, ParseMode::Tolerant) {
+            Scan::Unreadable(error) => Err(Problem::new(error)),
+            parsed => Ok(last.insert((scan.to_owned(), parsed.plausible())).1.clone()),
+        },
+    })
 }
 
 /// Like [`read`], for a code that may be new. The ledger cannot settle such a code, so it must have a single reading.

@@ -43,6 +43,7 @@ use medproof_platform::{
 };
 use medproof_records::{AccessContext, DispensingKey, PatientRecordStore, ResourceId};
 use medproof_rules::body::SiteId;
+use tokio::task::block_in_place;
 
 /// Writes the records that a crash or an error left behind the journal.
 pub fn catch_up(node: &Node, records: &PatientRecordStore) -> Result<(), NodeError> {
@@ -76,17 +77,14 @@ pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>
         amount => amount.unwrap_or(released),
     };
     let allows_shortfall = request.quantity.is_none() || request.allow_shortfall;
-    book(handout, Demand { named: &named, site, amount, allows_shortfall }).map(Some)
+    block_in_place(|| book(handout, Demand { named: &named, site, amount, allows_shortfall })).map(Some)
 }
 
 /// Books a demand and writes its record.
 pub(super) fn book(handout: &Handout<'_>, demand: Demand<'_>) -> Result<DispensingRecord, Problem> {
     let Handout { node, records, call, .. } = handout;
     let (member, batch) = (call.caller.member, &demand.named.batch);
-    let link = || -> Result<(), Problem> {
-        handout.link(&link_key(node, member, &call.id, batch))?;
-        Ok(RequestActor::save(node.db(), call, false)?)
-    };
+    let link = || handout.link(&link_key(node, member, &call.id, batch));
     let dispensing = journal::dispense(node, booking(call), demand, link)?;
     let record = update_record(node, records, &dispensing)?;
     let view = node.view();
@@ -106,9 +104,15 @@ pub(super) fn repeat_warning(
     let Some(id) = done.counted.and_then(|_| from_hex(&done.id)).map(Digest) else { return Ok(None) };
     let Some(dispensing) = Dispensing::find(&node.view(), member, &id)? else { return Ok(None) };
     let (entry, batch) = dispensing.entry_and_batch(node)?;
+    let since = UnixMillis(entry.time_ms.saturating_sub(REPEAT_WINDOW_MS));
+    if let Some(record) = &done.record
+        && !records.has_other_of_lot(member, record.parse()?, &entry.lot, since)?
+    {
+        return Ok(None);
+    }
     let key = |id| link_key(node, member, &id, &batch);
     for earlier in journal::of_batch(&node.view(), member, &batch, Some(entry.number))?.0 {
-        if earlier.entry_and_batch(node)?.0.time_ms.saturating_add(REPEAT_WINDOW_MS) < entry.time_ms {
+        if earlier.entry_and_batch(node)?.0.time_ms < since.0 {
             break;
         }
         if earlier.returned < earlier.amount && records.is_same_patient(&key(id), &key(Digest(earlier.id)))? {

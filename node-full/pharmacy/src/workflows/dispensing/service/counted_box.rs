@@ -55,9 +55,9 @@ use medproof_ledger::{
 use medproof_platform::{
     api::{names, problem::Problem, warning::Warning},
     job::{self, Job},
-    submit::{Submitter, actor::RequestActor, call::MemberRequest},
+    submit::{Submitter, call::MemberRequest},
 };
-use medproof_records::{AccessContext, DispensingKey};
+use medproof_records::DispensingKey;
 use medproof_rules::{
     RefusedObjectKind, Rule,
     body::{Act, Capacity, DispensedPortion, EventBody, ItemsAtSite, PartialDispenseBody, SiteId},
@@ -93,7 +93,7 @@ pub(super) async fn dispense(
     warnings: &mut Vec<Warning>,
 ) -> Result<Option<DispensingRecord>, Problem> {
     let (node, member) = (handout.node, handout.call.caller.member);
-    let scanned = block_in_place(|| scan::unrecorded_pack(&LedgerIndex::new(&node.view()), &handout.request.code))?;
+    let scanned = scan::unrecorded_pack(&LedgerIndex::new(&node.view()), &handout.request.code)?;
     let Some((pack, _)) = scanned else { return Ok(None) };
     let key = (member, pack);
     if !Identification::PENDING.contains(&node.view(), &key)? {
@@ -201,7 +201,6 @@ fn dispense_late(handout: &Handout<'_>, key: &(MemberId, PackId)) -> Result<Opti
     let wanted = handout.amount_from(intent.contents)?;
     let link = DispensingKey::new(*member, &call.id, &index.paths().pack(pack));
     handout.link(&link)?;
-    RequestActor::save(node.db(), call, false)?;
     let added = node.db().write(*member, |tx| {
         let Some(mut intent) = Identification::PENDING.get(tx, key)? else { return Ok(None) };
         let late = intent.add(call.id, wanted, node.clock().now())?;
@@ -218,8 +217,7 @@ fn dispense_late(handout: &Handout<'_>, key: &(MemberId, PackId)) -> Result<Opti
         amount: (amount, intent.contents.unit),
         is_one_unit: amount == 1,
     };
-    let context = AccessContext { caller: call.caller, now: node.clock().now() };
-    let record = records.record_dispensing(context, &link, |patient| given.to_fhir(&index, patient))?;
+    let record = records.record_dispensing(handout.context(), &link, |patient| given.to_fhir(&index, patient))?;
     Ok(Some(DispensingRecord {
         id: to_hex(&call.id.0),
         event: String::new(),

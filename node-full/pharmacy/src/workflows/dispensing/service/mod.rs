@@ -36,11 +36,7 @@ use crate::{
     },
 };
 use medproof_basics::{caller::Caller, code::Code, keyring::to_hex};
-use medproof_core::{
-    event::{Event, EventKind},
-    hash::Digest,
-    identity::PackId,
-};
+use medproof_core::{event::EventKind, hash::Digest, identity::PackId};
 use medproof_ledger::{
     index::LedgerIndex,
     items::ItemReference,
@@ -57,7 +53,6 @@ use medproof_rules::{
     body::{SiteId, number},
 };
 use std::num::NonZeroU16;
-use tokio::task::block_in_place;
 pub(crate) use undo::has_reversible;
 pub use undo::{default_kind, undo, undo_items};
 
@@ -112,12 +107,23 @@ impl Handout<'_> {
         self.amount_from(own::pack_contents_of(index, self.call.caller.member, &pack.product, full)?)
     }
 
+    /// Stores the patient and the actor of the request.
     fn link(&self, key: &DispensingKey) -> Result<(), Problem> {
-        Ok(self.records.link(
-            AccessContext { caller: self.call.caller, now: self.node.clock().now() },
-            key,
-            self.patient,
-        )?)
+        Ok(self
+            .records
+            .link_with(self.context(), key, self.patient, |tx| RequestActor::insert(tx, &self.call, false))?)
+    }
+
+    /// Like [`Self::link`], but waits without occupying a thread.
+    async fn link_async(&self, key: &DispensingKey) -> Result<(), Problem> {
+        Ok(self
+            .records
+            .link_async(self.context(), key, self.patient, |tx| RequestActor::insert(tx, &self.call, false))
+            .await?)
+    }
+
+    fn context(&self) -> AccessContext<'_> {
+        AccessContext { caller: self.call.caller, now: self.node.clock().now() }
     }
 }
 
@@ -146,10 +152,10 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     };
     done.warnings.extend(warnings);
     // The dispensing is booked, so a failure to find its warnings must not fail the request.
-    if block_in_place(|| records.is_deceased(call.caller.member, patient)).unwrap_or(false) {
+    if records.is_deceased(call.caller.member, patient).unwrap_or(false) {
         done.warnings.push(Warning::DeceasedPatient);
     }
-    let repeat = block_in_place(|| counted::repeat_warning(submitter.node, records, call.caller.member, &done));
+    let repeat = counted::repeat_warning(submitter.node, records, call.caller.member, &done);
     done.warnings.extend(repeat.ok().flatten());
     Ok(done)
 }
@@ -159,24 +165,27 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
     handout: &Handout<'_>,
     params: S,
 ) -> Result<DispensingRecord, Problem> {
-    let Handout { records, call, request, .. } = *handout;
-    if let Some(done) = block_in_place(|| counted::dispense(handout))? {
+    let Handout { node, records, call, request, .. } = *handout;
+    if let Some(done) = counted::dispense(handout)? {
         return Ok(done);
     }
-    let (pack, amount) = block_in_place(|| {
-        let view = submitter.node.view();
-        let index = LedgerIndex::new(&view);
-        let pack = scanned_pack(&index, &request.code)?;
-        let amount = handout.amount_from_pack(&index, &pack)?;
-        let key = DispensingKey::new(call.caller.member, &call.id, &index.paths().pack(&pack));
-        handout.link(&key)?;
-        Ok::<_, Problem>((pack, amount))
-    })?;
+    let pack = scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?;
+    let amount = handout.amount_from_pack(&LedgerIndex::new(&node.view()), &pack)?;
+    let key = DispensingKey::new(call.caller.member, &call.id, &LedgerIndex::new(&node.view()).paths().pack(&pack));
+    handout.link_async(&key).await?;
     let acted = send(submitter, call, params, &pack, (&request.code, amount)).await?;
-    block_in_place(|| match acted {
-        SubmitStatus::Accepted(_) => completed(submitter.node, records, &pack, &call.id),
-        SubmitStatus::Waiting(event) => pending(submitter.node, records, &pack, &call.id, &event, amount),
-    })
+    let history = HistoryReader::new(&LedgerIndex::new(&node.view())).read(&pack)?;
+    let (dispensing, ledger) = match (history.find(&call.id), acted) {
+        (Some(found), _) => (found.clone(), None),
+        // The record is written now because the patient has the medicine, even if the ledger later refuses the event.
+        (None, SubmitStatus::Waiting(event)) => {
+            let amount = amount.map_or(history.leaf.quantity_left, NonZeroU16::get);
+            (history::DispensingEvent::new(call.id, event.head().clone(), amount, history.full), Some("pending".into()))
+        }
+        (None, SubmitStatus::Accepted(_)) => return Err(Problem::new(Code::NodeIndex)),
+    };
+    let record = sync::update_record_async(node, records, &key, &pack, &dispensing).await?;
+    Ok(DispensingRecord { ledger, ..response(node, records, &pack, &dispensing, record)? })
 }
 
 /// Lists the dispensings that the caller's member made from a pack.
@@ -244,28 +253,6 @@ fn completed(
     let dispensing = history.find(id).ok_or_else(|| Problem::new(Code::NodeIndex))?;
     let record = sync::update_record(node, records, &index, pack, dispensing)?;
     response(node, records, pack, dispensing, record)
-}
-
-/// Writes the record of a dispensing that is queued in the outbox. The record is written now because the patient has
-/// the medicine, even if the ledger later refuses the event.
-fn pending(
-    node: &Node,
-    records: &PatientRecordStore,
-    pack: &PackId,
-    id: &Digest,
-    event: &Event,
-    amount: Option<NonZeroU16>,
-) -> Result<DispensingRecord, Problem> {
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
-    let history = HistoryReader::new(&index).read(pack)?;
-    if history.find(id).is_some() {
-        return completed(node, records, pack, id);
-    }
-    let amount = amount.map_or(history.leaf.quantity_left, NonZeroU16::get);
-    let dispensing = history::DispensingEvent::new(*id, event.head().clone(), amount, history.full);
-    let record = sync::update_record(node, records, &index, pack, &dispensing)?;
-    Ok(DispensingRecord { ledger: Some("pending".into()), ..response(node, records, pack, &dispensing, record)? })
 }
 
 fn response(

@@ -32,6 +32,7 @@ use medproof_platform::{
 };
 use medproof_records::{AccessContext, DispensingKey, PatientRecordStore, ResourceId};
 use medproof_rules::body::{EventBody, number};
+use serde_json::Value;
 use std::time::Duration;
 
 /// Reads the log from the stored cursor to its end, and updates the records.
@@ -87,7 +88,7 @@ pub(super) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafInd
                 continue;
             }
             let key = DispensingKey::new(head.member, &body.idempotency, &index.paths().pack(&pack));
-            if !is_reversal && !records.is_linked(&key)? {
+            if !is_reversal && (!records.is_linked(&key)? || records.is_recorded(&key)?) {
                 continue;
             }
             let is_affected =
@@ -137,20 +138,7 @@ pub(super) fn update_record(
         return Ok(None);
     }
     let caller = actor_of(node, member, &dispensing.id)?.caller(member);
-    let build = |patient| {
-        let leaf = index.lot_of(pack)?.ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "lot"))?;
-        let unit = own::pack_contents_of(index, member, &pack.product, dispensing.full)?.unit;
-        let given = Given {
-            member,
-            product: &pack.product,
-            pack: Some(pack),
-            lot: &leaf.lot,
-            time: dispensing.head.time,
-            amount: (dispensing.amount, unit),
-            is_one_unit: dispensing.amount == 1,
-        };
-        given.to_fhir(index, patient)
-    };
+    let build = |patient| build_record(index, pack, dispensing, patient);
     let record = records.record_dispensing(AccessContext { caller: &caller, now }, &key, build)?;
     if let Some(request) = &dispensing.returned_by {
         let actor = actor_of(node, member, request)?;
@@ -164,6 +152,43 @@ pub(super) fn update_record(
         )?;
     }
     Ok(record)
+}
+
+/// Like [`update_record`], for the dispensing that is linked under `key`. Usually occupies no thread while it waits.
+pub(super) async fn update_record_async(
+    node: &Node,
+    records: &PatientRecordStore,
+    key: &DispensingKey,
+    pack: &PackId,
+    dispensing: &DispensingEvent,
+) -> Result<Option<ResourceId>> {
+    if dispensing.returned_by.is_some() {
+        return update_record(node, records, &LedgerIndex::new(&node.view()), pack, dispensing);
+    }
+    let caller = actor_of(node, dispensing.head.member, &dispensing.id)?.caller(dispensing.head.member);
+    let build = |patient| build_record(&LedgerIndex::new(&node.view()), pack, dispensing, patient);
+    records.record_dispensing_async(AccessContext { caller: &caller, now: node.clock().now() }, key, build).await
+}
+
+fn build_record(
+    index: &LedgerIndex<'_>,
+    pack: &PackId,
+    dispensing: &DispensingEvent,
+    patient: ResourceId,
+) -> Result<Value> {
+    let member = dispensing.head.member;
+    let leaf = index.lot_of(pack)?.ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "lot"))?;
+    let unit = own::pack_contents_of(index, member, &pack.product, dispensing.full)?.unit;
+    let given = Given {
+        member,
+        product: &pack.product,
+        pack: Some(pack),
+        lot: &leaf.lot,
+        time: dispensing.head.time,
+        amount: (dispensing.amount, unit),
+        is_one_unit: dispensing.amount == 1,
+    };
+    given.to_fhir(index, patient)
 }
 
 /// Returns the actor who made a request, for the patient's access log.

@@ -9,7 +9,7 @@ use crate::domain::{
 use medproof_basics::code::Code;
 use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode},
-    scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse},
+    scan::{ScanInterpretation, ScanTarget},
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::{invalid, names, problem::Problem};
@@ -92,13 +92,9 @@ fn scanned(
     code: &str,
     typed_lot: Option<&Lot>,
 ) -> Result<Option<NamedBatch>, Problem> {
-    let scan = parse(code, ParseMode::Tolerant);
-    if let Scan::Unreadable(error) = scan {
-        return Err(Problem::new(error));
-    }
     let (mut found, mut refusal) = (Vec::<NamedBatch>::new(), None);
     let (mut has_serial, mut is_registered) = (false, false);
-    for reading in scan.plausible() {
+    for reading in scanned::plausible_readings(code)? {
         let products = match &reading.target {
             ScanTarget::Lot { products, .. } | ScanTarget::Product(products) => products,
             ScanTarget::Pack(packs) => {
