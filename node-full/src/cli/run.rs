@@ -108,7 +108,11 @@ fn prevent_restart_if_replaced(context: &CommandContext, failure: &CommandError)
 
 /// Runs `work` on a runtime with one thread per core.
 pub(super) fn block_on(work: impl Future<Output = Result<CommandOutput>>) -> Result<CommandOutput> {
-    let runtime = tokio::runtime::Runtime::new().map_err(runtime_error)?;
+    // The allocator keeps megabytes for each thread until it ends. Idle threads get work in turn, so with Tokio's default
+    // of ten seconds a busy node would keep all threads of its busiest moment.
+    const IDLE_THREAD_TIMEOUT: std::time::Duration = std::time::Duration::from_millis(20);
+    let mut builder = tokio::runtime::Builder::new_multi_thread();
+    let runtime = builder.enable_all().thread_keep_alive(IDLE_THREAD_TIMEOUT).build().map_err(runtime_error)?;
     let result = runtime.block_on(work);
     drop(runtime);
     if !log_queue::flush() {

@@ -31,6 +31,7 @@ use medproof_basics::{
     clock::Clock,
     code::Code,
     error::{NodeError, Result},
+    group_commit::blocking,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_ledger::{contracts::OverrideRequest, genesis_file::Role};
@@ -94,8 +95,8 @@ impl AuthMiddleware {
         for round in 0_u64.. {
             tick.tick().await;
             self.limits.forget_idle();
-            if round % ROUNDS_PER_SWEEP == 0
-                && let Err(error) = self.idempotency().remove_expired(self.clock.now())
+            if round % ROUNDS_PER_SWEEP == FIRST_SWEEP_ROUND
+                && let Err(error) = blocking(|| self.idempotency().remove_expired(self.clock.now()))
             {
                 tracing::error!(code = error.code().as_str(), "old answers were not forgotten");
             }
@@ -366,6 +367,9 @@ const CLEANUP_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Number of cleanup rounds between two removals of expired responses. With this value, they are removed once an hour.
 const ROUNDS_PER_SWEEP: u64 = 360;
+
+/// The round of the first removal. It reads all cached responses, so it must not compete with the start.
+const FIRST_SWEEP_ROUND: u64 = 60;
 
 /// Maximum number of concurrent requests; further ones are asked to retry.
 pub const MAX_CONCURRENT_REQUESTS: usize = 512;
