@@ -1,7 +1,8 @@
 //! `cargo xtask bench`: measures times and sizes in native code, in Node.js (compared with other libraries), and
 //! through the language bindings.
 //!
-//! An argument selects one part: `bindings`, `browser` (the npm package in Chromium), `page` (the patient page and the
+//! An argument selects one part: `hospital` (the node's daily work), `soak` (the same for an hour on four validators),
+//! `bindings`, `browser` (the npm package in Chromium), `page` (the patient page and the
 //! console in Chromium), `photographs` (the scanners), `node`, `network` (four validators), or `growth` and `join`
 //! (nodes with PostgreSQL and object storage).
 
@@ -11,7 +12,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 const USAGE: &str = "usage: cargo xtask bench [bindings | browser | page | photographs | network [PART] | growth | join \
-    | node [FLAG]... | engines [FLAG]...]";
+    | hospital [FLAG]... | soak [FLAG]... | node [FLAG]... | engines [FLAG]...]";
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
     match arguments {
@@ -22,7 +23,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         ["bindings"] => languages(),
         ["photographs"] => app::photographs(),
         ["node", flags @ ..] => node("node", flags),
-        [part @ ("growth" | "join"), flags @ ..] => {
+        [part @ ("hospital" | "soak" | "growth" | "join"), flags @ ..] => {
             setup::provide(&[&setup::SERVERS])?;
             node("node", &[&["--part", part], flags].concat())
         }

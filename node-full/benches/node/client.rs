@@ -23,7 +23,7 @@ impl HttpClient {
     pub(crate) fn new(address: SocketAddr) -> Self {
         let stream = TcpStream::connect(address).unwrap();
         stream.set_nodelay(true).unwrap();
-        stream.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
+        stream.set_read_timeout(Some(Duration::from_secs(600))).unwrap();
         Self { stream, bytes: Vec::with_capacity(16 << 10) }
     }
 
@@ -40,8 +40,7 @@ impl HttpClient {
     }
 
     fn send(&mut self, head: &str, body: &[u8]) -> Response<'_> {
-        self.stream.write_all(head.as_bytes()).unwrap();
-        self.stream.write_all(body).unwrap();
+        self.stream.write_all(&[head.as_bytes(), body].concat()).unwrap();
         self.bytes.clear();
         let head_len = loop {
             self.read_more();

@@ -25,15 +25,21 @@ pub(crate) fn is_filled(folder: &Path, scale: &WorkloadSize) -> bool {
     true
 }
 
-/// Creates and fills the folder.
-pub(crate) fn fill(folder: &Path, world: &Arc<BenchData>, scale: &WorkloadSize, results: &mut BenchResults) {
-    let folder = world.create_folder(folder);
+/// Returns the settings of a node under load.
+pub(crate) fn config() -> Config {
     let mut config = Config::default();
     config.api.listen.set_port(0);
     config.consensus.listen.set_port(0);
     // Disable the rate limits, since one client sends a whole region's traffic.
     let max = u32::MAX;
     config.api.limits = RateLimits { light: max, query: max, change: max, report: max, exact: max };
+    config
+}
+
+/// Creates and fills the folder.
+pub(crate) fn fill(folder: &Path, world: &Arc<BenchData>, scale: &WorkloadSize, results: &mut BenchResults) {
+    let folder = world.create_folder(folder);
+    let config = config();
     config.save(&folder).unwrap();
     let runtime = tokio::runtime::Runtime::new().unwrap();
     runtime.block_on(async {

@@ -14,7 +14,7 @@ use std::{
 
 pub(crate) fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
     let [short, long] = [scale.imported / 10, scale.imported].map(|rows| {
-        let mut times: Vec<f64> = (0..scale.import_runs).map(|_| import(rows)).collect();
+        let mut times: Vec<f64> = (0..scale.slow_runs).map(|_| import(rows)).collect();
         times.sort_by(f64::total_cmp);
         let median = quantile(&times, 0.5);
         results.add(&format!("processor time to import {rows} rows"), (median, "s"), PerformanceTarget::None, None);

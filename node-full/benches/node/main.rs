@@ -6,10 +6,12 @@
 //! execute   rules, state tree and store only, over a million packs
 //! fill      fills a data folder with a million packs and events through consensus
 //! growth    a writer and a reader with PostgreSQL and S3, up to 10 million packs; only on request
+//! hospital  a hospital's daily work at 100,000 and at a million dispensings; only on request
 //! import    `medproof import` with a list, and with one that is ten times as long
 //! join      a snapshot versus replaying 100,000 blocks; only on request
 //! patients  a hospital's records in the node's own store
 //! running   the `medproof` binary on that folder, over HTTP: proofs, timelines, impact, submission, capture
+//! soak      an hour of four hospitals' work on four validators; only on request
 //! ```
 //!
 //! Run it with `cargo xtask bench node`; `--help` lists the flags. It fails if a result misses its target by more than
@@ -34,6 +36,7 @@ mod dispensing;
 mod execute;
 mod fill;
 mod growth;
+mod hospital;
 mod import;
 mod join;
 mod load;
@@ -47,6 +50,8 @@ mod scale;
 #[path = "../../tests/servers/mod.rs"]
 mod servers;
 mod submit;
+#[path = "../../tests/testnet/mod.rs"]
+mod testnet;
 mod world;
 
 use clap::Parser;
@@ -81,6 +86,12 @@ fn main() -> ExitCode {
     }
     if arguments.includes(BenchPart::Join) {
         join::measure(&scale, &mut results);
+    }
+    if arguments.includes(BenchPart::Hospital) {
+        hospital::measure(&scale, &mut results);
+    }
+    if arguments.includes(BenchPart::Soak) {
+        hospital::soak::measure(scale.load, &mut results);
     }
     results.print();
     if results.all_acceptable() { ExitCode::SUCCESS } else { ExitCode::FAILURE }

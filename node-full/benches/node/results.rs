@@ -6,6 +6,7 @@ use crate::meter::{self, Timing};
 pub(crate) struct BenchResults {
     rows: Vec<Measurement>,
     has_targets: bool,
+    prefix: String,
 }
 
 struct Measurement {
@@ -32,7 +33,12 @@ impl BenchResults {
     /// Creates an empty list of results. Pass `false` for short runs, whose results are not meaningful enough to
     /// compare with targets.
     pub(crate) const fn new(has_targets: bool) -> Self {
-        Self { rows: Vec::new(), has_targets }
+        Self { rows: Vec::new(), has_targets, prefix: String::new() }
+    }
+
+    /// Sets the text in front of the names of further measurements.
+    pub(crate) fn set_prefix(&mut self, prefix: String) {
+        self.prefix = prefix;
     }
 
     pub(crate) fn add(
@@ -43,7 +49,8 @@ impl BenchResults {
         timing: Option<Timing>,
     ) {
         let target = if self.has_targets { target } else { PerformanceTarget::None };
-        let measurement = Measurement { name: name.to_owned(), unit, target, value, timing, load: meter::load() };
+        let measurement =
+            Measurement { name: format!("{}{name}", self.prefix), unit, target, value, timing, load: meter::load() };
         println!("{}: {} {unit}", measurement.name, format_number(value));
         self.rows.push(measurement);
     }

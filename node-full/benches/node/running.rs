@@ -13,6 +13,7 @@ use medproof_basics::{
 use medproof_core::{
     encoding::Message,
     genesis::Genesis,
+    identity::MemberId,
     plain::{Client, Policy, Verdict},
 };
 use medproof_server::{
@@ -30,7 +31,7 @@ use std::{
 /// A running node process.
 pub(crate) struct NodeProcess {
     child: Child,
-    address: SocketAddr,
+    pub(crate) address: SocketAddr,
     anchor: Vec<u8>,
     /// A token for each member, by index.
     tokens: Vec<String>,
@@ -40,6 +41,18 @@ pub(crate) struct NodeProcess {
 impl NodeProcess {
     /// Starts the node and measures its idle memory.
     pub(crate) fn start(folder: &Path, world: &BenchData, results: &mut BenchResults) -> Self {
+        let meter = Instant::now();
+        let running = Self::spawn(folder, world);
+        results.add("start, until it listens", (meter.elapsed().as_secs_f64(), "s"), PerformanceTarget::None, None);
+        running.client().get("/health/live", "").expect(200);
+        std::thread::sleep(Duration::from_secs(1));
+        let (now, _) = meter::memory_mib(running.child.id());
+        results.add("memory, idle", (now, "MiB"), PerformanceTarget::AtMost(100.0), None);
+        running
+    }
+
+    /// Starts the node and waits until it listens.
+    pub(crate) fn spawn(folder: &Path, world: &BenchData) -> Self {
         let folder = DataFolder::new(folder);
         let _ = fs::remove_file(folder.run_file());
         let meter = Instant::now();
@@ -55,20 +68,18 @@ impl NodeProcess {
             assert!(meter.elapsed() < Duration::from_secs(60), "the node does not start");
             std::thread::sleep(Duration::from_millis(5));
         }
-        results.add("start, until it listens", (meter.elapsed().as_secs_f64(), "s"), PerformanceTarget::None, None);
         let address = address(&folder);
         let anchor = folder::read(&folder.anchor()).unwrap();
-        let running = Self { child, address, anchor, tokens: tokens(&folder, world), folder };
-        running.client().get("/health/live", "").expect(200);
-        std::thread::sleep(Duration::from_secs(1));
-        let (now, _) = meter::memory_mib(running.child.id());
-        results.add("memory, idle", (now, "MiB"), PerformanceTarget::AtMost(100.0), None);
-        running
+        Self { child, address, anchor, tokens: tokens(&folder, world), folder }
+    }
+
+    pub(crate) fn peak_mib(&self) -> f64 {
+        meter::memory_mib(self.child.id()).1
     }
 
     /// Records the peak memory so far.
     pub(crate) fn memory(&self, results: &mut BenchResults) {
-        let (_, peak) = meter::memory_mib(self.child.id());
+        let peak = self.peak_mib();
         results.add("memory, the most under these loads", (peak, "MiB"), PerformanceTarget::AtMost(256.0), None);
     }
 
@@ -133,7 +144,7 @@ impl Drop for NodeProcess {
     }
 }
 
-fn address(folder: &DataFolder) -> SocketAddr {
+pub(crate) fn address(folder: &DataFolder) -> SocketAddr {
     let run: serde_json::Value = serde_json::from_slice(&fs::read(folder.run_file()).unwrap()).unwrap();
     run["api"].as_str().unwrap().trim_start_matches("http://").parse().unwrap()
 }
@@ -143,13 +154,23 @@ pub(crate) fn tokens(folder: &DataFolder, world: &BenchData) -> Vec<String> {
 }
 
 fn tokens_for(folder: &DataFolder, world: &BenchData, purpose: PurposeOfUse) -> Vec<String> {
+    let staff = [StaffRole::Machine, StaffRole::Regulator];
+    world.keys.iter().map(|key| token(folder, key.member, &staff, purpose)).collect()
+}
+
+/// Returns an authorization header for all the work of a hospital's pharmacy.
+pub(crate) fn staff_token(folder: &DataFolder, member: u32) -> String {
+    token(
+        folder,
+        MemberId(member),
+        &[StaffRole::Machine, StaffRole::Records, StaffRole::Qa, StaffRole::Pharmacist],
+        PurposeOfUse::Treat,
+    )
+}
+
+fn token(folder: &DataFolder, member: MemberId, staff: &[StaffRole], purpose: PurposeOfUse) -> String {
     let genesis = Genesis::from_bytes(&fs::read(folder.genesis()).unwrap()).unwrap();
-    let issuer = issuer_in(folder, &genesis).unwrap();
-    let token = |member| {
-        let staff = vec![StaffRole::Machine, StaffRole::Regulator];
-        let person = Person { subject: "bench".into(), member, staff, purpose: Some(purpose) };
-        let token = issuer.issue(&person, Clock::wall().now(), 12).unwrap();
-        format!("authorization: Bearer {token}\r\n")
-    };
-    world.keys.iter().map(|key| token(key.member)).collect()
+    let person = Person { subject: "bench".into(), member, staff: staff.to_vec(), purpose: Some(purpose) };
+    let token = issuer_in(folder, &genesis).unwrap().issue(&person, Clock::wall().now(), 12).unwrap();
+    format!("authorization: Bearer {token}\r\n")
 }

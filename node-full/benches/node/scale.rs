@@ -28,6 +28,9 @@ pub(crate) struct BenchArgs {
     /// Number of patients.
     #[arg(long)]
     patients: Option<u64>,
+    /// Number of dispensings in the longer history of the `hospital` part.
+    #[arg(long)]
+    dispensings: Option<u64>,
     /// Number of rows in the longer list to import.
     #[arg(long)]
     imported: Option<u64>,
@@ -61,14 +64,20 @@ pub(crate) enum BenchPart {
     Growth,
     /// A new node joining from a snapshot and by replay.
     Join,
+    /// A hospital's daily work, at two sizes of its history.
+    Hospital,
+    /// Four hospitals on four validators, for an hour.
+    Soak,
 }
 
 impl BenchArgs {
     pub(crate) fn includes(&self, part: BenchPart) -> bool {
-        self.part
-            .map_or(self.short || !matches!(part, BenchPart::Dispense | BenchPart::Growth | BenchPart::Join), |only| {
-                only == part
-            })
+        let is_default = match part {
+            BenchPart::Soak => false,
+            BenchPart::Dispense | BenchPart::Growth | BenchPart::Join | BenchPart::Hospital => self.short,
+            _ => true,
+        };
+        self.part.map_or(is_default, |only| only == part)
     }
 }
 
@@ -99,10 +108,14 @@ pub(crate) struct WorkloadSize {
     pub(crate) captured: u64,
     /// Number of patients.
     pub(crate) patients: u64,
+    /// Dispensings in the hospital's longer history.
+    pub(crate) dispensings: u64,
+    /// Dispensings from one delivery, a multiple of 100.
+    pub(crate) round_len: u64,
     /// Rows in the longer list to import.
     pub(crate) imported: u64,
-    /// Number of timed imports of each list.
-    pub(crate) import_runs: usize,
+    /// Number of timed runs of a slow step, such as an import or a restart.
+    pub(crate) slow_runs: usize,
 }
 
 impl WorkloadSize {
@@ -112,12 +125,15 @@ impl WorkloadSize {
             Some(BenchPart::Growth) => (scale.packs, scale.events) = (10_000_000, 0),
             Some(BenchPart::Join) => (scale.packs, scale.events) = (100_000, 100_000),
             Some(BenchPart::Dispense) => (scale.packs, scale.connections) = (200_000, 256),
+            Some(BenchPart::Hospital) => scale.connections = 100,
+            Some(BenchPart::Soak) => scale.load = Duration::from_secs(3_600),
             _ => {}
         }
         scale.packs = arguments.packs.unwrap_or(scale.packs);
         scale.events = arguments.events.unwrap_or(scale.events);
         scale.captured = arguments.captured.unwrap_or(scale.captured);
         scale.patients = arguments.patients.unwrap_or(scale.patients);
+        scale.dispensings = arguments.dispensings.unwrap_or(scale.dispensings);
         scale.imported = arguments.imported.unwrap_or(scale.imported);
         scale.connections = arguments.connections.unwrap_or(scale.connections);
         scale.load = arguments.seconds.map_or(scale.load, Duration::from_secs_f64);
@@ -148,8 +164,10 @@ impl WorkloadSize {
             submissions: 200,
             captured: 100_000,
             patients: 20_000,
+            dispensings: 1_000_000,
+            round_len: 500,
             imported: 100_000,
-            import_runs: 3,
+            slow_runs: 3,
         }
     }
 
@@ -167,8 +185,10 @@ impl WorkloadSize {
             submissions: 5,
             captured: 200,
             patients: 20,
+            dispensings: 100,
+            round_len: 100,
             imported: 200,
-            import_runs: 1,
+            slow_runs: 1,
         }
     }
 }

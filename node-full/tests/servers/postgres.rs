@@ -93,7 +93,11 @@ impl PostgresServer {
             stdout_of(pgbench.args(flags.split(' ')).arg(self.url() + "?sslmode=disable").env("PGPASSWORD", PASSWORD))
         };
         run("--initialize --quiet --scale 2".into());
-        let report = run(format!("-N --client 64 --jobs 2 --time {}", duration.as_secs().max(1)));
+        let report = run(match duration.as_secs() {
+            // On a busy machine, a short run can end before all clients have connected.
+            0 => "-N --transactions 20".into(),
+            seconds => format!("-N --client 64 --jobs 2 --time {seconds}"),
+        });
         report.lines().find_map(|line| line.strip_prefix("tps = ")?.split(' ').next()?.parse().ok()).unwrap()
     }
 

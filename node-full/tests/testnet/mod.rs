@@ -44,6 +44,11 @@ impl Testnet {
 
     /// Like [`Self::start`], but with any number of validators and further `options` of the command.
     pub(crate) fn start_with(validators: usize, followers: usize, options: &[String]) -> Self {
+        Self::start_configured(validators, followers, options, "")
+    }
+
+    /// Like [`Self::start_with`], and appends `settings` to each node's file, which ends in `[api.limits]`.
+    pub(crate) fn start_configured(validators: usize, followers: usize, options: &[String], settings: &str) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let nodes: Vec<_> = (1..=validators + followers).map(|number| NodeHandle::new(dir.path(), number)).collect();
         for node in &nodes {
@@ -51,7 +56,10 @@ impl Testnet {
             // Raise the quotas, because one client simulates a whole region.
             fs::write(
                 node.data.join("config.toml"),
-                format!("[member]\nnumber = {}\n[api.limits]\nquery = 6000000\nchange = 6000000\n", node.number),
+                format!(
+                    "[member]\nnumber = {}\n[api.limits]\nquery = 6000000\nchange = 6000000\n{settings}",
+                    node.number
+                ),
             )
             .unwrap();
         }
