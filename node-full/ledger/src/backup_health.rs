@@ -9,6 +9,7 @@ use tokio::sync::watch;
 pub struct BackupHealth {
     warnings: Mutex<Vec<NodeError>>,
     probe: OnceLock<Probe>,
+    key_restorer: OnceLock<Probe>,
     confirmation: OnceLock<Confirmation>,
     is_paused: watch::Sender<bool>,
 }
@@ -67,6 +68,16 @@ impl BackupHealth {
     /// Fails if the node has a kit or a continuous backup that it cannot write right now.
     pub fn probe(&self) -> Result {
         self.probe.get().map_or(Ok(()), |probe| probe())
+    }
+
+    /// Copies missing keys of patient records from the kit. Fails if keys are missing and the kit cannot be read.
+    pub fn restore_record_keys(&self) -> Result {
+        self.key_restorer.get().map_or(Ok(()), |restore| restore())
+    }
+
+    /// Sets the function that [`Self::restore_record_keys`] runs. Only the first one counts.
+    pub fn set_key_restorer(&self, restore: impl Fn() -> Result + Send + Sync + 'static) {
+        self.key_restorer.get_or_init(|| Box::new(restore));
     }
 
     /// Sets the test that [`Self::probe`] runs. Only the first one counts.

@@ -90,6 +90,18 @@ impl Kit {
         replaced.try_for_each(|name| destroy_key_file(&data.keys().join(name)))
     }
 
+    /// Writes the records keys that `data` lacks.
+    pub(crate) fn restore_records_keys(&self, data: &DataFolder) -> Result {
+        for (name, contents) in &self.0 {
+            let path = data.path().join(name);
+            if name.strip_prefix("keys/").and_then(epoch_in_file_name).is_some() && !path.exists() {
+                folder::write_private(&path, contents)?;
+                tracing::warn!(path = %path.display(), "a key for patients' records was restored from the recovery kit");
+            }
+        }
+        Ok(())
+    }
+
     fn add_node(&mut self, data: &DataFolder) -> Result {
         for name in file_names(data.path())? {
             if TOP_LEVEL.contains(&name.as_str()) || name.ends_with(SUCCESSOR_EXTENSION) {

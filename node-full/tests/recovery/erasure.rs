@@ -66,3 +66,17 @@ fn keys_that_vanish_from_the_node_stay_in_the_kit() {
     wait_until("the kit is replaced", || fs::read(hospital.path("safe/kit")).unwrap() != kit);
     assert_eq!(hospital.node.json("backup verify")["patients"], 1);
 }
+
+#[test]
+fn records_are_not_given_up_while_the_kit_has_their_key() {
+    let mut hospital = Hospital::backed_up(SETUP);
+    hospital.stop();
+    fs::remove_file(hospital.node.data.join("keys/records-1.key")).unwrap();
+    hospital.process = Some(run(&hospital.node));
+    assert_eq!(refusal(&hospital.node, "patient find li"), "record.sealed");
+    fs::rename(hospital.path("safe"), hospital.path("unmounted")).unwrap();
+    assert!(!hospital.node.call("patient give-up-lost --yes").status.success());
+    fs::rename(hospital.path("unmounted"), hospital.path("safe")).unwrap();
+    assert_eq!(hospital.node.json("patient give-up-lost --yes")["count"], 0);
+    assert_eq!(hospital.node.json("patient find li")["total"], 1);
+}

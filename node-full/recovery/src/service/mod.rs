@@ -12,6 +12,7 @@ mod uploader;
 pub use setup::SetupRequest;
 
 use crate::{
+    code::RecoveryCode,
     kit::{Kit, records_epoch},
     repository::{Repository, WriterState},
     settings::BackupSettings,
@@ -23,6 +24,7 @@ use medproof_basics::{
     folder::{self, DataFolder},
 };
 use medproof_ledger::{backup_health::BackupScope, chain::is_backup_synchronous, node::Node};
+use medproof_records::PatientRecordStore;
 use medproof_store::{FeedPosition, FeedState, StoreView};
 use progress::{POLL_INTERVAL, Progress};
 use std::{
@@ -54,6 +56,8 @@ impl BackupService {
         let service = Arc::new(Self { node, progress, maintenance, uploader, kit, threads });
         let weak = Arc::downgrade(&service);
         let upgrade = move || weak.upgrade().ok_or_else(|| NodeError::new(Code::NodeStopped));
+        let for_keys = upgrade.clone();
+        service.node.backup_health().set_key_restorer(move || for_keys()?.restore_record_keys());
         let for_probe = upgrade.clone();
         service.node.backup_health().set_probe(move || for_probe()?.probe());
         service.node.backup_health().set_confirmation(move |scope| upgrade()?.confirm_recoverable(scope));
@@ -173,6 +177,18 @@ impl BackupService {
         self.refresh_kit(&settings, 0)?;
         let _held = lock(&self.kit);
         folder::write_private(&settings.kit, &folder::read(&settings.kit)?)
+    }
+
+    /// Restores keys only while records do not open, because the kit may still have one that an erasure has destroyed.
+    fn restore_record_keys(&self) -> Result {
+        let Some(settings) = self.progress.settings() else { return Ok(()) };
+        let data = self.node.folder();
+        match PatientRecordStore::verify(data, self.node.ledger().clone()) {
+            Err(error) if error.code() == Code::RecordSealed => {
+                Kit::read(&settings.kit, &RecoveryCode::load(data)?)?.restore_records_keys(data)
+            }
+            verified => verified.map(drop),
+        }
     }
 
     fn run_uploader(&self) {

@@ -16,3 +16,9 @@ pub fn erase(node: &Node, records: &PatientRecordStore, context: AccessContext<'
     })?;
     records.erase(context, patient)
 }
+
+/// Removes the records whose key is neither in the data folder nor in the recovery kit, and returns their count.
+pub fn remove_unreadable(node: &Node, records: &PatientRecordStore) -> Result<usize> {
+    node.backup_health().restore_record_keys()?;
+    records.remove_unreadable()
+}

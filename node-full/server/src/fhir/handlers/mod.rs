@@ -167,7 +167,7 @@ pub(crate) async fn erase(
 
 /// Removes records that can no longer be decrypted, so that the others can be read again.
 pub(crate) async fn remove_unreadable(State(app): State<SharedState>) -> HandlerResult {
-    let count = block_in_place(|| app.records.remove_unreadable())?;
+    let count = block_in_place(|| erasure::remove_unreadable(&app.node, &app.records))?;
     Ok(response::json(&RemovedRecords { count }))
 }
 
