@@ -75,13 +75,14 @@ pub use traffic::PeerTraffic;
 pub use watchdog::ConnectionWatchdog;
 
 /// A `tracing` filter that hides the engine's routine logging, which is not meant for operators. It also silences the
-/// engine's channel to the application, which only ever logs that the application has stopped. Other parts of the
+/// engine's channel to the application and its ticker, which only ever report a stopped receiver. Other parts of the
 /// engine can still log a similar message at shutdown.
 ///
 /// The engine's network logs every failed dial, refused connection and unsent message, several times a second while a
 /// peer is away. The filter hides these too, because the node logs once when a peer goes and once when it is back.
 pub const QUIET: &str = "arc_malachitebft=warn,arc_malachitebft_app_channel=off,arc_malachitebft_network=off,\
-                         arc_malachitebft_discovery=off,libp2p=warn,libp2p_gossipsub=off";
+                         arc_malachitebft_discovery=off,arc_malachitebft_engine::util::ticker=off,\
+                         libp2p=warn,libp2p_gossipsub=off";
 
 /// The filter for a node without peers. It equals [`QUIET`], because a node can gain peers while it runs.
 pub const QUIET_ALONE: &str = QUIET;
