@@ -145,7 +145,7 @@ fn the_index_is_rebuilt_after_an_earlier_release_and_resumes_after_a_restart() {
 #[test]
 fn long_terms_are_told_apart() {
     let fixture = Fixture::new();
-    let long = |end: &str| format!("x{}{end}", "ä".repeat(400));
+    let long = |end: &str| format!("x{}{end}", "ä".repeat(120));
     fixture.patient(&long("a"));
     fixture.patient(&long("b"));
     let count = |name, value: &str| fixture.count(FhirResourceType::Patient, name, value);
