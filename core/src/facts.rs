@@ -204,6 +204,31 @@ pub fn derive<'a>(
     Ok(derivation.facts)
 }
 
+/// Like [`derive`], for a pack that needs the same other leaves as the `previous` scan, as most on a pallet do. Fetches
+/// only the pack's own leaf from `source`, which must be the source of `previous`. Returns `None` for any other scan.
+pub(crate) fn derive_like_previous(
+    paths: &LeafPathBuilder<'_>,
+    keys: &[LookupKey],
+    (previous_keys, previous): (&[LookupKey], &LedgerDataForScan),
+    source: &mut dyn LeafSource<'_>,
+) -> Option<LedgerDataForScan> {
+    let ([LookupKey::Pack(id)], [LookupKey::Pack(previous_id)]) = (keys, previous_keys) else { return None };
+    let [RegisteredPack { leaf: PackLeaf::Live(known), .. }] = previous.packs.as_slice() else { return None };
+    let [(product, _)] = previous.products.as_slice() else { return None };
+    if previous.newer || *product != id.product || *product != previous_id.product {
+        return None;
+    }
+    let path = paths.pack(id);
+    let Ok(Leaf::Pack(pack)) = Leaf::from_value(source.find(&path).ok()??) else { return None };
+    let is_same_unit = matches!((pack.place, known.place), (PackLocation::Holder(_), PackLocation::Holder(_)))
+        || pack.place == known.place;
+    let is_same_origin =
+        pack.lot == known.lot && pack.registering_key == known.registering_key && pack.registered == known.registered;
+    let mut facts = (is_same_unit && is_same_origin).then(|| previous.clone())?;
+    *facts.packs.first_mut()? = RegisteredPack { path, leaf: PackLeaf::Live(pack) };
+    Some(facts)
+}
+
 /// Fetches the leaves required by the pack or alias at `path` in a bucket.
 pub fn derive_pack<'a>(
     paths: &LeafPathBuilder<'_>,

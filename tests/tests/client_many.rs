@@ -5,15 +5,18 @@ use crate::client_support::{ChainFixture, assert_refused, assert_verdict, policy
 use medproof_core::{
     client::{Client, MultiScanVerdicts},
     encoding::Message,
-    leaf::{Pack, PackLocation, ParentUnitId, State, UnitLocation},
+    header::UnixMillis,
+    identity::{Day, Lot},
+    keys::KeyNumber,
+    leaf::{self, Leaf, LogisticUnitLeaf, MemberKeyLeaf, Pack, PackLocation, ParentUnitId, State, UnitLocation},
     proof::Proof,
     scan::Scan,
     verdict::{IdentifierStatus, Overall, Purpose, TrustStatus},
 };
 use medproof_tests::{
-    ledger::parse_unambiguous,
+    ledger::{parse_unambiguous, public_key, signing_key},
     report::ran,
-    stock::{MANUFACTURER, commitment, gtin, pack, pack_scan, parent, unit, unit_scan},
+    stock::{MANUFACTURER, commitment, gtin, lot, pack, pack_scan, parent, product_code, unit, unit_scan},
 };
 
 /// Verifies the scans in `texts` under the receiver policy, against an honest proof built for the scans in `proved`.
@@ -269,6 +272,50 @@ fn unreadable_scans_keep_their_place() {
     assert_eq!(client.to_bytes(), scene.client().to_bytes());
     assert_eq!(client.verify_many(&[], &proof, scene.now(), &policy(Purpose::Receiver)).verdicts, []);
     ran("client: unreadable scans among others", 2 * scans.len() * scans.len() + 3);
+}
+
+/// The client reuses the leaves of the previous scan, so each difference between two packs must still count.
+#[test]
+fn a_verdict_does_not_depend_on_the_previous_scan() {
+    let scene = ChainFixture::new(|ledger| {
+        client_support::shapes::fill(ledger);
+        let plain = pack(ledger, 1, MANUFACTURER);
+        let recalled = leaf::Lot { lot: Lot::new("BAD").expect("a lot"), state: State::Recalled.into(), ..lot() };
+        let of_recalled = ledger.paths().lot_ref(&product_code(1), &recalled.lot);
+        ledger.put_lot(1, recalled);
+        ledger.put_pack(1, "LOT", Pack { lot: of_recalled, ..plain.clone() });
+        ledger.add_pack_in(1, "STATE", State::Stolen);
+        ledger.add_pack(2, "PRODUCT");
+
+        let stolen_on = Day(plain.registered.0 + 5);
+        let key = MemberKeyLeaf {
+            key: public_key(&signing_key("stolen")),
+            valid_from: UnixMillis(0),
+            revoked_at: Some(UnixMillis(stolen_on.end_ms() - 1)),
+            compromised_since: Some(UnixMillis(stolen_on.end_ms() - 1)),
+        };
+        ledger.put(ledger.paths().key(MANUFACTURER, KeyNumber(3)), &Leaf::Key(key));
+        let before = Pack { registering_key: KeyNumber(3), ..plain.clone() };
+        ledger.put_pack(1, "BEFORE", before.clone());
+        ledger.put_pack(1, "AFTER", Pack { registered: Day(stolen_on.0 + 1), ..before });
+
+        let held = unit(1, UnitLocation::Holder(commitment(MANUFACTURER)));
+        ledger.put_unit(800, 1, LogisticUnitLeaf { state: State::Stolen.into(), ..held });
+        ledger.put_pack(1, "UNIT", Pack { place: PackLocation::Inside(parent(800, 1)), ..plain });
+    });
+    let mut texts: Vec<String> = client_support::shapes::shapes().into_iter().map(|shape| shape.scan).collect();
+    texts.push(pack_scan(2, "PRODUCT"));
+    texts.extend(["BEFORE", "AFTER", "LOT", "STATE", "UNIT"].map(|serial| pack_scan(1, serial)));
+    let alone: Vec<_> = texts.iter().map(|text| verify_as_receiver(&scene, &[text], &[text]).verdicts).collect();
+    let overalls: Vec<_> = alone[alone.len() - 5..].iter().map(|verdicts| verdicts[0].overall).collect();
+    assert_eq!(overalls, [Overall::Ok, Overall::DoNotUse, Overall::DoNotUse, Overall::DoNotUse, Overall::DoNotUse]);
+    for (first, first_alone) in texts.iter().zip(&alone) {
+        for (second, second_alone) in texts.iter().zip(&alone) {
+            let both = verify_as_receiver(&scene, &[first, second], &[first, second]).verdicts;
+            assert_eq!(both, [&first_alone[..], second_alone].concat(), "{first} {second}");
+        }
+    }
+    ran("client: each scan after each other", texts.len() * texts.len());
 }
 
 /// A proof's lookup keys must be exactly the keys of all scans, without duplicates.

@@ -194,8 +194,13 @@ impl Client {
         let paths = LeafPathBuilder::new(self.anchor.chain_id());
         let mut recorder = LookupRecorder::new(state);
         let mut facts = Vec::with_capacity(queries.len());
+        let mut previous_keys: &[LookupKey] = &[];
         for keys in queries {
-            facts.push(facts::derive(&paths, keys, &mut recorder)?);
+            let reused = facts.last().and_then(|previous| {
+                facts::derive_like_previous(&paths, keys, (previous_keys, previous), &mut recorder)
+            });
+            facts.push(reused.map_or_else(|| facts::derive(&paths, keys, &mut recorder), Ok)?);
+            previous_keys = keys;
         }
         // A leaf that this client cannot decode might refer to other leaves in the proof, which would then look
         // unneeded. So check for unneeded leaves only if every leaf was decoded.
@@ -342,7 +347,13 @@ fn contents(checked: &[VerifiedLedgerData]) -> Vec<UnitScanCount> {
     }
     // A unit is covered once all of its children are. Each pass applies this to one more level of nesting.
     for _ in 1..MAX_UNIT_DEPTH {
+        let mut previous = None;
         for VerifiedLedgerData { facts, .. } in checked {
+            // The packs of one case all list the same units.
+            let innermost = facts.units.first().map(|(id, _)| *id);
+            if core::mem::replace(&mut previous, innermost) == innermost {
+                continue;
+            }
             for unit in &facts.units {
                 if covered_from(&covered, &unit.0, unit.1.children.saturating_sub(1)) > 0 {
                     add_unit(&mut covered, unit);

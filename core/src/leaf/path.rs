@@ -276,9 +276,8 @@ impl<'a> LeafPathBuilder<'a> {
         let [a, b, c, ..] = owner;
         let prefix = [family << 4 | a >> 4, a << 4 | b >> 4, b << 4 | c >> 4, c << 4 | kind];
         let mut path = [0; 32];
-        for (to, from) in path.iter_mut().zip(prefix.into_iter().chain(rest)) {
-            *to = from;
-        }
+        path[..4].copy_from_slice(&prefix);
+        path[4..].copy_from_slice(&rest[..28]);
         Path::new(path)
     }
 }

@@ -1,7 +1,7 @@
 //! The hashes of the state tree.
 
 use super::{error::StateProofError, path::Path};
-use sha2::{Digest, Sha256};
+use sha2::{Digest, Sha256, block_api::compress256};
 
 /// The hash of a node: empty, a leaf (first bit 1) or an internal node (first bit 0).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -61,7 +61,18 @@ impl NodeHash {
     }
 
     fn of_pair(first: &[u8; 32], second: &[u8; 32]) -> Self {
-        Self(Sha256::new().chain_update(first).chain_update(second).finalize().into())
+        // The input is exactly one block. Skipping the hasher's buffer saves a quarter of the time in WebAssembly.
+        let mut blocks = [[0; 64], PADDING_AFTER_ONE_BLOCK];
+        let (left, right) = blocks[0].split_at_mut(32);
+        left.copy_from_slice(first);
+        right.copy_from_slice(second);
+        let mut state = INITIAL_STATE;
+        compress256(&mut state, &blocks);
+        let mut hash = [0; 32];
+        for (bytes, word) in hash.as_chunks_mut().0.iter_mut().zip(&state) {
+            *bytes = word.to_be_bytes();
+        }
+        Self(hash)
     }
 }
 
@@ -85,6 +96,18 @@ impl ValueHash {
         &self.0
     }
 }
+
+/// The initial hash value of SHA-256 (FIPS 180-4, section 5.3.3).
+const INITIAL_STATE: [u32; 8] =
+    [0x6a09_e667, 0xbb67_ae85, 0x3c6e_f372, 0xa54f_f53a, 0x510e_527f, 0x9b05_688c, 0x1f83_d9ab, 0x5be0_cd19];
+
+/// The padding of a 512-bit message: a one bit, zeros, and the length (FIPS 180-4, section 5.1.1).
+const PADDING_AFTER_ONE_BLOCK: [u8; 64] = {
+    let mut block = [0; 64];
+    block[0] = 0x80;
+    block[62] = 2;
+    block
+};
 
 #[cfg(test)]
 mod tests {
@@ -111,6 +134,17 @@ mod tests {
             hex(NodeHash::internal(&NodeHash::EMPTY, &leaf()).as_bytes()),
             "0b2dbc615beb2fe89be6e8043d1f1c8d108c361b16f50049f85e58547d1d76e7"
         );
+    }
+
+    #[test]
+    fn a_pair_hashes_as_its_64_bytes() {
+        let (mut first, mut second) = ([0; 32], [0xff; 32]);
+        for _ in 0..20 {
+            let expected: [u8; 32] = Sha256::digest([first, second].concat()).into();
+            assert_eq!(NodeHash::of_pair(&first, &second).0, expected);
+            first = second;
+            second = expected;
+        }
     }
 
     #[test]

@@ -44,7 +44,8 @@ pub(crate) fn scene() -> ChainFixture {
     ChainFixture::new(fill)
 }
 
-fn fill(ledger: &mut Ledger) {
+/// Adds the leaves of [`scene`].
+pub(crate) fn fill(ledger: &mut Ledger) {
     ledger.add_product(1);
     ledger.add_product(2);
     let mut rng = Rng(1);
