@@ -143,6 +143,36 @@ test(
   },
 );
 
+test("a refresh does not replace an edition that was opened while it saved its copy", OPTIONS, async (context) => {
+  const { gtin, scan } = await newProduct(node);
+  await publish(node, gtin, textSource("One a day."));
+  const page = await holding(context, scan);
+  const opened = { edition: { language: "zh-Hans", market: "" }, version: 2, safetyVersion: 0 };
+  // Store what the reader would, at the moment when the refresh writes its file.
+  await page.evaluate(async (opened) => {
+    const packs = await new Promise((resolve) => {
+      indexedDB.open("medproof-page").onsuccess = ({ target }) => resolve(target.result);
+    });
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (...values) {
+      if (this.transaction.db.name === "medproof-leaflets") {
+        IDBObjectStore.prototype.put = put;
+        const [name] = packs.objectStoreNames;
+        packs.transaction(name, "readwrite").objectStore(name).openCursor().onsuccess = ({ target: { result } }) =>
+          result.update({ ...result.value, leafletSeen: opened, leafletLatest: opened, leafletCheckedMs: 1 });
+      }
+      return put.apply(this, values);
+    };
+  }, opened);
+  await page.locator("#keep").click();
+  await until(async () => {
+    const [{ leafletSeen, leafletCheckedMs }] = await rows(page, "medproof-page");
+    return leafletSeen !== undefined && leafletCheckedMs !== 1;
+  });
+  const [{ leafletSeen, leafletLatest }] = await rows(page, "medproof-page");
+  assert.deepEqual([leafletSeen, leafletLatest], [opened, opened]);
+});
+
 test(
   "a batch's own leaflet in another language ends the saved one, and the patient is led to it",
   OPTIONS,

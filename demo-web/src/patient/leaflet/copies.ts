@@ -27,22 +27,36 @@ export async function refreshCopies(sources: Sources, preferred: LeafletEdition,
     // Without a connection the other packs would wait just as long.
     if (answer?.attempts.every(({ outcome }) => outcome === "network" || outcome === "timeout")) break;
     if (!answer?.is_current) continue;
+    // The patient may remove the pack, or open another edition, during the request or while the copy is saved.
+    const isUnchanged = (stored: Pack) => stored.isKept && isEqual(stored.leafletSeen, pack.leafletSeen);
     const now = await packs.find(pack.id);
-    // The patient may have removed the pack, or opened another edition, during the request.
-    if (!now?.isKept || !isEqual(now.leafletSeen, pack.leafletSeen)) continue;
+    if (!now || !isUnchanged(now)) continue;
     const latest = versionOf(answer);
-    await saveCopy(packs, pack, answer, pack.leafletSeen === undefined ? { leafletSeen: latest } : {});
+    await saveCopy(packs, pack, answer, pack.leafletSeen === undefined ? { leafletSeen: latest } : {}, isUnchanged);
     pictures.set(pack.id, answer.pictures);
     if (!isEqual(latest, pack.leafletLatest ?? null)) onChange?.();
   }
   for (const [packId, hashes] of pictures) for (const hash of hashes) await savedPicture(sources, packId, hash);
 }
 
-/** Saves a current answer in place of the pack's earlier copy, and `fields` with the pack. */
-export async function saveCopy(packs: Packs, pack: Pack, answer: LeafletAnswer, fields: Partial<Pack>): Promise<void> {
+/**
+ * Saves a current answer in place of the pack's earlier copy, and `fields` with the pack. If the stored pack fails `appliesTo`, it
+ * only becomes due for another refresh.
+ */
+export async function saveCopy(
+  packs: Packs,
+  pack: Pack,
+  answer: LeafletAnswer,
+  fields: Partial<Pack>,
+  appliesTo: (stored: Pack) => boolean = () => true,
+): Promise<void> {
   const isSaved = answer.proof !== null && (await saveFile(pack.id, PROOF, answer.proof));
   const leafletLatest = versionOf(answer);
-  await packs.renew(pack.id, { ...fields, leafletLatest, leafletCheckedMs: pack.checkedMs });
+  await packs.update(pack.id, (stored) =>
+    appliesTo(stored)
+      ? { ...fields, leafletLatest, leafletCheckedMs: pack.checkedMs }
+      : { leafletCheckedMs: undefined },
+  );
   // A copy that is known to be outdated is erased even if the new one found no room.
   const wanted = isSaved || isEqual(leafletLatest, pack.leafletLatest) ? [PROOF, ...answer.pictures] : [];
   await eraseFiles((packId, name) => packId === pack.id && !wanted.includes(name));
