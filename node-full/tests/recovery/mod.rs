@@ -162,7 +162,9 @@ fn refusal(node: &NodeHandle, line: &str) -> String {
     let output = node.call(&format!("{line} --json"));
     let stderr = String::from_utf8_lossy(&output.stderr);
     let problem = serde_json::from_str::<Value>(stderr.lines().last().unwrap_or_default());
-    text(&problem.unwrap_or_else(|_| panic!("{line}: {output:?}"))["type"])
+    let problem = problem.unwrap_or_else(|_| panic!("{line}: {output:?}"));
+    // Commands about patients print FHIR's `OperationOutcome`.
+    text(problem.pointer("/issue/0/details/coding/0/code").unwrap_or(&problem["type"]))
 }
 
 /// Returns true if the node proves, to a client with its current anchor, that the pack is dispensed.
