@@ -15,8 +15,7 @@ use crate::{
     tables::{EpochSealed, RecordTransaction},
 };
 use medproof_basics::{db::Table, error::Result};
-use std::{borrow::Cow, collections::BTreeMap};
-use zeroize::Zeroizing;
+use std::{borrow::Cow, collections::BTreeMap, mem};
 
 /// The set, as one transaction sees it.
 #[derive(Clone, Copy)]
@@ -25,8 +24,8 @@ pub(super) struct SealedSet<'a>(pub(super) &'a RecordTransaction<'a>);
 /// Keys to insert (`true`) or remove (`false`).
 pub(super) type Changes = BTreeMap<Vec<u8>, bool>;
 
-/// A decrypted page.
-struct Page(Zeroizing<Vec<u8>>);
+/// A decrypted page. It is wiped from memory when dropped.
+struct Page(Vec<u8>);
 
 type Entries<'a> = Vec<Cow<'a, [u8]>>;
 
@@ -128,8 +127,8 @@ impl SealedSet<'_> {
 
     fn read(self, number: u64) -> Result<Page> {
         match PAGES.get(self.0.tx, &number)? {
-            Some(sealed) => self.0.unseal(PAGES.name(), &number.to_be_bytes(), &sealed).map(Page),
-            None if PAGES.all(self.0.tx).first()?.is_none() => Ok(Page(Zeroizing::default())),
+            Some(sealed) => Ok(Page(mem::take(&mut *self.0.unseal(PAGES.name(), &number.to_be_bytes(), &sealed)?))),
+            None if PAGES.all(self.0.tx).first()?.is_none() => Ok(Page(Vec::new())),
             None => Err(damaged()),
         }
     }
@@ -138,14 +137,14 @@ impl SealedSet<'_> {
 impl Page {
     /// Encodes a page. Returns `None` if the entries do not fit.
     fn new(is_branch: bool, entries: &[Cow<'_, [u8]>]) -> Option<Self> {
-        let mut bytes = Zeroizing::new(vec![0; PAGE_BYTES]);
-        let (flag, mut rest) = bytes.split_first_mut()?;
+        let mut page = Self(vec![0; PAGE_BYTES]);
+        let (flag, mut rest) = page.0.split_first_mut()?;
         *flag = is_branch.into();
         for entry in entries {
             rest.split_off_mut(..2)?.copy_from_slice(&u16::try_from(entry.len()).ok()?.to_be_bytes());
             rest.split_off_mut(..entry.len())?.copy_from_slice(entry);
         }
-        Some(Self(bytes))
+        Some(page)
     }
 
     fn is_branch(&self) -> bool {
@@ -163,6 +162,14 @@ impl Page {
             rest = tail;
         }
         Ok(entries)
+    }
+}
+
+impl Drop for Page {
+    fn drop(&mut self) {
+        // `Zeroizing` writes one byte at a time, which takes longer than decrypting the page.
+        self.0.fill(0);
+        zeroize::optimization_barrier(self.0.as_slice());
     }
 }
 
