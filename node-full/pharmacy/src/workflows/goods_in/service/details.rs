@@ -8,7 +8,6 @@ use crate::{
             service::{check_info, links, own, pack_contents, plausibility::is_distant, units_per_pack},
             types::MedicineInfo,
         },
-        restrictions::usability::Purpose,
         stock::counted::service::batch::Amount,
     },
     workflows::goods_in::types::{DeliveryLine, MedicineDetails, ReceiptAction},
@@ -141,7 +140,7 @@ impl Planner<'_> {
     /// restricted batch.
     pub(super) fn require_plausible(&mut self, product: &ProductCode, lot: &Lot, expiry: Day) -> Result<(), Problem> {
         let similar = self.spellings.add(&self.index, product, lot)?;
-        similar.iter().try_for_each(|other| self.usability().require(product, other, Purpose::Receive))?;
+        similar.iter().try_for_each(|other| self.require_receivable(product, other))?;
         if self.delivery.confirmed || self.index.lot(product, lot)?.is_some() {
             return Ok(());
         }

@@ -3,7 +3,7 @@
 use super::{
     Source,
     plan::{Plan, PlannedLine},
-    record, require_ready,
+    record, require_ready, throttle,
 };
 use crate::{
     domain::{
@@ -32,7 +32,6 @@ use medproof_rules::{
 };
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
-use tokio::task::block_in_place;
 
 /// Confirms the arrival of the packs and cases that members shipped.
 pub(super) async fn confirm_shipments(
@@ -70,11 +69,12 @@ pub(super) async fn record_outside_goods(
     note: &MovementNote,
 ) -> Result<(), Problem> {
     for _ in 0..MAX_STAGES {
-        let events = block_in_place(|| {
+        let events = throttle::run(delivery, || {
             let plan = Plan::new(submitter.node, call.caller.member, delivery, Source::GoodsIn);
             require_ready(&plan, language)?;
             record::next_events(&LedgerIndex::new(&submitter.node.view()), &plan)
-        })?;
+        })
+        .await?;
         if events.is_empty() {
             return Ok(());
         }

@@ -12,7 +12,7 @@ use super::{
     plan::Plan,
     receipts,
     receipts::{RECEIPTS, StoredReceipt},
-    require_ready,
+    require_ready, throttle,
 };
 use crate::{
     domain::{
@@ -189,7 +189,8 @@ impl<'a> Receiving<'a> {
         let submitter = self.submitter;
         let delivery = &intent.delivery;
         let language = self.requested_in.unwrap_or(Language::English);
-        let mut plan = block_in_place(|| Plan::new(submitter.node, call.caller.member, delivery, intent.source));
+        let mut plan =
+            throttle::run(delivery, || Plan::new(submitter.node, call.caller.member, delivery, intent.source)).await;
         block_in_place(|| contracts::check(submitter.node, call.caller.member, &mut plan))?;
         require_ready(&plan, language)?;
         let note = MovementNote::Document(delivery.supplier.iter().chain(&delivery.delivery_note).cloned().collect());

@@ -22,6 +22,7 @@ mod plan;
 mod receipt_lines;
 pub mod receipts;
 mod record;
+mod throttle;
 
 use crate::{
     domain::{
@@ -142,7 +143,7 @@ async fn begin(
     language: Language,
 ) -> Result<u64, Problem> {
     let member = call.caller.member;
-    let (plan, papers) = block_in_place(|| inspect(node, call, (delivery, source), language))?;
+    let (plan, papers) = throttle::run(delivery, || inspect(node, call, (delivery, source), language)).await?;
     let content = if source == Source::Stock { call.id } else { content_hash(&papers, &plan, delivery) };
     let has_open_order =
         delivery.supplier.is_some() && !block_in_place(|| open_orders(node, member, delivery, &plan))?.is_empty();

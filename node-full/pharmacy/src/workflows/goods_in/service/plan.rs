@@ -95,6 +95,7 @@ impl Plan {
             given: Given::default(),
             spellings: LotSpellings::default(),
             compared: HashSet::new(),
+            receivable: HashSet::new(),
         };
         for (line, parsed) in delivery.lines.iter().zip(&parsed) {
             if let Ok(ParsedLine::Goods(goods)) = parsed {
@@ -173,6 +174,8 @@ pub(super) struct Planner<'a> {
     pub(super) spellings: LotSpellings,
     /// The products whose codes have been compared with known medicines.
     pub(super) compared: HashSet<ProductCode>,
+    /// The batches that passed [`Self::require_receivable`].
+    receivable: HashSet<(ProductCode, Lot)>,
 }
 
 impl Planner<'_> {
@@ -188,10 +191,20 @@ impl Planner<'_> {
         let action = self.arrival(&path, holder, (unit_stock_status(&leaf), leaf.state), RefusedObjectKind::Unit)?;
         planned.contents = self.index.contents(unit)?;
         for (product, lot, _) in &planned.contents {
-            self.usability().require(product, lot, Purpose::Receive)?;
+            self.require_receivable(product, lot)?;
             planned.unit = Some(sscc);
         }
         Ok(action)
+    }
+
+    /// Fails if the batch must not be received. A delivery has many packs of few batches, so a pass is cached.
+    pub(super) fn require_receivable(&mut self, product: &ProductCode, lot: &Lot) -> Result<(), Problem> {
+        let batch = (product.clone(), lot.clone());
+        if !self.receivable.contains(&batch) {
+            self.usability().require(product, lot, Purpose::Receive)?;
+            self.receivable.insert(batch);
+        }
+        Ok(())
     }
 
     pub(super) const fn usability(&self) -> Usability<'_> {
@@ -238,7 +251,7 @@ impl Planner<'_> {
         let dated = self.complete_expiry(goods, same_as.as_ref());
         if let Some(lot) = &goods.lot {
             for product in [&goods.product].into_iter().chain(&same_as) {
-                self.usability().require(product, lot, Purpose::Receive)?;
+                self.require_receivable(product, lot)?;
             }
         }
         let is_date_disputed = dated?;
