@@ -46,10 +46,14 @@ use medproof_records::{
 use preferences::ClientPreferences;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tokio::task::block_in_place;
+use tokio::{sync::Semaphore, task::block_in_place};
 
 /// The result of a handler.
 type HandlerResult = Result<Response, Problem>;
+
+/// Permits to create or update a resource. These writes take turns anyway, and each one that waits occupies a thread
+/// with megabytes of heap. Sixteen are enough to share the disk's syncs.
+static WRITE_PERMITS: Semaphore = Semaphore::const_new(16);
 
 /// Returns the capability statement.
 pub(crate) async fn metadata(context: RequestContext) -> HandlerResult {
@@ -64,6 +68,7 @@ pub(crate) async fn create(
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
+    let _permit = WRITE_PERMITS.acquire().await;
     let resource = parse_resource(&app, &preferences, &context, find_kind(&kind)?, &bytes)?;
     let actor = request_actor(&app, &context)?;
     let unless = match context.headers.get(IF_NONE_EXIST).map(|search| str::from_utf8(search.as_bytes())) {
@@ -87,6 +92,7 @@ pub(crate) async fn update(
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
+    let _permit = WRITE_PERMITS.acquire().await;
     let resource = parse_resource(&app, &preferences, &context, find_kind(&kind)?, &bytes)?;
     // Require a matching id, so that one patient's document cannot overwrite another's.
     if resource.own_id() != Some(&id) {
