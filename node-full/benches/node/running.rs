@@ -21,6 +21,8 @@ use medproof_server::{
     auth::service::token::issuer_in,
 };
 use std::{
+    env,
+    ffi::OsString,
     fs,
     net::SocketAddr,
     path::Path,
@@ -56,7 +58,7 @@ impl NodeProcess {
         let folder = DataFolder::new(folder);
         let _ = fs::remove_file(folder.run_file());
         let meter = Instant::now();
-        let child = Command::new(env!("CARGO_BIN_EXE_medproof"))
+        let child = Command::new(program())
             .arg("--data")
             .arg(folder.path())
             .arg("run")
@@ -142,6 +144,11 @@ impl Drop for NodeProcess {
         // error.
         let _ = self.child.kill();
     }
+}
+
+/// Returns the program to measure: the one in `MEDPROOF_BENCH_PROGRAM`, or else this build's.
+fn program() -> OsString {
+    env::var_os("MEDPROOF_BENCH_PROGRAM").unwrap_or_else(|| env!("CARGO_BIN_EXE_medproof").into())
 }
 
 pub(crate) fn address(folder: &DataFolder) -> SocketAddr {
