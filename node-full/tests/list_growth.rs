@@ -134,6 +134,25 @@ async fn ten_times_the_closed_history_reads_no_more_rows() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_progress_of_a_small_recall_reads_no_packs_of_other_batches() {
+    let mut node = TestNode::new(&unlimited()).await;
+    let progress: &str = format!("/v1/recalls/progress?product={AMOXICILLIN}&lot=SMALL").leak();
+    let receive = async |node: &TestNode, lot: &str, serials: Range<u32>| {
+        let medicine = json!({ "name_en": "Amoxicillin", "pack_size": "24" });
+        let line = |serial| json!({ "code": pack(AMOXICILLIN, lot, &format!("{lot}{serial}")), "medicine": medicine });
+        post(node, ME, "/v1/goods-in", json!({ "lines": Vec::from_iter(serials.map(line)), "confirmed": true })).await;
+    };
+    receive(&node, "SMALL", 0..2).await;
+    receive(&node, "LARGE", 0..20).await;
+    let short = rows_read(&mut node, ME, &[progress]).await;
+    receive(&node, "LARGE", 20..200).await;
+    assert_no_growth(&short, &rows_read(&mut node, ME, &[progress]).await);
+
+    receive(&node, "SMALL", 2..3).await;
+    assert_eq!(get(&node, ME, progress).await["holders"][0]["packs"]["on_hand"], 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_return_puts_a_delivered_order_back_on_the_list_of_open_ones() {
     let node = TestNode::new(&unlimited()).await;
     let open = async || -> Value {

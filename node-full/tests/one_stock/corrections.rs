@@ -61,6 +61,19 @@ async fn a_recall_finds_the_patient_of_a_corrected_pack() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn progress_notices_a_pack_that_took_the_place_of_a_corrected_one() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let opened = dispense_as_a(staff, 4).await;
+    let packs = async |lot| fields(&json!([staff.progress(&gtin(1), lot).await["packs"]]), &["on_hand", "dispensed"]);
+    assert_eq!(packs("A").await, json!([[1, 0]]));
+    staff.post(CORRECT, json!({ "code": opened, "lot": "B" })).await;
+    let whole = json!({ "patient": staff.patient().await, "code": trace_code(1, 2).1, "lot": "A" });
+    staff.post("/v1/dispensings", whole).await;
+    assert_eq!([packs("A").await, packs("B").await], [json!([[0, 1]]), json!([[1, 0]])]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_correction_names_mistakes_and_does_not_repeat_a_stocktake() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);

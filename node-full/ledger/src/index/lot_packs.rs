@@ -1,7 +1,7 @@
 //! Queries on all packs of a lot, as a recall needs them.
 
 use super::{
-    LedgerIndex, StockStatus,
+    LedgerIndex, StockStatus, lot_cache,
     project::{pack_parent, pack_stock_status, unit_parent, unit_stock_status},
     tables,
 };
@@ -33,12 +33,51 @@ pub struct PackStanding {
 impl LedgerIndex<'_> {
     /// Calls `visit` with the path and leaf of each pack of `lots`. `product` must be the canonical code.
     ///
-    /// Reads all pack leaves of the product, one page at a time. They are adjacent in the state tree.
+    /// The first call for a lot reads all packs of the product. Later ones read only the lot's, until it gains a pack.
     pub fn each_pack(
         &self,
         product: &ProductCode,
         lots: &[Lot],
         mut visit: impl FnMut(&Path, &leaf::Pack) -> Result,
+    ) -> Result {
+        let [lot] = lots else { return self.scan_product(product, lots, &mut visit) };
+        let lot_path = self.paths().lot(product, lot);
+        if let Some(packs) = self.cached_packs(product, lot, &lot_path)? {
+            return packs.iter().try_for_each(|(path, pack)| visit(path, pack));
+        }
+        let mut paths = Vec::new();
+        self.scan_product(product, lots, &mut |path, pack| {
+            paths.push(*path);
+            visit(path, pack)
+        })?;
+        lot_cache::insert(lot_path, paths);
+        Ok(())
+    }
+
+    /// Reads the packs at the lot's cached paths. Returns `None` unless they are as many as the stock counts for the lot,
+    /// which shows that none is missing.
+    fn cached_packs(
+        &self,
+        product: &ProductCode,
+        lot: &Lot,
+        lot_path: &Path,
+    ) -> Result<Option<Vec<(Path, leaf::Pack)>>> {
+        let Some(paths) = lot_cache::get(lot_path) else { return Ok(None) };
+        let mut packs = Vec::with_capacity(paths.len());
+        for path in paths.iter() {
+            let pack = self.view().leaf(path)?.map(|value| decode_pack(&value)).transpose()?.flatten();
+            packs.extend(pack.filter(|pack| pack.lot.path(path) == *lot_path).map(|pack| (*path, pack)));
+        }
+        let counted: u64 = self.stock(Some(product), Some(lot))?.iter().map(|row| row.packs).sum();
+        Ok((packs.len() as u64 == counted).then_some(packs))
+    }
+
+    /// Reads all pack leaves of the product, one page at a time. They are adjacent in the state tree.
+    fn scan_product(
+        &self,
+        product: &ProductCode,
+        lots: &[Lot],
+        visit: &mut dyn FnMut(&Path, &leaf::Pack) -> Result,
     ) -> Result {
         let wanted: HashSet<_> = lots.iter().map(|lot| self.paths().lot_ref(product, lot)).collect();
         let serial = Serial::new("0").map_err(|_| NodeError::new(Code::NodeState))?;
@@ -50,11 +89,8 @@ impl LedgerIndex<'_> {
             let Some((end, _)) = page.last() else { return Ok(()) };
             last = Some(*end);
             for (path, value) in &page {
-                let leaf =
-                    Leaf::from_value(value).map_err(|_| NodeError::new(Code::NodeState).with("leaf", "unread"))?;
-                match super::as_ordinary(leaf) {
-                    Leaf::Pack(pack) if wanted.contains(&pack.lot) => visit(path, &pack)?,
-                    _ => {}
+                if let Some(pack) = decode_pack(value)?.filter(|pack| wanted.contains(&pack.lot)) {
+                    visit(path, &pack)?;
                 }
             }
         }
@@ -86,6 +122,12 @@ impl LedgerIndex<'_> {
         let member = member.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::KIND))?;
         Ok(MemberId(u32::from_be_bytes(member)))
     }
+}
+
+/// Decodes a leaf. Returns `None` for an alias or a retired pack.
+fn decode_pack(value: &[u8]) -> Result<Option<leaf::Pack>> {
+    let leaf = Leaf::from_value(value).map_err(|_| NodeError::new(Code::NodeState).with("leaf", "unread"))?;
+    Ok(if let Leaf::Pack(pack) = super::as_ordinary(leaf) { Some(pack) } else { None })
 }
 
 /// The number of leading bits that the paths of all packs of a product share.

@@ -5,6 +5,7 @@
 
 mod contracts;
 mod leaflets;
+mod lot_cache;
 mod lot_packs;
 pub mod project;
 mod read;

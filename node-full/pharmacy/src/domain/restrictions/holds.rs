@@ -170,7 +170,7 @@ pub(crate) fn unquarantined(
     in_stock(index, member, product, lots, |leaf| !is_quarantined(leaf))
 }
 
-/// Lists the member's packs of `lots` that `is_wanted` selects. This reads every pack of the product.
+/// Lists the member's packs of `lots` that `is_wanted` selects.
 pub(crate) fn in_stock(
     index: &LedgerIndex<'_>,
     member: MemberId,
