@@ -72,7 +72,7 @@ use invitation::InvitationStore;
 pub use kind::FhirResourceType;
 pub use link::PAGE_PARAMETER;
 use link::PagingLinkKey;
-pub use lot::LotQuery;
+pub use lot::{LotQuery, normalize_lot};
 use medproof_basics::{
     caller::Caller,
     code::Code,

@@ -191,7 +191,7 @@ impl RecordTransaction<'_> {
 
     /// Returns the standalone medications of a lot. Records may reference these instead of stating the lot.
     fn medicines(&self, member: MemberId, batch: LotQuery<'_>) -> Result<BTreeSet<ResourceId>> {
-        let criteria = [vec![SearchValue::whole(SearchParameter::LotNumber, batch.lot.trim())]];
+        let criteria = [vec![SearchValue::whole(SearchParameter::LotNumber, &normalize_lot(batch.lot))]];
         let mut found = BTreeSet::new();
         for id in self.find(member, FhirResourceType::Medication, &criteria)? {
             let meta = self.metadata(id)?.ok_or_else(damaged)?;
@@ -259,20 +259,26 @@ pub(crate) fn is_lot(path: &str) -> bool {
 }
 
 fn lot_tag(lot: &str) -> RecordTag {
-    RecordTag::Lot(without_spaces(lot).to_ascii_uppercase())
+    RecordTag::Lot(normalize_lot(lot).to_ascii_uppercase())
 }
 
 fn same(one: &str, other: &str) -> bool {
-    without_spaces(one).eq_ignore_ascii_case(&without_spaces(other))
+    normalize_lot(one).eq_ignore_ascii_case(&normalize_lot(other))
 }
 
-fn without_spaces(lot: &str) -> String {
-    lot.split_whitespace().collect()
+/// Returns a record's lot number as the ledger would have it: without spaces, and with ASCII for the full-width characters
+/// of a Chinese keyboard.
+pub fn normalize_lot(lot: &str) -> String {
+    let narrow = |character: char| match character {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(character) - 0xfee0).unwrap_or(character),
+        _ => character,
+    };
+    lot.chars().filter(|character| !character.is_whitespace()).map(narrow).collect()
 }
 
-/// Returns the filter bits of a lot number with and without its spaces. Records of earlier releases have only the first.
+/// Returns the filter bits of a lot number as it is and normalized. Records of earlier releases have only the first.
 fn lot_bits(lot: &str) -> [u64; 2] {
-    [filter_bits(lot), filter_bits(&without_spaces(lot))]
+    [filter_bits(lot), filter_bits(&normalize_lot(lot))]
 }
 
 /// Returns the Bloom filter bits for a lot number. It sets three of the 64 bits, which keeps false positives below
@@ -313,12 +319,13 @@ mod tests {
             (&["09504000059101"][..], "L1", true),
             (&["8123456", "9504000059101"], " l1", true),
             (&[], "L1", true),
+            (&[], "Ｌ１", true),
             (&["09504000059118"], "L1", false),
             (&["09504000059101"], "L2", false),
         ] {
             let codes: Vec<String> = codes.iter().map(ToString::to_string).collect();
             assert_eq!(is_of(&given, LotQuery { codes: &codes, lot }), is_found, "{codes:?} {lot}");
-            assert!(!is_found || given.lot_filter() & filter_bits(lot) == filter_bits(lot));
+            assert!(!is_found || given.lot_filter() & lot_bits(lot)[1] == lot_bits(lot)[1]);
         }
         assert_ne!(given.lot_filter(), 0);
         let other = LotQuery { codes: &["09504000059118".to_owned()], lot: "L1" };

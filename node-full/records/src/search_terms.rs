@@ -119,7 +119,10 @@ impl FhirResource {
                     terms.phone(value);
                 }
                 ("code.coding", "code") => terms.code(system(), value),
-                ("batch", "lotNumber") => terms.put(SearchParameter::LotNumber, value),
+                ("batch", "lotNumber") => {
+                    terms.put(SearchParameter::LotNumber, value);
+                    terms.put(SearchParameter::LotNumber, &crate::normalize_lot(value));
+                }
                 ("name", "family" | "given" | "text") if !parent_path.contains('.') => {
                     let family = self.value(&format!("{parent_path}.family")).map(without_padding);
                     for name in BTreeSet::from([value.trim(), &without_padding(value)]) {

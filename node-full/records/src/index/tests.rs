@@ -143,6 +143,26 @@ fn the_index_is_rebuilt_after_an_earlier_release_and_resumes_after_a_restart() {
 }
 
 #[test]
+fn a_lot_in_full_width_characters_is_found() {
+    let fixture = Fixture::new();
+    let (patient, typed) = (fixture.patient("Lovelace"), "Ｌ\u{3000}１－ａ");
+    let record = fixture.vaccine_of_lot(patient, typed);
+    assert_eq!(fixture.records_of_lot("L1-A"), [record].into());
+
+    let medication =
+        format!(r#"{{"resourceType":"Medication","code":{{"text":"MMR"}},"batch":{{"lotNumber":"{typed}"}}}}"#);
+    let medication = fixture.enter(FhirResourceType::Medication, &medication);
+    let dispensing = format!(
+        r#"{{"resourceType":"MedicationDispense","status":"completed","subject":{{"reference":"Patient/{patient}"}},
+        "medicationReference":{{"reference":"Medication/{medication}"}}}}"#
+    );
+    let dispensing = fixture.enter(FhirResourceType::MedicationDispense, &dispensing);
+    let lot = LotQuery { codes: &[], lot: "L1-A" };
+    let found = fixture.records.with_lot(context(&nurse()), FhirResourceType::MedicationDispense, lot, None, 50);
+    assert_eq!(Vec::from_iter(found.expect("found").kept.iter().map(|record| record.id)), [dispensing]);
+}
+
+#[test]
 fn long_terms_are_told_apart() {
     let fixture = Fixture::new();
     let long = |end: &str| format!("x{}{end}", "ä".repeat(120));

@@ -195,9 +195,9 @@ impl<'a> Usability<'a> {
     }
 }
 
-/// Reads the batch number in a patient's record. Another system may write it with spaces, which the ledger never has.
+/// Reads the batch number in a patient's record. Another system may write it in ways that the ledger never has.
 pub fn lot_in_record(text: &str) -> Option<Lot> {
-    Lot::new(&text.split_whitespace().collect::<String>()).ok()
+    Lot::new(&medproof_records::normalize_lot(text)).ok()
 }
 
 /// Stores that a batch is none of the restricted ones whose numbers are now similar to its own.
