@@ -14,14 +14,14 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use jiff::{Timestamp, tz::TimeZone};
-use medproof_basics::{clock::Clock, code::Code, error::NodeError, folder, keyring::to_hex};
+use medproof_basics::{clock::Clock, code::Code, error::NodeError, folder, keyring::to_hex, messages::Language};
 use medproof_core::{
     disclosure::Disclosure,
     encoding::Message,
     plain::{Client, Problem},
 };
 use medproof_ledger::anchors;
-use medproof_pharmacy::workflows::dispensing::types::DispenseRequest;
+use medproof_pharmacy::{domain::medicines::types::quantity::BaseUnit, workflows::dispensing::types::DispenseRequest};
 use medproof_server::fhir::types::{Invitation, RemovedRecords};
 use serde::Deserialize;
 use serde_json::{Value, json, value::RawValue};
@@ -380,7 +380,11 @@ fn show(output: &Printer, node: &NodeClient, patient: &str) -> Result<CommandOut
     let mut records = search_all(node, "MedicationDispense", &[("patient", patient)])?;
     records.extend(search_all(node, "Immunization", &[("patient", patient)])?);
     lines.push(String::new());
-    lines.extend(table(output, "columns.records", records.iter().map(record_cells)));
+    lines.extend(table(
+        output,
+        "columns.records",
+        records.iter().map(|record| record_cells(record, output.language())),
+    ));
     Ok(CommandOutput::lines(lines, json!({ "patient": found, "duplicates": duplicates, "records": records })))
 }
 
@@ -410,7 +414,7 @@ fn with_lot(context: &CommandContext, node: &NodeClient, product: &str, lot: &st
         let patient = node.get(&format!("/fhir/{patient}"), &[])?;
         rows.extend(records.iter().map(|record| {
             let [id, name, birth_date, _, number] = patient_cells(&patient);
-            let [record, day, _, quantity, status] = record_cells(record);
+            let [record, day, _, quantity, status] = record_cells(record, context.output.language());
             [id, name, birth_date, number, day, quantity, status, record]
         }));
         patients.push(json!({ "patient": patient, "records": records }));
@@ -464,8 +468,9 @@ pub(super) fn patient_cells(patient: &Value) -> [String; 5] {
     let whole = format!("{}{}", text(patient, "/name/0/family"), text(patient, "/name/0/given/0"));
     let spaced = format!("{} {}", text(patient, "/name/0/given/0"), text(patient, "/name/0/family"));
     // Chinese names are written as one word, the family name first.
+    let is_east_asian = whole.chars().any(|character| character >= '\u{2e80}');
     let name = match name {
-        "" if whole.is_ascii() => spaced.trim(),
+        "" if !is_east_asian => spaced.trim(),
         "" => &whole,
         name => name,
     };
@@ -479,7 +484,7 @@ pub(super) fn patient_cells(patient: &Value) -> [String; 5] {
     parts.map(String::from)
 }
 
-pub(super) fn record_cells(record: &Value) -> [String; 5] {
+pub(super) fn record_cells(record: &Value, language: Language) -> [String; 5] {
     let name = format!("{}/{}", text(record, "/resourceType"), text(record, "/id"));
     let pointers = [
         "/contained/0/code/text",
@@ -490,9 +495,17 @@ pub(super) fn record_cells(record: &Value) -> [String; 5] {
     ];
     let subject = pointers.iter().map(|place| text(record, place)).find(|text| !text.is_empty()).unwrap_or_default();
     let when = [text(record, "/whenHandedOver"), text(record, "/occurrenceDateTime")].concat();
-    let quantity = record.pointer("/quantity/value").or_else(|| record.pointer("/doseQuantity/value"));
-    let quantity = quantity.map(ToString::to_string).unwrap_or_default();
+    let quantity = record.get("quantity").or_else(|| record.get("doseQuantity"));
+    let quantity = quantity.and_then(|quantity| quantity_cell(quantity, language)).unwrap_or_default();
     [name, local_date(&when), subject.to_owned(), quantity, text(record, "/status").to_owned()]
+}
+
+/// Formats a FHIR quantity. Translates the node's own units, and shows those of other systems as they are.
+fn quantity_cell(quantity: &Value, language: Language) -> Option<String> {
+    let (value, stored) = (quantity.get("value")?, text(quantity, "/unit"));
+    let own = BaseUnit::from_word(stored).filter(|unit| unit.name(1, Language::English) == stored);
+    let unit = own.map_or(stored, |unit| unit.name(value.as_u64().unwrap_or(0), language));
+    Some(format!("{value} {unit}").trim_end().to_owned())
 }
 
 /// Returns the local date of a timestamp, or the input unchanged if it is not one.
@@ -519,4 +532,34 @@ fn field_lines(output: &Printer, disclosure: &Disclosure) -> Vec<String> {
         "columns.fields",
         fields.map(|field| [field.name.clone(), String::from_utf8_lossy(&field.value).into()]),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_east_asian_names_are_joined() {
+        for (family, given, expected) in
+            [("García", "Anna", "Anna García"), ("Smith", "Zoë", "Zoë Smith"), ("李", "华", "李华")]
+        {
+            let [_, name, ..] = patient_cells(&json!({ "name": [{ "family": family, "given": [given] }] }));
+            assert_eq!(name, expected);
+        }
+    }
+
+    #[test]
+    fn a_quantity_shows_its_unit() {
+        for (quantity, english, chinese) in [
+            (json!({ "value": 1, "unit": "pack" }), "1 pack", "1 件"),
+            (json!({ "value": 24, "unit": "tablet" }), "24 tablets", "24 片"),
+            (json!({ "value": 0.5, "unit": "capful" }), "0.5 capful", "0.5 capful"),
+            (json!({ "value": 3 }), "3", "3"),
+        ] {
+            for (language, expected) in [(Language::English, english), (Language::Chinese, chinese)] {
+                let [.., cell, _] = record_cells(&json!({ "quantity": quantity }), language);
+                assert_eq!(cell, expected);
+            }
+        }
+    }
 }

@@ -54,7 +54,7 @@ fn patients(context: &CommandContext, alert: &str) -> Result<CommandOutput> {
     let ExposedDoses { doses, .. } = typed(&response)?;
     let rows = doses.iter().map(|dose| {
         let [id, name, birth_date, _, number] = patient_cells(&dose.patient);
-        let [_, day, medicine, ..] = record_cells(&dose.record);
+        let [_, day, medicine, ..] = record_cells(&dose.record, context.output.language());
         let mut contacts = dose.patient.get("telecom").and_then(Value::as_array).into_iter().flatten();
         let phone = contacts.find(|contact| contact["system"] == "phone").and_then(|contact| contact["value"].as_str());
         [id, name, birth_date, number, phone.unwrap_or_default().to_owned(), day, medicine, dose.batch.lot.clone()]
