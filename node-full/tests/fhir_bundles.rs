@@ -158,9 +158,8 @@ async fn the_standards_examples_are_imported_as_one_bundle() {
         let text = fs::read(folder.join(format!("r4-{name}.json"))).unwrap();
         entries.push(entry("", serde_json::from_slice(&text).unwrap()));
     }
-    assert!(ward.post("/fhir", &transaction(&entries)).await.text().contains("MedicationRequest (1)"));
-    let done = ward.post(SKIPPING, &transaction(&entries)).await.text();
-    assert_eq!(done.matches("201 Created").count(), 4, "{done}");
+    let done = ward.post("/fhir", &transaction(&entries)).await.text();
+    assert_eq!(done.matches("201 Created").count(), 5, "{done}");
 }
 
 #[test]

@@ -416,6 +416,29 @@ async fn dispensing_requests(server: &TestNode, token: &str) -> Vec<TestRequest>
     ]
 }
 
+/// Builds the requests about prescriptions, prices and settings.
+async fn counter_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let patient = json!({ "resourceType": "Patient", "name": [{ "text": "Lin" }] });
+    let entered = server.call("POST", "/fhir/Patient", Some(token), &patient.to_string()).await;
+    let patient = entered.headers["location"].to_str().expect("a place").split('/').nth(3).expect("an id");
+    let new = json!({ "patient": patient, "lines": [{ "product": GTIN, "quantity": { "value": 1, "unit": "pack" } }] });
+    let earlier = server.call("POST", "/v1/prescriptions", Some(token), &new.to_string()).await.json();
+    let uri = format!("/v1/prescriptions/{}/stop", earlier["ids"][0].as_str().expect("an ID"));
+    vec![
+        json_request("/v1/prescriptions", "", new),
+        TestRequest { uri, ..json_request("/v1/prescriptions/{id}/stop", "", json!({ "reason": "Changed" })) },
+        json_request(
+            "/v1/prescription-codes",
+            "",
+            json!({ "system": "", "code": "A1", "products": [{ "product": GTIN }] }),
+        ),
+        json_request("/v1/settings", "", json!({ "prescription_days": 3 })),
+        json_request("/v1/stock/prices", "", json!({ "product": GTIN, "price": "2.50" })),
+        json_request("/v1/stock/costs", "", json!({ "product": GTIN, "price": "2.00" })),
+        json_request("/v1/stock/controlled", "", json!({ "product": GTIN, "is_controlled": true })),
+    ]
+}
+
 /// Builds the requests that enter and lift recall notices, and one that repeats an open report of a suspect pack.
 async fn suspect_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let notice = |lot| json!({ "product": GTIN, "lot": lot, "issuer": "Example Pharma" });
@@ -499,6 +522,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
     let mut calls = pack_requests();
     calls.push(list);
     calls.extend(dispensing_requests(&server, &token).await);
+    calls.extend(counter_requests(&server, &token).await);
     calls.extend(product_requests());
     calls.extend(leaflet_requests(&server, &token).await);
     calls.push(settle);
@@ -550,6 +574,8 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             )
             || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
             || matches!(call.route, "/v1/medicines/link" | "/v1/lots/distinct" | "/v1/dispensings/return")
+            || matches!(call.route, "/v1/settings" | "/v1/stock/prices" | "/v1/stock/costs" | "/v1/stock/controlled")
+            || call.route.starts_with("/v1/prescription")
             || call.route.starts_with("/v1/stock/holds")
             || call.route.starts_with("/v1/import/mappings")
             || call.route.starts_with("/epcis/queries");
@@ -559,7 +585,8 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         for _ in 0..2 {
             let again = server.call_bytes(verb, &call.uri, &headers, call.body.clone()).await;
             assert_eq!((again.status, again.text()), (first.status, first.text()), "{}", call.uri);
-            let is_cached = !is_secret && call.route != "/v1/dispensings";
+            let is_cached =
+                !is_secret && call.route != "/v1/dispensings" && !call.route.starts_with("/v1/prescriptions");
             assert_eq!(again.headers.contains_key("idempotency-replayed"), is_cached, "{}", call.uri);
         }
         wait_for_capture(&server, &first).await;

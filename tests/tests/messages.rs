@@ -36,8 +36,9 @@ const REASON_PREFIXES: [&str; 11] = [
 ];
 
 /// Prefixes of the node's error and message codes.
-const NODE_CODE_PREFIXES: [&str; 15] = [
+const NODE_CODE_PREFIXES: [&str; 16] = [
     "account.",
+    "prescription.",
     "list.",
     "rules.",
     "node.",

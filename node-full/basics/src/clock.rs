@@ -157,6 +157,12 @@ pub fn day_in(zone: &TimeZone, time: UnixMillis) -> Day {
     day_of(UnixMillis(time.0.saturating_add_signed(i64::from(offset_s) * 1_000)))
 }
 
+/// Returns the first moment of a day in `zone`.
+pub fn start_of_day(zone: &TimeZone, day: Day) -> UnixMillis {
+    let start = format_day(day).parse::<jiff::civil::Date>().and_then(|date| date.to_zoned_datetime(zone.clone()));
+    UnixMillis(start.map_or(u64::MAX, |start| start.timestamp().as_millisecond().try_into().unwrap_or(0)))
+}
+
 /// Looks up a time zone by its name. Returns the system's for `None`.
 pub fn time_zone(name: Option<&str>) -> Result<TimeZone> {
     let unknown = |cause| NodeError::new(Code::NodeTimeZone).with("cause", cause);

@@ -146,6 +146,7 @@ codes! {
     SerialTwice = "list.serial-twice",
     Serials = "list.serials",
     Sheet = "list.sheet",
+    SplitFlag = "list.split-flag",
     Status = "list.status",
     Text = "list.text",
     Wide = "list.wide",

@@ -54,6 +54,7 @@ mod strength;
 mod tidy;
 mod time_of_day;
 mod units;
+mod uploaded;
 mod value;
 mod workbook;
 mod write;
@@ -78,6 +79,7 @@ pub use options::ListReadOptions;
 pub use packing::{ListedCase, MAX_CASE_CONTENTS, printed_code};
 pub use quantity::MAX_QUANTITY;
 pub use stock::ListedQuantity;
+pub use uploaded::{UploadedCode, uploaded_codes};
 pub use value::{product_code, product_text};
 pub use write::{CellValue, ListFileFormat, write};
 

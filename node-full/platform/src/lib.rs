@@ -7,6 +7,7 @@ pub mod auth;
 pub mod checkpoint;
 mod compat;
 pub mod contract_log;
+pub mod countersigner;
 pub mod history;
 pub mod job;
 pub mod jpeg;

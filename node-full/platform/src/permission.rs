@@ -143,6 +143,13 @@ pub const READ_ORDERS: Permission = Permission::staff(&[Pharmacist, GoodsIn, Aud
 /// Permission to call a ledger contract.
 pub const CALL_CONTRACT: Permission = Permission::staff(&[Admin, Machine]);
 
+/// Permission to maintain prices, controlled medicines and the codes of prescriptions.
+pub const MAINTAIN_MEDICINES: Permission = Permission::staff(&[Pharmacist, Machine]).members(SUPPLY_CHAIN);
+
+/// Permission to list and export a period's dispensings.
+pub const REVIEW_DISPENSINGS: Permission =
+    Permission::staff(&[Pharmacist, Machine]).members(CARE_PROVIDERS).purposes(CARE);
+
 /// Every staff role except `patient`.
 pub const ALL_STAFF: &[StaffRole] = &[Nurse, Pharmacist, GoodsIn, Qa, Records, Auditor, Admin, Regulator, Machine];
 /// Staff who may read their member's events on the ledger.

@@ -99,7 +99,10 @@ impl FhirBundle {
     }
 
     fn within_limit(self) -> Result<Self> {
-        if self.supported_entries().count() > MAX_SUPPORTED_ENTRIES {
+        let (prescriptions, others): (Vec<_>, Vec<_>) = self
+            .supported_entries()
+            .partition(|(_, entry)| entry.url_type() == FhirResourceType::MedicationRequest.name());
+        if prescriptions.len().max(others.len()) > MAX_SUPPORTED_ENTRIES {
             return Err(NodeError::new(Code::RecordFields).with("most", MAX_SUPPORTED_ENTRIES));
         }
         Ok(self)
@@ -240,8 +243,8 @@ pub(crate) fn with_path_prefix(place: &str, error: &NodeError) -> NodeError {
     })
 }
 
-/// Maximum entries per bundle, not counting unsupported types. All other record access is blocked while a bundle is
-/// written.
+/// Maximum entries per bundle, not counting unsupported types. Prescriptions are counted apart. All other record access
+/// is blocked while a bundle is written.
 const MAX_SUPPORTED_ENTRIES: usize = 500;
 
 /// Maximum entries per bundle, of any type.

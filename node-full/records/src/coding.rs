@@ -57,6 +57,14 @@ pub(crate) fn is_pack_system(system: &str) -> bool {
     GTIN_SYSTEMS.iter().chain(&["urn:medproof:product:"]).any(|start| system.starts_with(start))
 }
 
+/// Returns the product that a coding names, as a GTIN or as `scheme:code`.
+pub(crate) fn product_in(system: &str, code: &str) -> Option<String> {
+    is_pack_system(system).then(|| match system.strip_prefix("urn:medproof:product:") {
+        Some(scheme) => format!("{scheme}:{code}"),
+        None => code.to_owned(),
+    })
+}
+
 /// Compares codes without regard to case and leading zeros, because the same GTIN can have 13 or 14 digits.
 pub(crate) fn is_same_code(one: &str, other: &str) -> bool {
     one.trim().trim_start_matches('0').eq_ignore_ascii_case(other.trim().trim_start_matches('0'))
@@ -74,4 +82,5 @@ pub(crate) fn in_each_system(token: &str) -> Vec<String> {
 const GTIN_SYSTEMS: [&str; 2] = ["https://id.gs1.org/01", HL7_GTIN];
 pub(crate) const HL7_GTIN: &str = "https://www.gs1.org/gtin";
 
-pub(crate) const ATC: &str = "http://www.whocc.no/atc";
+/// The system of ATC codes.
+pub const ATC: &str = "http://www.whocc.no/atc";

@@ -69,7 +69,20 @@ impl Resolver<'_> {
     /// Returns the replacement for a reference in a resource about `patient`, or `None` if it stays as written.
     fn target(&self, element: &ScalarElement, patient: Option<ResourceId>) -> Result<Option<String>> {
         let Some((kind, query)) = conditional(&element.value) else { return (self.local)(element) };
-        let path = shortened(&element.path);
+        match self.conditional_target((kind, query), &element.path, patient) {
+            // A dispensing may name a prescription that only the sender's system has.
+            Err(error) if kind == FhirResourceType::MedicationRequest && UNRESOLVED.contains(&error.code()) => Ok(None),
+            found => found.map(Some),
+        }
+    }
+
+    fn conditional_target(
+        &self,
+        (kind, query): (FhirResourceType, &str),
+        path: &str,
+        patient: Option<ResourceId>,
+    ) -> Result<String> {
+        let path = shortened(path);
         let search = FhirSearch::conditional_reference(kind, query).map_err(|error| with_path_prefix(&path, &error))?;
         // Errors name only the element, because the search may contain patient data.
         let id = self.storage.existing(self.member, kind, &search, patient).map_err(|error| match error.code() {
@@ -77,7 +90,7 @@ impl Resolver<'_> {
             _ => error,
         })?;
         let id = id.ok_or_else(|| NodeError::new(Code::RecordReference).with("name", &path))?;
-        Ok(Some(format!("{}/{id}", kind.name())))
+        Ok(format!("{}/{id}", kind.name()))
     }
 }
 
@@ -137,3 +150,6 @@ fn conditional(reference: &str) -> Option<(FhirResourceType, &str)> {
     let (kind, query) = reference.split_once('?')?;
     Some((FhirResourceType::find(kind)?, query))
 }
+
+/// The errors of a conditional reference that matches no single resource.
+const UNRESOLVED: [Code; 3] = [Code::RecordReference, Code::RecordAmbiguous, Code::RequestParameter];

@@ -35,6 +35,7 @@ impl FhirDataType {
                 "expirationDate" | "sent" | "received" | "whenPrepared" | "whenHandedOver" | "recorded" | "creation"
                 | "valueInstant",
             )
+            | ("", "authoredOn")
             | ("note", "time")
             | ("reaction", "date")
             | ("timing", "event")
@@ -46,7 +47,7 @@ impl FhirDataType {
             }
             (_, "valueInteger" | "multipleBirthInteger") => Some(Self::Integer),
             (_, "value") if parent.ends_with("uantity") => Some(Self::Number),
-            ("", "active") => Some(Self::Boolean),
+            ("", "active" | "doNotPerform") => Some(Self::Boolean),
             _ if name.ends_with("Boolean") => Some(Self::Boolean),
             ("identifier" | "telecom", "value")
             | ("name", "family" | "given" | "text")

@@ -62,11 +62,7 @@ impl DispensedPack<'_> {
 impl DispensedBatch<'_> {
     /// Builds the `MedicationDispense` resource.
     pub fn to_fhir(&self) -> Value {
-        let system = match self.product.scheme() {
-            ProductCodeScheme::Gtin => GS1_PRODUCT.to_owned(),
-            scheme => format!("urn:medproof:product:{}", scheme as u8),
-        };
-        let mut code = json!({ "coding": [{ "system": system, "code": self.product.code() }] });
+        let mut code = json!({ "coding": [product_coding(self.product)] });
         let mut batch = json!({});
         let known = |text: &&str| !text.is_empty();
         // Product names on older ledgers may contain characters that records do not allow.
@@ -90,6 +86,15 @@ impl DispensedBatch<'_> {
             "whenHandedOver": clock::format_time(self.time),
         })
     }
+}
+
+/// Builds the FHIR `Coding` of a product.
+pub fn product_coding(product: &ProductCode) -> Value {
+    let system = match product.scheme() {
+        ProductCodeScheme::Gtin => GS1_PRODUCT.to_owned(),
+        scheme => format!("urn:medproof:product:{}", scheme as u8),
+    };
+    json!({ "system": system, "code": product.code() })
 }
 
 /// Adds the codings by which other systems know the medicine of a new record: its GTIN in HL7's system, and `atc`.

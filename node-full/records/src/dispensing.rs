@@ -9,7 +9,8 @@
 //! | record-dispensing | [`DispensingKey`] | epoch u32 ‖ sealed (units returned u16 ‖ record [`ResourceId`] 32) |
 
 use crate::{
-    AccessAction, AccessContext, FhirResource, FhirResourceType, PAGE, PatientRecordStore, ResourceId, damaged,
+    AccessAction, AccessContext, DispensingNotes, FhirResource, FhirResourceType, PAGE, PatientRecordStore, ResourceId,
+    damaged,
     seal::RowSecret,
     storage::ResourceMeta,
     tables::{EpochSealed, METADATA, RecordTransaction},
@@ -29,13 +30,13 @@ use medproof_core::{
 use serde_json::{Value, json};
 
 /// The key of a dispensing: member u32 ‖ request id 32 ‖ path of the pack 32.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct DispensingKey(Vec<u8>);
 
-struct DispensingRecordRef {
-    record: ResourceId,
+pub(crate) struct DispensingRecordRef {
+    pub(crate) record: ResourceId,
     /// The quantity that the patient has returned, according to the current version of the record.
-    returned: u16,
+    pub(crate) returned: u16,
 }
 
 struct_codec!(DispensingKey { 0 });
@@ -74,18 +75,12 @@ impl PatientRecordStore {
         patient: ResourceId,
         also: impl FnOnce(&Transaction<'_>) -> Result,
     ) -> Result {
-        self.transaction(|storage| storage.link(context, key, patient).and_then(|()| also(storage.tx)))
-    }
-
-    /// Like [`Self::link_with`], but waits without occupying a thread.
-    pub async fn link_async(
-        &self,
-        context: AccessContext<'_>,
-        key: &DispensingKey,
-        patient: ResourceId,
-        also: impl FnOnce(&Transaction<'_>) -> Result,
-    ) -> Result {
-        self.transaction_async(|storage| storage.link(context, key, patient).and_then(|()| also(storage.tx))).await
+        self.with_link(context, key, patient, |link| {
+            if !link.exists() {
+                link.save(DispensingNotes::default(), None)?;
+            }
+            also(link.transaction())
+        })
     }
 
     /// Returns true if the record of a linked dispensing is on disk.
@@ -125,7 +120,10 @@ impl PatientRecordStore {
     ) -> Result<Option<ResourceId>> {
         let Some(DispensingRecordRef { record, .. }) = storage.read_link(key)? else { return Ok(None) };
         if storage.metadata(record)?.is_none() {
-            let built = build(record.patient())?;
+            let mut built = build(record.patient())?;
+            if let Some(notes) = storage.dispensing_notes(record)? {
+                notes.add_to(&mut built);
+            }
             let kind = built.get("resourceType").and_then(Value::as_str).and_then(FhirResourceType::find);
             let kind = kind.ok_or_else(damaged)?;
             let resource = FhirResource::stored(kind, &built.to_string())?;
@@ -206,15 +204,6 @@ impl PatientRecordStore {
 }
 
 impl RecordTransaction<'_> {
-    fn link(&self, context: AccessContext<'_>, key: &DispensingKey, patient: ResourceId) -> Result {
-        self.require_patient(context, patient)?;
-        if LINKS.contains(self.tx, key)? {
-            return Ok(());
-        }
-        self.require_active(context, patient)?;
-        self.save_link(key, &DispensingRecordRef { record: patient.new_record(&Digest::ZERO)?, returned: 0 })
-    }
-
     /// Re-encrypts the page of links after `last` with the newest epoch secret, and removes the links of erased
     /// patients. Returns the page's last key.
     pub(crate) fn renew_links(&self, last: Option<&DispensingKey>) -> Result<Option<DispensingKey>> {
@@ -238,13 +227,13 @@ impl RecordTransaction<'_> {
         Ok((newest.resource, ResourceMeta { version: meta.version + 1, ..meta }))
     }
 
-    fn save_link(&self, key: &DispensingKey, link: &DispensingRecordRef) -> Result {
+    pub(crate) fn save_link(&self, key: &DispensingKey, link: &DispensingRecordRef) -> Result {
         let sealed = self.seal(LINKS.name(), &key.0, &link.encoded())?;
         LINKS.insert(self.tx, key, &sealed)
     }
 
     /// Reads a link. Returns `None` if its patient was erased or its epoch's key file is lost.
-    fn read_link(&self, key: &DispensingKey) -> Result<Option<DispensingRecordRef>> {
+    pub(crate) fn read_link(&self, key: &DispensingKey) -> Result<Option<DispensingRecordRef>> {
         let Some(sealed) = LINKS.get(self.tx, key)? else { return Ok(None) };
         let Some(link) = self.open_link(key, &sealed)? else { return Ok(None) };
         Ok(METADATA.contains(self.tx, &link.record.patient())?.then_some(link))
@@ -291,4 +280,4 @@ fn with_batch(record: &FhirResource, lot: &str, expiry: Day) -> Result<FhirResou
     FhirResource::stored(record.kind(), &resource.to_string())
 }
 
-const LINKS: Table<DispensingKey, EpochSealed> = Table::new("record-dispensing");
+pub(crate) const LINKS: Table<DispensingKey, EpochSealed> = Table::new("record-dispensing");

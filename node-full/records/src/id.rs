@@ -64,9 +64,7 @@ impl ResourceId {
         match kind {
             FhirResourceType::Patient => self.is_patient(),
             FhirResourceType::Medication => self.is_medicine(),
-            FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication => {
-                self.is_record()
-            }
+            _ => self.is_record(),
         }
     }
 

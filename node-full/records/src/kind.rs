@@ -13,12 +13,20 @@ pub enum FhirResourceType {
     Medication = 4,
     /// A message to a patient, such as a phone call about a recall.
     Communication = 5,
+    /// One line of a prescription.
+    MedicationRequest = 6,
 }
 
 impl FhirResourceType {
     /// All supported resource types.
-    pub const ALL: [Self; 5] =
-        [Self::Patient, Self::MedicationDispense, Self::Immunization, Self::Medication, Self::Communication];
+    pub const ALL: [Self; 6] = [
+        Self::Patient,
+        Self::MedicationDispense,
+        Self::Immunization,
+        Self::Medication,
+        Self::Communication,
+        Self::MedicationRequest,
+    ];
 
     /// Returns the FHIR name.
     pub const fn name(self) -> &'static str {
@@ -28,6 +36,7 @@ impl FhirResourceType {
             Self::Immunization => "Immunization",
             Self::Medication => "Medication",
             Self::Communication => "Communication",
+            Self::MedicationRequest => "MedicationRequest",
         }
     }
 
@@ -45,7 +54,7 @@ impl FhirResourceType {
     pub(crate) const fn subject(self) -> Option<&'static str> {
         match self {
             Self::Patient | Self::Medication => None,
-            Self::MedicationDispense | Self::Communication => Some("subject.reference"),
+            Self::MedicationDispense | Self::Communication | Self::MedicationRequest => Some("subject.reference"),
             Self::Immunization => Some("patient.reference"),
         }
     }
@@ -58,6 +67,7 @@ impl FhirResourceType {
             Self::Immunization => IMMUNIZATION,
             Self::Medication => MEDICATION,
             Self::Communication => COMMUNICATION,
+            Self::MedicationRequest => MEDICATION_REQUEST,
         }
     }
 
@@ -68,6 +78,9 @@ impl FhirResourceType {
             Self::MedicationDispense => &[&["status"], &["medicationCodeableConcept", "medicationReference"]],
             Self::Immunization => &[&["status"], &["vaccineCode"], &["occurrenceDateTime", "occurrenceString"]],
             Self::Communication => &[&["status"]],
+            Self::MedicationRequest => {
+                &[&["status"], &["intent"], &["medicationCodeableConcept", "medicationReference"]]
+            }
         }
     }
 
@@ -79,6 +92,8 @@ impl FhirResourceType {
             (Self::Immunization, "status") => Some(&["completed", "entered-in-error", "not-done"]),
             (Self::Medication, "status") => Some(&["active", "inactive", "entered-in-error"]),
             (Self::Communication, "status") => Some(EVENT_STATUS),
+            (Self::MedicationRequest, "status") => Some(REQUEST_STATUS),
+            (Self::MedicationRequest, "intent") => Some(REQUEST_INTENT),
             _ => None,
         }
     }
@@ -209,3 +224,45 @@ const COMMUNICATION: &[&str] = &[
 
 const EVENT_STATUS: &[&str] =
     &["preparation", "in-progress", "not-done", "on-hold", "stopped", "completed", "entered-in-error", "unknown"];
+
+const MEDICATION_REQUEST: &[&str] = &[
+    "status",
+    "statusReason",
+    "intent",
+    "category",
+    "priority",
+    "doNotPerform",
+    "reportedBoolean",
+    "reportedReference",
+    "medicationCodeableConcept",
+    "medicationReference",
+    "subject",
+    "encounter",
+    "supportingInformation",
+    "authoredOn",
+    "requester",
+    "performer",
+    "performerType",
+    "recorder",
+    "reasonCode",
+    "reasonReference",
+    "instantiatesCanonical",
+    "instantiatesUri",
+    "basedOn",
+    "groupIdentifier",
+    "courseOfTherapyType",
+    "insurance",
+    "note",
+    "dosageInstruction",
+    "dispenseRequest",
+    "substitution",
+    "priorPrescription",
+    "detectedIssue",
+    "eventHistory",
+];
+
+const REQUEST_STATUS: &[&str] =
+    &["active", "on-hold", "cancelled", "completed", "entered-in-error", "stopped", "draft", "unknown"];
+
+const REQUEST_INTENT: &[&str] =
+    &["proposal", "plan", "order", "original-order", "reflex-order", "filler-order", "instance-order", "option"];

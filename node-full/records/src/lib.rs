@@ -5,6 +5,8 @@
 //! | record-key | [`ResourceId`] | epoch u32 ‖ metadata, sealed by the epoch's secret |
 //! | record | [`ResourceId`] ‖ version u32 | content, sealed by the resource's secret |
 //! | record-access | patient 16 ‖ time, ms, u64 ‖ random 8 | [`AccessLogEntry`], sealed by the patient's secret |
+//! | record-prescription | [`ResourceId`] | a prescription's terms and fills, sealed by the patient's secret |
+//! | record-dispensing-notes | [`ResourceId`] | [`DispensingNotes`], sealed by the patient's secret |
 //! | record-due | time, ms, u64 ‖ ledger ID 32 | member u32 ‖ commitment 32 |
 //! | record-erased | patient 16 | time, ms, u64 |
 //! | record-index | page u64 | epoch u32 ‖ a page of the search index, sealed by the epoch's secret |
@@ -15,7 +17,7 @@
 //! epoch's secret (a file, in no backup) ─► a secret for each resource ─► its versions
 //! ```
 //!
-//! The ledger holds commitments to dispensing, immunization and communication
+//! The ledger holds commitments to prescriptions and to dispensing, immunization and communication
 //! records, but not to `Patient` or standalone `Medication` resources.
 
 mod access_log;
@@ -28,6 +30,8 @@ mod contact;
 mod datatype;
 mod dispensed;
 mod dispensing;
+mod dispensing_link;
+mod dispensing_notes;
 mod due;
 mod element;
 mod epoch;
@@ -41,6 +45,8 @@ mod lot;
 mod merge;
 mod order;
 mod plausibility;
+mod prescription;
+mod prescription_index;
 mod record_filter;
 mod reference;
 mod report_store;
@@ -60,10 +66,13 @@ mod vaccine;
 mod write;
 
 pub use bundle::{FhirBundle, parse_etag};
+pub use coding::ATC;
 use commitment::CommitmentKey;
 pub use contact::{ContactCounts, recall_topic};
-pub use dispensed::{DispensedBatch, DispensedPack, add_codings};
+pub use dispensed::{DispensedBatch, DispensedPack, add_codings, product_coding};
 pub use dispensing::DispensingKey;
+pub use dispensing_link::DispensingLink;
+pub use dispensing_notes::{BED_EXTENSION, DispensingNotes, WARD_EXTENSION};
 pub use due::PendingCommitment;
 pub use epoch::{destroy as destroy_key_file, epoch_in_file_name};
 pub use id::ResourceId;
@@ -83,6 +92,8 @@ use medproof_basics::{
 use medproof_core::{disclosure::Disclosure, header::UnixMillis};
 pub use order::SortOrder;
 pub use plausibility::GivenBatch;
+pub use prescription::{Fill, MedicationOrder, MedicineCoding, PAPER_SYSTEM, UNIT_SYSTEM};
+pub use prescription_index::Prescription;
 use record_filter::RecordFilter;
 pub use reference::rewrite_references;
 pub use report_store::{ReportId, ReportStore, ReportText};

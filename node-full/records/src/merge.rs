@@ -66,14 +66,15 @@ impl PatientRecordStore {
 }
 
 impl RecordTransaction<'_> {
-    /// Fails unless `patient` can receive medicines, that is, is neither merged nor inactive.
-    pub(crate) fn require_active(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
+    /// Returns `patient` if they can receive medicines, that is, are neither merged nor inactive.
+    pub(crate) fn require_active(&self, context: AccessContext<'_>, patient: ResourceId) -> Result<FhirResource> {
         let kept = self.kept(context.caller.member, patient)?;
         if kept != patient {
             return Err(merged_error(kept));
         }
-        let is_inactive = self.newest_patient(context, patient)?.resource.active() == Some(false);
-        if is_inactive { Err(NodeError::new(Code::RecordInactive).with("patient", patient)) } else { Ok(()) }
+        let newest = self.newest_patient(context, patient)?.resource;
+        let is_inactive = newest.active() == Some(false);
+        if is_inactive { Err(NodeError::new(Code::RecordInactive).with("patient", patient)) } else { Ok(newest) }
     }
 
     /// Checks the `replaced-by` link of the patient version that is about to be written. Logs the merge that it
@@ -196,7 +197,7 @@ impl FhirResource {
     }
 
     fn active(&self) -> Option<bool> {
-        self.elements().find(|element| element.path == "active")?.value.parse().ok()
+        self.parsed("active")
     }
 }
 

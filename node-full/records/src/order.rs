@@ -68,10 +68,8 @@ fn sort_field(kind: FhirResourceType, name: &str) -> Option<SortField> {
         (FhirResourceType::MedicationDispense, "whenprepared") => &["whenPrepared"],
         (FhirResourceType::Immunization, "date") => &["occurrenceDateTime"],
         (FhirResourceType::Communication, "sent") => &["sent"],
-        (
-            FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication,
-            "status",
-        ) => &["status"],
+        (FhirResourceType::MedicationRequest, "authoredon") => &["authoredOn"],
+        (_, "status") if kind.is_record() => &["status"],
         _ => return None,
     };
     Some(SortField::Elements(elements))

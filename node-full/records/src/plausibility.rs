@@ -2,7 +2,7 @@
 
 use crate::{
     FhirResource, FhirResourceType, PatientRecordStore, ResourceId, SearchParameter, SearchValue, StoredResource,
-    coding::is_pack_system, lot::is_lot,
+    coding::product_in, lot::is_lot,
 };
 use medproof_basics::error::Result;
 use medproof_core::identity::MemberId;
@@ -39,16 +39,12 @@ impl PatientRecordStore {
         let standalone = record.medicine().map(|id| self.newest(member, id)).transpose()?.flatten();
         let medicine = standalone.as_ref().unwrap_or(record);
         let lot = medicine.elements().find(|element| is_lot(&element.path));
-        let code = |(system, code): (&str, &str)| match system.strip_prefix("urn:medproof:product:") {
-            Some(scheme) => format!("{scheme}:{code}"),
-            None => code.to_owned(),
-        };
         let identifiers = medicine
             .elements()
             .filter(|element| element.path.contains("identifier[") && element.path.ends_with("].value"));
         let date = record.value("whenHandedOver").or_else(|| record.value("occurrenceDateTime"));
         Ok(Some(GivenBatch {
-            codes: medicine.medicine_codings().filter(|(system, _)| is_pack_system(system)).map(code).collect(),
+            codes: medicine.medicine_codings().filter_map(|(system, code)| product_in(system, code)).collect(),
             lot: lot.map(|lot| lot.value.clone()).unwrap_or_default(),
             identifiers: identifiers.map(|element| element.value.clone()).collect(),
             date: date.map(|time| time.chars().take("YYYY-MM-DD".len()).collect()),

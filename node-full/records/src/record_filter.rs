@@ -7,13 +7,15 @@ use crate::{
 use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 use medproof_basics::error::Result;
 
-/// A `status` or date parameter with its alternatives.
+/// A `status`, date or `prescription` parameter with its alternatives.
 #[derive(Debug)]
 pub(crate) enum RecordCriterion {
     /// The status is one of these or, if negated, none of them.
     Status { values: Vec<String>, is_negated: bool },
     /// The element at `path` matches one of these dates.
     Date { path: &'static str, values: Vec<DateValue> },
+    /// The record fills the prescription with this ID.
+    Prescription(String),
 }
 
 /// A date or a time with its comparison prefix.
@@ -61,6 +63,9 @@ impl RecordCriterion {
         match self {
             Self::Status { values, is_negated } => {
                 values.iter().any(|status| record.value("status") == Some(status.as_str())) != *is_negated
+            }
+            Self::Prescription(id) => {
+                record.prescription_references().any(|reference| reference.split('/').any(|part| part == id))
             }
             Self::Date { path, values } => {
                 record.value(path).is_some_and(|date| values.iter().any(|value| value.matches(date)))
@@ -157,6 +162,7 @@ const fn date_parameter(kind: FhirResourceType) -> Option<(&'static str, &'stati
         FhirResourceType::Immunization => Some(("date", "occurrenceDateTime")),
         FhirResourceType::MedicationDispense => Some(("whenhandedover", "whenHandedOver")),
         FhirResourceType::Communication => Some(("sent", "sent")),
+        FhirResourceType::MedicationRequest => Some(("authoredon", "authoredOn")),
         FhirResourceType::Patient | FhirResourceType::Medication => None,
     }
 }

@@ -5,7 +5,7 @@ use crate::{
     element::{self, JsonProperties, ScalarElement, shortened},
     id::ResourceId,
     kind::{COMMON_ELEMENTS, FhirResourceType},
-    reference,
+    prescription, reference,
     search_terms::SearchParameter,
 };
 use medproof_basics::{
@@ -82,10 +82,18 @@ impl FhirResource {
         element.is_text.then_some(element.value.as_str())
     }
 
+    /// Parses a number or boolean element.
+    pub(crate) fn parsed<T: std::str::FromStr>(&self, path: &str) -> Option<T> {
+        self.elements.iter().find(|element| element.path == path)?.value.parse().ok()
+    }
+
     /// Checks the resource against the rules for new data.
     pub(crate) fn validate(&self) -> Result {
         self.check_names(&element::members(&self.text)?)?;
         self.elements.iter().try_for_each(|element| self.check_value(element))?;
+        if self.kind == FhirResourceType::MedicationRequest {
+            self.elements.iter().try_for_each(prescription::check_element)?;
+        }
         match self.kind.subject() {
             Some(subject) if self.subject().is_none() => Err(expected_format(subject, "Patient/ID")),
             Some(_) => self.check_medicine(),

@@ -83,6 +83,9 @@ impl FhirSearch {
         if let Some(name) = search.used.iter().find(|name| RecordCriterion::is_known(kind, split_modifier(name).0)) {
             return Err(invalid_parameter(name));
         }
+        if search.used.contains("prescription") {
+            return Err(invalid_parameter("prescription"));
+        }
         search.criteria.iter_mut().flatten().try_for_each(SearchValue::for_condition)?;
         let is_enough = match kind {
             FhirResourceType::Patient => search.has(is_identifying) || search.has(SearchParameter::is_name),
@@ -139,6 +142,12 @@ impl FhirSearch {
                 self.patient = Some(patient_in(value)?);
             }
             _ if self.kind.is_none() => return Ok(false),
+            "prescription" if self.kind == Some(FhirResourceType::MedicationDispense) => {
+                let id = value.rsplit('/').next().unwrap_or_default();
+                // A prescription's ID starts with its patient's.
+                self.patient = self.patient.or(id.parse().ok().map(ResourceId::patient));
+                self.record_criteria.push(RecordCriterion::Prescription(id.to_owned()));
+            }
             "_after" if is_record => self.after = Some(value.parse().map_err(|_| invalid_parameter(name))?),
             // Ignoring a modifier or an empty value would return records of other medicines.
             _ if is_record
@@ -296,9 +305,7 @@ const fn is_identifying(parameter: SearchParameter) -> bool {
 const fn required_parameter(kind: FhirResourceType) -> &'static str {
     match kind {
         FhirResourceType::Patient | FhirResourceType::Medication => "identifier",
-        FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication => {
-            "patient"
-        }
+        _ => "patient",
     }
 }
 

@@ -69,9 +69,7 @@ impl SearchParameter {
                 Self::IdentifierIgnoreCase,
             ],
             FhirResourceType::Medication => &[Self::Identifier, Self::Code, Self::LotNumber, Self::Id],
-            FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication => {
-                &[Self::Identifier]
-            }
+            _ => &[Self::Identifier],
         }
     }
 

@@ -14,7 +14,9 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::header::UnixMillis;
+use serde::{Serialize, de::DeserializeOwned};
 use std::ops::Deref;
+use zeroize::Zeroizing;
 
 /// A transaction, together with the keys of its rows.
 pub(crate) struct RecordTransaction<'a> {
@@ -128,6 +130,31 @@ impl RecordTransaction<'_> {
     }
 }
 
+impl ResourceMeta {
+    /// Stores a row about this patient as encrypted JSON. It needs no new encryption when another patient is erased.
+    pub(crate) fn save_row(
+        &self,
+        tx: &Transaction<'_>,
+        table: PatientTable,
+        id: ResourceId,
+        value: &impl Serialize,
+    ) -> Result {
+        let text = Zeroizing::new(serde_json::to_vec(value).map_err(|_| damaged())?);
+        table.insert(tx, &id, &self.secret.seal(RowLocation { table: table.name(), key: &id.encoded() }, &text)?)
+    }
+
+    /// Decrypts a row from [`Self::save_row`].
+    pub(crate) fn open_row<T: DeserializeOwned>(
+        &self,
+        table: PatientTable,
+        id: ResourceId,
+        sealed: &[u8],
+    ) -> Result<T> {
+        let text = self.secret.open(RowLocation { table: table.name(), key: &id.encoded() }, sealed);
+        text.and_then(|text| serde_json::from_slice(&text).ok()).ok_or_else(damaged)
+    }
+}
+
 impl Deref for RecordTransaction<'_> {
     type Target = RecordKeys;
 
@@ -140,6 +167,8 @@ impl Deref for RecordTransaction<'_> {
 pub(crate) fn remove_resource(tx: &Transaction<'_>, id: ResourceId) -> Result {
     remove_under(tx, METADATA, &id)?;
     remove_under(tx, VERSIONS, &id)?;
+    remove_under(tx, PRESCRIPTIONS, &id)?;
+    remove_under(tx, DISPENSING_NOTES, &id)?;
     if id.is_patient() { remove_under(tx, ACCESSES, &id.patient_bytes()) } else { Ok(()) }
 }
 
@@ -158,3 +187,12 @@ pub(crate) const VERSIONS: Table<(ResourceId, u32), Vec<u8>> = Table::new("recor
 
 /// Access log entries by patient, time and a random suffix, encrypted with the patient's secret.
 pub(crate) const ACCESSES: Table<([u8; 16], UnixMillis, [u8; 8]), Vec<u8>> = Table::new("record-access");
+
+/// A table whose values are encrypted with the patient's secret.
+pub(crate) type PatientTable = Table<ResourceId, Vec<u8>>;
+
+/// The terms and fills of each prescription.
+pub(crate) const PRESCRIPTIONS: PatientTable = Table::new("record-prescription");
+
+/// The notes of each dispensing that has any, by the ID of its record.
+pub(crate) const DISPENSING_NOTES: PatientTable = Table::new("record-dispensing-notes");

@@ -2,7 +2,7 @@
 //!
 //! 1. Plan: each entry gets its ID, and its search terms go into the index.
 //! 2. Resolve: references are rewritten to those IDs, so entries can refer to each other in any direction.
-//! 3. Write: patients first, then medications, then records.
+//! 3. Write: patients first, then medications, prescriptions and other records.
 //!
 //! Conditions and the check for unique identifiers therefore see the state that the transaction leaves behind.
 
@@ -191,7 +191,8 @@ impl<'a> Step<'a> {
         match self.draft.kind() {
             FhirResourceType::Patient => 0,
             FhirResourceType::Medication => 1,
-            _ => 2,
+            FhirResourceType::MedicationRequest => 2,
+            _ => 3,
         }
     }
 

@@ -164,7 +164,9 @@ impl PatientRecordStore {
         let sealed = meta.secret.seal(RowLocation { table: VERSIONS.name(), key: &key.encoded() }, &text)?;
         VERSIONS.insert(storage.tx, &key, &sealed)?;
         storage.save_metadata(id, &meta)?;
-        storage.reindex((meta.member, id), storage.previous(id, &meta)?.as_ref(), Some(&resource))?;
+        let previous = storage.previous(id, &meta)?;
+        storage.reindex((meta.member, id), previous.as_ref(), Some(&resource))?;
+        storage.index_prescriptions((id, &meta), previous.as_ref(), &resource)?;
         let action = if meta.version == 1 { AccessAction::Create } else { AccessAction::Update };
         storage.log_access(context, &[(id, &meta)], action)?;
         Ok(StoredResource { id, version: meta.version, time: context.now, resource })
@@ -209,10 +211,10 @@ impl RecordTransaction<'_> {
         Ok(NewId { id: if is_taken { derive(&Digest::ZERO)? } else { id }, is_retry })
     }
 
-    /// Fails unless `patient` is the ID of a patient of the caller's member organisation.
-    pub(crate) fn require_patient(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
+    /// Returns the metadata of `patient`, who must be a patient of the caller's member organisation.
+    pub(crate) fn require_patient(&self, context: AccessContext<'_>, patient: ResourceId) -> Result<ResourceMeta> {
         let meta = self.visible_metadata(context, FhirResourceType::Patient, patient);
-        meta.map(drop).map_err(|error| map_not_found(error, || NodeError::new(Code::RecordPatient)))
+        meta.map_err(|error| map_not_found(error, || NodeError::new(Code::RecordPatient)))
     }
 
     /// Stops a retried request from recreating an erased patient. Fails if the patient from the earlier attempt

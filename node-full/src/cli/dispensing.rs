@@ -6,15 +6,89 @@ use super::{
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Printer, Result},
     patient::patient_label,
+    stock::{BatchArgs, QuantityArgs},
     table::{local_time_ms, table},
 };
+use clap::Args;
 use medproof_basics::{
     code::Code,
     identifiers::{named_products, product_text},
 };
-use medproof_pharmacy::workflows::dispensing::types::DispenseRequest;
+use medproof_pharmacy::{domain::prescriptions::types::CheckResult, workflows::dispensing::types::DispenseRequest};
 use medproof_server::dispensing::types::{DispensingList, DispensingRecord, UndoDispensingRequest};
-use serde_json::json;
+use serde_json::{Value, json};
+use std::num::NonZeroU16;
+
+/// A dispensing to a patient.
+#[derive(Debug, Args)]
+pub(crate) struct DispenseArgs {
+    /// The patient.
+    patient: String,
+    #[command(flatten)]
+    batch: BatchArgs,
+    /// The ward that dispenses packs without serials; without it, the store.
+    #[arg(long, value_name = "WARD")]
+    location: Option<String>,
+    /// Number of units, such as tablets; without it, all that is left in the pack. Without a serial: the number of
+    /// packs, by default 1.
+    #[arg(long)]
+    amount: Option<NonZeroU16>,
+    #[command(flatten)]
+    quantity: QuantityArgs,
+    /// Confirm a quantity that is more than the books have.
+    #[arg(long)]
+    allow_shortfall: bool,
+    /// The ID of the prescription to fill, if several fit.
+    #[arg(long, value_name = "ID")]
+    prescription: Option<String>,
+    /// Dispense although the prescription check objects, for this reason.
+    #[arg(long = "override", value_name = "REASON")]
+    override_reason: Option<String>,
+    /// The number of this dispensing in the hospital's own system.
+    #[arg(long, value_name = "NUMBER")]
+    reference: Option<String>,
+}
+
+impl DispenseArgs {
+    pub(super) fn request(self) -> DispenseRequest {
+        let Self {
+            patient,
+            batch,
+            location,
+            amount,
+            quantity,
+            allow_shortfall,
+            prescription,
+            override_reason,
+            reference,
+        } = self;
+        let BatchArgs { scan, product, lot } = batch;
+        let (code, quantity) = (scan.unwrap_or_default(), quantity.given());
+        DispenseRequest {
+            code,
+            product,
+            lot,
+            location,
+            patient,
+            amount,
+            quantity,
+            allow_shortfall,
+            prescription,
+            override_reason,
+            reference,
+        }
+    }
+}
+
+/// Names the option that answers a refusal, if there is one.
+pub(super) fn hint(output: &Printer, refusal: &Value) -> Option<String> {
+    let key = match Code::find(refusal.get("type")?.as_str()?)? {
+        Code::RequestCountersignerNeeded => "note.countersigner",
+        Code::PrescriptionSeveral => "note.prescription-choose",
+        _ => refusal.get("prescriptions").map(|_| "note.prescription-override")?,
+    };
+    Some(output.phrase(key, &[]))
+}
 
 /// Dispenses to a patient, and prints the reference of the resulting FHIR record.
 pub(super) fn dispense(
@@ -23,7 +97,7 @@ pub(super) fn dispense(
     request: &DispenseRequest,
 ) -> Result<CommandOutput> {
     let (output, response) = (&context.output, node.post("/v1/dispensings", &[], request)?);
-    let DispensingRecord { record, record_type, ledger, quantity, counted, .. } = typed(&response)?;
+    let DispensingRecord { record, record_type, ledger, quantity, counted, prescription_check, .. } = typed(&response)?;
     let kind = record_type.as_deref().unwrap_or("MedicationDispense");
     if !output.is_json() {
         let (code, patient) = (goods_label(context, request), &request.patient);
@@ -33,6 +107,9 @@ pub(super) fn dispense(
             "done.patient-dispense",
             &[("count", &quantity.text(output.language())), ("code", &code), ("patient", &patient)],
         ));
+        if prescription_check.is_some_and(|check| check.result == CheckResult::Matches) {
+            output.note(&output.phrase("note.prescription-matches", &[]));
+        }
     }
     let lines = record.iter().map(|record| format!("{kind}/{record}")).collect();
     let shortfall = counted.map(|counted| counted.shortfall).filter(|packs| *packs > 0);

@@ -10,7 +10,7 @@ use medproof_basics::{code::Code, error::NodeError, folder};
 use medproof_lists::ListFileFormat;
 use medproof_server::medicines::service::export;
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Export medicines, lots or stock as a spreadsheet.
 #[derive(Debug, Args)]
@@ -37,22 +37,26 @@ impl ExportCommand {
             ExportListKind::Lots => export::ExportKind::Lots,
             ExportListKind::Stock => export::ExportKind::Stock,
         };
-        let format = match ListFileFormat::of_name(&self.out.display().to_string()) {
-            Some(ListFileFormat::Csv) => "csv",
-            Some(ListFileFormat::Xlsx) => "xlsx",
-            _ => {
-                let cause = context.output.phrase("invalid.export-name", &[("path", &self.out.display())]);
-                return Err(NodeError::new(Code::CliArguments).with("cause", cause).into());
-            }
-        };
-        if self.out.exists() {
-            return Err(NodeError::new(Code::CliExists).with("path", self.out.display()).into());
-        }
-        let path = format!("/v1/export/{}", list.name());
-        let bytes = NodeClient::new(context)?.get_bytes(&path, &[("format", format)], "*/*")?;
-        folder::write_private(&self.out, &bytes)?;
-        let path = self.out.display().to_string();
-        let message = OutputMessage::new("cli.export").with("path", &path).with("len", bytes.len());
-        Ok(CommandOutput::message(message, json!({ "path": path, "len": bytes.len() })))
+        save(context, &format!("/v1/export/{}", list.name()), &[], &self.out)
     }
+}
+
+/// Saves the spreadsheet at `route` as the new file `out`, whose name gives the format.
+pub(super) fn save(context: &CommandContext, route: &str, query: &[(&str, &str)], out: &Path) -> Result<CommandOutput> {
+    let format = match ListFileFormat::of_name(&out.display().to_string()) {
+        Some(ListFileFormat::Csv) => "csv",
+        Some(ListFileFormat::Xlsx) => "xlsx",
+        _ => {
+            let cause = context.output.phrase("invalid.export-name", &[("path", &out.display())]);
+            return Err(NodeError::new(Code::CliArguments).with("cause", cause).into());
+        }
+    };
+    if out.exists() {
+        return Err(NodeError::new(Code::CliExists).with("path", out.display()).into());
+    }
+    let bytes = NodeClient::new(context)?.get_bytes(route, &[query, &[("format", format)]].concat(), "*/*")?;
+    folder::write_private(out, &bytes)?;
+    let path = out.display().to_string();
+    let message = OutputMessage::new("cli.export").with("path", &path).with("len", bytes.len());
+    Ok(CommandOutput::message(message, json!({ "path": path, "len": bytes.len() })))
 }

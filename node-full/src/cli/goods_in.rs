@@ -12,7 +12,10 @@ use super::{
 use clap::{Args, Subcommand};
 use medproof_basics::{clock, code::Code, error::NodeError};
 use medproof_core::header::UnixMillis;
-use medproof_pharmacy::workflows::goods_in::types::{DeliveryLine, NewDelivery};
+use medproof_pharmacy::{
+    domain::prices::types::DeliveryPrice,
+    workflows::goods_in::types::{DeliveryLine, NewDelivery},
+};
 use medproof_server::goods_in::types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, LinePreview, ReceiptAction};
 use serde_json::{Value, json};
 use std::{
@@ -53,6 +56,9 @@ pub(crate) struct DeliveryArgs {
     /// The number of the order to compare the goods with.
     #[arg(long, value_name = "NUMBER")]
     order: Option<String>,
+    /// The cost of one pack: `PRICE`, or `CODE=PRICE` for each medicine. Defaults to the order's prices.
+    #[arg(long)]
+    price: Vec<String>,
     /// Accept goods that differ from the order, for this reason.
     #[arg(long = "override", value_name = "REASON", requires = "order")]
     override_reason: Option<String>,
@@ -150,9 +156,16 @@ impl DeliveryArgs {
             override_reason,
             confirmed,
             location: self.location,
+            prices: self.price.iter().map(|text| delivery_price(text)).collect(),
             ..delivery
         })
     }
+}
+
+fn delivery_price(text: &str) -> DeliveryPrice {
+    let (product, price) =
+        text.rsplit_once('=').map_or((None, text), |(product, price)| (Some(product.to_owned()), price));
+    DeliveryPrice { product, price: price.to_owned() }
 }
 
 /// Refuses to give one name or batch number to the packs of several medicines.
@@ -178,7 +191,14 @@ fn receive(context: &CommandContext, node: &NodeClient, delivery: &NewDelivery) 
         ]
     });
     let done = output.phrase("done.goods-in", &[("number", &receipt.number)]);
-    Ok(CommandOutput::lines([vec![done], table(output, "columns.goods-receipt", rows)].concat(), view))
+    let total = receipt.total.zip(receipt.currency);
+    let total = total.map(|(amount, currency)| {
+        output.phrase("label.receipt-total", &[("amount", &amount), ("currency", &currency)])
+    });
+    Ok(CommandOutput::lines(
+        [vec![done], table(output, "columns.goods-receipt", rows), Vec::from_iter(total)].concat(),
+        view,
+    ))
 }
 
 fn check(output: &Printer, node: &NodeClient, delivery: &NewDelivery) -> Result<CommandOutput> {

@@ -21,7 +21,7 @@ pub(super) fn grouped(root: Command, language: Language) -> Command {
 
 fn command_line(root: &Command, name: &str) -> Option<String> {
     let style = root.get_styles().get_literal();
-    Some(format!("  {style}{name:<11}{style:#}  {}", root.find_subcommand(name)?.get_about()?))
+    Some(format!("  {style}{name:<12}{style:#}  {}", root.find_subcommand(name)?.get_about()?))
 }
 
 struct CommandGroup {
@@ -48,7 +48,18 @@ const GROUPS: &[CommandGroup] = &[
     CommandGroup {
         english: "Purchasing, stock and dispensing",
         chinese: "采购、库存与发药",
-        commands: &["order", "delivery", "goods-in", "stock", "stocktake", "patient", "contract"],
+        commands: &[
+            "order",
+            "delivery",
+            "goods-in",
+            "stock",
+            "stocktake",
+            "patient",
+            "prescription",
+            "sales",
+            "contract",
+            "settings",
+        ],
     },
     CommandGroup {
         english: "Recalls and alerts", chinese: "召回与预警", commands: &["recall", "alert", "report"]

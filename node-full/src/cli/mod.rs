@@ -41,6 +41,7 @@ mod contract;
 mod contract_override;
 mod control;
 mod corrections;
+mod countersigner;
 mod demo;
 mod dispensing;
 mod doctor;
@@ -73,6 +74,7 @@ mod patient_bundle;
 mod patient_edit;
 mod peer;
 mod postgres;
+mod prescription;
 mod print_labels;
 mod problem;
 mod progress;
@@ -87,9 +89,11 @@ mod recovery_report;
 mod report;
 mod run;
 mod run_file;
+mod sales;
 mod scenario;
 mod serials;
 mod server_checks;
+mod settings;
 mod shell_help;
 mod standby;
 mod status;
@@ -97,6 +101,7 @@ mod stock;
 mod stock_holds;
 mod stock_reports;
 mod stock_tables;
+mod stock_value;
 mod stock_views;
 mod stocktake;
 mod table;
@@ -131,6 +136,8 @@ struct CliArgs {
     language: String,
     #[command(flatten)]
     overrides: contract_override::OverrideArgs,
+    #[command(flatten)]
+    countersigner: countersigner::CountersignerArgs,
     #[command(subcommand)]
     command: Command,
 }
@@ -190,6 +197,13 @@ enum Command {
     /// Manage patients and their records, which never leave the hospital.
     #[command(subcommand)]
     Patient(patient::PatientCommand),
+    /// Enter, list and stop prescriptions, and map their codes to medicines.
+    #[command(subcommand)]
+    Prescription(prescription::PrescriptionCommand),
+    /// List, export and compare a period's dispensings and their trace codes.
+    #[command(subcommand)]
+    Sales(sales::SalesCommand),
+    Settings(settings::SettingsCommand),
     /// Manage the chain's members.
     #[command(subcommand)]
     Member(member::MemberCommand),
@@ -274,14 +288,14 @@ struct CommandContext {
     output: Printer,
     attempt: Arc<CommandAttempt>,
     warnings: warnings::ReceivedWarnings,
-    /// The value of the request header that overrides contracts.
-    contract_override: Option<String>,
+    /// The request headers that the global options ask for.
+    extra_headers: Vec<(&'static str, String)>,
 }
 
 pub(crate) fn main() -> ExitCode {
     let language = help::language();
     let read = help::localised(CliArgs::command(), language).try_get_matches();
-    let CliArgs { data, json, language, overrides, command } =
+    let CliArgs { data, json, language, overrides, countersigner, command } =
         match read.and_then(|read| CliArgs::from_arg_matches(&read)) {
             Ok(arguments) => arguments,
             Err(error) => return help::explain(&error, language),
@@ -289,7 +303,7 @@ pub(crate) fn main() -> ExitCode {
     let output = Printer::new(json, Language::of_locale(&language));
     let can_override = command.can_override();
     let contract_override = match overrides.header(&output, can_override) {
-        Ok(header) => header,
+        Ok(value) => value.map(|value| (medproof_server::http::contract_override::HEADER, value)),
         Err(failure) => return output.fail(&failure),
     };
     let attempt = Arc::new(CommandAttempt::new(&data, &format!("{command:?} {overrides:?}")));
@@ -298,11 +312,13 @@ pub(crate) fn main() -> ExitCode {
         output,
         attempt,
         warnings: warnings::ReceivedWarnings::default(),
-        contract_override,
+        extra_headers: contract_override.into_iter().chain(countersigner.header(&output)).collect(),
     };
     let result = command.perform(&context);
     let hint = match &result {
-        Ok(CommandOutput { view, exit: 1, .. }) | Err(CommandError::Refused(view)) => overrides.hint(&output, view),
+        Ok(CommandOutput { view, exit: 1, .. }) | Err(CommandError::Refused(view)) => {
+            overrides.hint(&output, view).or_else(|| dispensing::hint(&output, view))
+        }
         _ => None,
     };
     let exit = match result {
@@ -357,6 +373,9 @@ impl Command {
             Self::Import(import) => import.perform(context),
             Self::Export(export) => export.perform(context),
             Self::Patient(patient) => patient.perform(context),
+            Self::Prescription(prescription) => prescription.perform(context),
+            Self::Sales(sales) => sales.perform(context),
+            Self::Settings(settings) => settings.perform(context),
             Self::Member(member) => member.perform(context),
             Self::Query(query) => query.perform(context),
             Self::Prove(prove) => prove.perform(context),

@@ -13,7 +13,7 @@ use medproof_core::identity::MemberId;
 use medproof_server::{
     access::{Endpoint, HttpMethod},
     api::warning::Warning,
-    http::{contract_override, find_endpoint},
+    http::find_endpoint,
     members::types::{CallerInfo, Role},
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -31,7 +31,8 @@ pub(crate) struct NodeClient {
     /// with the command, because a rerun cannot reach the same node.
     attempt: Option<Arc<CommandAttempt>>,
     warnings: ReceivedWarnings,
-    contract_override: Option<String>,
+    /// The request headers that the global options ask for.
+    extra_headers: Vec<(&'static str, String)>,
 }
 
 impl NodeClient {
@@ -69,8 +70,8 @@ impl NodeClient {
 
     fn for_command(context: &CommandContext, run: RunningNodeInfo, token: String) -> Self {
         let (attempt, warnings) = (Some(Arc::clone(&context.attempt)), context.warnings.clone());
-        let contract_override = context.contract_override.clone();
-        Self { attempt, warnings, contract_override, ..Self::with(run.local, token, context.output.language()) }
+        let extra_headers = context.extra_headers.clone();
+        Self { attempt, warnings, extra_headers, ..Self::with(run.local, token, context.output.language()) }
     }
 
     /// Builds a client for the node at `api` that authenticates with `token`.
@@ -85,7 +86,7 @@ impl NodeClient {
             language: language.tag(),
             attempt: None,
             warnings: ReceivedWarnings::default(),
-            contract_override: None,
+            extra_headers: Vec::new(),
         }
     }
 
@@ -130,7 +131,12 @@ impl NodeClient {
 
     /// Posts a state-changing request with an empty JSON object as its body, and discards the response.
     pub(crate) fn post_empty(&self, path: &str) -> Result<()> {
-        self.send(path, self.post_builder(path), b"{}").map(|_| ())
+        self.post_without_response(path, &serde_json::Map::new())
+    }
+
+    /// Posts a JSON body, and discards the response.
+    pub(crate) fn post_without_response(&self, path: &str, body: &impl Serialize) -> Result<()> {
+        self.send(path, self.post_builder(path), &to_json_bytes(body)?).map(|_| ())
     }
 
     /// Posts a JSON document with `headers` and returns the response's `Location`.
@@ -168,10 +174,7 @@ impl NodeClient {
             .header("authorization", format!("Bearer {}", self.token))
             .header("accept-language", self.language)
             .header("content-type", media_type);
-        match &self.contract_override {
-            Some(value) => request.header(contract_override::HEADER, value),
-            None => request,
-        }
+        self.extra_headers.iter().fold(request, |request, (name, value)| request.header(*name, value))
     }
 
     /// Sends `body` to `path`, with an idempotency key if the endpoint changes state. Returns the response body and

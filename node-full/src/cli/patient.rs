@@ -3,13 +3,13 @@
 use super::{
     CommandContext, check,
     confirm::ConfirmationArgs,
-    dispensing, lan,
+    dispensing::{self, DispenseArgs},
+    lan,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Printer, Result},
     patient_bundle,
-    patient_edit::{self, EditPatientArgs, MergePatientsArgs},
+    patient_edit::{self, BedArgs, EditPatientArgs, MergePatientsArgs},
     run_file::RunningNodeInfo,
-    stock::{BatchArgs, QuantityArgs},
     table::table,
 };
 use clap::{Args, Subcommand};
@@ -21,13 +21,12 @@ use medproof_core::{
     plain::{Client, Problem},
 };
 use medproof_ledger::anchors;
-use medproof_pharmacy::{domain::medicines::types::quantity::BaseUnit, workflows::dispensing::types::DispenseRequest};
+use medproof_pharmacy::domain::medicines::types::quantity::BaseUnit;
 use medproof_server::fhir::types::{Invitation, RemovedRecords};
 use serde::Deserialize;
 use serde_json::{Value, json, value::RawValue};
 use std::{
     collections::BTreeMap,
-    num::NonZeroU16,
     path::{Path, PathBuf},
 };
 
@@ -58,24 +57,7 @@ pub(crate) enum PatientCommand {
         duplicate: String,
     },
     /// Dispense a pack to a patient, and add that to their records.
-    Dispense {
-        /// The patient.
-        patient: String,
-        #[command(flatten)]
-        batch: BatchArgs,
-        /// The ward that dispenses packs without serials; without it, the store.
-        #[arg(long, value_name = "WARD")]
-        location: Option<String>,
-        /// Number of units, such as tablets; without it, all that is left in the pack. Without a serial: the number of
-        /// packs, by default 1.
-        #[arg(long)]
-        amount: Option<NonZeroU16>,
-        #[command(flatten)]
-        quantity: QuantityArgs,
-        /// Confirm a quantity that is more than the books have.
-        #[arg(long)]
-        allow_shortfall: bool,
-    },
+    Dispense(Box<DispenseArgs>),
     /// Add a record for a patient, or import a FHIR Bundle.
     Record {
         /// A file with a FHIR resource, such as an Immunization, or with a transaction or batch Bundle.
@@ -123,9 +105,11 @@ pub(crate) struct AddPatientArgs {
     /// The given name.
     #[arg(long)]
     given: Option<String>,
-    /// A patient identifier: `VALUE` or `SYSTEM|VALUE`.
+    /// A patient identifier: `VALUE` or `SYSTEM|VALUE`. May be repeated.
     #[arg(long)]
-    identifier: Option<String>,
+    identifier: Vec<String>,
+    #[command(flatten)]
+    bed: BedArgs,
     /// The date of birth, such as 1950-03-01.
     #[arg(long)]
     birth_date: Option<String>,
@@ -133,7 +117,7 @@ pub(crate) struct AddPatientArgs {
     #[arg(long)]
     gender: Option<String>,
     /// A file with a FHIR Patient, instead of the other options.
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["family", "given", "identifier", "birth_date", "gender"])]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["family", "given", "identifier", "birth_date", "gender", "ward", "bed"])]
     file: Option<PathBuf>,
 }
 
@@ -200,30 +184,7 @@ impl PatientCommand {
             Self::History { patient } => patient_edit::history(output, &node, &patient),
             Self::Merge(merge) => merge.perform(output, &node),
             Self::Unmerge { duplicate } => patient_edit::unmerge(output, &node, &duplicate),
-            Self::Dispense {
-                patient,
-                batch: BatchArgs { scan, product, lot },
-                location,
-                amount,
-                quantity,
-                allow_shortfall,
-            } => {
-                let code = scan.unwrap_or_default();
-                dispensing::dispense(
-                    context,
-                    &node,
-                    &DispenseRequest {
-                        code,
-                        product,
-                        lot,
-                        location,
-                        patient,
-                        amount,
-                        quantity: quantity.given(),
-                        allow_shortfall,
-                    },
-                )
-            }
+            Self::Dispense(args) => dispensing::dispense(context, &node, &args.request()),
             Self::Record { file, skip_unsupported } => record(output, &node, &file, skip_unsupported),
             Self::Disclose(disclose) => disclose.perform(context, &node),
             Self::Invite { patient } => invite(context, &node, &patient),
@@ -271,7 +232,14 @@ impl AddPatientArgs {
         put(&mut name, "family", self.family.map(Value::from));
         put(&mut name, "given", self.given.map(|given| json!([given])));
         put(&mut patient, "name", Some(json!([name])).filter(|_| name != json!({})));
-        put(&mut patient, "identifier", self.identifier.map(|text| json!([identifier(&text)])));
+        put(
+            &mut patient,
+            "identifier",
+            Some(self.identifier.iter().map(|text| identifier(text)).collect()).filter(|_| !self.identifier.is_empty()),
+        );
+        if let Value::Object(members) = &mut patient {
+            self.bed.apply(members);
+        }
         put(&mut patient, "birthDate", self.birth_date.map(Value::from));
         put(&mut patient, "gender", self.gender.map(Value::from));
         Ok(patient.to_string().into_bytes())
@@ -369,6 +337,7 @@ fn create_resource(output: &Printer, node: &NodeClient, kind: &str, document: &[
 fn show(output: &Printer, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let found = node.get(&format!("/fhir/Patient/{patient}"), &[])?;
     let mut lines = table(output, "columns.patients", [patient_cells(&found)]);
+    lines.extend(patient_edit::details(output, &found));
     lines.extend(patient_edit::restriction(output, &found));
     let duplicates = search_all(node, "Patient", &[("link", patient)])?;
     lines.extend(duplicates.iter().map(|duplicate| {

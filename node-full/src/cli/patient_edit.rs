@@ -8,12 +8,13 @@ use super::{
     table::{local_time, table},
 };
 use clap::{ArgGroup, Args};
-use medproof_basics::{code::Code, error::NodeError};
+use medproof_basics::{code::Code, error::NodeError, text::printable_name};
+use medproof_records::{BED_EXTENSION, WARD_EXTENSION};
 use serde_json::{Map, Value, json};
 
 /// The patient and the details to correct.
 #[derive(Debug, Args)]
-#[command(group(ArgGroup::new("details").required(true).multiple(true)))]
+#[command(group(ArgGroup::new("details").required(true).multiple(true).args(["ward", "bed"])))]
 pub(crate) struct EditPatientArgs {
     /// The patient.
     patient: String,
@@ -26,9 +27,11 @@ pub(crate) struct EditPatientArgs {
     /// The given name.
     #[arg(long, group = "details")]
     given: Option<String>,
-    /// A patient identifier: `VALUE` or `SYSTEM|VALUE`.
+    /// A patient identifier: `VALUE` or `SYSTEM|VALUE`. It replaces the one of the same system. May be repeated.
     #[arg(long, group = "details")]
-    identifier: Option<String>,
+    identifier: Vec<String>,
+    #[command(flatten)]
+    bed: BedArgs,
     /// The date of birth, such as 1950-03-01.
     #[arg(long, group = "details")]
     birth_date: Option<String>,
@@ -41,6 +44,30 @@ pub(crate) struct EditPatientArgs {
     /// `false` stops dispensing to the patient, and `true` allows it again.
     #[arg(long, group = "details")]
     active: Option<bool>,
+}
+
+/// The place of an inpatient.
+#[derive(Debug, Args)]
+pub(crate) struct BedArgs {
+    /// The inpatient's ward; an empty text removes it.
+    #[arg(long)]
+    ward: Option<String>,
+    /// The inpatient's bed; an empty text removes it.
+    #[arg(long)]
+    bed: Option<String>,
+}
+
+impl BedArgs {
+    /// Sets the given values in a FHIR `Patient`.
+    pub(super) fn apply(&self, patient: &mut Map<String, Value>) {
+        let mut extensions = patient.remove("extension").and_then(|list| list.as_array().cloned()).unwrap_or_default();
+        for (url, value) in [(WARD_EXTENSION, &self.ward), (BED_EXTENSION, &self.bed)] {
+            let Some(value) = value.as_deref().map(str::trim) else { continue };
+            extensions.retain(|extension| text(extension, "/url") != url);
+            extensions.extend((!value.is_empty()).then(|| json!({ "url": url, "valueString": value })));
+        }
+        patient.extend((!extensions.is_empty()).then(|| ("extension".to_owned(), Value::Array(extensions))));
+    }
 }
 
 /// The two patients to merge.
@@ -97,11 +124,16 @@ impl EditPatientArgs {
     }
 
     fn edit_details(self, patient: &mut Map<String, Value>) {
-        if let Some(Value::Object(new)) = self.identifier.as_deref().map(identifier) {
-            let system = new.get("system").cloned();
-            let is_same = |old: &Value| system.is_none() || old.get("system") == system.as_ref();
+        let mut written = Vec::new();
+        for given in self.identifier.iter().map(|text| identifier(text)) {
+            let Value::Object(new) = given else { continue };
+            let (system, value) = (new.get("system").cloned(), new.get("value").cloned());
+            let is_free = |old: &Value| !written.contains(&old.get("value").cloned());
+            let is_same = |old: &Value| is_free(old) && (system.is_none() || old.get("system") == system.as_ref());
             edit_list(patient, "identifier", is_same, |entry| entry.extend(new));
+            written.push(value);
         }
+        self.bed.apply(patient);
         if let Some(phone) = self.phone {
             let new = [("system".to_owned(), json!("phone")), ("value".to_owned(), json!(phone))];
             edit_list(patient, "telecom", |old| text(old, "/system") == "phone", |entry| entry.extend(new));
@@ -151,6 +183,20 @@ pub(super) fn history(output: &Printer, node: &NodeClient, patient: &str) -> Res
     };
     let lines = table(output, "columns.patient-history", versions.iter().map(cells));
     Ok(CommandOutput::lines(lines, json!({ "versions": versions })))
+}
+
+/// Lists a patient's ward and bed, and their identifiers if they have several.
+pub(super) fn details(output: &Printer, patient: &Value) -> Vec<String> {
+    let place = [("label.patient-ward", WARD_EXTENSION), ("label.patient-bed", BED_EXTENSION)].map(|(label, url)| {
+        find_in(patient, "extension", ("/url", url)).map(|found| (label, text(found, "/valueString").to_owned()))
+    });
+    let identifiers = patient.get("identifier").and_then(Value::as_array).filter(|list| list.len() > 1);
+    let identifiers = identifiers.into_iter().flatten().map(|entry| {
+        let full = format!("{}|{}", text(entry, "/system"), text(entry, "/value"));
+        ("label.patient-identifier", full.trim_start_matches('|').to_owned())
+    });
+    let line = |(label, value): (&str, String)| output.phrase(label, &[("value", &printable_name(&value))]);
+    identifiers.chain(place.into_iter().flatten()).map(line).collect()
 }
 
 /// Says that a patient is merged or inactive. Returns `None` for other patients.

@@ -9,6 +9,7 @@ use super::{
     stock_holds::HoldCommand,
     stock_reports::StockReportCommand,
     stock_tables::{self, Locations},
+    stock_value::StockValueCommand,
     stock_views::StockViewCommand,
     table::table,
 };
@@ -115,6 +116,8 @@ pub(crate) enum StockCommand {
     View(StockViewCommand),
     #[command(flatten)]
     Hold(HoldCommand),
+    #[command(flatten)]
+    Value(StockValueCommand),
 }
 
 /// A batch, scanned or typed.
@@ -248,6 +251,7 @@ impl StockCommand {
             }
             Self::Report(report) => report.perform(context, node),
             Self::View(view) => view.perform(context, node),
+            Self::Value(value) => value.perform(context, node),
             Self::Hold(hold) => hold.perform(context, node),
             Self::Verify => {
                 let response = node.get("/v1/stock/verify", &[])?;

@@ -5,6 +5,7 @@ use super::{
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
+    stock::present,
     stock_tables::Locations,
     stock_views,
     table::{local_time_ms, table},
@@ -25,12 +26,8 @@ use std::collections::BTreeMap;
 pub(crate) enum StockReportCommand {
     /// Show opening stock, movements and stock on hand for each batch and location.
     Balance {
-        /// The first day, YYYY-MM-DD; defaults to the start of the month.
-        #[arg(long, value_name = "DAY")]
-        from: Option<String>,
-        /// The last day, YYYY-MM-DD; defaults to today.
-        #[arg(long, value_name = "DAY")]
-        to: Option<String>,
+        #[command(flatten)]
+        period: PeriodArgs,
         /// Show only this medicine, given by its code.
         #[arg(long)]
         product: Option<String>,
@@ -53,6 +50,17 @@ pub(crate) enum StockReportCommand {
     },
 }
 
+/// The days of a report.
+#[derive(Debug, Args)]
+pub(crate) struct PeriodArgs {
+    /// The first day, YYYY-MM-DD; defaults to the start of the month.
+    #[arg(long, value_name = "DAY")]
+    from: Option<String>,
+    /// The last day, YYYY-MM-DD; defaults to today.
+    #[arg(long, value_name = "DAY")]
+    to: Option<String>,
+}
+
 /// The part of a long list to show.
 #[derive(Debug, Args)]
 pub(crate) struct PageArgs {
@@ -67,9 +75,9 @@ pub(crate) struct PageArgs {
 impl StockReportCommand {
     pub(crate) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
         match self {
-            Self::Balance { from, to, product, units, page } => {
-                let query = [("from", &from), ("to", &to), ("product", &product)];
-                let query: Vec<_> = query.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?))).collect();
+            Self::Balance { period, product, units, page } => {
+                let mut query = period.query();
+                query.extend(product.as_deref().map(|product| ("product", product)));
                 balance(context, node, &query, &page, units)
             }
             Self::Quarantine(page) => quarantine(context, node, &page),
@@ -78,6 +86,13 @@ impl StockReportCommand {
                 levels(context, node, product.map(|product| NewReorderLevel { product, level }))
             }
         }
+    }
+}
+
+impl PeriodArgs {
+    /// Returns the query parameters.
+    pub(super) fn query(&self) -> Vec<(&str, &str)> {
+        present([("from", &self.from), ("to", &self.to)])
     }
 }
 

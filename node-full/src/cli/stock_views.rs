@@ -96,7 +96,7 @@ fn card(context: &CommandContext, node: &NodeClient, query: &[(&str, &str)], pag
             locations.of(entry.ward),
             entry.change.text(output.language()).to_owned(),
             entry.balance.map(|balance| balance.text(output.language()).to_owned()).unwrap_or_default(),
-            entry.staff.unwrap_or_default(),
+            [entry.staff, entry.countersigner].into_iter().flatten().collect::<Vec<_>>().join(" + "),
             entry
                 .document
                 .map(|text| if text == "shortfall" { output.phrase("entry.shortfall", &[]) } else { text })

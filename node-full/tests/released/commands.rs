@@ -108,6 +108,9 @@ fn required_arguments(usage: &str) -> impl Iterator<Item = &str> {
         }
         Some(word)
     })
+    // A group such as `<--a <A>|--b <B>>` demands one of its options, and may get more of them.
+    .filter(|word| !word.starts_with("<--") && !word.contains('|'))
+    .map(|word| if word.ends_with(">>") { "one option of a group" } else { word })
     .filter(|word| !word.starts_with('['))
 }
 

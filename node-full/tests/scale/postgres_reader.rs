@@ -103,6 +103,8 @@ impl ThreeNodeFixture {
                 // state tree and not the index.
                 "anchor" | "node" | "audit" | "events/stream" | "buckets/{bits}/{hex}" => {}
                 "audit/entries" | "ledger/blocks" | "ledger/blocks/{block}" => {}
+                // Only the writer node has the patients and the staff's names.
+                "prescriptions" | "sales" | "sales/export" | "stock/transfers" => {}
                 "contracts/{contract}/proof" => requests.push(path.replace("{contract}", "1") + "?key=overrides"),
                 "ledger/inclusions" => requests.push(format!("{path}?size=2&indexes=0,1")),
                 // The list of orders has the same contents.

@@ -2680,6 +2680,59 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/prescription-codes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the products that fill each code in prescriptions */
+        get: operations["get_prescription_codes"];
+        put?: never;
+        /** Maps a code in prescriptions to products, or removes its mapping */
+        post: operations["post_prescription_codes"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/prescriptions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists a patient's prescriptions with what is left of each */
+        get: operations["get_prescriptions"];
+        put?: never;
+        /** Enters a prescription from paper */
+        post: operations["post_prescriptions"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/prescriptions/{id}/stop": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Stops one line of a prescription */
+        post: operations["post_prescriptions_id_stop"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/products/{scheme}/{code}": {
         parameters: {
             query?: never;
@@ -3026,6 +3079,57 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/sales": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists a period's dispensings and returns with their trace codes and prices */
+        get: operations["get_sales"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sales/compare": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Compares a period's dispensings with the trace codes that the hospital's system uploaded */
+        post: operations["post_sales_compare"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sales/export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Exports a period's dispensings and returns as a spreadsheet */
+        get: operations["get_sales_export"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/search": {
         parameters: {
             query?: never;
@@ -3054,6 +3158,24 @@ export interface paths {
         put?: never;
         /** Generates random serials and registers them as packs of a lot */
         post: operations["post_serials"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns the member's pharmacy settings */
+        get: operations["get_settings"];
+        put?: never;
+        /** Changes the member's pharmacy settings */
+        post: operations["post_settings"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3174,6 +3296,41 @@ export interface paths {
         get: operations["get_stock_card"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/controlled": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the controlled medicines */
+        get: operations["get_stock_controlled"];
+        put?: never;
+        /** Marks a medicine as controlled, or removes the mark */
+        post: operations["post_stock_controlled"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/costs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Enters a missing cost, or revalues stock */
+        post: operations["post_stock_costs"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3317,6 +3474,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/stock/prices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the selling prices */
+        get: operations["get_stock_prices"];
+        put?: never;
+        /** Sets a medicine's selling price */
+        post: operations["post_stock_prices"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/stock/quarantine": {
         parameters: {
             query?: never;
@@ -3377,6 +3552,40 @@ export interface paths {
         };
         /** Lists the questions that wait for a pharmacist */
         get: operations["get_stock_tasks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/transfers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists a period's moves between locations, for transfer slips */
+        get: operations["get_stock_transfers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/value": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns opening stock, purchases, sales, losses and closing stock in units and money */
+        get: operations["get_stock_value"];
         put?: never;
         post?: never;
         delete?: never;
@@ -4517,6 +4726,25 @@ export interface components {
             /** @description A code of a medicine that is on the ledger. */
             product: string;
         };
+        /** @description The products that fill prescriptions with one code. They are also each other's substitutes. */
+        CodeMapping: {
+            /** @description The code. */
+            code: string;
+            /** @description At most 50 products. None removes the mapping. */
+            products: components["schemas"]["MappedProduct"][];
+            /**
+             * @description The code system, as in the prescriptions. Empty if they have none.
+             * @default
+             */
+            system: string;
+            /** @description The prescriptions' unit, such as `mL`, if it is neither the pack nor the products' base unit. */
+            unit?: string | null;
+        };
+        /** @description A member's mappings. */
+        CodeMappings: {
+            /** @description The mappings, sorted by system and code. */
+            mappings: components["schemas"]["CodeMapping"][];
+        };
         /** @description One column, and how it is read. */
         ColumnReading: {
             /** @description The first different values. */
@@ -4798,6 +5026,18 @@ export interface components {
             /** @description The value. A public one is a text. */
             value: unknown;
         };
+        /** @description A request to mark a medicine as controlled, or to remove the mark. */
+        ControlledChange: {
+            /** @description Whether it is controlled. */
+            is_controlled: boolean;
+            /** @description Any code of the medicine. */
+            product: string;
+        };
+        /** @description A member's controlled medicines. */
+        ControlledMedicines: {
+            /** @description Their product codes. A mark also covers linked codes. */
+            products: string[];
+        };
         /** @description The number of items with each outcome. */
         Count: {
             /**
@@ -4986,6 +5226,13 @@ export interface components {
              */
             open_orders: string[];
         };
+        /** @description The cost of one medicine in a delivery. */
+        DeliveryPrice: {
+            /** @description The cost of one pack. */
+            price: string;
+            /** @description The product's code. It may be left out if the delivery has only one product. */
+            product?: string | null;
+        };
         /** @description A request for a token without a password. */
         DemoLoginRequest: {
             /** @description A staff role of the hospital, or `manufacturer`, `wholesaler` or `regulator`. */
@@ -5015,12 +5262,18 @@ export interface components {
             location?: string | null;
             /** @description The batch number, for counted stock whose scan has none. */
             lot?: string | null;
+            /** @description The reason for dispensing even if the prescription check objects. It goes into the patient's record. */
+            override_reason?: string | null;
             /** @description The id of the FHIR `Patient`. */
             patient: string;
+            /** @description The ID of the `MedicationRequest` to fill. Needed if several fit. It is checked even if the member's check is off. */
+            prescription?: string | null;
             /** @description The product's code, for stock without serials. */
             product?: string | null;
             /** @description The quantity with its unit, instead of `amount`. It means the same for every kind of stock. */
             quantity?: components["schemas"]["RequestedQuantity"] | null;
+            /** @description The number under which the hospital's own system knows this dispensing, for the export of trace codes. */
+            reference?: string | null;
         };
         /** @description The member's dispensings from one pack. */
         DispensingList: {
@@ -5063,6 +5316,8 @@ export interface components {
             id: string;
             /** @description Set to `pending` while the validators have no quorum. The node stores the event and retries until they do. */
             ledger?: string | null;
+            /** @description The result of the prescription check, in the response to the dispensing itself. */
+            prescription_check?: components["schemas"]["PrescriptionCheck"] | null;
             /**
              * @description The dispensed quantity in base units.
              * @default {
@@ -5312,6 +5567,8 @@ export interface components {
         GoodsAction: "shorten-expiry" | "extend-expiry" | "change" | "take-over" | "enter-notice" | "link" | "give-up" | "consent";
         /** @description The record of a received delivery. */
         GoodsReceipt: {
+            /** @description The currency of the prices, if a line has one. */
+            currency?: string | null;
             /** @description The number of the delivery note. */
             delivery_note: string | null;
             /** @description False if receiving was interrupted. Sending the same delivery again completes it. */
@@ -5334,6 +5591,8 @@ export interface components {
              * @description The time at which receiving began, in Unix ms.
              */
             time_ms: number;
+            /** @description The sum of the amounts, if every received line has one. */
+            total?: string | null;
             /**
              * @description The warnings of all lines.
              * @default []
@@ -5742,6 +6001,8 @@ export interface components {
              * @description The change in packs: positive if stock arrives, negative if it leaves. An opened pack counts until it is empty.
              */
             change: number;
+            /** @description The second person who confirmed it. */
+            countersigner?: string | null;
             /** @description The number of the delivery note. */
             delivery_note?: string | null;
             /** @description The ID of the dispensing that the entry belongs to, hexadecimal. */
@@ -6592,6 +6853,16 @@ export interface components {
             /** @description The names of the user's staff roles. */
             staff: string[];
         };
+        /** @description One product of a mapping. */
+        MappedProduct: {
+            /**
+             * Format: double
+             * @description The quantity in one pack, in the mapping's `unit`. Required with it.
+             */
+            per_pack?: number | null;
+            /** @description The product's code. Its linked codes count too. */
+            product: string;
+        };
         /** @description The caller's identity, according to the token. */
         Me: {
             /**
@@ -7082,6 +7353,21 @@ export interface components {
             /** @description A module, in base64. */
             wasm?: string | null;
         };
+        /** @description A request to enter the cost of stock after it was received. */
+        NewCost: {
+            /** @description The batch number. Without it, the cost applies to all batches. */
+            lot?: string | null;
+            /** @description The cost of one pack. */
+            price: string;
+            /** @description Any code of the medicine. */
+            product: string;
+            /**
+             * @description False gives this cost to the receipts so far that have none. True revalues the stock on hand, and
+             *     earlier dispensings keep their cost.
+             * @default false
+             */
+            revalue?: boolean;
+        };
         /** @description A delivery to receive. */
         NewDelivery: {
             /**
@@ -7108,6 +7394,8 @@ export interface components {
             order?: string | null;
             /** @description The reason for accepting goods that differ from the order. */
             override_reason?: string | null;
+            /** @description The cost of each product, in the member's currency. Defaults to the order's prices. */
+            prices?: components["schemas"]["DeliveryPrice"][];
             /** @description The scans of the packs that arrived and were set aside. The suspect ones raise alerts. */
             refused?: string[];
             /** @description The supplier's name; it need not be a member. Defaults to the order's supplier. */
@@ -7364,6 +7652,35 @@ export interface components {
             new: string;
             /** @description The current password. */
             password: string;
+        };
+        /** @description A prescription that is typed in from paper. */
+        NewPrescription: {
+            /** @description From 1 to 50 lines. */
+            lines: components["schemas"]["NewPrescriptionLine"][];
+            /** @description The number on the paper. A medicine is entered only once under it. */
+            number?: string | null;
+            /** @description The ID of the FHIR `Patient`. */
+            patient: string;
+            /** @description The prescriber's name. */
+            prescriber?: string | null;
+            /** @description The last day on which it may be filled, `YYYY-MM-DD`. Defaults to the member's `prescription_days`. */
+            valid_until?: string | null;
+        };
+        /** @description One medicine of a new prescription. */
+        NewPrescriptionLine: {
+            /** @description The dosage instructions, for the label. */
+            dosage?: string | null;
+            /** @description Any code of the medicine. */
+            product: string;
+            /** @description The quantity to dispense in all. */
+            quantity: components["schemas"]["RequestedQuantity"];
+        };
+        /** @description A request to set a medicine's selling price. Earlier dispensings keep theirs. */
+        NewPrice: {
+            /** @description The price of one pack, with at most four decimal places. Null removes it. */
+            price?: string | null;
+            /** @description Any code of the medicine. */
+            product: string;
         };
         /** @description An alternative code for a product. */
         NewProductAlias: {
@@ -7941,6 +8258,95 @@ export interface components {
             /** @description Whether it counts towards the quorum now. */
             votes: boolean;
         };
+        /** @description A member's settings. */
+        PharmacySettings: {
+            /** @description Whether each dispensing to a patient is compared with their prescriptions. */
+            checks_prescriptions: boolean;
+            /** @description The ISO 4217 code of the currency. Prices in another one count as missing. */
+            currency: string;
+            /**
+             * Format: uint16
+             * @description The number of days for which a prescription without an end date is valid.
+             */
+            prescription_days: number;
+            /** @description Whether taking a controlled medicine out of stock needs a second person. */
+            requires_countersigner: boolean;
+        };
+        /** @description A code by which prescriptions name a medicine. */
+        PrescribedCode: {
+            /** @description The code. */
+            code: string;
+            /** @description The code system, which may be empty. */
+            system: string;
+        };
+        /** @description The comparison of a dispensing with the patient's prescriptions. */
+        PrescriptionCheck: {
+            /** @description The reason for dispensing despite the result. */
+            override_reason: string | null;
+            /** @description The ID of the line that the dispensing counts against. */
+            prescription: string | null;
+            /** @description The result. */
+            result: components["schemas"]["PrescriptionResult"];
+        };
+        /** @description The lines that a request has entered or stopped. */
+        PrescriptionIds: {
+            /** @description The ID of each line's `MedicationRequest`. */
+            ids: string[];
+        };
+        /** @description One line of a prescription. */
+        PrescriptionLine: {
+            /** @description The medicine's codes on the prescription. */
+            codes: components["schemas"]["PrescribedCode"][];
+            /** @description The dosage instructions. */
+            dosage: string | null;
+            /** @description The ID of its `MedicationRequest`. */
+            id: string;
+            /** @description The medicine's name on the prescription. It is never compared. */
+            name: string | null;
+            /** @description The prescription's number. */
+            number: string | null;
+            /** @description The prescriber's name. */
+            prescriber: string | null;
+            /** @description The products that fill it. Empty if its codes are not mapped. */
+            products: string[];
+            /**
+             * Format: double
+             * @description The prescribed quantity, including repeats.
+             */
+            quantity: number | null;
+            /**
+             * Format: uint64
+             * @description The time at which the node got it, in Unix ms.
+             */
+            received_ms: number;
+            /**
+             * Format: double
+             * @description The quantity that may still be dispensed. Null if it cannot be calculated.
+             */
+            remaining: number | null;
+            /** @description Its state. */
+            state: components["schemas"]["PrescriptionState"];
+            /** @description The unit on the prescription. */
+            unit: string | null;
+            /** @description The last day on which it may be filled, `YYYY-MM-DD`. */
+            valid_until: string;
+        };
+        /** @description A patient's prescriptions. */
+        PrescriptionList: {
+            /** @description The open lines, and then the newest others. */
+            lines: components["schemas"]["PrescriptionLine"][];
+        };
+        /** @description The result of a check. */
+        PrescriptionResult: "matches" | "not-prescribed" | "stopped-or-expired" | "too-much" | "not-compared";
+        /** @description The state of a line. */
+        PrescriptionState: "open" | "filled" | "stopped" | "expired" | "not-started" | "not-ordered";
+        /** @description A member's current selling prices. */
+        PriceList: {
+            /** @description The currency. */
+            currency: string;
+            /** @description The medicines that have a price in it. */
+            prices: components["schemas"]["SellingPrice"][];
+        };
         Problem: {
             detail?: string;
             emvs_alert?: string;
@@ -8350,6 +8756,10 @@ export interface components {
         ReceiptLine: {
             /** @description The way in which they entered stock. */
             action: components["schemas"]["ReceiptAction"];
+            /** @description The cost of the line. */
+            amount?: string | null;
+            /** @description The expiry date, `YYYY-MM-DD`. Absent in receipts of earlier releases. */
+            expiry?: string | null;
             /** @description The batch number. */
             lot: string;
             /**
@@ -8357,6 +8767,8 @@ export interface components {
              * @description The number of packs.
              */
             packs: number;
+            /** @description The cost of one pack, if it is known. */
+            price?: string | null;
             /** @description The product's code. */
             product: string;
             /** @description The quantity in base units. Receipts of earlier releases have none. */
@@ -8606,7 +9018,7 @@ export interface components {
             reports: components["schemas"]["ReportedRecall"][];
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock";
         /** @description A quantity in a request. */
         RequestedQuantity: {
             /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
@@ -8619,6 +9031,58 @@ export interface components {
         };
         /** @description An organisation's role on the ledger. */
         Role: "regulator" | "manufacturer" | "wholesaler" | "hospital" | "pharmacy";
+        /** @description The kind of a line. */
+        SaleKind: "dispensing" | "undo" | "return";
+        /** @description One dispensing from one pack or batch, or a reversal. It names no patient. */
+        SaleLine: {
+            /** @description The quantity at that price. */
+            amount: string | null;
+            /** @description The pack's code as printed. Null for stock without serials. */
+            code: string | null;
+            /** @description The average cost of one pack at the time. */
+            cost: string | null;
+            /** @description The batch's expiry date, `YYYY-MM-DD`. */
+            expiry: string;
+            /** @description Whether the patient had a ward. */
+            is_inpatient: boolean;
+            /** @description Whether it is not a number of whole packs. */
+            is_split: boolean;
+            /** @description The kind. */
+            kind: components["schemas"]["SaleKind"];
+            /** @description The batch number. */
+            lot: string;
+            /** @description The medicine's name in the caller's language. */
+            name: string;
+            /** @description The selling price of one pack at the time of the dispensing. */
+            price: string | null;
+            /** @description The product's code. */
+            product: string;
+            /** @description The quantity. Negative for a reversal. */
+            quantity: components["schemas"]["Quantity"];
+            /** @description The person or client application, if this node knows it. */
+            staff: string | null;
+            /**
+             * Format: uint64
+             * @description The time, in Unix ms.
+             */
+            time_ms: number;
+        };
+        /** @description A period's dispensings and their reversals. */
+        SaleList: {
+            /** @description The currency. */
+            currency: string;
+            /** @description The first day, `YYYY-MM-DD` in the node's time zone. */
+            from: string;
+            /** @description One page of lines, newest first. */
+            lines: components["schemas"]["SaleLine"][];
+            /** @description The last day. */
+            to: string;
+            /**
+             * Format: uint
+             * @description The number of lines on all pages.
+             */
+            total: number;
+        };
         /** @description The matches of a search. Each list has at most 20. */
         SearchHits: {
             /** @description The batches whose number contains the text, in any case. Exact matches come first. */
@@ -8643,6 +9107,22 @@ export interface components {
         SearchRequest: {
             /** @description The text, at most 200 characters. */
             text: string;
+        };
+        /** @description The selling price of one product. */
+        SellingPrice: {
+            /** @description The contents of that pack. */
+            contents: components["schemas"]["PackContents"];
+            /** @description The price of one pack. */
+            price: string;
+            /** @description The product's code. */
+            product: string;
+            /**
+             * Format: uint64
+             * @description The time at which it was set, in Unix ms.
+             */
+            since_ms: number;
+            /** @description The person or client application that set it. */
+            staff: string;
         };
         /** @description One reading of a series. */
         SeriesReading: {
@@ -8689,6 +9169,20 @@ export interface components {
              * @description The token's expiry time, in Unix ms.
              */
             until_ms: number;
+        };
+        /** @description A change of settings. A field that is left out keeps its value. */
+        SettingsChange: {
+            /** @description Whether each dispensing to a patient is compared with their prescriptions. */
+            checks_prescriptions?: boolean | null;
+            /** @description The ISO 4217 code of the currency. */
+            currency?: string | null;
+            /**
+             * Format: uint16
+             * @description The number of days for which a prescription without an end date is valid, from 1 to 3,650.
+             */
+            prescription_days?: number | null;
+            /** @description Whether taking a controlled medicine out of stock needs a second person. */
+            requires_countersigner?: boolean | null;
         };
         /** @description A request to record an alert's outcome. */
         SettledAlert: {
@@ -8765,6 +9259,8 @@ export interface components {
             balance: components["schemas"]["Quantity"] | null;
             /** @description The change of the stock. Negative if stock left. */
             change: components["schemas"]["Quantity"];
+            /** @description The second person who confirmed it. */
+            countersigner?: string | null;
             /** @description The supplier and the delivery note, or the reason. */
             document: string | null;
             /**
@@ -9023,6 +9519,59 @@ export interface components {
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */
             tasks: components["schemas"]["StockTask"][];
+        };
+        /** @description The goods that one request moved to one location. */
+        StockTransfer: {
+            /** @description The goods. */
+            lines: components["schemas"]["StockTransferLine"][];
+            /** @description The number for its slip: `L` and the event's log index, or `J` and the number of its first journal entry. */
+            number: string;
+            /** @description The person or client application, if this node knows it. */
+            staff: string | null;
+            /**
+             * Format: uint64
+             * @description The time, in Unix ms.
+             */
+            time_ms: number;
+            /**
+             * Format: uint64
+             * @description The site number of the ward that got the goods, or null for the store.
+             */
+            to: number | null;
+        };
+        /** @description The quantity of one batch that left one location. */
+        StockTransferLine: {
+            /** @description The batch's expiry date, `YYYY-MM-DD`. */
+            expiry: string;
+            /**
+             * Format: uint64
+             * @description The site number of the ward that it left, or null for the store.
+             */
+            from: number | null;
+            /** @description The batch number. */
+            lot: string;
+            /** @description The product's code. */
+            product: string;
+            /** @description The quantity. */
+            quantity: components["schemas"]["Quantity"];
+        };
+        /** @description A period's stock in units and money. */
+        StockValue: {
+            /** @description The currency. */
+            currency: string;
+            /** @description The first day, `YYYY-MM-DD` in the node's time zone. */
+            from: string;
+            /** @description One page of rows, sorted by medicine and batch. */
+            rows: components["schemas"]["ValueRow"][];
+            /** @description The sums of the rows on all pages. */
+            sum: components["schemas"]["ValueSumColumns"];
+            /** @description The last day. */
+            to: string;
+            /**
+             * Format: uint
+             * @description The number of rows on all pages.
+             */
+            total: number;
         };
         /** @description A request to write off stock. */
         StockWriteOffRequest: {
@@ -9318,6 +9867,11 @@ export interface components {
         };
         /** @description The status of a stocktake. */
         StocktakeStatus: "open" | "booking" | "approved" | "cancelled";
+        /** @description A request to stop a line. */
+        StopPrescription: {
+            /** @description The reason. */
+            reason: string;
+        };
         /** @description A supplier. Exactly one of the two fields is set. */
         Supplier: {
             /**
@@ -9481,6 +10035,56 @@ export interface components {
             /** @description The unit's path in the state tree, hexadecimal. */
             path: string;
         };
+        /** @description The differences between a period's dispensings and the list that the hospital's system uploaded. */
+        TraceCodeComparison: {
+            /** @description The number of findings of each kind. */
+            counts: {
+                [key: string]: number;
+            };
+            /** @description The first 10,000 findings, sorted by kind. */
+            findings: components["schemas"]["TraceCodeFinding"][];
+            /** @description The first day, `YYYY-MM-DD` in the node's time zone. */
+            from: string;
+            /**
+             * Format: uint
+             * @description The number of codes in the list, including repeats.
+             */
+            listed: number;
+            /**
+             * Format: uint
+             * @description The number of packs that are in both, without a finding.
+             */
+            matched: number;
+            /** @description The last day. */
+            to: string;
+            /**
+             * Format: uint
+             * @description The number of dispensings that have no trace code, and so were not compared.
+             */
+            without_code: number;
+        };
+        /** @description One pack that needs attention. */
+        TraceCodeFinding: {
+            /** @description The pack's code. Null if it is unreadable, because the cell may hold anything. */
+            code: string | null;
+            /** @description Whether it went to an inpatient, whose sales may be uploaded after discharge. */
+            is_inpatient: boolean;
+            /** @description Whether a part of the pack was dispensed. Such a sale may have been uploaded without a code. */
+            is_split: boolean;
+            /** @description The finding. */
+            kind: components["schemas"]["TraceCodeFindingKind"];
+            /** @description The product's code. */
+            product: string | null;
+            /** @description The first rows of the list that have the code. */
+            rows: number[];
+            /**
+             * Format: uint64
+             * @description The time of the member's last dispensing from the pack, in Unix ms.
+             */
+            time_ms: number | null;
+        };
+        /** @description The kind of a finding. */
+        TraceCodeFindingKind: "dispensed-elsewhere" | "doubled" | "in-stock" | "not-dispensed" | "unknown" | "unreadable" | "missing" | "returned" | "other-period";
         /** @description A step of a trade. */
         TradeStep: {
             /**
@@ -9518,6 +10122,16 @@ export interface components {
             next: number | null;
             /** @description The steps on this page. */
             steps: components["schemas"]["TradeStep"][];
+        };
+        /** @description The moves between a member's locations in a period. */
+        Transfers: {
+            /**
+             * Format: uint
+             * @description The number of transfers on all pages.
+             */
+            total: number;
+            /** @description One page of transfers, newest first. */
+            transfers: components["schemas"]["StockTransfer"][];
         };
         /** @description Request to reverse a dispensing, or a part of it. */
         UndoDispensingRequest: {
@@ -9600,6 +10214,85 @@ export interface components {
              * @description Its voting power.
              */
             power: number;
+        };
+        /** @description A quantity and its value. */
+        ValueFigure: {
+            /** @description The amount. Null if a price is missing. */
+            amount: string | null;
+            /**
+             * Format: int64
+             * @description The base units.
+             */
+            units: number;
+        };
+        /**
+         * @description Figures for which `opening + purchases - returns - sales - losses + corrections = closing` holds. All but `revenue` are
+         *     at the batch's moving average cost.
+         */
+        ValueFigureColumns: {
+            /** @description The stock at the end. */
+            closing: components["schemas"]["ValueFigure"];
+            /** @description Revaluations and corrected batches. */
+            corrections: components["schemas"]["ValueFigure"];
+            /** @description Written off, and stocktake differences. A surplus is negative. */
+            losses: components["schemas"]["ValueFigure"];
+            /** @description The stock at the start. */
+            opening: components["schemas"]["ValueFigure"];
+            /** @description Received, at the cost of each receipt. */
+            purchases: components["schemas"]["ValueFigure"];
+            /** @description Returned to a supplier, or shipped. */
+            returns: components["schemas"]["ValueFigure"];
+            /** @description The sales at their selling prices. */
+            revenue: components["schemas"]["ValueFigure"];
+            /** @description Dispensed, less undos and patients' returns. */
+            sales: components["schemas"]["ValueFigure"];
+        };
+        /** @description The figures of one batch, at all locations together. */
+        ValueRow: {
+            /** @description The base unit and the pack size. */
+            contents: components["schemas"]["PackContents"];
+            /** @description The figures. */
+            figures: components["schemas"]["ValueFigureColumns"];
+            /** @description The batch number. */
+            lot: string;
+            /** @description The medicine's name in the caller's language. */
+            name: string;
+            /** @description The code that stands for the medicine. */
+            product: string;
+        };
+        /** @description The sum of a column. */
+        ValueSum: {
+            /** @description The amount. Null if a row has none. */
+            amount: string | null;
+            /** @description The sum of the rows that have an amount. */
+            known: string;
+            /**
+             * Format: uint
+             * @description The number of rows without one.
+             */
+            missing: number;
+        };
+        /**
+         * @description Figures for which `opening + purchases - returns - sales - losses + corrections = closing` holds. All but `revenue` are
+         *     at the batch's moving average cost.
+         */
+        ValueSumColumns: {
+            /** @description The stock at the end. */
+            closing: components["schemas"]["ValueSum"];
+            /** @description Revaluations and corrected batches. */
+            corrections: components["schemas"]["ValueSum"];
+            /** @description Written off, and stocktake differences. A surplus is negative. */
+            losses: components["schemas"]["ValueSum"];
+            /** @description The stock at the start. */
+            opening: components["schemas"]["ValueSum"];
+            /** @description Received, at the cost of each receipt. */
+            purchases: components["schemas"]["ValueSum"];
+            /** @description Returned to a supplier, or shipped. */
+            returns: components["schemas"]["ValueSum"];
+            /** @description The sales at their selling prices. */
+            revenue: components["schemas"]["ValueSum"];
+            /** @description Dispensed, less undos and patients' returns. */
+            sales: components["schemas"]["ValueSum"];
         };
         /** @description Verdicts for clients that cannot verify proofs themselves. */
         Verdicts: {
@@ -10030,6 +10723,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10232,6 +10927,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10367,6 +11064,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10439,6 +11138,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 name: string;
@@ -10543,6 +11244,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 name: string;
@@ -10618,6 +11321,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 name: string;
@@ -10694,6 +11399,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10734,6 +11441,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10807,6 +11516,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10847,6 +11558,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 id: string;
@@ -10929,6 +11642,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 id: string;
@@ -11050,6 +11765,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 kind: string;
@@ -11162,6 +11879,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 kind: string;
@@ -11490,6 +12209,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11530,6 +12251,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 name: string;
@@ -11572,6 +12295,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 name: string;
@@ -11653,6 +12378,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11725,6 +12452,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 id: string;
@@ -11832,6 +12561,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11872,6 +12603,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 name: string;
@@ -11914,6 +12647,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12158,6 +12893,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12237,6 +12974,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12280,6 +13019,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12355,6 +13096,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 code: string;
@@ -12430,6 +13173,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 number: string;
@@ -12475,6 +13220,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 number: string;
@@ -12585,6 +13332,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12697,6 +13446,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 contract: string;
@@ -12742,6 +13493,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 contract: string;
@@ -12787,6 +13540,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 contract: string;
@@ -13028,6 +13783,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13071,6 +13828,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13116,6 +13875,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13156,6 +13917,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13341,6 +14104,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13473,6 +14238,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13544,6 +14311,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13584,6 +14353,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13793,6 +14564,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13991,6 +14764,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14396,6 +15171,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14439,6 +15216,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14514,6 +15293,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14677,6 +15458,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14720,6 +15503,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14763,6 +15548,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14806,6 +15593,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14882,6 +15671,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14955,6 +15746,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14998,6 +15791,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15076,6 +15871,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15121,6 +15918,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 member: string;
@@ -15168,6 +15967,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 member: string;
@@ -15399,6 +16200,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15474,6 +16277,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 order: string;
@@ -15555,6 +16360,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15598,6 +16405,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15647,6 +16456,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15696,6 +16507,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15745,6 +16558,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15796,6 +16611,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15845,6 +16662,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15933,6 +16752,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15982,6 +16803,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16037,6 +16860,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16086,6 +16911,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16139,6 +16966,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16192,6 +17021,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16245,6 +17076,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16294,6 +17127,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16351,6 +17186,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16400,6 +17237,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16449,6 +17288,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16498,6 +17339,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16549,6 +17392,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16600,6 +17445,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16699,6 +17546,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16750,6 +17599,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16823,6 +17674,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -16850,6 +17703,202 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ApprovalRequest"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_prescription_codes: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CodeMappings"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CodeMappings"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_prescription_codes: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CodeMapping"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CodeMapping"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CodeMapping"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_prescriptions: {
+        parameters: {
+            query: {
+                /** @description The ID of the FHIR `Patient`. */
+                patient: string;
+                /** @description `true` also lists the newest 200 lines that are not open. */
+                all?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PrescriptionList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PrescriptionList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_prescriptions: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewPrescription"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PrescriptionIds"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PrescriptionIds"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_prescriptions_id_stop: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StopPrescription"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PrescriptionIds"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PrescriptionIds"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -17031,6 +18080,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -17106,6 +18157,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 order: string;
@@ -17192,6 +18245,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -17369,6 +18424,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -17477,6 +18534,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -17517,6 +18576,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 id: string;
@@ -17627,6 +18688,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -17734,6 +18797,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 id: string;
@@ -17838,6 +18903,128 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    get_sales: {
+        parameters: {
+            query?: {
+                /** @description The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month. */
+                from?: string;
+                /** @description The last day; defaults to today. */
+                to?: string;
+                /** @description GTIN-14, or scheme:code. */
+                product?: string;
+                /** @description The number of results to skip. */
+                offset?: string;
+                /** @description The maximum number of results. */
+                most?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SaleList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SaleList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_sales_compare: {
+        parameters: {
+            query?: {
+                /** @description The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month. */
+                from?: string;
+                /** @description The last day; defaults to today. */
+                to?: string;
+                /** @description The name of the sheet. */
+                sheet?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 16777216 bytes. */
+        requestBody: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TraceCodeComparison"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TraceCodeComparison"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_sales_export: {
+        parameters: {
+            query?: {
+                /** @description The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month. */
+                from?: string;
+                /** @description The last day; defaults to today. */
+                to?: string;
+                /** @description `csv` or `xlsx`. */
+                format?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet": unknown;
+                    "text/csv": unknown;
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet": unknown;
+                    "text/csv": unknown;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     post_search: {
         parameters: {
             query?: never;
@@ -17884,6 +19071,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -17911,6 +19100,78 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["GeneratedSerials"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_settings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PharmacySettings"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PharmacySettings"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_settings: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SettingsChange"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PharmacySettings"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PharmacySettings"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -17989,6 +19250,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -18096,6 +19359,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -18131,7 +19396,7 @@ export interface operations {
     get_stock_balance: {
         parameters: {
             query?: {
-                /** @description The first day, YYYY-MM-DD in UTC; defaults to the first day of the last day's month. */
+                /** @description The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month. */
                 from?: string;
                 /** @description The last day; defaults to today. */
                 to?: string;
@@ -18204,6 +19469,123 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["StockCard"];
                 };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_stock_controlled: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ControlledMedicines"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ControlledMedicines"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_controlled: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ControlledChange"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ControlledMedicines"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ControlledMedicines"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_costs: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewCost"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Success. The response has no body. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             default: components["responses"]["Problem"];
         };
@@ -18286,6 +19668,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -18326,6 +19710,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 id: string;
@@ -18437,6 +19823,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -18514,6 +19902,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -18542,6 +19932,81 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["JournalPage"];
                 };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_stock_prices: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PriceList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PriceList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_prices: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewPrice"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Success. The response has no body. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             default: components["responses"]["Problem"];
         };
@@ -18592,6 +20057,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -18632,6 +20099,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -18694,6 +20163,86 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    get_stock_transfers: {
+        parameters: {
+            query?: {
+                /** @description The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month. */
+                from?: string;
+                /** @description The last day; defaults to today. */
+                to?: string;
+                /** @description The number of results to skip. */
+                offset?: string;
+                /** @description The maximum number of results. */
+                most?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Transfers"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Transfers"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_stock_value: {
+        parameters: {
+            query?: {
+                /** @description The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month. */
+                from?: string;
+                /** @description The last day; defaults to today. */
+                to?: string;
+                /** @description GTIN-14, or scheme:code. */
+                product?: string;
+                /** @description The number of results to skip. */
+                offset?: string;
+                /** @description The maximum number of results. */
+                most?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StockValue"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StockValue"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     get_stock_verify: {
         parameters: {
             query?: never;
@@ -18732,6 +20281,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -18810,6 +20361,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -18887,6 +20440,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 number: string;
@@ -18929,6 +20484,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 number: string;
@@ -18971,6 +20528,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 number: string;
@@ -19013,6 +20572,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path: {
                 number: string;
@@ -19091,6 +20652,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -19134,6 +20697,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -19246,6 +20811,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;
@@ -19316,6 +20883,8 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
                 "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
             };
             path?: never;
             cookie?: never;

@@ -31,6 +31,10 @@ pub enum Warning {
     PartOnHold,
     /// The result is incomplete: a recovery lost the patients of some dispensings of this medicine or batch.
     PatientUnknown,
+    /// The prescription check objected, and the caller gave a reason to dispense anyway.
+    PrescriptionOverridden,
+    /// The medicine is prescribed, but the prescription states no quantity.
+    QuantityNotCompared,
     /// A contract put some of the packs into quarantine. An alert has its reason.
     QuarantinedByContract,
     /// The patient got packs of the same batch a few minutes ago.

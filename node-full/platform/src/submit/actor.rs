@@ -3,7 +3,7 @@
 //! The ledger records only the member organization, not the person. So before signing an event, the node stores who
 //! made the request. The row's key is the request ID, which is also in the event's body.
 
-use crate::submit::call::MemberRequest;
+use crate::{countersigner, submit::call::MemberRequest};
 use medproof_basics::{
     caller::{Caller, PurposeOfUse},
     db::{Database, Json, Readable, Table, Transaction},
@@ -50,6 +50,7 @@ impl RequestActor {
     /// Like [`Self::save`], as a part of a transaction.
     pub fn insert(tx: &Transaction<'_>, call: &MemberRequest<'_>, is_return: bool) -> Result {
         let Caller { subject, member, purpose, .. } = call.caller;
+        countersigner::save(tx, *member, &call.id)?;
         if ACTORS.contains(tx, &(*member, call.id))? {
             return Ok(());
         }

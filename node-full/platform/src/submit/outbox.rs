@@ -119,6 +119,12 @@ impl Outbox {
         }
     }
 
+    /// Returns false until the block that a restart interrupted is committed. Its events are neither queued nor on the
+    /// ledger before that.
+    pub fn has_resumed(&self) -> bool {
+        self.interrupted.is_none_or(|height| self.node.ledger().tip().borrow().height() >= height)
+    }
+
     /// Submits an action on the locked items. If the ledger does not accept it within `commit_timeout`, the event stays
     /// queued.
     pub async fn submit(

@@ -29,6 +29,7 @@ use medproof_basics::{
     rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, header::UnixMillis};
+use medproof_pharmacy::workflows::dispensing::service::admission;
 use medproof_platform::{api::problem::Problem, audit};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
@@ -272,7 +273,9 @@ async fn to_cacheable(response: Response) -> (Response, Option<CachedResponse>) 
     if status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS {
         return (response, None);
     }
-    if response.extensions().get::<DoNotCache>().is_some() {
+    // A second person answers a question under the same key, and a question about a prescription names the patient.
+    let is_question = response.extensions().get::<Problem>().is_some_and(admission::is_question);
+    if is_question || response.extensions().get::<DoNotCache>().is_some() {
         return (response, Some(CachedResponse::default()));
     }
     if let Some(problem) = response.extensions().get::<Problem>() {

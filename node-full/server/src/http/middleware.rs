@@ -7,7 +7,7 @@
 use super::{
     backup_guard,
     body::{self, MemoryBudget},
-    contract_override,
+    contract_override, countersigner,
     idempotency::{self, IdempotencyStore},
     limits::{RateLimitKey, RateLimiters},
     metrics::Metrics,
@@ -132,6 +132,16 @@ pub struct ClientOrigin {
     pub is_local: bool,
 }
 
+impl ClientOrigin {
+    /// Returns the rate limit key for the client's IP address. Ignores any token, so that sending one does not give an
+    /// attacker a fresh quota of guesses.
+    pub(crate) fn address_key(self) -> u64 {
+        match RateLimitKey::of(None, self.address) {
+            RateLimitKey::Token(key) | RateLimitKey::Address(key) => key,
+        }
+    }
+}
+
 /// Passes a request to its handler, or rejects it.
 pub async fn pass(State(auth): State<Arc<AuthMiddleware>>, request: Request, next: Next) -> Response {
     let Some(path) = request.extensions().get::<MatchedPath>().map(|path| table_path(path.as_str()).to_owned()) else {
@@ -223,9 +233,14 @@ async fn dispatch(
     if !endpoint.is_change() {
         return OverrideRequest::scope(overrides, next.run(request)).await;
     }
+    let second = match countersigner::authenticate(request.headers(), request.extensions(), &caller).await {
+        Ok(second) => second,
+        Err(problem) => return problem.into_response(),
+    };
     // Run a state-changing request in its own task, so that it completes and its response is cached for a retry even if
     // the client disconnects.
-    let change = tokio::spawn(OverrideRequest::scope(overrides, run_change(auth, endpoint, caller, request, next)));
+    let change = medproof_platform::countersigner::scope(second, run_change(auth, endpoint, caller, request, next));
+    let change = tokio::spawn(OverrideRequest::scope(overrides, change));
     change.await.unwrap_or_else(|_| Problem::new(Code::NodeStopped).into_response())
 }
 

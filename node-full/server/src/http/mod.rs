@@ -15,6 +15,7 @@ pub mod clock_page;
 pub(crate) mod compression;
 mod connection;
 pub mod contract_override;
+pub mod countersigner;
 pub(crate) mod handler;
 pub(crate) mod headers;
 pub(crate) mod idempotency;

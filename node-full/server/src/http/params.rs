@@ -4,6 +4,9 @@ use medproof_core::{
     header::Height,
     identity::{Lot, ProductCode},
 };
+use medproof_ledger::node::Node;
+use medproof_lists::ListFileFormat;
+use medproof_pharmacy::domain::stock::inventory::service::balance::Period;
 use medproof_platform::api::{names, page::Page, problem::Problem};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -78,4 +81,35 @@ pub(crate) struct RoleParams {
     /// The member role in which to act.
     #[serde(rename = "as")]
     pub(crate) role: Option<String>,
+}
+
+/// The format of an export.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct FormatParams {
+    /// `csv` or `xlsx`.
+    format: Option<String>,
+}
+
+impl FormatParams {
+    /// Parses the format. The default is a workbook.
+    pub(crate) fn checked(&self) -> Result<ListFileFormat, Problem> {
+        ListFileFormat::of_name(self.format.as_deref().unwrap_or("xlsx")).ok_or_else(|| names::parameter("format"))
+    }
+}
+
+/// The days of a report.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PeriodParams {
+    /// The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month.
+    from: Option<String>,
+    /// The last day; defaults to today.
+    to: Option<String>,
+}
+
+impl PeriodParams {
+    /// Parses the days.
+    pub(crate) fn checked(&self, node: &Node) -> Result<Period, Problem> {
+        let day = |text: &Option<String>| text.as_deref().map(names::day).transpose();
+        Period::new(node, day(&self.from)?, day(&self.to)?)
+    }
 }

@@ -6,6 +6,7 @@ use axum::{
 };
 use medproof_basics::code::Code;
 use medproof_core::encoding::Message;
+use medproof_lists::ListFileFormat;
 use medproof_platform::api::problem::Problem;
 use serde::Serialize;
 use serde_json::Value;
@@ -62,6 +63,19 @@ pub(crate) fn bytes(bytes: Vec<u8>, media_type: &'static str) -> Response {
     ([(header::CONTENT_TYPE, HeaderValue::from_static(media_type))], bytes).into_response()
 }
 
+/// Builds a response that a browser saves as a file called `name`.
+pub(crate) fn spreadsheet(content: Vec<u8>, name: &str, format: ListFileFormat) -> Response {
+    let (media_type, extension) = match format {
+        ListFileFormat::Csv => ("text/csv; charset=utf-8", "csv"),
+        _ => (XLSX, "xlsx"),
+    };
+    let mut response = bytes(content, media_type);
+    if let Ok(value) = HeaderValue::from_str(&format!("attachment; filename=\"{name}.{extension}\"")) {
+        response.headers_mut().insert(header::CONTENT_DISPOSITION, value);
+    }
+    response
+}
+
 /// Builds a 200 JSON response.
 pub(crate) fn json(value: &impl Serialize) -> Response {
     with_status(StatusCode::OK, value)
@@ -92,6 +106,8 @@ pub(crate) const SANDBOX_POLICY: &str = "default-src 'none'; frame-ancestors 'no
 
 pub(crate) const BINARY: &str = "application/octet-stream";
 pub(crate) const JSON: &str = "application/json";
+pub(crate) const CSV: &str = "text/csv";
+pub(crate) const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 pub(crate) const JPEG: &str = "image/jpeg";
 pub(crate) const ANCHOR: &str = "application/vnd.medproof.anchor";
 pub(crate) const UPDATE: &str = "application/vnd.medproof.update";

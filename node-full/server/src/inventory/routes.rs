@@ -1,4 +1,4 @@
-//! Endpoints for stock, reorder levels, wards and statistics.
+//! Endpoints for stock, reorder levels, wards, settings and statistics.
 
 use crate::{
     access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
@@ -15,9 +15,13 @@ use medproof_pharmacy::{
         quarantine::{HoldRelease, HoldsPlaced, NewHolds, QuarantineList},
         stock::{OpenedPacks, OwnStock, Statistics},
     },
-    queries::stock::types::{StockCard, StockLines, StockTasks},
+    domain::{
+        controlled::{ControlledChange, ControlledMedicines},
+        settings::{PharmacySettings, SettingsChange},
+    },
+    queries::stock::types::{StockCard, StockLines, StockTasks, Transfers},
 };
-use medproof_platform::permission::{CARE_PROVIDERS, STOCK_READERS, SUPPLY_CHAIN};
+use medproof_platform::permission::{ALL_STAFF, CARE_PROVIDERS, MAINTAIN_MEDICINES, STOCK_READERS, SUPPLY_CHAIN};
 use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -74,6 +78,29 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns a medicine's stock card, newest first")
         .staff(STOCK_READERS)
         .returns::<StockCard>(),
+    Route::get("/v1/stock/transfers", |method| on(method, stock::transfers))
+        .summary("Lists a period's moves between locations, for transfer slips")
+        .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine])
+        .returns::<Transfers>(),
+    Route::get("/v1/stock/controlled", |method| on(method, handlers::controlled))
+        .summary("Lists the controlled medicines")
+        .staff(STOCK_READERS)
+        .returns::<ControlledMedicines>(),
+    Route::post("/v1/stock/controlled", |method| on(method, handlers::set_controlled))
+        .summary("Marks a medicine as controlled, or removes the mark")
+        .allow(MAINTAIN_MEDICINES)
+        .body::<ControlledChange>()
+        .returns::<ControlledMedicines>(),
+    Route::get("/v1/settings", |method| on(method, handlers::settings))
+        .summary("Returns the member's pharmacy settings")
+        .staff(ALL_STAFF)
+        .returns::<PharmacySettings>(),
+    Route::post("/v1/settings", |method| on(method, handlers::change_settings))
+        .summary("Changes the member's pharmacy settings")
+        .staff(&[Pharmacist, Admin])
+        .members(SUPPLY_CHAIN)
+        .body::<SettingsChange>()
+        .returns::<PharmacySettings>(),
     Route::get("/v1/stock/tasks", |method| on(method, stock::tasks))
         .summary("Lists the questions that wait for a pharmacist")
         .staff(STOCK_READERS)

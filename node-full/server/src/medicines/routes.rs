@@ -5,7 +5,7 @@ use crate::{
     http::{
         handler::on,
         query::describe,
-        response::JSON,
+        response::{CSV, JSON, XLSX},
         route::{KIB, MIB, Route},
     },
     medicines::{
@@ -106,7 +106,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/export/{list}", |method| on(method, export::export))
         .summary("Exports medicines, lots or stock as a spreadsheet")
         .staff(STOCK_READERS)
-        .produces(&["text/csv", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"]),
+        .produces(&[CSV, XLSX]),
     Route::post("/v1/medicines/link", |method| on(method, handlers::link))
         .summary("Links two codes of one medicine for the member's own stock, or separates them")
         .allow(LINK_CODES)

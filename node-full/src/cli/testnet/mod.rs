@@ -99,7 +99,7 @@ async fn execute(context: &CommandContext, nodes: &mut [TestnetProcess], line: &
                 output: context.output,
                 attempt: Arc::clone(&context.attempt),
                 warnings: context.warnings.clone(),
-                contract_override: None,
+                extra_headers: Vec::new(),
             };
             return block_in_place(|| status::perform(&node_context));
         }

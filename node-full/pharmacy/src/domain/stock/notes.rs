@@ -13,6 +13,8 @@ use serde::{Deserialize, Serialize};
 pub(crate) enum MovementNote {
     /// The papers or the reason, such as a supplier and a delivery note.
     Document(Vec<String>),
+    /// The papers of a goods receipt, and the ID under which its costs are stored.
+    Receipt(Vec<String>, [u8; 32]),
     /// A counted box gets its serial. Nothing moves, so the card leaves the event out.
     Identification,
 }

@@ -29,7 +29,7 @@ use medproof_ledger::{
 };
 use medproof_platform::{
     api::{page::Page, problem::Problem},
-    history,
+    countersigner, history,
     submit::actor::RequestActor,
 };
 use medproof_rules::body::Act;
@@ -88,6 +88,7 @@ pub fn read(
             line_balance: contents.quantity(balance),
             balance: has_one_unit.then(|| contents.quantity(total)),
             staff: origin.staff,
+            countersigner: origin.countersigner,
             document: (!origin.papers.is_empty()).then(|| origin.papers.join(" · ")),
         });
     }
@@ -102,6 +103,7 @@ fn line(key: &StockKey, contents: PackContents) -> (String, Location, u64) {
 /// The person and the papers behind a movement.
 struct Origin {
     staff: Option<String>,
+    countersigner: Option<String>,
     papers: Vec<String>,
     is_correction: bool,
 }
@@ -111,17 +113,18 @@ fn origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Or
     if row.key.is_serialised {
         return event_origin(book, member, row);
     }
-    let JournalEntry { kind, staff, details, .. } = journal::entry(book.rows(), member, row.position)?;
+    let JournalEntry { kind, staff, countersigner, details, .. } = journal::entry(book.rows(), member, row.position)?;
     if kind == EntryKind::Receipt && details.serial.is_some() {
         let is_correction = details.reason.as_deref() == Some(BATCH_CORRECTED);
         return Ok(is_correction.then(|| Origin {
             staff: Some(staff),
+            countersigner,
             papers: Vec::from_iter(details.serial),
             is_correction,
         }));
     }
     let papers = [details.supplier, details.delivery_note, details.reason, details.serial].into_iter().flatten();
-    Ok(Some(Origin { staff: Some(staff), papers: papers.collect(), is_correction: false }))
+    Ok(Some(Origin { staff: Some(staff), countersigner, papers: papers.collect(), is_correction: false }))
 }
 
 fn event_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Origin>, Problem> {
@@ -132,14 +135,15 @@ fn event_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
     }
     let papers = match MovementNote::find(book.rows(), member, &body.idempotency)? {
         Some(MovementNote::Identification) => return Ok(None),
-        Some(MovementNote::Document(papers)) => papers,
+        Some(MovementNote::Document(papers) | MovementNote::Receipt(papers, _)) => papers,
         None => match items::affected_by(&body.act).as_slice() {
             [CanonicalItem::Pack(pack)] => vec![pack.serial.as_str().to_owned()],
             _ => Vec::new(),
         },
     };
     let staff = RequestActor::find(book.rows(), member, &body.idempotency)?.map(|actor| actor.subject);
-    Ok(Some(Origin { staff, papers, is_correction }))
+    let countersigner = countersigner::find(book.rows(), member, &body.idempotency)?;
+    Ok(Some(Origin { staff, countersigner, papers, is_correction }))
 }
 
 fn kind(flows: StockFlows) -> &'static str {

@@ -1,6 +1,7 @@
-//! One view of all of a member's stock: its lines, a medicine's stock card, and the pharmacist's tasks.
+//! One view of all of a member's stock: its lines, a medicine's stock card, transfers, and the pharmacist's tasks.
 
 pub mod card;
 pub mod lines;
 pub mod tasks;
+pub mod transfers;
 pub mod types;

@@ -80,6 +80,9 @@ pub struct CardEntry {
     pub balance: Option<Quantity>,
     /// The person or client application, if this node knows it.
     pub staff: Option<String>,
+    /// The second person who confirmed it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub countersigner: Option<String>,
     /// The supplier and the delivery note, or the reason.
     pub document: Option<String>,
 }
@@ -124,4 +127,48 @@ pub enum TaskKind {
     OverdueOrder,
     /// Packs cannot be split, because their size is unknown: `POST /v1/medicines/change`.
     UnknownPackSize,
+}
+
+/// The moves between a member's locations in a period.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Transfers {
+    /// The number of transfers on all pages.
+    pub total: usize,
+    /// One page of transfers, newest first.
+    pub transfers: Vec<Transfer>,
+}
+
+/// The goods that one request moved to one location.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+#[schemars(rename = "StockTransfer")]
+pub struct Transfer {
+    /// The number for its slip: `L` and the event's log index, or `J` and the number of its first journal entry.
+    pub number: String,
+    /// The time, in Unix ms.
+    pub time_ms: u64,
+    /// The person or client application, if this node knows it.
+    pub staff: Option<String>,
+    /// The site number of the ward that got the goods, or null for the store.
+    pub to: Option<u64>,
+    /// The goods.
+    pub lines: Vec<TransferLine>,
+}
+
+/// The quantity of one batch that left one location.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+#[schemars(rename = "StockTransferLine")]
+pub struct TransferLine {
+    /// The product's code.
+    pub product: String,
+    /// The batch number.
+    pub lot: String,
+    /// The batch's expiry date, `YYYY-MM-DD`.
+    pub expiry: String,
+    /// The site number of the ward that it left, or null for the store.
+    pub from: Option<u64>,
+    /// The quantity.
+    pub quantity: Quantity,
 }

@@ -1,6 +1,9 @@
 //! Dispensing to a patient, and reversing it.
 
-use crate::domain::medicines::types::quantity::{Quantity, RequestedQuantity};
+use crate::domain::{
+    medicines::types::quantity::{Quantity, RequestedQuantity},
+    prescriptions::types::PrescriptionCheck,
+};
 use medproof_platform::api::warning::Warning;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -35,6 +38,15 @@ pub struct DispenseRequest {
     /// raises an alert.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_shortfall: bool,
+    /// The ID of the `MedicationRequest` to fill. Needed if several fit. It is checked even if the member's check is off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prescription: Option<String>,
+    /// The reason for dispensing even if the prescription check objects. It goes into the patient's record.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub override_reason: Option<String>,
+    /// The number under which the hospital's own system knows this dispensing, for the export of trace codes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
 }
 
 /// Request to reverse a dispensing, or a part of it.
@@ -122,6 +134,9 @@ pub struct DispensingRecord {
     /// The booking, if it was from stock without serials.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub counted: Option<CountedDispensing>,
+    /// The result of the prescription check, in the response to the dispensing itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prescription_check: Option<PrescriptionCheck>,
 }
 
 /// A dispensing whose patient is unknown, because the node was recovered from an older backup.

@@ -4,6 +4,7 @@ use crate::domain::medicines::types::{
     MedicineInfo, TemperatureLimits,
     quantity::{PackContents, Quantity},
 };
+use crate::domain::prices::types::DeliveryPrice;
 use medproof_core::{info::ProductInfo, leaf::StorageLimits};
 use medproof_platform::api::warning::Warning;
 use schemars::JsonSchema;
@@ -43,6 +44,9 @@ pub struct NewDelivery {
     /// each, which tells the sender how many packs arrived.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub advices: Vec<String>,
+    /// The cost of each product, in the member's currency. Defaults to the order's prices.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub prices: Vec<DeliveryPrice>,
 }
 
 /// One pack, one case, or a number of packs without serials.
@@ -213,6 +217,12 @@ pub struct GoodsReceipt {
     pub is_complete: bool,
     /// The packs by batch and action.
     pub lines: Vec<ReceiptLine>,
+    /// The currency of the prices, if a line has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub currency: Option<String>,
+    /// The sum of the amounts, if every received line has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub total: Option<String>,
     /// The warnings of all lines.
     #[serde(default)]
     pub warnings: Vec<Warning>,
@@ -239,6 +249,15 @@ pub struct ReceiptLine {
     /// The site number of the ward that received them. Absent for the store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ward: Option<u64>,
+    /// The expiry date, `YYYY-MM-DD`. Absent in receipts of earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expiry: Option<String>,
+    /// The cost of one pack, if it is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub price: Option<String>,
+    /// The cost of the line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub amount: Option<String>,
 }
 
 /// A page of goods receipts, newest first.

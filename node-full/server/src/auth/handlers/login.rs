@@ -41,7 +41,7 @@ pub(crate) async fn log_in(
     bytes: Bytes,
 ) -> HandlerResult {
     let login: LoginCredentials = request::json(&context, &bytes)?;
-    let authenticated = login::authenticate(&app.audit, &app.accounts, &app.openid, &login, address_key(origin)).await;
+    let authenticated = login::authenticate(&app.audit, &app.accounts, &app.openid, &login, origin.address_key()).await;
     let authenticated = authenticated.map_err(|error| refused(&app, &login, origin, error))?;
     Ok(response::json(&login::start_session(&app.node, &app.audit, &app.accounts, &authenticated)?))
 }
@@ -59,7 +59,7 @@ pub(crate) async fn begin_openid(
     bytes: Bytes,
 ) -> HandlerResult {
     let OpenIdLoginRequest { back } = request::json(&context, &bytes)?;
-    Ok(response::json(&block_in_place(|| app.openid.begin(back, address_key(origin))).map_err(with_retry_after)?))
+    Ok(response::json(&block_in_place(|| app.openid.begin(back, origin.address_key())).map_err(with_retry_after)?))
 }
 
 /// Renews a session, or ends it.
@@ -80,7 +80,7 @@ pub(crate) async fn password(
     bytes: Bytes,
 ) -> HandlerResult {
     let new: NewPassword = request::json(&context, &bytes)?;
-    app.accounts.change_password(&new, address_key(origin)).await.map_err(with_retry_after)?;
+    app.accounts.change_password(&new, origin.address_key()).await.map_err(with_retry_after)?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
@@ -133,14 +133,6 @@ pub(crate) fn secret_response(status: StatusCode, account: &impl Serialize) -> R
     let mut response = response::with_status(status, account);
     response.extensions_mut().insert(DoNotCache);
     response
-}
-
-/// Returns the rate limit key for the client's IP address. Ignores any token, so that sending one does not give an
-/// attacker a fresh quota of guesses.
-pub(crate) fn address_key(origin: ClientOrigin) -> u64 {
-    match RateLimitKey::of(None, origin.address) {
-        RateLimitKey::Token(key) | RateLimitKey::Address(key) => key,
-    }
 }
 
 fn refused(app: &AppState, login: &LoginCredentials, origin: ClientOrigin, error: NodeError) -> Problem {

@@ -47,11 +47,13 @@ fn parameters(kind: FhirResourceType) -> Vec<Value> {
             ("medication.lot-number", "string"),
             STATUS,
             ("whenhandedover", "date"),
+            ("prescription", "reference"),
         ],
         FhirResourceType::Immunization => {
             &[PATIENT, ("vaccine-code", "token"), ("lot-number", "string"), STATUS, ("date", "date")]
         }
         FhirResourceType::Communication => &[PATIENT, STATUS, ("sent", "date")],
+        FhirResourceType::MedicationRequest => &[PATIENT, ("code", "token"), STATUS, ("authoredon", "date")],
         FhirResourceType::Patient | FhirResourceType::Medication => &[],
     };
     let indexed = SearchParameter::of(kind).iter().map(|parameter| (parameter.name(), parameter_type(*parameter)));

@@ -6,10 +6,7 @@
 mod view;
 
 use super::{headers, middleware, observe};
-use crate::{
-    auth::handlers::login::address_key,
-    status::{handlers, service::clock_guard},
-};
+use crate::status::{handlers, service::clock_guard};
 use axum::{
     Router,
     body::to_bytes,
@@ -75,7 +72,7 @@ impl ClockPage {
 
     async fn confirm(&self, request: Request) -> Result {
         let config = self.node.config();
-        let address = address_key(middleware::origin(&request, config.api.behind_proxy));
+        let address = middleware::origin(&request, config.api.behind_proxy).address_key();
         let body = timeout(config.api.timeouts.body_s.duration(), to_bytes(request.into_body(), MAX_FORM_BYTES)).await;
         let Ok(Ok(form)) = body else { return Err(NodeError::new(Code::AccessLogin)) };
         let [name, password, shown] = ["name", "password", "shown"].map(|name| field(&form, name).unwrap_or_default());

@@ -107,10 +107,12 @@ fn parameters(route: &Route) -> Vec<Value> {
             "The same key and body have the same answer for 30 days.",
         ));
         parameters.push(parameter("header", "MedProof-Override", false, OVERRIDE_HELP));
+        parameters.push(parameter("header", "MedProof-Countersigner", false, COUNTERSIGNER_HELP));
     }
     parameters
 }
 
+const COUNTERSIGNER_HELP: &str = "A second person: `badge=…` or `name=…&password=…`, form-encoded.";
 const OVERRIDE_HELP: &str = "Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded.";
 
 fn parameter(location: &str, name: &str, is_required: bool, about: &str) -> Value {

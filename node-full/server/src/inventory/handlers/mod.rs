@@ -1,4 +1,4 @@
-//! A member's own inventory data: wards, reorder levels and dispensing totals.
+//! A member's own inventory data: wards, reorder levels, controlled medicines, settings and dispensing totals.
 
 pub(crate) mod stats;
 pub(crate) mod stock;
@@ -10,6 +10,7 @@ use medproof_pharmacy::domain::stock::inventory::{
     service::{balance, overview},
     types::{NewWard, WardList},
 };
+use medproof_pharmacy::domain::{controlled, settings};
 use medproof_platform::api::problem::Problem;
 use tokio::task::block_in_place;
 
@@ -43,4 +44,35 @@ pub(crate) async fn set_level(State(app): State<SharedState>, context: RequestCo
 pub(crate) async fn monthly_totals(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     let member = context.caller()?.member;
     Ok(response::json(&block_in_place(|| balance::monthly_totals(&app.node, member))?))
+}
+
+/// Lists the controlled medicines.
+pub(crate) async fn controlled(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
+    Ok(response::json(&controlled::list(&app.node, context.caller()?.member)?))
+}
+
+/// Marks a medicine as controlled or removes the mark, and returns the updated list.
+pub(crate) async fn set_controlled(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (change, member) = (request::json(&context, &bytes)?, context.caller()?.member);
+    block_in_place(|| controlled::set(&app.node, member, &change))?;
+    controlled(State(app), context).await
+}
+
+/// Returns the settings.
+pub(crate) async fn settings(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
+    Ok(response::json(&settings::get(&app.node, context.caller()?.member)?))
+}
+
+/// Changes the settings.
+pub(crate) async fn change_settings(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (change, member) = (request::json(&context, &bytes)?, context.caller()?.member);
+    Ok(response::json(&block_in_place(|| settings::change(&app.node, member, &change))?))
 }

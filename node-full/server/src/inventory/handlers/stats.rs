@@ -4,6 +4,7 @@ use crate::http::{
     app_state::SharedState, params::PageParams, query::Query, request, request::RequestContext, response,
 };
 use axum::{extract::State, response::Response};
+use medproof_basics::messages::Language;
 use medproof_pharmacy::domain::stock::inventory::service::{balance, balance::BalanceQuery, overview, quarantine};
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
@@ -38,12 +39,25 @@ pub(crate) async fn stock(
 /// The period and product of a balance.
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct BalanceParams {
-    /// The first day, YYYY-MM-DD in UTC; defaults to the first day of the last day's month.
+    /// The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month.
     from: Option<String>,
     /// The last day; defaults to today.
     to: Option<String>,
     /// GTIN-14, or scheme:code.
     product: Option<String>,
+}
+
+impl BalanceParams {
+    /// Parses the parameters.
+    pub(crate) fn checked(&self, page: &PageParams, language: Language) -> Result<BalanceQuery, Problem> {
+        Ok(BalanceQuery {
+            from: self.from.as_deref().map(request::day).transpose()?,
+            to: self.to.as_deref().map(request::day).transpose()?,
+            product: self.product.as_deref().map(request::product).transpose()?,
+            page: page.checked()?,
+            language,
+        })
+    }
 }
 
 /// Returns the stock balance of a period.
@@ -53,14 +67,7 @@ pub(crate) async fn balance(
     query: Query<BalanceParams>,
     page: Query<PageParams>,
 ) -> Result<Response, Problem> {
-    let query = BalanceQuery {
-        from: query.from.as_deref().map(request::day).transpose()?,
-        to: query.to.as_deref().map(request::day).transpose()?,
-        product: query.product.as_deref().map(request::product).transpose()?,
-        page: page.checked()?,
-        language: context.language,
-    };
-    let member = context.caller()?.member;
+    let (query, member) = (query.checked(&page, context.language)?, context.caller()?.member);
     Ok(response::json(&block_in_place(|| balance::report(&app.node, member, &query))?))
 }
 

@@ -2,6 +2,7 @@
 
 use crate::http::{
     app_state::SharedState,
+    params::{PageParams, PeriodParams},
     query::Query,
     request::{self, MemberContext, RequestContext},
     response,
@@ -64,6 +65,17 @@ pub(crate) async fn card(
     let (member, page) = (context.caller()?.member, Page::new(query.offset, query.most)?);
     let lot = query.lot.as_deref().map(request::lot).transpose()?;
     Ok(response::json(&block_in_place(|| stock::card::read(&app.node, member, (&query.product, lot.as_ref()), page))?))
+}
+
+/// Lists a period's transfers.
+pub(crate) async fn transfers(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    period: Query<PeriodParams>,
+    page: Query<PageParams>,
+) -> Result<Response, Problem> {
+    let (member, period, page) = (context.caller()?.member, period.checked(&app.node)?, page.checked()?);
+    Ok(response::json(&block_in_place(|| stock::transfers::list(&app.node, member, period, page))?))
 }
 
 /// Lists the pharmacist's tasks.

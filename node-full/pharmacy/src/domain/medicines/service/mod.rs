@@ -40,6 +40,12 @@ use medproof_rules::{
 pub use pack_size::{pack_contents, units_of_product, units_per_pack};
 use search_index::SearchIndex;
 
+/// Returns the name under which patients' records show a medicine: both names and the strength.
+pub(crate) fn record_name(info: Option<&ProductInfo>) -> String {
+    let words = info.into_iter().flat_map(|info| [&*info.name_zh, &*info.name_en, &*info.strength]);
+    words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")
+}
+
 /// Parameters of a medicine search.
 pub struct MedicineQuery<'a> {
     /// Words that must all match. An empty text matches every product.

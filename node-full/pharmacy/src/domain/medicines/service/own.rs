@@ -8,6 +8,7 @@ use super::{
     links, pack_contents,
 };
 use medproof_basics::{
+    clock::format_day,
     db::{Json, Readable, Table, Transaction},
     error::Result,
     role::Role,
@@ -102,6 +103,16 @@ pub fn expiry(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode, 
         }
     }
     Ok(earliest)
+}
+
+/// Like [`expiry`], as `YYYY-MM-DD`. Empty if the batch is not on the ledger.
+pub(crate) fn expiry_text(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    lot: &Lot,
+) -> Result<String> {
+    index.lot(product, lot)?.map_or(Ok(String::new()), |leaf| expiry(index, member, product, &leaf).map(format_day))
 }
 
 /// Returns the earlier of the member's own date and the ledger's. A later correction by the issuer or a regulator

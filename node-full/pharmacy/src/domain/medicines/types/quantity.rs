@@ -134,6 +134,15 @@ impl BaseUnit {
         UNITS.iter().find(|row| row.3.split(' ').any(|stem| word.starts_with(stem))).map(|row| row.0)
     }
 
+    /// Returns true if `word` is exactly one of this unit's names or abbreviations, so `capful` is no capsule.
+    pub fn is_named(self, word: &str) -> bool {
+        let word = word.trim().trim_matches(['{', '}']).to_lowercase();
+        let is_word = |name: &str| word == name || word.strip_suffix('s') == Some(name);
+        let Some((_, english, chinese, stems)) = UNITS.iter().find(|row| row.0 == self) else { return false };
+        // In a Chinese pharmacy 件 is usually a case.
+        (word == *chinese && self != Self::Pack) || english.iter().copied().chain(stems.split(' ')).any(is_word)
+    }
+
     /// Returns the word for `count` of these.
     pub fn name(self, count: u64, language: Language) -> &'static str {
         let Some((_, [one, many], chinese, _)) = UNITS.iter().find(|row| row.0 == self) else { return "" };

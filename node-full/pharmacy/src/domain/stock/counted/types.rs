@@ -29,6 +29,9 @@ pub struct JournalEntry {
     pub units: Option<EntryUnits>,
     /// The person or client application that booked it.
     pub staff: String,
+    /// The second person who confirmed it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub countersigner: Option<String>,
     /// The details that depend on the kind.
     #[serde(flatten)]
     pub details: EntryDetails,

@@ -5,7 +5,7 @@
 //!                                                        └─ after a crash: [`catch_up`] writes the record
 //! ```
 
-use super::{Handout, record::Given, returns, sync};
+use super::{Handout, admission::Goods, record::Given, returns, sync};
 use crate::{
     domain::{
         medicines::{
@@ -34,7 +34,11 @@ use medproof_basics::{
     keyring::{from_hex, to_hex},
     messages::Language,
 };
-use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
+use medproof_core::{
+    hash::Digest,
+    header::UnixMillis,
+    identity::{MemberId, PackId},
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::{invalid, problem::Problem, warning::Warning},
@@ -77,14 +81,26 @@ pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>
         amount => amount.unwrap_or(released),
     };
     let allows_shortfall = request.quantity.is_none() || request.allow_shortfall;
-    block_in_place(|| book(handout, Demand { named: &named, site, amount, allows_shortfall })).map(Some)
+    block_in_place(|| book(handout, Demand { named: &named, site, amount, allows_shortfall }, None)).map(Some)
 }
 
-/// Books a demand and writes its record.
-pub(super) fn book(handout: &Handout<'_>, demand: Demand<'_>) -> Result<DispensingRecord, Problem> {
+/// Books a demand and writes its record. `counted_box` is the scanned box, if it does not go on the ledger.
+pub(super) fn book(
+    handout: &Handout<'_>,
+    demand: Demand<'_>,
+    counted_box: Option<&PackId>,
+) -> Result<DispensingRecord, Problem> {
     let Handout { node, records, call, .. } = handout;
     let (member, batch) = (call.caller.member, &demand.named.batch);
-    let link = || handout.link(&link_key(node, member, &call.id, batch));
+    let link = || {
+        let view = node.view();
+        let contents = own::batch_contents(&view, &LedgerIndex::new(&view), &batch.key(member))?;
+        let units = demand.amount.units(contents)?.unsigned_abs();
+        handout.link(
+            &link_key(node, member, &call.id, batch),
+            &Goods { product: &batch.product, contents, units, counted_box },
+        )
+    };
     let dispensing = journal::dispense(node, booking(call), demand, link)?;
     let record = update_record(node, records, &dispensing)?;
     let view = node.view();
@@ -255,6 +271,7 @@ fn response(
         record: record.map(|record| record.to_string()),
         record_type: record_type.map(|kind| kind.name().to_owned()),
         counted: Some(CountedDispensing { entry: entry.number, site: entry.site, shortfall: dispensing.shortfall }),
+        prescription_check: None,
     })
 }
 

@@ -7,7 +7,7 @@
 //!
 //! If the ledger refuses the serial, the box goes back into the journal, so it is always counted once.
 
-use super::{Handout, counted, record::Given};
+use super::{Handout, admission::Goods, counted, record::Given};
 use crate::{
     domain::{
         medicines::{service::own, types::quantity::PackContents},
@@ -38,7 +38,8 @@ use medproof_basics::{
     caller::{Caller, StaffRole},
     clock::format_day,
     code::Code,
-    db::{Json, Scope, Table, Transaction},
+    db::{Json, Readable, Scope, Table, Transaction},
+    error::NodeError,
     identifiers::product_text,
     keyring::to_hex,
 };
@@ -135,13 +136,15 @@ fn begin(
         }));
     }
     // Check the patient before the books change.
-    handout.link(&DispensingKey::new(member, &call.id, &index.paths().pack(pack)))?;
+    let units = loose.unwrap_or_else(|| stock.contents.size());
+    let goods = Goods { product: &batch.product, contents: stock.contents, units, counted_box: Some(pack) };
+    handout.link(&DispensingKey::new(member, &call.id, &index.paths().pack(pack)), &goods)?;
     let delivery = delivery(&index, member, (pack, batch), (site, stock.contents))?;
     let is_booked = !writer::booked_under(&view, member, &call.id, EntryKind::Dispense)?.is_empty();
     if is_booked || stock.free() < stock.contents.size() || !adapters::can_record(node, member, &delivery)? {
         let amount =
             loose.filter(|_| stock.contents.size() > 1).map_or(Amount::packs(1), |loose| Amount { packs: 0, loose });
-        return counted::book(handout, Demand { named, site, amount, allows_shortfall: false }).map(Some);
+        return counted::book(handout, Demand { named, site, amount, allows_shortfall: false }, Some(pack)).map(Some);
     }
     warnings.extend((stock.held > 0).then_some(Warning::PartOnHold));
     let intent = Intent {
@@ -200,7 +203,9 @@ fn dispense_late(handout: &Handout<'_>, key: &(MemberId, PackId)) -> Result<Opti
     batch.require_usable(node, *member, Purpose::HandOut, None)?;
     let wanted = handout.amount_from(intent.contents)?;
     let link = DispensingKey::new(*member, &call.id, &index.paths().pack(pack));
-    handout.link(&link)?;
+    let units = wanted.map_or_else(|| intent.left(), NonZeroU16::get).into();
+    handout
+        .link(&link, &Goods { product: &batch.product, contents: intent.contents, units, counted_box: Some(pack) })?;
     let added = node.db().write(*member, |tx| {
         let Some(mut intent) = Identification::PENDING.get(tx, key)? else { return Ok(None) };
         let late = intent.add(call.id, wanted, node.clock().now())?;
@@ -232,7 +237,14 @@ fn dispense_late(handout: &Handout<'_>, key: &(MemberId, PackId)) -> Result<Opti
         record: record.map(|record| record.to_string()),
         record_type: record.map_or(Ok(None), |record| records.record_type(record))?.map(|kind| kind.name().to_owned()),
         counted: None,
+        prescription_check: None,
     }))
+}
+
+/// Returns true if the job of a box will send the dispensing of this request.
+pub(super) fn is_waiting(rows: &impl Readable, member: MemberId, request: &Digest) -> Result<bool, NodeError> {
+    let intents = Identification::PENDING.under(rows, &member).values().collect::<Result<Vec<_>, _>>()?;
+    Ok(intents.iter().flat_map(|intent| &intent.late).any(|(id, ..)| *id == request.0))
 }
 
 impl Intent {
@@ -240,12 +252,17 @@ impl Intent {
         Batch::find(index, &names::product(&self.product)?, &names::lot(&self.lot)?)
     }
 
+    /// Returns the units that are still in the box.
+    fn left(&self) -> u16 {
+        self.contents.per_pack.map_or(1, NonZeroU16::get) - self.late.iter().map(|late| late.1).sum::<u16>()
+    }
+
     /// Adds a dispensing unless it is a retry, and returns its units and time.
     fn add(&mut self, id: Digest, wanted: Option<NonZeroU16>, now: UnixMillis) -> Result<(u16, u64), Problem> {
         if let Some((_, amount, time_ms)) = self.late.iter().find(|(earlier, ..)| *earlier == id.0) {
             return Ok((*amount, *time_ms));
         }
-        let left = self.contents.per_pack.map_or(1, NonZeroU16::get) - self.late.iter().map(|late| late.1).sum::<u16>();
+        let left = self.left();
         let amount = wanted.map_or(left, NonZeroU16::get);
         if left == 0 || amount > left {
             return Err(Problem::new(if left == 0 {

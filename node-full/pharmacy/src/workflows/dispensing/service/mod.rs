@@ -1,13 +1,14 @@
 //! Dispensing to a patient: one operation that both submits the ledger event and writes the patient's record.
 //!
 //! ```text
-//! store the link to the patient ─► sign and send the event ─► write the record ─► respond
-//!                                            └─ after a crash: [`sync`] finds the event in the log and writes the record
+//! check, and store the link to the patient ─► sign and send the event ─► write the record ─► respond
+//!                                                       └─ after a crash: [`sync`] finds the event in the log and writes the record
 //! ```
 //!
 //! The ledger is authoritative: the stored link between a dispensing and a patient has no effect unless the event
 //! reaches the ledger or the outbox.
 
+pub mod admission;
 pub mod batch_correction;
 pub mod counted;
 pub mod counted_box;
@@ -24,7 +25,9 @@ use crate::{
         medicines::{service::own, types::quantity::PackContents},
         pack_history as history,
         pack_history::HistoryReader,
+        prescriptions::entry::patient_id,
         scanned,
+        settings::{self, PharmacySettings},
         stock::counted::{service::batch::Amount, types::BatchName},
     },
     workflows::{
@@ -53,12 +56,15 @@ use medproof_rules::{
     body::{SiteId, number},
 };
 use std::num::NonZeroU16;
+use tokio::task::block_in_place;
 pub(crate) use undo::has_reversible;
 pub use undo::{default_kind, undo, undo_items};
 
 /// A request to dispense, with everything that it needs.
 struct Handout<'a> {
     node: &'a Node,
+    submitter: Submitter<'a>,
+    settings: PharmacySettings,
     records: &'a PatientRecordStore,
     call: MemberRequest<'a>,
     patient: ResourceId,
@@ -107,21 +113,6 @@ impl Handout<'_> {
         self.amount_from(own::pack_contents_of(index, self.call.caller.member, &pack.product, full)?)
     }
 
-    /// Stores the patient and the actor of the request.
-    fn link(&self, key: &DispensingKey) -> Result<(), Problem> {
-        Ok(self
-            .records
-            .link_with(self.context(), key, self.patient, |tx| RequestActor::insert(tx, &self.call, false))?)
-    }
-
-    /// Like [`Self::link`], but waits without occupying a thread.
-    async fn link_async(&self, key: &DispensingKey) -> Result<(), Problem> {
-        Ok(self
-            .records
-            .link_async(self.context(), key, self.patient, |tx| RequestActor::insert(tx, &self.call, false))
-            .await?)
-    }
-
     fn context(&self) -> AccessContext<'_> {
         AccessContext { caller: self.call.caller, now: self.node.clock().now() }
     }
@@ -137,14 +128,13 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     request: &DispenseRequest,
 ) -> Result<DispensingRecord, Problem> {
     let call = actor::ensure_request_id(call)?;
-    let patient: ResourceId = request
-        .patient
-        .parse()
-        .map_err(|_| Problem::new(Code::RecordPatient).because("invalid.patient-id").advise("advice.find-patient"))?;
     if request.amount.is_some() && request.quantity.is_some() {
         return Err(invalid::parameter("amount").because("invalid.amount-and-quantity"));
     }
-    let handout = Handout { node: submitter.node, records, call, patient, site: params.site()?, request };
+    let (node, patient) = (submitter.node, patient_id(&request.patient)?);
+    let settings = settings::read(&node.view(), call.caller.member)?;
+    let handout = Handout { node, submitter, settings, records, call, patient, site: params.site()?, request };
+    let _running = handout.mark_running().await;
     let mut warnings = Vec::new();
     let mut done = match counted_box::dispense(submitter, &handout, &mut warnings).await? {
         Some(done) => done,
@@ -157,6 +147,7 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     }
     let repeat = counted::repeat_warning(submitter.node, records, call.caller.member, &done);
     done.warnings.extend(repeat.ok().flatten());
+    handout.report_check(&mut done)?;
     Ok(done)
 }
 
@@ -171,8 +162,11 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
     }
     let pack = scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?;
     let amount = handout.amount_from_pack(&LedgerIndex::new(&node.view()), &pack)?;
+    let (amount, goods) = handout.goods_from_pack(&pack, amount)?;
     let key = DispensingKey::new(call.caller.member, &call.id, &LedgerIndex::new(&node.view()).paths().pack(&pack));
-    handout.link_async(&key).await?;
+    if let Err(problem) = handout.link_async(&key, &goods).await {
+        return Err(pack_refusal(handout, params, &pack, &problem)?.unwrap_or(problem));
+    }
     let acted = send(submitter, call, params, &pack, (&request.code, amount)).await?;
     let history = HistoryReader::new(&LedgerIndex::new(&node.view())).read(&pack)?;
     let (dispensing, ledger) = match (history.find(&call.id), acted) {
@@ -186,6 +180,25 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
     };
     let record = sync::update_record_async(node, records, &key, &pack, &dispensing).await?;
     Ok(DispensingRecord { ledger, ..response(node, records, &pack, &dispensing, record)? })
+}
+
+/// Returns the pack's own refusal if the prescription check has refused it too. A copied or recalled pack must raise its
+/// alert, and must not invite an override.
+fn pack_refusal<S: ActionParams<Error = Problem>>(
+    handout: &Handout<'_>,
+    params: S,
+    pack: &PackId,
+    problem: &Problem,
+) -> Result<Option<Problem>, Problem> {
+    let view = handout.node.view();
+    let index = LedgerIndex::new(&view);
+    // The rules refuse any pack in a case, which a real dispensing takes out first.
+    if !admission::is_question(problem) || index.packed_in(&index.paths().pack(pack))?.is_some() {
+        return Ok(None);
+    }
+    let request = ActionRequest { kind: number::DISPENSE, call: handout.call, capacity: None, params };
+    let item = RequestItem { code: handout.request.code.clone(), amount: None };
+    block_in_place(|| packs::refusal(handout.submitter, request, item))
 }
 
 /// Lists the dispensings that the caller's member made from a pack.
@@ -279,6 +292,7 @@ fn response(
         record: record.map(|record| record.to_string()),
         record_type: record_type.map(|kind| kind.name().to_owned()),
         counted: None,
+        prescription_check: None,
     })
 }
 

@@ -1,6 +1,9 @@
 //! Builds the patient's record of a dispensing, for any kind of stock.
 
-use crate::domain::medicines::{service::own, types::quantity::BaseUnit};
+use crate::domain::medicines::{
+    service::{own, record_name},
+    types::quantity::BaseUnit,
+};
 use medproof_basics::{error::Result, messages::Language};
 use medproof_core::{
     header::UnixMillis,
@@ -27,8 +30,7 @@ impl Given<'_> {
     /// Builds the `MedicationDispense` or `Immunization`, with the member's own name and expiry date.
     pub(super) fn to_fhir(&self, index: &LedgerIndex<'_>, patient: ResourceId) -> Result<Value> {
         let info = own::info(index, self.member, self.product)?;
-        let words = info.iter().flat_map(|info| [&*info.name_zh, &*info.name_en, &*info.strength]);
-        let name = &words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+        let name = &record_name(info.as_ref());
         let leaf = index.lot(self.product, self.lot)?;
         let expiry = leaf.map(|leaf| own::expiry(index, self.member, self.product, &leaf)).transpose()?;
         let patient = &patient.to_string();

@@ -16,6 +16,7 @@ use super::{
 };
 use crate::{
     domain::{
+        prices::costs::RECEIPT_OF_ENTRY,
         stock::{
             counted::{service as bulk, types::EntryKind},
             notes::MovementNote,
@@ -193,7 +194,8 @@ impl<'a> Receiving<'a> {
             throttle::run(delivery, || Plan::new(submitter.node, call.caller.member, delivery, intent.source)).await;
         block_in_place(|| contracts::check(submitter.node, call.caller.member, &mut plan))?;
         require_ready(&plan, language)?;
-        let note = MovementNote::Document(delivery.supplier.iter().chain(&delivery.delivery_note).cloned().collect());
+        let papers = delivery.supplier.iter().chain(&delivery.delivery_note).cloned().collect();
+        let note = MovementNote::Receipt(papers, call.id.0);
         events::confirm_shipments(submitter, call, delivery, &plan, &note).await?;
         if intent.source != Source::Stock {
             events::record_outside_goods(submitter, call, delivery, language, &note).await?;
@@ -221,9 +223,10 @@ impl<'a> Receiving<'a> {
         let GoodsReceipt { supplier, delivery_note, order, staff, .. } = stored.receipt.clone();
         let papers = bulk::Delivery { supplier, delivery_note, order };
         let booking = bulk::Booking { member, staff: &staff, request };
-        bulk::append_once(tx, self.submitter.node, booking, EntryKind::Receipt, |journal| {
+        let entries = bulk::append_once(tx, self.submitter.node, booking, EntryKind::Receipt, |journal| {
             counted::book(self.submitter.node, journal, &papers, plan, progress.source)
         })?;
+        entries.iter().try_for_each(|entry| RECEIPT_OF_ENTRY.insert(tx, &(member, entry.number), &request))?;
         let goods = ordered_goods(&stored.receipt)?;
         if let Some(purchase) = progress.purchase.as_ref().filter(|_| !goods.is_empty()) {
             purchase.book_receipt(tx, &request, &goods, progress.override_reason.as_deref())?;

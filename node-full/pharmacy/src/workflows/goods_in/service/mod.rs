@@ -12,6 +12,7 @@ pub mod adapters;
 mod advices;
 mod checks;
 mod contracts;
+mod costs;
 mod counted;
 mod details;
 mod events;
@@ -210,7 +211,7 @@ fn new_receipt(
     if !lines.is_empty() && lines.iter().all(|line| line.action == ReceiptAction::InStock) {
         return Err(Problem::new(Code::RequestReceivedBefore));
     }
-    let receipt = GoodsReceipt {
+    let mut receipt = GoodsReceipt {
         number: receipts::next_number(tx, call.caller.member)?,
         time_ms: now.0,
         staff: call.caller.subject.clone(),
@@ -219,8 +220,11 @@ fn new_receipt(
         order: papers.order,
         is_complete: false,
         lines,
+        currency: None,
+        total: None,
         warnings: plan.lines.iter().flat_map(warnings).collect::<BTreeSet<_>>().into_iter().collect(),
     };
+    costs::save(tx, (node, call), (&delivery.prices, purchase, &plan), &mut receipt)?;
     let ordered_packs = if receipt.order.is_some() { recorded_packs(&plan) } else { Vec::new() };
     Ok(StoredReceipt { id: call.id.0, request: call.id.0, receipt, ordered_packs, resumed_ms: None })
 }

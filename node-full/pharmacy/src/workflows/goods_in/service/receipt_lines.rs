@@ -30,15 +30,33 @@ pub(super) fn of_plan(node: &Node, member: MemberId, plan: &Plan) -> Result<Vec<
             let size = line.units.or_else(|| plan.own.pack_sizes.get(&(product.clone(), lot.clone())).copied());
             let contents = size.map_or(contents, |size| contents.with_size(size));
             let key = (product_text(product), lot.as_str().to_owned(), action, line.units, ward);
-            let (whole, loose, _) = totals.entry(key).or_insert((0, 0, contents));
+            let (whole, loose, _, expiry) = totals.entry(key).or_insert((0, 0, contents, String::new()));
+            if expiry.is_empty() {
+                let printed = line.goods.as_ref().and_then(|goods| goods.expiry).map(format_day);
+                *expiry =
+                    printed.map_or_else(|| own::expiry_text(&LedgerIndex::new(&view), member, product, lot), Ok)?;
+            }
             *whole += u64::from(*packs);
             *loose += line.loose;
         }
     }
-    let lines = totals.into_iter().map(|((product, lot, action, units_per_pack, ward), (packs, loose, contents))| {
-        let quantity = Some(contents.quantity(packs.saturating_mul(contents.size()).saturating_add(loose)));
-        ReceiptLine { product, lot, action, packs, units_per_pack, quantity, ward }
-    });
+    let lines =
+        totals.into_iter().map(|((product, lot, action, units_per_pack, ward), (packs, loose, contents, expiry))| {
+            let expiry = Some(expiry).filter(|day| !day.is_empty());
+            let quantity = Some(contents.quantity(packs.saturating_mul(contents.size()).saturating_add(loose)));
+            ReceiptLine {
+                product,
+                lot,
+                action,
+                packs,
+                units_per_pack,
+                quantity,
+                ward,
+                expiry,
+                price: None,
+                amount: None,
+            }
+        });
     Ok(lines.collect())
 }
 

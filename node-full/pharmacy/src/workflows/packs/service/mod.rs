@@ -2,6 +2,7 @@
 //! reason.
 
 pub(crate) mod allowed;
+mod controlled;
 mod entry;
 pub mod goods;
 mod mismatch;
@@ -100,6 +101,21 @@ pub async fn act<S: ActionParams<Error = Problem>>(
     Ok(ActionResult { acted, left_out: entries.into_iter().map(ParsedItem::into_problem).collect() })
 }
 
+/// Returns the reason why the action would refuse one pack, and raises its alert. Sends nothing.
+pub(crate) fn refusal<S: ActionParams<Error = Problem>>(
+    submitter: Submitter<'_>,
+    ActionRequest { kind, call, capacity: named, params }: ActionRequest<'_, S>,
+    item: RequestItem,
+) -> Result<Option<Problem>, Problem> {
+    let action = PackAction { submitter, kind, call, capacity: capacity(kind, call.caller, named)?, params };
+    let mut entries = action.entries(vec![item]);
+    for (place, problem) in action.rejected_items(&mut entries)? {
+        action.refuse(entries.get_mut(place), problem)?;
+    }
+    action.raise_alerts(&entries)?;
+    Ok(entries.pop().and_then(ParsedItem::into_problem))
+}
+
 impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     fn entries(&self, items: Vec<RequestItem>) -> Vec<ParsedItem> {
         let view = self.submitter.node.view();
@@ -120,6 +136,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         if let Some(event) = submitter.sent.waiting(submitter.node, &call.id) {
             self.mark_skipped(&event, entries)?;
         }
+        self.require_countersigner(entries)?;
         let problems: Vec<_> = entries.iter().map(|entry| entry.problem.clone()).collect();
         let sent = match self.compare_with_order(entries).await {
             Ok(order) => self.send_valid_items(entries, order.as_ref()).await,

@@ -1,10 +1,10 @@
 //! Builds the input of a node contract. It never contains patients' data.
 
+use crate::domain::money::Money;
 use crate::domain::{
     stock::inventory::service::{levels, levels::dispensable_packs, overview},
     trade::{
         service::orders::{
-            Money,
             invoices::Invoice,
             summary,
             summary::{LastPurchase, OrderSummary, SummaryQuery},

@@ -8,6 +8,7 @@ use super::{
     location, scan, writer,
 };
 use crate::domain::{
+    controlled,
     restrictions::stock_holds,
     stock::counted::types::{EntryKind, RequestLine, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest},
     trade::service::orders::receipts::Purchase,
@@ -25,12 +26,14 @@ pub fn transfer(node: &Node, origin: Booking<'_>, request: &StockMoveRequest<Req
 /// Books a write-off.
 pub fn write_off(node: &Node, origin: Booking<'_>, request: &StockWriteOffRequest<RequestLine>) -> Booked {
     let lines = resolve(node, origin, request.location.as_deref(), &request.lines)?;
+    require_countersigner(node, origin, &lines)?;
     booking::write_off(node, origin, &request.reason, &lines)
 }
 
 /// Books a return to the supplier. The goods are outstanding on their order again.
 pub fn return_to_supplier(node: &Node, origin: Booking<'_>, request: &StockDeliveryRequest<RequestLine>) -> Booked {
     let lines = resolve(node, origin, request.location.as_deref(), &request.lines)?;
+    require_countersigner(node, origin, &lines)?;
     let delivery = delivery(request).checked()?;
     let goods = ordered_goods(&lines)?;
     let purchase = delivery.order.as_ref().map(|order| Purchase::find(node, origin.member, order)).transpose()?;
@@ -45,6 +48,11 @@ pub fn return_to_supplier(node: &Node, origin: Booking<'_>, request: &StockDeliv
         node.local_changes().note(origin.member, LocalChange::Orders);
     }
     Ok(entries)
+}
+
+fn require_countersigner(node: &Node, origin: Booking<'_>, lines: &[BookedLine]) -> Result<(), Problem> {
+    let products = lines.iter().map(|line| &line.product);
+    controlled::require_countersigner(&LedgerIndex::new(&node.view()), origin.member, products)
 }
 
 /// Lists the whole packs, because an order counts nothing smaller.

@@ -23,6 +23,7 @@ use medproof_platform::{
         service::details as audit_details,
         summary::{ChangeSummary, ChangedMedicine},
     },
+    countersigner,
 };
 use medproof_rules::body::SiteId;
 use serde_json::json;
@@ -148,6 +149,7 @@ impl JournalWriter<'_> {
             balance: after.packs(),
             units: Some(EntryUnits { change, balance: units, contents: after.contents }),
             staff: self.booking.staff.to_owned(),
+            countersigner: countersigner::current(),
             details,
             hash: String::new(),
         };

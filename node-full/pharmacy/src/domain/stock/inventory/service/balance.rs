@@ -11,12 +11,19 @@ use crate::domain::{
         },
     },
 };
-use medproof_basics::{clock::format_day, error::Result, messages::Language};
-use medproof_core::identity::{Day, MemberId, ProductCode};
+use medproof_basics::{
+    clock::{format_day, start_of_day},
+    error::Result,
+    messages::Language,
+};
+use medproof_core::{
+    header::UnixMillis,
+    identity::{Day, MemberId, ProductCode},
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names::product_text, page::Page, problem::Problem};
 use medproof_rules::Rule;
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, ops::Range};
 
 /// The parameters of a stock balance.
 pub struct BalanceQuery {
@@ -32,13 +39,33 @@ pub struct BalanceQuery {
     pub language: Language,
 }
 
+/// The days of a report, in the node's time zone.
+#[derive(Clone, Copy, Debug)]
+pub struct Period {
+    pub(crate) from: Day,
+    pub(crate) to: Day,
+}
+
+impl Period {
+    /// Checks the first and the last day. The default is the last day's month up to today.
+    pub fn new(node: &Node, from: Option<Day>, to: Option<Day>) -> std::result::Result<Self, Problem> {
+        let to = to.unwrap_or_else(|| node.today());
+        let from = from.unwrap_or_else(|| first_of_month(to));
+        if from > to {
+            return Err(invalid::value("from", &format_day(from), "invalid.period").with("expected", format_day(to)));
+        }
+        Ok(Self { from, to })
+    }
+
+    /// Returns the times in it.
+    pub(crate) fn times(self, node: &Node) -> Range<UnixMillis> {
+        start_of_day(node.time_zone(), self.from)..start_of_day(node.time_zone(), Day(self.to.0 + 1))
+    }
+}
+
 /// Builds the stock balance of `member`.
 pub fn report(node: &Node, member: MemberId, query: &BalanceQuery) -> std::result::Result<StockBalance, Problem> {
-    let to = query.to.unwrap_or_else(|| node.today());
-    let from = query.from.unwrap_or_else(|| first_of_month(to));
-    if from > to {
-        return Err(invalid::value("from", &format_day(from), "invalid.period").with("expected", format_day(to)));
-    }
+    let Period { from, to } = Period::new(node, query.from, query.to)?;
     let book = StockBook::open(node, member)?;
     let index = book.index();
     let mut figures = figures(&book, from, to)?;
@@ -92,9 +119,20 @@ pub(crate) fn product_name(
     Ok(if is_chinese { info.name_zh } else { info.name_en })
 }
 
+/// Like [`product_name`], followed by the strength.
+pub(crate) fn name_with_strength(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    language: Language,
+) -> Result<String> {
+    let strength = own::info(index, member, product)?.map(|info| info.strength).unwrap_or_default();
+    Ok(format!("{} {strength}", product_name(index, member, product, language)?).trim().to_owned())
+}
+
 /// Returns the figures in packs and in base units. Works backwards from today's stock, so that earlier years need not be
 /// read.
-fn figures(book: &StockBook, from: Day, to: Day) -> Result<BTreeMap<StockKey, [BalanceFigures; 2]>> {
+pub(crate) fn figures(book: &StockBook, from: Day, to: Day) -> Result<BTreeMap<StockKey, [BalanceFigures; 2]>> {
     let mut figures = BTreeMap::<StockKey, [BalanceFigures; 2]>::new();
     for (key, packs, units) in book.amounts(None)? {
         let unchanged = |count| BalanceFigures { opening: count, flows: StockFlows::default(), on_hand: count };

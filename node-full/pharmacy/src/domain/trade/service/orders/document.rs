@@ -1,7 +1,10 @@
-//! The document of an order: validation of new ones, parsing of free-form ones, exact prices and payable amounts.
+//! The document of an order: validation of new ones, parsing of free-form ones, and payable amounts.
 
 use super::product_key;
-use crate::domain::trade::types::orders::{NewOrder, NewOrderLine};
+use crate::domain::{
+    money::{Money, currency, minor_digits},
+    trade::types::orders::{NewOrder, NewOrderLine},
+};
 use medproof_basics::{clock, text};
 use medproof_core::identity::MemberId;
 use medproof_ledger::index::LedgerIndex;
@@ -9,7 +12,7 @@ use medproof_platform::api::{invalid, names, names::product_text, problem::Probl
 use medproof_rules::Rule;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::{collections::BTreeSet, fmt, num::NonZeroU32};
+use std::{collections::BTreeSet, num::NonZeroU32};
 
 /// The private contents of an order or an invoice.
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -24,15 +27,6 @@ pub(super) struct OrderDocument {
     pub(super) delivery_date: Option<String>,
     /// The lines. Empty if a free-form document has none that the node can read.
     pub(super) lines: Vec<NewOrderLine>,
-}
-
-/// An exact amount of money.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Money {
-    /// The amount in units of 10^-[`MAX_DECIMALS`].
-    units: u128,
-    /// The number of decimal places to show.
-    decimals: usize,
 }
 
 impl OrderDocument {
@@ -57,9 +51,7 @@ impl OrderDocument {
                 return Err(invalid::value("lines", &line.product, "invalid.order-duplicate"));
             }
             let price = line.price.as_deref().map(str::trim);
-            if let Some(price) = price.filter(|price| Money::parse(price).is_none()) {
-                return Err(invalid::value("price", price, "invalid.price"));
-            }
+            price.map(Money::typed).transpose()?;
             let name = line.name.as_deref().map(|name| checked_text("name", name)).transpose()?;
             let (product, price) = (product_text(&product), price.map(str::to_owned));
             lines.push(NewOrderLine { product, name, quantity: line.quantity, price });
@@ -86,49 +78,6 @@ impl OrderDocument {
             currency: text_field(document, "currency").and_then(|text| currency(text).ok()),
             delivery_date: text_field(document, "delivery_date").and_then(|text| date(text).ok()),
             lines: lines.unwrap_or_default(),
-        }
-    }
-}
-
-impl Money {
-    /// Parses a non-negative decimal number with a point, such as `12.50`.
-    pub(crate) fn parse(text: &str) -> Option<Self> {
-        let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-        let is_valid = (1..=MAX_WHOLE_DIGITS).contains(&whole.len())
-            && fraction.len() <= MAX_DECIMALS
-            && whole.bytes().chain(fraction.bytes()).all(|byte| byte.is_ascii_digit());
-        let units = is_valid.then(|| format!("{whole}{fraction:0<MAX_DECIMALS$}"))?.parse().ok()?;
-        Some(Self { units, decimals: fraction.len() })
-    }
-
-    /// Returns the amount in ten-thousandths, if it fits.
-    pub(crate) fn ten_thousandths(self) -> Option<i64> {
-        self.units.try_into().ok()
-    }
-
-    /// Multiplies by a quantity. The limits on digits and lines keep products and their sums below 2^96.
-    fn times(self, quantity: NonZeroU32) -> Self {
-        Self { units: self.units * u128::from(quantity.get()), ..self }
-    }
-
-    /// Rounds half up to `decimals` places.
-    fn rounded(self, decimals: usize) -> Self {
-        let step: u128 = (decimals..MAX_DECIMALS).map(|_| 10).product();
-        Self { units: (self.units + step / 2) / step * step, decimals }
-    }
-
-    fn plus(self, other: Self) -> Self {
-        Self { units: self.units + other.units, decimals: self.decimals.max(other.decimals) }
-    }
-}
-
-impl fmt::Display for Money {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let digits = format!("{:0width$}", self.units, width = MAX_DECIMALS + 1);
-        let (whole, fraction) = digits.split_at(digits.len() - MAX_DECIMALS);
-        match self.decimals {
-            0 => formatter.write_str(whole),
-            decimals => write!(formatter, "{whole}.{fraction:.decimals$}"),
         }
     }
 }
@@ -166,18 +115,6 @@ fn number(text: &str) -> Result<String, Problem> {
     limited_text("number", text, MAX_NUMBER_CHARS)
 }
 
-fn currency(text: &str) -> Result<String, Problem> {
-    let code = text.trim().to_ascii_uppercase();
-    let is_valid = code.len() == 3 && code.bytes().all(|byte| byte.is_ascii_uppercase());
-    if is_valid { Ok(code) } else { Err(invalid::value("currency", text, "invalid.currency")) }
-}
-
-/// Returns the number of decimal places of a currency's minor unit.
-fn minor_digits(currency: Option<&str>) -> usize {
-    let is_listed = |codes: &str| codes.split(' ').any(|code| Some(code) == currency);
-    MINOR_DIGITS.iter().find(|(_, codes)| is_listed(codes)).map_or(2, |(digits, _)| *digits)
-}
-
 fn date(text: &str) -> Result<String, Problem> {
     names::day(text.trim()).map(clock::format_day)
 }
@@ -192,16 +129,7 @@ fn read_line(line: &Value) -> Option<NewOrderLine> {
     })
 }
 
-/// The ISO 4217 currencies whose minor unit does not have two decimal places.
-const MINOR_DIGITS: [(usize, &str); 3] = [
-    (0, "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XOF XPF"),
-    (3, "BHD IQD JOD KWD LYD OMR TND"),
-    (4, "CLF UYW"),
-];
-
 const MAX_LINES: usize = 1_000;
-const MAX_DECIMALS: usize = 4;
-const MAX_WHOLE_DIGITS: usize = 12;
 const MAX_TEXT_CHARS: usize = 200;
 
 /// Maximum length of an order number. It is shorter than an ID, so the two cannot be confused.

@@ -21,14 +21,15 @@ pub mod view;
 
 use self::store::OUTSIDE_ORDERS;
 use super::{parties, submit_step};
+use crate::domain::money::Money;
 use crate::domain::trade::{
     service::orders::index::Orders,
     types::orders::{
         CancelOrderRequest, NewOrder, NewOrderLine, OrderLine, OrderNote, OrderStatus, PurchaseOrder, Supplier,
     },
 };
+pub(crate) use document::amount;
 pub use document::checked_text;
-pub(crate) use document::{Money, amount};
 use document::{OrderDocument, text_field};
 pub use expected::{overdue, suggest};
 use index::{OrderHead, cancellation_id};
@@ -141,6 +142,17 @@ pub fn show(node: &Node, member: MemberId, name: &str) -> Result<PurchaseOrder, 
     view::describe(orders, &Order::load(orders, find(orders, member, name, OrderRole::Either)?)?)
 }
 
+/// Returns the price that `buyer` pays for a pack under the order that a trade step belongs to.
+pub(crate) fn agreed_price(
+    orders: &Orders,
+    (buyer, step): (MemberId, TradeId),
+    product: &ProductCode,
+    currency: &str,
+) -> Result<Option<Money>, Problem> {
+    let Some(head) = orders.of_step(step)?.filter(|head| head.buyer == buyer) else { return Ok(None) };
+    Order::load(orders, head)?.price(&orders.index(), product, currency)
+}
+
 /// Cancels the outstanding part of an order, as its buyer or its seller. Cancelling again changes nothing.
 pub async fn cancel(
     submitter: Submitter<'_>,
@@ -218,6 +230,18 @@ impl Order {
             *quantities.entry(product).or_default() += u64::from(line.quantity.get());
         }
         Ok(Some(quantities))
+    }
+
+    /// Returns the price of one pack, if the order has exactly one for the product and it is in `currency`.
+    fn price(&self, index: &LedgerIndex<'_>, product: &ProductCode, currency: &str) -> Result<Option<Money>, Problem> {
+        let (key, mut prices) = (product_key(index, self.head.buyer, product)?, Vec::new());
+        for line in self.lines().filter(|_| self.currency() == Some(currency)).unwrap_or_default() {
+            if product_key(index, self.head.buyer, &names::product(&line.product)?)? == key {
+                prices.push(line.price.as_deref());
+            }
+        }
+        prices.dedup();
+        Ok(if let [Some(price)] = prices[..] { Money::parse(price) } else { None })
     }
 
     /// Returns the last day on which the goods arrive in time.

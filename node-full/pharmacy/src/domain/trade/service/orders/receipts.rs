@@ -14,6 +14,7 @@ use super::{
 };
 use crate::domain::{
     medicines::service::{own, pack_contents},
+    money::Money,
     trade::types::orders::Supplier,
 };
 use medproof_basics::{
@@ -130,6 +131,11 @@ impl Purchase {
     pub(crate) fn products(&self) -> Result<BTreeMap<ProductCode, ProductCode>, Problem> {
         let codes = self.order.lines().into_iter().flatten().map(|line| names::product(&line.product));
         codes.map(|code| code.and_then(|code| Ok((self.key(&code)?, code)))).collect()
+    }
+
+    /// Returns the ordered price of one pack in `currency`.
+    pub(crate) fn price(&self, product: &ProductCode, currency: &str) -> Result<Option<Money>, Problem> {
+        self.order.price(&self.orders.index(), product, currency)
     }
 
     /// Returns the code under which goods with `code` are compared with the order.

@@ -110,7 +110,19 @@ impl StockBook {
 
     /// Iterates over the movements of a product, newest first.
     pub(crate) fn card(&self, product: &ProductCode) -> impl Iterator<Item = Result<CardRow>> + use<'_> {
-        let rows = CARD.under(&self.rows, &(self.member, product.clone())).descending();
+        self.card_before(product, UnixMillis(u64::MAX))
+    }
+
+    /// Like [`Self::card`], without the movements from `end` on.
+    pub(crate) fn card_before(
+        &self,
+        product: &ProductCode,
+        end: UnixMillis,
+    ) -> impl Iterator<Item = Result<CardRow>> + use<'_> {
+        let rows = CARD
+            .under(&self.rows, &(self.member, product.clone()))
+            .before(&(self.member, product.clone(), end))
+            .descending();
         rows.map(|row| row.map(|((_, _, time, position, key), movements)| CardRow { time, position, key, movements }))
     }
 

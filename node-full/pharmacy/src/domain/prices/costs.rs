@@ -1,0 +1,119 @@
+//! The costs of receipts, and costs that a pharmacist enters later.
+
+use super::{Mark, Position, Price, types::NewCost};
+use crate::domain::{
+    medicines::service::{corrections::canonical, links, own},
+    money::Money,
+    settings,
+    stock::has_had,
+};
+use medproof_basics::{
+    db::{Json, Table},
+    error::NodeError,
+};
+use medproof_core::{
+    hash::Digest,
+    header::UnixMillis,
+    identity::{Lot, MemberId, ProductCode},
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::api::{invalid, names, problem::Problem};
+use serde::{Deserialize, Serialize};
+
+/// The costs that were entered for one medicine. Batch numbers are in upper case, and empty for all batches.
+#[derive(Default)]
+pub(crate) struct EnteredCosts {
+    /// Oldest first.
+    late: Vec<LateCost>,
+    /// The revaluations, oldest first.
+    pub(crate) revaluations: Vec<(UnixMillis, String, Price)>,
+}
+
+/// The cost of the earlier receipts that had none.
+#[derive(Deserialize, Serialize)]
+struct LateCost {
+    lot: String,
+    price: Price,
+    mark: Mark,
+}
+
+/// Enters a cost for the receipts without one, or revalues the stock on hand. `is_missing` tells whether a batch, or with
+/// `None` any batch, lacks a cost.
+pub fn enter(
+    node: &Node,
+    member: MemberId,
+    new: &NewCost,
+    is_missing: impl FnOnce(&ProductCode, Option<&Lot>) -> Result<bool, Problem>,
+) -> Result<(), Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let product = canonical(&index, new.product.trim())?;
+    let (currency, contents) = (settings::read(&view, member)?.currency, own::contents(&index, member, &product)?);
+    let price = Price::new(Money::typed(&new.price)?, &currency, contents.per_pack);
+    let codes = links::products(&index, member, &product)?;
+    let lot = new.lot.as_deref().map(|lot| names::lot(lot.trim())).transpose()?;
+    if let Some(lot) = &lot {
+        let had = codes.iter().map(|code| has_had(&index, member, code, Some(lot))).collect::<Result<Vec<_>, _>>()?;
+        had.contains(&true).then_some(()).ok_or_else(|| invalid::value("lot", lot.as_str(), "invalid.cost-batch"))?;
+    }
+    let is_missing = !new.revalue && is_missing(&product, lot.as_ref())?;
+    let lot = lot.map(|lot| lot.as_str().to_ascii_uppercase()).unwrap_or_default();
+    node.db().write(member, |tx| {
+        if new.revalue {
+            return Ok(REVALUATIONS.insert(tx, &(member, product, node.clock().now(), lot), &price)?);
+        }
+        let mut entered = LATE_COSTS.get(tx, &(member, product.clone()))?.unwrap_or_default();
+        if !is_missing {
+            let is_repeat = entered.last().is_some_and(|last| (&last.lot, &last.price) == (&lot, &price));
+            return is_repeat
+                .then_some(())
+                .ok_or_else(|| invalid::parameter("revalue").because("invalid.cost-entered"));
+        }
+        entered.push(LateCost { lot, price, mark: Mark::now(node, tx, member)? });
+        Ok(LATE_COSTS.insert(tx, &(member, product), &entered)?)
+    })
+}
+
+impl EnteredCosts {
+    /// Reads the costs in `currency` under all of a medicine's codes.
+    pub(crate) fn read(
+        index: &LedgerIndex<'_>,
+        member: MemberId,
+        codes: &[ProductCode],
+        currency: &str,
+    ) -> Result<Self, NodeError> {
+        let mut costs = Self::default();
+        for prefix in codes.iter().map(|code| (member, code.clone())) {
+            let (rows, current_size) = (index.view(), own::contents(index, member, &prefix.1)?.per_pack);
+            for cost in
+                LATE_COSTS.get(rows, &prefix)?.into_iter().flatten().filter(|cost| cost.price.currency == currency)
+            {
+                costs.late.push(LateCost { price: Price { current_size, ..cost.price }, ..cost });
+            }
+            for row in REVALUATIONS.under(rows, &prefix) {
+                let ((.., time, lot), price) = row?;
+                costs.revaluations.extend((price.currency == currency).then_some((
+                    time,
+                    lot,
+                    Price { current_size, ..price },
+                )));
+            }
+        }
+        costs.late.sort_by_key(|cost| cost.mark.time_ms);
+        costs.revaluations.sort_by_key(|(time, ..)| *time);
+        Ok(costs)
+    }
+
+    /// Returns the cost that was entered after a receipt. Without `receipt`, it is that of stock that came in no receipt.
+    pub(crate) fn of_batch(&self, lot: &str, receipt: Option<Position>) -> Option<&Price> {
+        let is_later = |cost: &LateCost| receipt.is_none_or(|position| !cost.mark.is_before(position));
+        self.late.iter().find(|cost| (cost.lot.is_empty() || cost.lot == lot) && is_later(cost)).map(|cost| &cost.price)
+    }
+}
+
+/// The cost of each product of a goods receipt, by the receipt's ID.
+pub(crate) const RECEIPT_COSTS: Table<(MemberId, Digest, ProductCode), Json<Price>> = Table::new("receipt-cost");
+/// The ID of the goods receipt that a journal entry belongs to.
+pub(crate) const RECEIPT_OF_ENTRY: Table<(MemberId, u64), Digest> = Table::new("stock-entry-receipt");
+const LATE_COSTS: Table<(MemberId, ProductCode), Json<Vec<LateCost>>> = Table::new("late-cost");
+const REVALUATIONS: Table<(MemberId, ProductCode, UnixMillis, String), Json<Price>> = Table::new("revaluation");

@@ -1,0 +1,162 @@
+//! Compares a period's dispensings with the trace codes that the hospital's system has uploaded. The list is not stored.
+
+use super::{
+    dispensings,
+    movements::Books,
+    types::{FindingKind, SaleKind, SaleLine, TraceCodeComparison, TraceCodeFinding},
+};
+use crate::domain::{pack_history::HistoryReader, scanned, stock::inventory::service::balance::Period};
+use medproof_basics::{clock::format_day, identifiers::product_text, messages::Language};
+use medproof_core::identity::{MemberId, PackId};
+use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
+use medproof_lists::{ListReadOptions, UploadedCode, printed_code, uploaded_codes};
+use medproof_platform::api::{invalid, problem::Problem};
+use medproof_records::PatientRecordStore;
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// One pack in the books and in the list.
+#[derive(Default)]
+struct Pack {
+    /// The dispensings of the period that were not undone.
+    dispensings: usize,
+    /// The units that patients still have from them.
+    units: i64,
+    has_return: bool,
+    last: Option<SaleLine>,
+    listed: Option<PackId>,
+    rows: Vec<u32>,
+    /// The number of rows that say that the whole pack was sold.
+    listed_whole: usize,
+}
+
+/// Reads the list in `file`, and reports every pack on which it differs from the books.
+pub fn compare(
+    (node, records): (&Node, &PatientRecordStore),
+    member: MemberId,
+    period: Period,
+    (file, options): (&[u8], &ListReadOptions),
+) -> Result<TraceCodeComparison, Problem> {
+    let listed = uploaded_codes(file, options).map_err(|cause| invalid::to_node_error(&cause))?;
+    let books = Books::open(node, member, period, None)?;
+    let mut sales = dispensings::read(&books, Language::English)?;
+    dispensings::add_notes(records, &mut sales, None)?;
+    let (mut packs, mut without_code) = (BTreeMap::<String, Pack>::new(), 0);
+    for line in sales.into_iter().map(|sale| sale.line) {
+        match line.code.clone() {
+            Some(code) => packs.entry(code).or_default().add(line),
+            None => without_code += usize::from(line.kind == SaleKind::Dispensing),
+        }
+    }
+    let (mut findings, mut matched) = (add_list(&books.book.index(), &listed, &mut packs)?, 0);
+    for (code, pack) in packs {
+        match pack.judge(&books)? {
+            Some((kind, time_ms)) => findings.push(pack.into_finding(kind, code, time_ms)),
+            None => matched += usize::from(pack.listed.is_some()),
+        }
+    }
+    findings.sort_by_key(|finding| (finding.kind, finding.is_split, finding.is_inpatient));
+    let mut counts = BTreeMap::new();
+    for finding in &findings {
+        *counts.entry(json!(finding.kind).as_str().unwrap_or_default().to_owned()).or_default() += 1;
+    }
+    findings.truncate(MAX_FINDINGS);
+    let [from, to] = [period.from, period.to].map(format_day);
+    Ok(TraceCodeComparison { from, to, listed: listed.len(), matched, without_code, counts, findings })
+}
+
+/// Adds the list's codes to `packs`, and returns a finding for each cell that names no pack.
+fn add_list(
+    index: &LedgerIndex<'_>,
+    listed: &[UploadedCode],
+    packs: &mut BTreeMap<String, Pack>,
+) -> Result<Vec<TraceCodeFinding>, Problem> {
+    let mut unreadable = Vec::new();
+    for uploaded in listed {
+        match scanned::confirmed_subject(index, &uploaded.code) {
+            Ok(ItemReference::Pack(id)) => {
+                let id = index.canonical_pack(&id)?.unwrap_or(id);
+                let pack = packs.entry(printed_code(&id)).or_default();
+                pack.rows.push(uploaded.row);
+                pack.listed_whole += usize::from(uploaded.is_split == Some(false));
+                pack.listed = Some(id);
+            }
+            Err(problem) if problem.is_server_error() => return Err(problem),
+            _ => {
+                let finding = Pack { rows: vec![uploaded.row], ..Pack::default() }.into_finding(
+                    FindingKind::Unreadable,
+                    String::new(),
+                    None,
+                );
+                unreadable.push(TraceCodeFinding { code: None, ..finding });
+            }
+        }
+    }
+    Ok(unreadable)
+}
+
+impl Pack {
+    fn add(&mut self, line: SaleLine) {
+        self.units += line.quantity.value;
+        match line.kind {
+            SaleKind::Dispensing => {
+                self.dispensings += 1;
+                self.last = Some(line);
+            }
+            SaleKind::Undo => self.dispensings = self.dispensings.saturating_sub(1),
+            SaleKind::Return => self.has_return = true,
+        }
+    }
+
+    /// Returns the finding, and the time of a dispensing outside the period.
+    fn judge(&self, books: &Books) -> Result<Option<(FindingKind, Option<u64>)>, Problem> {
+        let kind = match &self.listed {
+            None => (self.dispensings > 0 && self.units > 0).then_some(FindingKind::Missing),
+            Some(_) if self.has_return => Some(FindingKind::Returned),
+            Some(_) if self.dispensings > 0 => self.is_doubled(self.dispensings).then_some(FindingKind::Doubled),
+            Some(id) => return self.judge_by_ledger(books, id).map(Some),
+        };
+        Ok(kind.map(|kind| (kind, None)))
+    }
+
+    fn judge_by_ledger(&self, books: &Books, id: &PackId) -> Result<(FindingKind, Option<u64>), Problem> {
+        let index = books.book.index();
+        if index.canonical_pack(id)?.is_none() {
+            return Ok((FindingKind::Unknown, None));
+        }
+        let mut dispensings = HistoryReader::new(&index).read(id)?.dispensings;
+        dispensings.retain(|dispensing| dispensing.outstanding() > 0);
+        let (own, others): (Vec<_>, Vec<_>) = dispensings.iter().partition(|it| it.head.member == books.member);
+        let kind = match own.len() {
+            0 if !others.is_empty() => FindingKind::DispensedElsewhere,
+            0 if books.book.pack(id)?.is_some_and(|booked| booked.is_on_hand()) => FindingKind::InStock,
+            0 => FindingKind::NotDispensed,
+            count if self.is_doubled(count) => FindingKind::Doubled,
+            _ => FindingKind::OtherPeriod,
+        };
+        Ok((kind, own.last().map(|dispensing| dispensing.head.time.0)))
+    }
+
+    const fn is_doubled(&self, dispensings: usize) -> bool {
+        self.listed_whole > 1 || self.rows.len() > dispensings
+    }
+
+    fn into_finding(mut self, kind: FindingKind, code: String, time_ms: Option<u64>) -> TraceCodeFinding {
+        self.rows.truncate(MAX_ROWS);
+        let last = self.last.filter(|_| self.dispensings > 0);
+        TraceCodeFinding {
+            kind,
+            code: Some(code),
+            product: self.listed.map(|id| product_text(&id.product)).or_else(|| Some(last.as_ref()?.product.clone())),
+            rows: self.rows,
+            time_ms: last.as_ref().map(|line| line.time_ms).or(time_ms),
+            is_split: last.as_ref().is_some_and(|line| line.is_split),
+            is_inpatient: last.is_some_and(|line| line.is_inpatient),
+        }
+    }
+}
+
+const MAX_FINDINGS: usize = 10_000;
+
+/// Maximum number of rows that one finding names.
+const MAX_ROWS: usize = 20;

@@ -1,0 +1,155 @@
+//! Resolves a dispensing or reversal on the stock card into its packs, and finds the dispensing that a reversal undoes.
+
+use super::{
+    movements::{Books, Movement, position},
+    types::SaleKind,
+};
+use crate::domain::{
+    pack_history::{DispensingEvent, HistoryReader},
+    prices::Position,
+    stock::counted::{
+        service::{dispensing::Dispensing, journal},
+        types::EntryKind,
+    },
+};
+use medproof_basics::{error::Result, keyring::from_hex};
+use medproof_core::{
+    hash::Digest,
+    identity::{Lot, PackId},
+    log::LeafIndex,
+};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{self, CanonicalItem},
+};
+use medproof_platform::{history, submit::actor::RequestActor};
+use medproof_records::DispensingKey;
+use medproof_rules::body::{Act, number};
+
+/// The units that went to a patient from one pack or batch, or came back.
+pub(super) struct Handover {
+    pub(super) kind: SaleKind,
+    pub(super) pack: Option<PackId>,
+    pub(super) lot: Lot,
+    /// Negative for a reversal.
+    pub(super) units: i64,
+    pub(super) staff: Option<String>,
+    /// The place of the dispensing, which decides the price.
+    pub(super) sold_at: Position,
+    /// The key of the dispensing's link to its patient.
+    pub(super) link: DispensingKey,
+}
+
+/// Returns the position that decides a movement's selling price.
+pub(super) fn sold_at(books: &Books, movement: &Movement) -> Result<Position> {
+    let own = position(&movement.row);
+    if movement.flows.dispensed > 0 {
+        return Ok(own);
+    }
+    Ok(read(books, movement)?.first().map_or(own, |found| found.sold_at))
+}
+
+/// Lists the handovers of a movement. For an event, these are all of its batch, at any location.
+pub(super) fn read(books: &Books, movement: &Movement) -> Result<Vec<Handover>> {
+    if movement.row.key.is_serialised {
+        of_event(books, movement)
+    } else {
+        of_entry(books, movement).map(|found| vec![found])
+    }
+}
+
+fn of_entry(books: &Books, Movement { row, flows, .. }: &Movement) -> Result<Handover> {
+    let (rows, index, member) = (books.book.rows(), books.book.index(), books.member);
+    let entry = journal::entry(rows, member, row.position)?;
+    let id = entry.details.dispensing.as_deref().and_then(from_hex).map_or(Digest::ZERO, Digest);
+    let kind = match entry.kind {
+        EntryKind::Dispense => SaleKind::Dispensing,
+        EntryKind::Undo => SaleKind::Undo,
+        _ => SaleKind::Return,
+    };
+    let (mut pack, mut sold_at) = (None, Position::Journal(row.position));
+    if let Some(dispensing) = Dispensing::find(rows, member, &id)? {
+        sold_at = Position::Journal(dispensing.entry);
+    } else if let Some(event) =
+        index.find_by_request(member, &id)?.map_or_else(|| index.event_index(&id), |at| Ok(Some(at)))?
+    {
+        // Units from a pack with a serial come back as counted stock.
+        let packs = packs_of(&history::act_at(&index, event)?);
+        pack = if let [only] = &packs[..] { Some(only.clone()) } else { None };
+        sold_at = Position::Log(event.0);
+    }
+    let path = pack
+        .as_ref()
+        .map_or_else(|| index.paths().lot(&row.key.product, &row.key.lot), |pack| index.paths().pack(pack));
+    let link = DispensingKey::new(member, &id, &path);
+    Ok(Handover {
+        kind,
+        pack,
+        lot: row.key.lot.clone(),
+        units: flows.dispensed,
+        staff: Some(entry.staff),
+        sold_at,
+        link,
+    })
+}
+
+fn of_event(books: &Books, Movement { row, .. }: &Movement) -> Result<Vec<Handover>> {
+    let (index, member) = (books.book.index(), books.member);
+    let head = history::event_at(&index, LeafIndex(row.position))?.head().clone();
+    let body = history::body_at(&index, LeafIndex(row.position))?;
+    let request = if body.idempotency == Digest::ZERO { head.id() } else { body.idempotency };
+    let actor = RequestActor::find(books.book.rows(), member, &request)?;
+    let kind = match head.kind {
+        number::DISPENSE | number::DISPENSE_PARTLY => SaleKind::Dispensing,
+        _ if actor.as_ref().is_some_and(|actor| actor.is_return) => SaleKind::Return,
+        _ => SaleKind::Undo,
+    };
+    let units = |dispensing: &DispensingEvent| match &body.act {
+        Act::DispenseReturn(fields) => {
+            (fields.dispensing == dispensing.head.id()).then(|| -i64::from(fields.amount.get()))
+        }
+        Act::Undo(_) => (dispensing.returned_by == Some(request)).then(|| -i64::from(dispensing.amount)),
+        _ => (dispensing.head == head).then(|| dispensing.amount.into()),
+    };
+    let (mut reader, mut found) = (HistoryReader::new(&index), Vec::new());
+    for pack in packs_of(&body.act).into_iter().filter(|pack| pack.product == row.key.product) {
+        if lot_at(&index, &pack, row.position)?.is_some_and(|lot| lot != row.key.lot) {
+            continue;
+        }
+        let history = reader.read(&pack)?;
+        let Some((dispensing, units)) = history.dispensings.iter().find_map(|it| Some((it, units(it)?))) else {
+            continue;
+        };
+        found.push(Handover {
+            kind,
+            lot: books.book.pack(&pack)?.map_or_else(|| row.key.lot.clone(), |booked| booked.lot),
+            units,
+            staff: actor.as_ref().map(|actor| actor.subject.clone()),
+            sold_at: Position::Log(index.event_index(&dispensing.head.id())?.map_or(row.position, |at| at.0)),
+            link: DispensingKey::new(member, &dispensing.id, &index.paths().pack(&pack)),
+            pack: Some(pack),
+        });
+    }
+    Ok(found)
+}
+
+/// Returns the batch under which the event at `position` booked a pack. It may have been corrected since.
+fn lot_at(index: &LedgerIndex<'_>, pack: &PackId, position: u64) -> Result<Option<Lot>> {
+    let steps = index.custody(&index.paths().pack(pack))?;
+    let is_corrected = steps.iter().any(|(at, step)| at.0 > position && step.entry().kind == number::PACK_LOT_CORRECT);
+    if !is_corrected {
+        return Ok(index.item(&index.paths().pack(pack))?.and_then(|row| row.lot));
+    }
+    let names_lot = |kind| matches!(kind, number::PACK_RECORD | number::PACK_LOT_CORRECT);
+    let last = steps.iter().rfind(|(at, step)| at.0 < position && names_lot(step.entry().kind));
+    Ok(match last.map(|(at, _)| history::act_at(index, *at)).transpose()? {
+        Some(Act::PackRecord(fields)) => Some(fields.lot),
+        Some(Act::PackLotCorrect(fields)) => Some(fields.lot),
+        _ => None,
+    })
+}
+
+fn packs_of(act: &Act) -> Vec<PackId> {
+    let pack = |item| if let CanonicalItem::Pack(pack) = item { Some(pack) } else { None };
+    items::affected_by(act).into_iter().filter_map(pack).collect()
+}

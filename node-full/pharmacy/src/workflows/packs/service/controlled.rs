@@ -1,0 +1,43 @@
+//! The second person for actions that take controlled medicines out of stock. Reporting a theft never waits for one.
+
+use super::{PackAction, entry::ParsedItem};
+use crate::domain::{action::ActionParams, controlled};
+use medproof_ledger::{index::LedgerIndex, items::ItemReference};
+use medproof_platform::api::problem::Problem;
+use medproof_rules::body::number;
+use std::collections::BTreeSet;
+
+impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
+    /// Refuses the whole request if one of its packs, or a pack in one of its cases, needs a second person.
+    pub(super) fn require_countersigner(&self, entries: &[ParsedItem]) -> Result<(), Problem> {
+        let (view, member) = (self.submitter.node.view(), self.call.caller.member);
+        let index = LedgerIndex::new(&view);
+        let removes = matches!(
+            self.kind,
+            number::DISPENSE
+                | number::DISPENSE_PARTLY
+                | number::DESTROY
+                | number::WRITE_OFF_PARTLY
+                | number::SAMPLE
+                | number::TAKE_BACK
+                | number::SHIP
+                | number::RETURN
+                | number::RETURN_OUTSIDE
+                | number::EXPORT
+        );
+        if !removes || !controlled::lacks_countersigner(&index, member)? {
+            return Ok(());
+        }
+        let mut products = BTreeSet::new();
+        for (item, _) in entries.iter().filter_map(|entry| entry.read.as_ref().ok()) {
+            match item {
+                ItemReference::Pack(pack) => products.extend(index.canonical_pack(pack)?.map(|pack| pack.product)),
+                ItemReference::Unit(sscc) => {
+                    let contents = index.unit(*sscc)?.map(|unit| index.contents(unit)).transpose()?;
+                    products.extend(contents.into_iter().flatten().map(|(product, ..)| product));
+                }
+            }
+        }
+        controlled::require_countersigner(&index, member, &products)
+    }
+}

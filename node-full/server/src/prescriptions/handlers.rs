@@ -1,0 +1,81 @@
+//! Listing, entering and stopping prescriptions, and mapping their codes.
+
+use crate::http::{
+    app_state::SharedState,
+    idempotency::DoNotCache,
+    query::Query,
+    request::{self, MemberContext, RequestContext},
+    response,
+};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    http::StatusCode,
+    response::Response,
+};
+use medproof_pharmacy::{
+    domain::prescriptions::{codes, entry},
+    workflows::dispensing::service::admission,
+};
+use medproof_platform::api::problem::Problem;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tokio::task::block_in_place;
+
+type HandlerResult = Result<Response, Problem>;
+
+/// The patient whose prescriptions to list.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ListParams {
+    /// The ID of the FHIR `Patient`.
+    patient: String,
+    /// `true` also lists the newest 200 lines that are not open.
+    #[serde(default)]
+    all: bool,
+}
+
+/// Lists a patient's prescriptions.
+pub(crate) async fn list(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<ListParams>,
+) -> HandlerResult {
+    let reader = (context.caller()?, entry::patient_id(&query.patient)?);
+    Ok(response::json(&block_in_place(|| admission::prescriptions(app.submitter(), &app.records, reader, query.all))?))
+}
+
+/// Enters a prescription from paper.
+pub(crate) async fn enter(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
+    let (new, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
+    let entered = block_in_place(|| entry::enter(&app.node, &app.records, call, &new))?;
+    Ok(uncached(response::with_status(StatusCode::CREATED, &entered)))
+}
+
+/// Stops a line.
+pub(crate) async fn stop(
+    State(app): State<SharedState>,
+    Path(id): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (request, caller) = (request::json(&context, &bytes)?, context.caller()?);
+    Ok(uncached(response::json(&block_in_place(|| entry::stop(&app.node, &app.records, (caller, &id), &request))?)))
+}
+
+/// Lists the mappings.
+pub(crate) async fn mappings(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| codes::list(&app.node, member))?))
+}
+
+/// Stores or removes a mapping.
+pub(crate) async fn map_code(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+    let (mapping, member) = (request::json(&context, &bytes)?, context.caller()?.member);
+    Ok(response::json(&block_in_place(|| codes::set(&app.node, member, &mapping))?))
+}
+
+/// Keeps a response out of the idempotency cache, where it would survive the patient's erasure.
+fn uncached(mut response: Response) -> Response {
+    response.extensions_mut().insert(DoNotCache);
+    response
+}

@@ -1,0 +1,108 @@
+//! Prices, the month-end report, and the list, export and comparison of dispensings.
+
+use crate::{
+    http::{
+        app_state::SharedState,
+        params::{FormatParams, PageParams, PeriodParams},
+        query::Query,
+        request::{self, RequestContext},
+        response,
+    },
+    inventory::handlers::stats::BalanceParams,
+};
+use axum::{
+    body::Bytes,
+    extract::State,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use medproof_lists::ListReadOptions;
+use medproof_pharmacy::{
+    domain::prices::{costs, selling},
+    queries::sales::{comparison, dispensings, export, value},
+};
+use medproof_platform::api::problem::Problem;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tokio::task::block_in_place;
+
+type HandlerResult = Result<Response, Problem>;
+
+/// Lists the selling prices.
+pub(crate) async fn prices(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| selling::list(&app.node, member))?))
+}
+
+/// Sets a selling price.
+pub(crate) async fn set_price(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+    let (new, caller) = (request::json(&context, &bytes)?, context.caller()?);
+    block_in_place(|| selling::set(&app.node, caller, &new))?;
+    Ok(StatusCode::NO_CONTENT.into_response())
+}
+
+/// Enters a cost.
+pub(crate) async fn enter_cost(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+    let (new, member) = (request::json(&context, &bytes)?, context.caller()?.member);
+    block_in_place(|| {
+        costs::enter(&app.node, member, &new, |product, lot| value::lacks_cost(&app.node, member, product, lot))
+    })?;
+    Ok(StatusCode::NO_CONTENT.into_response())
+}
+
+/// Returns the month-end report.
+pub(crate) async fn value(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<BalanceParams>,
+    page: Query<PageParams>,
+) -> HandlerResult {
+    let (member, query) = (context.caller()?.member, query.checked(&page, context.language)?);
+    Ok(response::json(&block_in_place(|| value::report(&app.node, member, &query))?))
+}
+
+/// Lists a period's dispensings.
+pub(crate) async fn list(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<BalanceParams>,
+    page: Query<PageParams>,
+) -> HandlerResult {
+    let (member, query) = (context.caller()?.member, query.checked(&page, context.language)?);
+    Ok(response::json(&block_in_place(|| dispensings::list(&app.node, &app.records, member, &query))?))
+}
+
+/// Returns a period's dispensings as a file.
+pub(crate) async fn export(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    period: Query<PeriodParams>,
+    format: Query<FormatParams>,
+) -> HandlerResult {
+    let (caller, period, format) = (context.caller()?, period.checked(&app.node)?, format.checked()?);
+    let bytes = block_in_place(|| export::file((&app.node, &app.records), caller, period, (context.language, format)))?;
+    Ok(response::spreadsheet(bytes, "dispensings", format))
+}
+
+/// The part of a workbook to read.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct SheetParams {
+    /// The name of the sheet.
+    sheet: Option<String>,
+}
+
+/// Compares a period's dispensings with the list in the body.
+pub(crate) async fn compare(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    period: Query<PeriodParams>,
+    sheet: Query<SheetParams>,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (member, period) = (context.caller()?.member, period.checked(&app.node)?);
+    let mut options = ListReadOptions::default();
+    options.sheet.clone_from(&sheet.sheet);
+    Ok(response::json(&block_in_place(|| {
+        comparison::compare((&app.node, &app.records), member, period, (&bytes, &options))
+    })?))
+}
