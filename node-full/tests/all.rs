@@ -90,6 +90,8 @@ mod patient_merge;
 mod patients;
 mod pauses;
 mod peers;
+mod prescription_cli;
+mod prescription_kills;
 mod proposals;
 mod query_parameters;
 mod readings;

@@ -72,6 +72,7 @@ async fn the_full_demo_has_a_working_pharmacy() {
     hospital.check_orders_and_alerts().await;
     hospital.check_patients().await;
     hospital.check_contracts().await;
+    hospital.check_counter().await;
 }
 
 struct Hospital(TestNode);
@@ -165,6 +166,18 @@ impl Hospital {
         assert!(self.get("/v1/contracts/n1/activity").await.to_string().contains("matched, due on"));
         let proposals = self.list("/v1/contract-proposals", "proposals").await;
         assert_eq!((proposals.len(), &proposals[0]["order"]["lines"][0]["amount"]), (1, &json!("1044.00")));
+    }
+
+    async fn check_counter(&self) {
+        let found = self.list("/fhir/Patient?identifier=10003", "entry").await;
+        let path = format!("/v1/prescriptions?patient={}", found[0]["resource"]["id"].as_str().expect("an ID"));
+        let lines = self.list(&path, "lines").await;
+        assert_eq!((lines.len(), lines.iter().filter(|line| line["products"] == json!([])).count()), (3, 1));
+        assert_eq!(self.list("/v1/stock/controlled", "products").await.len(), 1);
+        let sum = &self.get("/v1/stock/value?from=2000-01-01").await["sum"];
+        let known = |column: &str| sum[column]["known"].as_str().expect("text").parse::<f64>().expect("an amount");
+        assert!(known("revenue") > known("sales") && known("sales") > 100_000.0, "{sum}");
+        assert!(sum["closing"]["amount"].is_null(), "some prices are missing: {sum}");
     }
 
     async fn check_patients(&self) {

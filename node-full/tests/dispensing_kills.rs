@@ -335,12 +335,12 @@ fn scan(serial: u64) -> String {
     format!("(01){GTIN}(21)B{serial}")
 }
 
-fn api_url(cli: &CliFixture) -> String {
+pub(crate) fn api_url(cli: &CliFixture) -> String {
     let run: Value = serde_json::from_slice(&fs::read(cli.data().join("run.json")).unwrap()).unwrap();
     run["local"].as_str().unwrap().to_owned()
 }
 
-fn read(response: Result<ureq::http::Response<ureq::Body>, ureq::Error>) -> Result<(u16, Value), String> {
+pub(crate) fn read(response: Result<ureq::http::Response<ureq::Body>, ureq::Error>) -> Result<(u16, Value), String> {
     let mut response = response.map_err(|cause| cause.to_string())?;
     let bytes = response.body_mut().read_to_vec().map_err(|cause| cause.to_string())?;
     Ok((response.status().as_u16(), serde_json::from_slice(&bytes).map_err(|cause| cause.to_string())?))
@@ -351,7 +351,7 @@ fn check_equal<T: PartialEq + std::fmt::Debug>(label: &str, found: T, expected: 
 }
 
 /// Tries until `attempt` succeeds. Returns its last error after [`TIMEOUT`].
-fn eventually<T>(mut attempt: impl FnMut() -> Result<T, String>) -> Result<T, String> {
+pub(crate) fn eventually<T>(mut attempt: impl FnMut() -> Result<T, String>) -> Result<T, String> {
     let deadline = Instant::now() + TIMEOUT;
     loop {
         match attempt() {

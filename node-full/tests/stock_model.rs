@@ -99,6 +99,19 @@ fn place_of(member: MemberId, row: &Value) -> Place {
     (member, BATCHES.iter().position(|(_, lot)| row["lot"] == *lot).unwrap(), row["ward"].as_u64())
 }
 
+/// Sets both medicines' price or cost. A member that has had no stock yet lacks no cost.
+async fn set_prices(node: &TestNode, member: MemberId, kind: &str, fen: i64) {
+    for (product, _) in &BATCHES[..2] {
+        let body = json!({ "product": product, "price": format!("{}.{:02}", fen / 100, fen % 100) }).to_string();
+        let set = node.call("POST", &format!("/v1/stock/{kind}"), Some(&token(node, member)), &body).await;
+        assert!(set.status == 204 || set.text().contains("lacks a cost"), "{}", set.text());
+    }
+}
+
+fn fen(amount: &Value) -> i64 {
+    amount.as_str().unwrap().replace('.', "").parse().unwrap()
+}
+
 fn batch(batch: usize) -> (ProductCode, Lot) {
     (ProductCode::from_gtin14(BATCHES[batch].0).unwrap(), Lot::new(BATCHES[batch].1).unwrap())
 }
@@ -126,6 +139,7 @@ impl Model {
             }
             let patient = json!({ "resourceType": "Patient", "name": [{ "text": "Example" }] }).to_string();
             let added = node.call("POST", "/fhir/Patient", Some(&token(&node, member)), &patient).await;
+            set_prices(&node, member, "prices", PRICE_FEN).await;
             patients.insert(member, added.headers["location"].to_str().unwrap().split('/').nth(3).unwrap().to_owned());
         }
         let (items, flows, accepted) = Default::default();
@@ -377,8 +391,39 @@ impl Model {
                 .into_iter()
                 .for_each(|flows| flows.retain(|(place, _), change| place.0 == member && *change != 0));
             assert_eq!(found, expected);
+            self.compare_value(member).await;
             self.compare_quarantine(member).await;
         }
+    }
+
+    /// Checks that each batch has the balance's units, and that its amounts add up and follow from the prices.
+    async fn compare_value(&self, member: MemberId) {
+        set_prices(&self.node, member, "costs", COST_FEN).await;
+        let balance = checked_rows(&self.node, member, "from=2000-01-01").await;
+        let report = get(&self.node, member, "/v1/stock/value?from=2000-01-01").await;
+        let rows = report["rows"].as_array().unwrap();
+        for row in rows {
+            let figure =
+                |name: &str| (row["figures"][name]["units"].as_i64().unwrap(), fen(&row["figures"][name]["amount"]));
+            let total = VALUE_COLUMNS.map(|(name, sign)| (figure(name).0 * sign, figure(name).1 * sign));
+            assert_eq!(
+                total.iter().fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1)),
+                figure("closing"),
+                "{row}"
+            );
+            let booked = |column: &str| -> i64 {
+                let own = balance.iter().filter(|other| other["lot"] == row["lot"]);
+                own.map(|other| other["units"][column].as_i64().unwrap()).sum()
+            };
+            assert_eq!([figure("closing").0, figure("sales").0], [booked("on_hand"), booked("dispensed")], "{row}");
+            for (name, _) in VALUE_COLUMNS {
+                assert_eq!(figure(name).1 * PRICED_UNITS, figure(name).0 * COST_FEN, "{name} {row}");
+            }
+            assert_eq!(figure("revenue").1 * PRICED_UNITS, figure("sales").0 * PRICE_FEN, "{row}");
+        }
+        let closing: i64 = rows.iter().map(|row| fen(&row["figures"]["closing"]["amount"])).sum();
+        assert_eq!(fen(&report["sum"]["closing"]["amount"]), closing);
+        assert_eq!(closing > 0, self.flows.keys().any(|(place, _)| place.0 == member && self.on_hand(*place) > 0));
     }
 
     async fn compare_quarantine(&self, member: MemberId) {
@@ -473,6 +518,13 @@ impl Model {
         }
     }
 }
+
+/// The medicines' pack size, and the cost and price of such a pack. It divides them, so no amount is rounded.
+const PRICED_UNITS: i64 = 24;
+const COST_FEN: i64 = 840;
+const PRICE_FEN: i64 = 1_320;
+const VALUE_COLUMNS: [(&str, i64); 6] =
+    [("opening", 1), ("purchases", 1), ("returns", -1), ("sales", -1), ("losses", -1), ("corrections", 1)];
 
 const ROUNDS: usize = 10;
 

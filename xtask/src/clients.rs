@@ -11,22 +11,22 @@ use std::process::Command;
 pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::PYTHON_PACKAGING, &setup::JVM];
 
 /// Uses HAPI FHIR and fhirpy to create, find and update a patient, to record a dispensing, and to find that dispensing
-/// by lot number.
+/// by lot number. HAPI also creates a prescription and finds its dispensing.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let node = DemoNode::start()?;
     let token = token(&node)?;
     let mut python = setup::package_python();
     python.arg(paths::root().join("tests/interop/fhir/hospital_system.py"));
-    check_client(run, "FHIR with fhirpy", python.arg(&node.url).arg(&token))?;
+    check_client(run, "FHIR with fhirpy", python.arg(&node.url).arg(&token), STEPS)?;
     if let Some(mut java) = java()? {
-        check_client(run, "FHIR with HAPI", java.arg(&node.url).arg(&token))?;
+        check_client(run, "FHIR with HAPI", java.arg(&node.url).arg(&token), STEPS + 2)?;
     }
     Ok(StageOutcome::Passed)
 }
 
-fn check_client(run: &mut TestRun, name: &str, client: &mut Command) -> Result {
+fn check_client(run: &mut TestRun, name: &str, client: &mut Command, expected: usize) -> Result {
     let steps = run.count_cases(client, name, |line| line == "ok")?;
-    if steps == STEPS { Ok(()) } else { Err(format!("{name}: {steps} of {STEPS} steps").into()) }
+    if steps == expected { Ok(()) } else { Err(format!("{name}: {steps} of {expected} steps").into()) }
 }
 
 /// Issues a machine token for a hospital system.

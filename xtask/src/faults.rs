@@ -13,9 +13,10 @@ struct FaultCounts {
 }
 
 /// The test name filter for each kind of fault, and the environment variable that sets how often the fault is injected.
-const FAULTS: [(&str, &str); 3] = [
+const FAULTS: [(&str, &str); 4] = [
     ("killed::", "MEDPROOF_NODE_KILLS"),
     ("dispensing_kills::", "MEDPROOF_NODE_KILLS"),
+    ("prescription_kills::", "MEDPROOF_NODE_KILLS"),
     ("flipped::", "MEDPROOF_NODE_FLIPS"),
 ];
 
@@ -35,7 +36,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         ["simulation"] => vec![(SIMULATION, "MEDPROOF_SEEDS", "0..1000".into())],
         _ => {
             let FaultCounts { kills, flips } = FaultCounts::read(arguments)?;
-            let faults = FAULTS.into_iter().zip([kills, kills, flips]).filter(|(_, count)| *count > 0);
+            let faults = FAULTS.into_iter().zip([kills, kills, kills, flips]).filter(|(_, count)| *count > 0);
             faults.map(|((test, variable), count)| (test, variable, count.to_string().into())).collect()
         }
     };

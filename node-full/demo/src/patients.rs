@@ -10,7 +10,9 @@ use crate::{
 use medproof_basics::{caller::StaffRole, error::Result, rows::RowStore};
 use medproof_core::{hash::Digest, header::UnixMillis, identity::PackId, leaf::Leaf};
 use medproof_ledger::{chain::Ledger, genesis_file::Role, index::LedgerIndex, node::Node};
-use medproof_records::{AccessContext, DispensedPack, FhirResource, FhirResourceType, PatientRecordStore};
+use medproof_records::{
+    AccessContext, BED_EXTENSION, DispensedPack, FhirResource, FhirResourceType, PatientRecordStore, WARD_EXTENSION,
+};
 use medproof_rules::body::{Act, RecordCommit};
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -56,11 +58,18 @@ pub async fn commit_records(year: &DemoYearGenerator) -> Result {
 pub(crate) fn admit(node: &Node) -> Result<Vec<String>> {
     let records = open_records(node);
     let patients = PATIENTS.into_iter().enumerate().map(|(number, (family, given, gender, born))| {
-        let patient = json!({
+        let mut patient = json!({
             "resourceType": "Patient", "gender": gender, "birthDate": born,
             "identifier": [{ "system": PATIENT_NUMBER_SYSTEM, "value": format!("{}", 10_001 + number) }],
             "name": [{ "family": family, "given": [given] }],
         });
+        if let Some(members) = patient.as_object_mut().filter(|_| number == INPATIENT) {
+            let place = [(WARD_EXTENSION, "呼吸内科 Respiratory"), (BED_EXTENSION, "12")];
+            members.insert(
+                "extension".into(),
+                place.iter().map(|(url, text)| json!({ "url": url, "valueString": text })).collect(),
+            );
+        }
         create(&records, node.genesis().time, FhirResourceType::Patient, &patient)
     });
     patients.collect()
@@ -119,6 +128,9 @@ const PATIENTS: [(&str, &str, &str, &str); 12] = [
     ("Taylor", "Henry", "male", "1966-06-25"),
     ("Evans", "Ruth", "female", "1938-10-14"),
 ];
+
+/// The index of the patient who has a ward and a bed.
+const INPATIENT: usize = 3;
 
 /// The FHIR identifier system for the hospital's patient numbers. The web console uses the same one.
 const PATIENT_NUMBER_SYSTEM: &str = "urn:medproof:patient-number";

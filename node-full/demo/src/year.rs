@@ -203,6 +203,7 @@ impl DemoYearGenerator {
         calendar.pharmacy_on(354).await?.receive_infusions().await?;
         calendar.pharmacy_on(355).await?.receive_trace_codes().await?;
         calendar.pharmacy_on(356).await?.use_infusions().await?;
+        calendar.pharmacy_on(357).await?.enter_prescriptions().await?;
         calendar.go_to(358).await?;
         self.recall().await?;
         calendar.pharmacy_on(359).await?.start_recall().await?;

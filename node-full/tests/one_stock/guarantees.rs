@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use std::time::Duration;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Arrival {
+pub(super) enum Arrival {
     Shipment,
     Case,
     Epcis,
@@ -70,7 +70,7 @@ impl Stock {
     }
 }
 
-async fn arrive(node: &TestNode, arrival: Arrival, number: u32) -> Stock {
+pub(super) async fn arrive(node: &TestNode, arrival: Arrival, number: u32) -> Stock {
     let hospital = Staff::of(node, HOSPITAL);
     let (mut product, lot, details) = (gtin(number), "AB12", tablets(&format!("Examplol {number}-")));
     let serials: Vec<_> = (0..PACKS).map(|position| format!("S{position}X")).collect();

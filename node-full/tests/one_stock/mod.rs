@@ -1,12 +1,16 @@
 //! Tests that every kind of stock follows the same rules.
 
+mod controlled;
 mod corrections;
 mod counter;
 mod guarantees;
 mod holds;
 mod medicines;
 mod model;
+mod prescription_suite;
+mod prescriptions;
 mod routes;
+mod sales;
 mod temperature;
 
 use crate::{

@@ -13,7 +13,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 /// Runs the loads, and stops the node.
 pub(super) fn measure(site: &Site<'_>, node: NodeProcess, results: &mut BenchResults) {
     let packs = (site.scale.dispensings / 10).min(10_000);
-    let [for_patients, for_ledger] = [(); 2].map(|()| site.hospital.connect(node.address).register(packs));
+    let [for_patients, for_ledger, checked, unchecked] =
+        [(); 4].map(|()| site.hospital.connect(node.address).register(packs));
     let paths: Vec<_> = for_ledger.iter().map(|code| format!("/v1/proofs?code={}", escaped(code))).collect();
     let mut rate = |name: &str, items: &[String], request: &(dyn Fn(&mut Counter<'_>, &str) + Sync)| {
         site.wait_until_idle(&node);
@@ -39,8 +40,17 @@ pub(super) fn measure(site: &Site<'_>, node: NodeProcess, results: &mut BenchRes
     let ledger = rate("dispensings, ledger only", &for_ledger, &|counter, code| {
         assert!(counter.post("/v1/packs/dispense", &json!([code]))["height"].is_u64());
     });
-    let patients =
-        rate("dispensings to patients", &for_patients, &|counter, code| counter.dispense(json!({ "code": code })));
+    let dispense = |counter: &mut Counter<'_>, code: &str| counter.dispense(json!({ "code": code }));
+    let patients = rate("dispensings to patients", &for_patients, &dispense);
+    site.hospital.connect(node.address).prescribe_to_all();
+    let switch =
+        |is_on| site.hospital.connect(node.address).post("/v1/settings", &json!({ "checks_prescriptions": is_on }));
+    switch(true);
+    let checked = rate("with the prescription check", &checked, &dispense);
+    switch(false);
+    // The runs before and after cancel out a drift in the machine's speed.
+    let unchecked = patients.midpoint(rate("without it again", &unchecked, &dispense));
+    results.add("with the check against without", (checked / unchecked, "×"), PerformanceTarget::AtLeast(0.9), None);
     results.add("peak memory since the start", (node.peak_mib(), "MiB"), PerformanceTarget::AtMost(512.0), None);
     node.stop();
 

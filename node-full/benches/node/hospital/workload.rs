@@ -121,6 +121,15 @@ impl Counter<'_> {
         self.register_lot(&product, &format!("B{}", self.hospital.new_id()), packs)
     }
 
+    /// Prescribes the medicine of [`Self::register`] to every patient.
+    pub(crate) fn prescribe_to_all(&mut self) {
+        let ([product, ..], patients) = (self.hospital.products(1), self.hospital.patients.read().unwrap().clone());
+        let lines = json!([{ "product": product, "quantity": { "value": 1_000, "unit": "pack" } }]);
+        for (_, patient) in patients {
+            self.post("/v1/prescriptions", &json!({ "patient": patient, "lines": lines }));
+        }
+    }
+
     /// Dispenses to a random patient.
     pub(crate) fn dispense(&mut self, mut item: Value) {
         item["patient"] = self.random_patient().1.into();

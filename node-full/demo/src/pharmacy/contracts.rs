@@ -102,7 +102,7 @@ impl Pharmacy<'_> {
     }
 }
 
-fn named(name: &str) -> Result<(usize, DemoMedicine)> {
+pub(super) fn named(name: &str) -> Result<(usize, DemoMedicine)> {
     region::medicine_named(name).ok_or_else(demo_error)
 }
 

@@ -55,6 +55,9 @@ impl Pharmacy<'_> {
         let lines: Value = INFUSIONS.iter().enumerate().map(line).collect();
         let delivery = json!({ "order": self.infusion_order(), "delivery_note": "DN-58213", "lines": lines });
         self.client.post(GoodsIn, "/v1/goods-in", &delivery).await?;
+        for (number, infusion) in INFUSIONS.iter().enumerate() {
+            self.set_price(&gtin(number), infusion.price).await?;
+        }
         for ((_, site, _), bags) in wards().zip(BAGS_PER_WARD) {
             self.year.wait_minutes(15);
             let lines = [self.infusion_line(0, bags), self.infusion_line(1, bags / 2)];
@@ -68,9 +71,10 @@ impl Pharmacy<'_> {
         for (number, (_, site, _)) in wards().take(BAGS_PER_WARD.len()).enumerate() {
             self.year.wait_minutes(25);
             let (infusion, patient) = (number % 2, self.patients.get(2 * number + 1).ok_or_else(demo_error)?);
+            let prescription = self.prescribe(patient, &gtin(infusion), 4, "静脉滴注，每日 1 袋 One bag a day").await?;
             let request = json!({
                 "product": gtin(infusion), "lot": self.infusion_batch(infusion).0, "location": site.0.to_string(),
-                "patient": patient, "amount": 2 + number % 3,
+                "patient": patient, "amount": 2 + number % 3, "prescription": prescription,
             });
             self.client.post(Nurse, "/v1/dispensings", &request).await?;
         }

@@ -5,6 +5,7 @@
 //! ```
 
 mod contracts;
+mod counter;
 mod formulary;
 mod incidents;
 mod infusions;
@@ -46,7 +47,7 @@ pub(crate) struct Pharmacy<'a> {
 }
 
 impl<'a> Pharmacy<'a> {
-    /// Plans the year, registers the medicines that the ledger lacks, and sets up wards and reorder levels.
+    /// Plans the year, registers the medicines that the ledger lacks, and sets up wards, prices and reorder levels.
     pub(crate) async fn open(year: &'a DemoYearGenerator, patients: &'a [String]) -> Result<Self> {
         let plan = PharmacyPlan::new(day_of(year.node.clock().now()))?;
         let pharmacy = Self { year, plan, client: StaffClient::new(&year.node)?, patients };
@@ -55,6 +56,7 @@ impl<'a> Pharmacy<'a> {
             pharmacy.client.post(Pharmacist, "/v1/wards", &json!({ "site": site.0, "name": name })).await?;
         }
         for entry in &pharmacy.plan.formulary {
+            pharmacy.set_price(&entry.medicine.gtin, entry.price).await?;
             let Some(level) = entry.reorder_level() else { continue };
             let level = json!({ "product": entry.medicine.gtin, "level": level });
             pharmacy.client.post(Pharmacist, "/v1/stock/levels", &level).await?;
@@ -75,6 +77,7 @@ impl<'a> Pharmacy<'a> {
     /// Carries out the rest of the plan, and switches the contracts on.
     pub(crate) async fn finish(mut self) -> Result {
         self.run_until(UnixMillis(u64::MAX)).await?;
+        self.enter_missing_costs().await?;
         self.use_contracts().await?;
         self.client.finish()
     }

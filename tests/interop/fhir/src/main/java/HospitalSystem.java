@@ -3,6 +3,11 @@ import ca.uhn.fhir.rest.api.SearchStyleEnum;
 import ca.uhn.fhir.rest.client.api.IGenericClient;
 import ca.uhn.fhir.rest.client.interceptor.BearerTokenAuthInterceptor;
 import ca.uhn.fhir.rest.gclient.StringClientParam;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Year;
 import java.util.Date;
 import org.hl7.fhir.r4.model.Bundle;
 import org.hl7.fhir.r4.model.ContactPoint.ContactPointSystem;
@@ -10,15 +15,17 @@ import org.hl7.fhir.r4.model.DateType;
 import org.hl7.fhir.r4.model.Medication;
 import org.hl7.fhir.r4.model.MedicationDispense;
 import org.hl7.fhir.r4.model.MedicationDispense.MedicationDispenseStatus;
+import org.hl7.fhir.r4.model.MedicationRequest;
 import org.hl7.fhir.r4.model.Patient;
 import org.hl7.fhir.r4.model.Reference;
 
 /** What a hospital's system does with HAPI FHIR: each step prints `ok`, or ends the program. */
 final class HospitalSystem {
   private static final String LOT = "HAPI-1";
+  private static final String PRESCRIBED = "06901234000993";
 
   /** The node's address and a token. */
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws Exception {
     FhirContext context = FhirContext.forR4();
     IGenericClient client = context.newRestfulGenericClient(arguments[0] + "/fhir");
     client.registerInterceptor(new BearerTokenAuthInterceptor(arguments[1]));
@@ -53,6 +60,38 @@ final class HospitalSystem {
         .where(new StringClientParam("medication.lot-number").matches().value(LOT)).returnBundle(Bundle.class).execute();
     MedicationDispense record = (MedicationDispense) reached.getEntryFirstRep().getResource();
     told("found by batch", reached.getEntry().size() == 1 && record.getSubject().getReference().endsWith(patient));
+
+    prescribe(client, arguments, patient);
+  }
+
+  /** Creates a prescription, lets the pharmacy fill it, and finds the dispensing. */
+  private static void prescribe(IGenericClient client, String[] node, String patient) throws Exception {
+    MedicationRequest order = new MedicationRequest();
+    order.setStatus(MedicationRequest.MedicationRequestStatus.ACTIVE).setIntent(MedicationRequest.MedicationRequestIntent.ORDER);
+    order.setSubject(new Reference("Patient/" + patient));
+    order.getMedicationCodeableConcept().addCoding().setSystem("https://id.gs1.org/01").setCode(PRESCRIBED);
+    order.getDispenseRequest().getQuantity().setValue(1).setUnit("pack");
+    String id = client.create().resource(order).execute().getId().getIdPart();
+    told("prescribed", client.read().resource(MedicationRequest.class).withId(id).execute().hasDispenseRequest());
+
+    String code = "(01)" + PRESCRIBED + "(17)" + (Year.now().getValue() + 2) % 100 + "1231(10)HAPI2(21)H1";
+    post(node, "/v1/goods-in", "{'lines': [{'code': '" + code + "', 'medicine': {'name_en': 'Hapirol', 'pack_size': '10 tablets'}}]}");
+    post(node, "/v1/dispensings", "{'patient': '" + patient + "', 'code': '" + code + "', 'prescription': '" + id + "'}");
+    Bundle filled = client.search().forResource(MedicationDispense.class)
+        .where(MedicationDispense.PRESCRIPTION.hasId("MedicationRequest/" + id)).returnBundle(Bundle.class).execute();
+    MedicationDispense record = (MedicationDispense) filled.getEntryFirstRep().getResource();
+    told("found by prescription", filled.getEntry().size() == 1 && record.getAuthorizingPrescriptionFirstRep().getReference().endsWith(id));
+  }
+
+  /** Sends a request of the pharmacy. The JSON has single quotes. */
+  private static void post(String[] node, String path, String json) throws Exception {
+    HttpRequest request = HttpRequest.newBuilder(URI.create(node[0] + path)).version(HttpClient.Version.HTTP_1_1)
+        .header("Authorization", "Bearer " + node[1]).header("Content-Type", "application/json")
+        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"'))).build();
+    HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() > 201) {
+      throw new IllegalStateException(path + ": " + response.body());
+    }
   }
 
   private static void told(String step, boolean isRight) {

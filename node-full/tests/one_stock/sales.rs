@@ -1,0 +1,176 @@
+//! Prices, the month-end report, and the export and comparison of trace codes.
+
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, Staff, batch_code, gtin,
+    prescriptions::{packs, request, with},
+    region, tablets, trace_code, units,
+};
+use crate::stock_balance::fields;
+use medproof_tests::calendar;
+use serde_json::{Value, json};
+
+impl Staff<'_> {
+    async fn set(self, path: &str, body: Value) {
+        let response = self.send(path, &body).await;
+        assert_eq!(response.status, 204, "{}", response.text());
+    }
+
+    async fn buy(self, product: &str, quantity: u32, price: &str) -> Value {
+        let line = json!({ "code": batch_code(product, "A1"), "quantity": quantity, "medicine": tablets("Examplol") });
+        self.post("/v1/goods-in", json!({ "lines": [line], "prices": [{ "price": price }] })).await
+    }
+
+    /// Returns the report's only row as `units amount` for each column.
+    async fn value(self) -> [String; 5] {
+        let report = self.get("/v1/stock/value?from=2020-01-01").await;
+        assert_eq!(report["total"], 1, "{report}");
+        ["purchases", "sales", "losses", "closing", "revenue"].map(|column| {
+            let figure = &report["rows"][0]["figures"][column];
+            format!("{} {}", figure["units"], figure["amount"].as_str().unwrap_or("missing"))
+        })
+    }
+
+    async fn receive_boxes(self, number: u32, name: &str, count: u32) -> Vec<String> {
+        let codes: Vec<_> = (0..count).map(|serial| trace_code(number, serial).1).collect();
+        let line =
+            |code| json!({ "code": code, "lot": "A1", "expiry": calendar::expiry_date(), "medicine": tablets(name) });
+        self.receive(codes.iter().map(line).collect()).await;
+        codes
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_dispensing_keeps_its_price_and_cost() {
+    let node = region().await;
+    let (staff, product) = (Staff::of(&node, HOSPITAL), gtin(1));
+    let patient = staff.patient().await;
+    let receipt = staff.buy(&product, 3, "10").await;
+    assert_eq!(fields(&receipt["lines"], &["price", "expiry"]), json!([["10.00", calendar::expiry_date()]]));
+    assert_eq!(receipt["total"], "30.00");
+    staff.set("/v1/stock/prices", json!({ "product": product, "price": "12.35" })).await;
+    let first = staff.post("/v1/dispensings", request(&patient, &product, packs(1))).await;
+    staff.buy(&product, 1, "13.01").await;
+    staff.set("/v1/stock/prices", json!({ "product": product, "price": "20" })).await;
+    staff.post("/v1/dispensings", request(&patient, &product, units(3))).await;
+    let lines = json!([{ "product": product, "lot": "A1", "quantity": 1 }]);
+    staff.post("/v1/stock/write-off", json!({ "lines": lines, "reason": "Wet" })).await;
+    assert_eq!(staff.value().await, ["40 43.01", "13 13.30", "10 11.00", "17 18.71", "13 18.35"]);
+    let sales = staff.get("/v1/sales?from=2020-01-01").await;
+    assert_eq!(fields(&sales["lines"], &["amount", "is_split"]), json!([["6.00", true], ["12.35", false]]));
+    // An undo takes back the dispensing's own price and cost.
+    staff.post("/v1/dispensings/undo", json!({ "dispensing": first["id"] })).await;
+    assert_eq!(staff.value().await, ["40 43.01", "3 3.30", "10 11.00", "27 29.71", "3 6.00"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_missing_price_is_never_zero() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let (product, patient) = (staff.counted(1, tablets("Examplol")).await, staff.patient().await);
+    staff.post("/v1/dispensings", request(&patient, &product, packs(1))).await;
+    assert_eq!(staff.value().await, ["100 missing", "10 missing", "0 0.00", "90 missing", "10 missing"]);
+    let sum = &staff.get("/v1/stock/value?from=2020-01-01").await["sum"]["closing"];
+    assert_eq!(sum, &json!({ "amount": null, "known": "0.00", "missing": 1 }));
+    for price in ["-1", "1.23456", "1e3", "", "12,5,0"] {
+        assert_eq!(
+            staff.refusal("/v1/stock/costs", json!({ "product": product, "price": price })).await,
+            "request.parameter"
+        );
+    }
+    staff.set("/v1/stock/costs", json!({ "product": product, "price": "2.00" })).await;
+    staff.set("/v1/stock/prices", json!({ "product": product, "price": "3.00" })).await;
+    assert_eq!(staff.value().await, ["100 20.00", "10 2.00", "0 0.00", "90 18.00", "10 missing"]);
+    staff.set("/v1/stock/costs", json!({ "product": product, "price": "1.00", "revalue": true })).await;
+    assert_eq!(staff.value().await, ["100 20.00", "10 2.00", "0 0.00", "90 9.00", "10 missing"]);
+    assert_eq!(
+        staff.refusal("/v1/stock/costs", json!({ "product": product, "price": "5" })).await,
+        "request.parameter"
+    );
+    // A cost that was entered earlier says nothing about a later delivery.
+    staff.counted(1, tablets("Examplol")).await;
+    assert_eq!(staff.value().await[0], "200 missing");
+    staff.set("/v1/stock/costs", json!({ "product": product, "price": "5" })).await;
+    assert_eq!(staff.value().await[0], "200 70.00");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn corrections_leave_no_false_amounts() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let (product, patient) = (staff.counted(1, tablets("Examplol")).await, staff.patient().await);
+    staff.set("/v1/stock/costs", json!({ "product": product, "price": "860" })).await;
+    staff.set("/v1/stock/prices", json!({ "product": product, "price": "10" })).await;
+    let mistake = staff.post("/v1/dispensings", request(&patient, &product, packs(2))).await;
+    staff.set("/v1/stock/costs", json!({ "product": product, "price": "8.60", "revalue": true })).await;
+    staff.post("/v1/dispensings/undo", json!({ "dispensing": mistake["id"] })).await;
+    staff.post("/v1/dispensings", request(&patient, &product, packs(1))).await;
+    assert_eq!(staff.value().await, ["100 8600.00", "10 8.60", "0 0.00", "90 77.40", "10 10.00"]);
+    let mut details = staff.get(&format!("/v1/medicines/details?product={product}")).await["info"].clone();
+    (details["product"], details["pack_size"]) = (json!(product), json!("30 tablets"));
+    staff.post("/v1/medicines/change", details).await;
+    assert_eq!(staff.value().await, ["300 8600.00", "30 8.60", "0 0.00", "270 77.40", "30 10.00"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pack_that_was_recorded_by_mistake_is_no_loss() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = staff.receive_boxes(1, "Examplol", 2).await;
+    staff.set("/v1/stock/costs", json!({ "product": trace_code(1, 0).0, "price": "35" })).await;
+    staff.post("/v1/packs/take-back", json!([codes[0]])).await;
+    assert_eq!(staff.value().await, ["10 35.00", "0 0.00", "0 0.00", "10 35.00", "0 0.00"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_uploaded_list_is_compared_with_the_dispensings() {
+    let node = region().await;
+    let (staff, other) = (Staff::of(&node, HOSPITAL), Staff::of(&node, OTHER_HOSPITAL));
+    let (codes, patient) = (staff.receive_boxes(1, "=1+1", 6).await, staff.patient().await);
+    let elsewhere = other.receive_boxes(2, "Otherol", 1).await.remove(0);
+    other.post("/v1/packs/dispense", json!([elsewhere])).await;
+    let mut done = Vec::new();
+    for code in &codes[..5] {
+        let one = with(json!({ "patient": patient, "code": code }), "reference", "@HIS-1");
+        done.push(staff.post("/v1/dispensings", one).await);
+    }
+    staff.post("/v1/dispensings/return", json!({ "dispensing": done[3]["id"], "code": codes[3] })).await;
+    staff.post("/v1/dispensings/undo", json!({ "dispensing": done[4]["id"], "code": codes[4] })).await;
+
+    let export = node.call("GET", "/v1/sales/export?format=csv", Some(&staff.token()), "").await.text();
+    assert_eq!(export.lines().count(), 8, "{export}");
+    assert!(export.contains("'=1+1") && export.contains("'@HIS-1") && export.contains("missing"), "{export}");
+    assert!(!export.contains(&patient));
+
+    let unknown = trace_code(1, 99).1;
+    let listed = [&codes[0], &codes[2], &codes[2], &codes[3], &codes[5], &elsewhere, &unknown, "王芳"];
+    let list = format!("姓名,药品追溯码,拆零标志\n{}", listed.map(|code| format!("王芳,{code},0\n")).concat());
+    let compared = staff.send_bytes("/v1/sales/compare", "application/octet-stream", list.into_bytes()).await;
+    let expected = json!([
+        ["dispensed-elsewhere", elsewhere],
+        ["doubled", codes[2]],
+        ["in-stock", codes[5]],
+        ["unknown", unknown],
+        ["unreadable", null],
+        ["missing", codes[1]],
+        ["returned", codes[3]],
+    ]);
+    assert_eq!(fields(&compared.json()["findings"], &["kind", "code"]), expected);
+    assert!(compared.json()["matched"] == 1 && !compared.text().contains("王芳"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_move_has_a_transfer_slip() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let ward = staff.post("/v1/wards", json!({ "name": "ICU" })).await["wards"][0]["site"].clone();
+    let (product, codes) = (staff.counted(1, tablets("Examplol")).await, staff.receive_boxes(2, "Otherol", 2).await);
+    staff
+        .post("/v1/stock/move", json!({ "lines": [{ "product": product, "lot": "A1", "quantity": 3 }], "to": "ICU" }))
+        .await;
+    staff.post("/v1/packs/ward-issue?ward=ICU", json!(codes)).await;
+    let transfers = staff.get("/v1/stock/transfers").await["transfers"].clone();
+    let summary = |slip: &Value| json!([slip["to"], slip["lines"][0]["from"], slip["lines"][0]["quantity"]["value"]]);
+    let mut found: Vec<_> = transfers.as_array().unwrap().iter().map(summary).collect();
+    found.sort_by_key(Value::to_string);
+    assert_eq!(found, [json!([ward, null, 20]), json!([ward, null, 30])]);
+}
