@@ -4,6 +4,7 @@ import createClient from "openapi-fetch";
 import { Refusal, Silence, toldIn } from "../../shared/hospital/node.js";
 import { tokenStore } from "../auth/token.js";
 import { currentLanguage } from "../i18n/language.js";
+import { askCountersigner, type Subject } from "./countersigner.js";
 import { takesIdempotencyKey } from "./operations.js";
 import type { components, paths } from "./schema.js";
 
@@ -36,7 +37,10 @@ export const isNotBackedUp = (response: Response): boolean => hasWarning(respons
 const hasWarning = ({ headers }: Response, warning: Schema<"RequestWarning">): boolean =>
   (headers.get("medproof-warning") ?? "").split(/,\s*/).includes(warning);
 
-/** Dispatches `unauthorized` when the node no longer accepts the token, and `quarantined` and `not-backed-up` for those warnings. */
+/**
+ * Dispatches `unauthorized` when the node no longer accepts the token, `quarantined` and `not-backed-up` for those
+ * warnings, and `countersigner-refused` for a second person's wrong credentials.
+ */
 export const apiEvents = new EventTarget();
 
 /** Idempotency keys of the changes whose outcome is unknown. A retry reuses the key, so the node acts only once. */
@@ -51,7 +55,7 @@ async function send(request: Request): Promise<Response> {
   if (token !== null && !isLogin) request.headers.set("authorization", `Bearer ${token}`);
   const change = isLogin ? undefined : await addIdempotencyKey(request, pathname);
   try {
-    const response = await fetchWhole(request);
+    const response = await fetchCountersigned(request);
     if (change) pendingKeys.delete(change);
     if (hasQuarantined(response)) apiEvents.dispatchEvent(new Event("quarantined"));
     if (isNotBackedUp(response)) apiEvents.dispatchEvent(new Event("not-backed-up"));
@@ -74,6 +78,26 @@ async function addIdempotencyKey(request: Request, pathname: string): Promise<st
   pendingKeys.set(change, key);
   request.headers.set(KEY_HEADER, key);
   return change;
+}
+
+/** Sends a request, and repeats it with a second person's credentials if the node asks for them. */
+async function fetchCountersigned(request: Request): Promise<Response> {
+  if (!request.headers.has(KEY_HEADER)) return fetchWhole(request);
+  let needed: Refusal | undefined;
+  for (;;) {
+    try {
+      return await fetchWhole(request.clone());
+    } catch (error) {
+      if (error instanceof Refusal && error.told.code === "request.countersigner-needed") needed = error;
+      else if (needed && error instanceof Refusal && /^access\.(countersigner|login-wait)$/.test(error.told.code))
+        apiEvents.dispatchEvent(new Event("countersigner-refused"));
+      else throw error;
+      const subject = { product: needed.told.product ?? "", body: (await request.clone().json()) as Subject["body"] };
+      const credentials = await askCountersigner(subject, error === needed ? undefined : error);
+      if (credentials === undefined) throw needed;
+      request.headers.set("medproof-countersigner", credentials);
+    }
+  }
 }
 
 async function fetchWhole(request: Request): Promise<Response> {

@@ -61,9 +61,8 @@ export async function loadMedicines(products: Iterable<string>): Promise<Map<str
 export const loadMedicineDetails = (product: string): Promise<Schema<"MedicineOverview">> =>
   body(api.GET("/v1/medicines/details", { params: { query: { product } } }));
 
-/** Returns a function that names the given products. It returns the code until the names have loaded. */
-export function useMedicineNames(products: Iterable<string>): (product: string) => string {
-  const language = useLanguage();
+/** Returns the given products' medicines, once they have loaded. */
+export function useMedicines(products: Iterable<string>): Map<string, Schema<"Medicine">> | undefined {
   const codes = [...new Set(products)].toSorted();
   const { data } = useQuery({
     queryKey: ["medicine-names", codes],
@@ -71,6 +70,13 @@ export function useMedicineNames(products: Iterable<string>): (product: string) 
     placeholderData: (previous) => previous,
     staleTime: STALE_MS,
   });
+  return data;
+}
+
+/** Returns a function that names the given products. It returns the code until the names have loaded. */
+export function useMedicineNames(products: Iterable<string>): (product: string) => string {
+  const language = useLanguage();
+  const data = useMedicines(products);
   return (product) => {
     const medicine = data?.get(product);
     return medicine ? medicineName(medicine, language) : productCode(product);
@@ -103,6 +109,11 @@ export function useWards(): UseQueryResult<Schema<"Ward">[]> {
     queryFn: async () => (await body(api.GET("/v1/wards"))).wards,
     staleTime: STALE_MS,
   });
+}
+
+/** Queries the pharmacy settings of the user's organisation. */
+export function useSettings(): UseQueryResult<Schema<"PharmacySettings">> {
+  return useQuery({ queryKey: ["pharmacy-settings"], queryFn: () => body(api.GET("/v1/settings")) });
 }
 
 const MAX_CODES = 100;

@@ -16,6 +16,7 @@ import { STAFF_ROLES } from "../i18n/common.js";
 import { setLanguage, useLanguage } from "../i18n/language.js";
 import { translate, useMessages } from "../i18n/messages.js";
 import { BackupNotice } from "./backup_notice.js";
+import { CountersignerDialog } from "./countersigner.js";
 import { canToggleManufacturing, setShowsManufacturing, useShowsManufacturing } from "./manufacturing.js";
 import { MESSAGES } from "./messages.js";
 import { SearchField } from "./search_field.js";
@@ -66,6 +67,7 @@ export function Frame(): ReactNode {
         </main>
         <DemoNotice />
       </div>
+      <CountersignerDialog />
       <ScrollRestoration />
     </div>
   );

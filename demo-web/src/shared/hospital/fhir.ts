@@ -10,6 +10,7 @@ export interface Patient {
   deceasedDateTime?: string;
   telecom?: { system?: string; value?: string }[];
   identifier?: { system?: string; value?: string }[];
+  extension?: { url: string; valueString?: string }[];
 }
 
 interface Coded {

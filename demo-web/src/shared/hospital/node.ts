@@ -10,6 +10,10 @@ export interface Told {
   contract?: number;
   /** True if the node accepts the request once the user has confirmed it. */
   isConfirmable?: boolean;
+  /** The IDs of the prescriptions that a refused dispensing was compared with. */
+  prescriptions?: string[];
+  /** The medicine that needs a second person. */
+  product?: string;
   /** What became of each thing, where the call was about many. */
   items?: Answered[];
 }
@@ -98,10 +102,10 @@ const posted = (body: BodyInit, type: string) => ({ method: "POST", body, header
 
 /** A problem as RFC 9457 has it, or as FHIR has it. */
 export function toldIn(answer: unknown): Told {
-  const { type, title, detail, next, contract, issue, items, is_confirmable: isConfirmable } = (answer ?? {}) as Answered & { issue?: Issue[]; items?: Answered[] };
+  const { type, title, detail, next, contract, issue, items, prescriptions, product, is_confirmable: isConfirmable } = (answer ?? {}) as Answered & { issue?: Issue[]; items?: Answered[]; prescriptions?: string[]; product?: string };
   const [first] = issue ?? [];
   if (first) return { code: first.details?.coding?.[0]?.code ?? "", title: first.details?.text ?? "", detail: first.diagnostics ?? "", next: "" };
-  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(contract !== undefined && { contract }), ...(items && { items }), ...(isConfirmable && { isConfirmable }) };
+  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(contract !== undefined && { contract }), ...(items && { items }), ...(prescriptions && { prescriptions }), ...(product && { product }), ...(isConfirmable && { isConfirmable }) };
 }
 
 interface Issue {

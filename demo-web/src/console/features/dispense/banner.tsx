@@ -8,7 +8,7 @@ import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { patientName } from "../patients/api.js";
 import { REPORT } from "./api.js";
-import { isPack, type Line } from "./lines.js";
+import { checkObjection, isPack, type Line } from "./lines.js";
 import { MESSAGES, OUTBOX_MESSAGES } from "./messages.js";
 import { OUTBOX_PATH, useDesk, useDeskState } from "./provider.js";
 import { useLineWords } from "./wording.js";
@@ -16,6 +16,7 @@ import { useLineWords } from "./wording.js";
 /** Shows the outcome of the latest scan. While scans wait for the node it is neutral, so an earlier green cannot be misread. */
 export function Banner({ onReport }: { onReport: (line: Line) => void }): ReactNode {
   const [t, outbox, words, user] = [useMessages(MESSAGES), useMessages(OUTBOX_MESSAGES), useLineWords(), useUser()];
+  const desk = useDesk();
   const { round, lines, latest, pending, needsConfirmation } = useDeskState();
   const line = lines.find(({ id }) => id === latest?.id);
   const show = (props: AlertProps): ReactNode => (
@@ -36,11 +37,15 @@ export function Banner({ onReport }: { onReport: (line: Line) => void }): ReactN
     ? { tone: "warning" as const, title: t("repeat"), detail: t("repeatDetail") }
     : words.outcome(line);
   const { outcome } = line;
+  const mayOverride = checkObjection(line) !== undefined;
   const isSuspect =
-    isPack(line) && (latest?.isRepeat || (outcome.state === "refused" && !("refusal" in outcome.cause)));
+    isPack(line) &&
+    !mayOverride &&
+    (latest?.isRepeat || (outcome.state === "refused" && !("refusal" in outcome.cause)));
   const action = (
     <Flex gap="small" wrap>
       {outcome.state === "queued" && <LinkButton to={OUTBOX_PATH}>{outbox("title")}</LinkButton>}
+      {mayOverride && <Button onClick={() => desk.override(line.id)}>{t("override")}</Button>}
       {isSuspect && <LinkButton to={paths.item(line.code)}>{t("journey")}</LinkButton>}
       {isSuspect && user.may(REPORT) && (
         <Button type={tone === "error" ? "primary" : "default"} danger onClick={() => onReport(line)}>

@@ -9,6 +9,7 @@ import { checkCode, dispense, type Dispensing, findMedicine, loadOutbox, parseQu
 import { ask, classify, decideBatch, decidePack, decideShelf, identify, refused } from "./decide.js";
 import {
   type Cause,
+  checkObjection,
   dispensingOf,
   hasWarning,
   isCountedBox,
@@ -116,7 +117,10 @@ export class Desk {
   }
 
   /** Dispenses a line with the user's answer to its question. */
-  answer(id: number, answer: Pick<Line, "quantity" | "shelf" | "allowsShortfall">): void {
+  answer(
+    id: number,
+    answer: Pick<Line, "quantity" | "shelf" | "allowsShortfall" | "prescription" | "overrideReason">,
+  ): void {
     if (this.#line(id).outcome.state !== "question") return;
     if (answer.shelf) this.#ward = answer.shelf.ward;
     this.#update(id, { ...answer, outcome: { state: "checking" } });
@@ -125,6 +129,18 @@ export class Desk {
         answer.shelf && (await decideShelf(this.#line(id), answer.shelf).catch((error: unknown) => refused({ error })));
       if (outcome) this.#settle(id, outcome);
       else await this.#send(id);
+    });
+  }
+
+  /** Asks for the reason to dispense a line that the prescription check has refused. */
+  override(id: number): void {
+    this.#enqueue(() => {
+      const line = this.#line(id);
+      const objection = checkObjection(line);
+      if (!objection || line.round !== this.#state.round || this.#state.needsConfirmation) return;
+      // The typed quantity has outlasted the refusal, and now belongs to this line again.
+      if (line.quantity) this.setNextAmount(undefined);
+      this.#update(id, { outcome: ask({ about: "override", objection }), isPinned: false });
     });
   }
 
@@ -298,6 +314,8 @@ export class Desk {
     } catch (error) {
       if (error instanceof Refusal && error.told.isConfirmable && line.shelf && !isPack(line))
         return this.#settle(id, ask({ about: "shortfall", shelf: line.shelf }));
+      if (error instanceof Refusal && error.told.code === "prescription.several")
+        return this.#settle(id, ask({ about: "prescription", ids: error.told.prescriptions ?? [] }));
       // A refused login says nothing about an earlier attempt.
       const isRefused = error instanceof Refusal && (error.isFinal || (!lost && [401, 403].includes(error.status)));
       this.#settle(id, isRefused ? refused({ error }) : { state: "unknown", error, request, key });

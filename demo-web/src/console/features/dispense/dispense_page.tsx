@@ -2,10 +2,12 @@ import { Alert, App, Button, Card, Flex, Input, Tabs } from "antd";
 import { memo, type ReactNode, useDeferredValue, useEffect, useLayoutEffect, useState } from "react";
 import { useSearchParams } from "react-router";
 import { CodeInput } from "../../components/fields.js";
+import { PrintDialog } from "../../components/printout.js";
 import { useMessages } from "../../i18n/messages.js";
 import { playSound } from "../../scanner/sounds.js";
 import { LeafletDialog } from "../leaflets/leaflet_dialog.js";
 import { patientName } from "../patients/api.js";
+import { DispensingLabel } from "../patients/label.js";
 import { PatientSearch } from "../patients/patient_search.js";
 import { Banner, Failures } from "./banner.js";
 import { MedicineByName } from "./by_name.js";
@@ -14,6 +16,7 @@ import { dispensingOf, type Line, lotOf, type Round, sourceOf } from "./lines.js
 import { MESSAGES } from "./messages.js";
 import { OpenedPacks } from "./opened.js";
 import { PatientBar } from "./patient_bar.js";
+import { OpenPrescriptions } from "./prescriptions.js";
 import { useDesk, useDeskScanner, useDeskState } from "./provider.js";
 import { Questions } from "./questions.js";
 import { ReportDialog } from "./report_dialog.js";
@@ -21,7 +24,7 @@ import { type Reversal, ReversalDialog } from "./reversal_dialog.js";
 import { useLineWords } from "./wording.js";
 
 interface OpenDialog {
-  kind: Reversal | "report" | "leaflet";
+  kind: Reversal | "report" | "leaflet" | "label";
   line: Line;
 }
 
@@ -58,6 +61,7 @@ export function DispensePage(): ReactNode {
       )}
       <Questions />
       <Failures />
+      {round && <OpenPrescriptions key={round.patient.id} round={round} />}
       <Card size="small">
         {round ? <ScanFields /> : <PatientSearch onSelect={desk.select} />}
         <Lists round={round} lines={listedLines} onDialog={setDialog} />
@@ -121,6 +125,7 @@ const Lists = memo(function Lists({
   const t = useMessages(MESSAGES);
   const onReverse = (line: Line, kind: Reversal): void => onDialog({ kind, line });
   const onLeaflet = (line: Line): void => onDialog({ kind: "leaflet", line });
+  const onLabel = (line: Line): void => onDialog({ kind: "label", line });
   const [params, setParams] = useSearchParams();
   const items = [
     ...(round
@@ -134,6 +139,7 @@ const Lists = memo(function Lists({
                 showsPatient={false}
                 onReverse={onReverse}
                 onLeaflet={onLeaflet}
+                onLabel={onLabel}
               />
             ),
           },
@@ -142,7 +148,7 @@ const Lists = memo(function Lists({
     {
       key: "all",
       label: t("allScans"),
-      children: <LineTable lines={lines} showsPatient onReverse={onReverse} onLeaflet={onLeaflet} />,
+      children: <LineTable lines={lines} showsPatient onReverse={onReverse} onLeaflet={onLeaflet} onLabel={onLabel} />,
     },
     { key: "opened", label: t("opened"), children: <OpenedPacks /> },
   ];
@@ -166,6 +172,12 @@ function LineDialog({ kind, line, onClose }: OpenDialog & { onClose: () => void 
     playSound("refusal");
     void message.warning(t("scanIgnored"));
   };
+  if (kind === "label")
+    return (
+      <PrintDialog onScan={onScan} onClose={onClose}>
+        <DispensingLabel recordId={dispensingOf(line)?.record ?? ""} />
+      </PrintDialog>
+    );
   if (kind === "leaflet") {
     const lot = line.check?.axes.lot_ledger ?? lotOf(line);
     return (

@@ -21,10 +21,11 @@ interface LineTableProps {
   showsPatient: boolean;
   onReverse?: (line: Line, kind: Reversal) => void;
   onLeaflet?: (line: Line) => void;
+  onLabel?: (line: Line) => void;
 }
 
 /** A table of scans and their outcomes. On narrow screens it has fewer columns, so that the result stays in sight. */
-export function LineTable({ lines, showsPatient, onReverse, onLeaflet }: LineTableProps): ReactNode {
+export function LineTable({ lines, showsPatient, onReverse, onLeaflet, onLabel }: LineTableProps): ReactNode {
   const [t, common, words, user] = [useMessages(MESSAGES), useMessages(COMMON), useLineWords(), useUser()];
   const leaflets = useMessages(LEAFLET_MESSAGES);
   const { md: isWide = true, xl: isWidest = true } = Grid.useBreakpoint();
@@ -43,6 +44,11 @@ export function LineTable({ lines, showsPatient, onReverse, onLeaflet }: LineTab
       {onLeaflet && line.medicine && (
         <Button type="link" size="small" onClick={() => onLeaflet(line)}>
           {leaflets("leaflet")}
+        </Button>
+      )}
+      {onLabel && isGiven(line) && dispensingOf(line)?.record_type === "MedicationDispense" && (
+        <Button type="link" size="small" onClick={() => onLabel(line)}>
+          {t("label")}
         </Button>
       )}
       {onReverse &&
@@ -92,7 +98,7 @@ export function LineTable({ lines, showsPatient, onReverse, onLeaflet }: LineTab
                 value: (line) => words.outcome(line).label,
                 render: result,
               },
-              { title: common("actions"), width: isWidest ? 240 : 150, render: actions },
+              { title: common("actions"), width: isWidest ? 280 : 150, render: actions },
             ]
           : [
               { title: common("medicine"), render: compact },

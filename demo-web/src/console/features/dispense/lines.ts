@@ -2,6 +2,7 @@
 
 import type { Schema } from "../../api/client.js";
 import type { Patient } from "../patients/api.js";
+import { isCheckRefusal } from "../prescriptions/api.js";
 import { type Check, type Dispensing, outstanding, type Source } from "./api.js";
 import type { REFUSALS } from "./messages.js";
 import type { Shelf } from "./shelves.js";
@@ -18,7 +19,9 @@ export type Question =
   | { about: "batch"; shelves: Shelf[] }
   | { about: "packSize"; product: string }
   | { about: "shortfall"; shelf: Shelf }
-  | { about: "reported" };
+  | { about: "reported" }
+  | { about: "prescription"; ids: string[] }
+  | { about: "override"; objection: string };
 
 /** The reason for a refusal: the console's own, the pack's verdict, or a failed request. */
 export type Cause = { refusal: keyof typeof REFUSALS } | { verdict: Check } | { error: unknown };
@@ -50,6 +53,10 @@ export interface Line {
   shelf?: Shelf;
   /** True once the user has confirmed that the shelf has more than the books. */
   allowsShortfall?: boolean;
+  /** The ID of the prescription that the user chose. */
+  prescription?: string;
+  /** The user's reason for dispensing against the prescription check. */
+  overrideReason?: string;
   /** True if the latest reversal was a patient's return, and not the undo of a mistake. */
   isReturned?: boolean;
   wasQueued?: boolean;
@@ -79,6 +86,12 @@ export const isCountedBox = ({ check }: Line): boolean => check?.counted_lots !=
 export const hasWarning = ({ warnings = [], counted }: Dispensing): boolean =>
   warnings.length > 0 || Boolean(counted?.shortfall);
 
+/** Returns the title of the prescription check's refusal, if that is why the line was not dispensed. */
+export function checkObjection({ outcome }: Line): string | undefined {
+  const error = outcome.state === "refused" && "error" in outcome.cause && outcome.cause.error;
+  return isCheckRefusal(error) ? error.told.title : undefined;
+}
+
 /** Returns true for a vaccine, which has an ATC code in group J07. */
 export const isVaccine = ({ medicine }: Line): boolean => medicine?.info?.atc.startsWith("J07") ?? false;
 
@@ -90,8 +103,14 @@ export function sourceOf(line: Line): Source {
 
 /** Builds the request that dispenses the line. */
 export function requestFor(line: Line): Schema<"DispenseRequest"> {
-  const { code, round, shelf, quantity = ONE_PACK, allowsShortfall = false } = line;
-  const request = { code, patient: round?.patient.id ?? "", quantity };
+  const { code, round, shelf, quantity = ONE_PACK, allowsShortfall = false, prescription, overrideReason } = line;
+  const request = {
+    code,
+    patient: round?.patient.id ?? "",
+    quantity,
+    ...(prescription && { prescription }),
+    ...(overrideReason && { override_reason: overrideReason }),
+  };
   if (!shelf) return request;
   const counted = { ...request, location: shelf.ward?.toString() ?? null, allow_shortfall: allowsShortfall };
   if (line.check?.reading?.lot) return counted;

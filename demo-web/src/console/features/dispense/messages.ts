@@ -41,6 +41,14 @@ export const MESSAGES = defineMessages({
   ],
   otherWarning: ["Ask a pharmacist to check this dispensing.", "请药师复核本次发药。"],
   deceased: ["Recorded as deceased", "已登记死亡"],
+  matches: ["It matches the prescription.", "与处方相符。"],
+  override: ["Dispense with a reason", "填写原因后发药"],
+  askOverride: ["{objection}. Why should {name} get it anyway?", "{objection}。如仍需为 {name} 发药，请填写原因"],
+  overrideHint: ["The reason goes into the patient's record.", "原因将记入患者的用药记录。"],
+  askPrescription: ["{name} has several prescriptions for this medicine", "{name} 有多条处方包含此药品"],
+  choosePrescription: ["Choose the prescription to fill", "请选择本次发药对应的处方"],
+  leftUntil: ["left: {left}, until {day}", "剩余 {left}，有效期至 {day}"],
+  label: ["Label", "标签"],
   returnedBy: ["{name} returned {quantity}", "{name} 已退药 {quantity}"],
   returnedDetail: [
     "Keep it apart. It is on hold until a pharmacist decides.",
@@ -159,6 +167,14 @@ export const WARNINGS: Partial<Record<Schema<"RequestWarning">, Text>> = {
   "part-on-hold": [
     "Part of this batch is on hold here. Check that you took none of that part.",
     "本库位该批号有部分药品已隔离，请确认未从隔离药品中取药。",
+  ],
+  "prescription-overridden": [
+    "The prescription check objected. Your reason is in the patient's record.",
+    "处方核对未通过，所填原因已记入用药记录。",
+  ],
+  "quantity-not-compared": [
+    "The prescription states no quantity. Check the quantity yourself.",
+    "处方未注明数量，请人工核对。",
   ],
   "serial-not-checked": [
     "The node could not check whether this box was dispensed elsewhere.",

@@ -2,9 +2,10 @@ import { Button, Flex } from "antd";
 import dayjs from "dayjs";
 import { type ReactNode, useEffect } from "react";
 import { LinkButton, StatusTag } from "../../components/display.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { patientName, patientNumber } from "../patients/api.js";
+import { patientName, patientNumber, patientPlace } from "../patients/api.js";
 import { GENDERS } from "../patients/messages.js";
 import { isGiven, type Line, type Round } from "./lines.js";
 import { MESSAGES } from "./messages.js";
@@ -51,9 +52,10 @@ function Details({ round: { patient } }: { round: Round }): ReactNode {
   const { birthDate } = patient;
   const age = birthDate?.length === "YYYY-MM-DD".length && t("age", { count: dayjs().diff(birthDate, "year") });
   const number = patientNumber(patient);
+  const place = patientPlace(patient, useLanguage());
   return (
     <span>
-      {[patient.gender && gender(patient.gender), age, birthDate, number && t("number", { number })]
+      {[patient.gender && gender(patient.gender), age, birthDate, number && t("number", { number }), place]
         .filter(Boolean)
         .join(" · ")}{" "}
       {(patient.deceasedBoolean === true || patient.deceasedDateTime) && (

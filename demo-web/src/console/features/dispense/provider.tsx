@@ -11,6 +11,7 @@ import {
   useSyncExternalStore,
 } from "react";
 import type { NavigateFunction } from "react-router";
+import { apiEvents } from "../../api/client.js";
 import type { User } from "../../auth/user.js";
 import { isCode } from "../../scanner/codes.js";
 import { useScanner } from "../../scanner/scanner.js";
@@ -49,10 +50,14 @@ export function DeskProvider({ children }: { children: ReactNode }): ReactNode {
       if (desk.state().pending > 0 || desk.state().lines.some(isUnsettled)) event.preventDefault();
     };
     [currentDesk, desk.isActive] = [desk, true];
+    // The scan that was taken for a badge may have been the next patient's wristband.
+    const doubt = (): void => desk.doubtPatient();
     addEventListener("beforeunload", warn);
+    apiEvents.addEventListener("countersigner-refused", doubt);
     return () => {
       [currentDesk, desk.isActive] = [undefined, false];
       removeEventListener("beforeunload", warn);
+      apiEvents.removeEventListener("countersigner-refused", doubt);
     };
   }, [desk]);
   return <DeskContext value={desk}>{children}</DeskContext>;

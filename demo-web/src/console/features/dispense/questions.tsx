@@ -14,6 +14,7 @@ import { useMessages } from "../../i18n/messages.js";
 import { BatchQuestion } from "./batch_question.js";
 import { type Line, ONE_PACK, type Question } from "./lines.js";
 import { MESSAGES } from "./messages.js";
+import { ChoiceQuestion, OverrideQuestion } from "./prescriptions.js";
 import { useDesk, useDeskState } from "./provider.js";
 import { QuantityField, toQuantity } from "./quantity_field.js";
 import { QuestionForm } from "./question_form.js";
@@ -36,6 +37,10 @@ function OpenQuestion({ line, question }: { line: Line; question: Question }): R
       return <BatchQuestion line={line} shelves={question.shelves} />;
     case "packSize":
       return <PackSizeQuestion line={line} product={question.product} />;
+    case "prescription":
+      return <ChoiceQuestion line={line} ids={question.ids} />;
+    case "override":
+      return <OverrideQuestion line={line} objection={question.objection} />;
     case "reported":
     case "warning":
       return (

@@ -140,7 +140,7 @@ export class LineWords {
       tone: hasWarning(dispensing) ? "warning" : "success",
       label: [t(isVaccination ? "stateVaccinated" : "stateDispensed"), detail].filter(Boolean).join(" · "),
       title: t(isVaccination ? "vaccinatedTo" : "dispensedTo", { name }),
-      detail,
+      detail: [dispensing.prescription_check?.result === "matches" && t("matches"), detail].filter(Boolean).join(" "),
     };
   }
 

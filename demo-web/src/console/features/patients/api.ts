@@ -12,7 +12,7 @@ import { printable } from "../../../shared/printable.js";
 import { Refusal, request } from "../../api/client.js";
 import type { Operation } from "../../api/operations.js";
 import { InputError } from "../../components/error_alert.js";
-import { currentLanguage } from "../../i18n/language.js";
+import { currentLanguage, type Language } from "../../i18n/language.js";
 import { translate } from "../../i18n/messages.js";
 import { parseCode } from "../../scanner/codes.js";
 import { isCapsLockOn } from "../../scanner/scanner.js";
@@ -45,6 +45,20 @@ export const patientName = (patient: FhirPatient): string => printable(nameOf(pa
 
 /** Returns the number on a patient's wristband, or an empty string. */
 export const patientNumber = (patient: FhirPatient): string => printable(numberOf(patient));
+
+/** The URLs of the extensions for an inpatient's ward and bed. */
+export const PLACE_EXTENSIONS = { ward: "urn:medproof:ward", bed: "urn:medproof:bed" } as const;
+
+/** Returns a patient's ward or bed, or an empty string. */
+export const placeOf = ({ extension }: FhirPatient, part: keyof typeof PLACE_EXTENSIONS): string =>
+  extension?.find(({ url }) => url === PLACE_EXTENSIONS[part])?.valueString ?? "";
+
+/** Returns an inpatient's ward and bed in words, or an empty string. */
+export function patientPlace(patient: FhirPatient, language: Language): string {
+  const bed = placeOf(patient, "bed");
+  const parts = [placeOf(patient, "ward"), bed && translate(MESSAGES.bedNumber, language, { bed })];
+  return printable(parts.filter(Boolean).join(" · "));
+}
 
 /** Returns the ID of the patient that a duplicate was merged into. */
 export function mergedInto({ link }: Patient): string | undefined {

@@ -1,6 +1,15 @@
 import { defineMessages, type Text } from "../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
+  ward: ["Ward", "病区"],
+  bed: ["Bed", "床号"],
+  bedNumber: ["Bed {bed}", "{bed} 床"],
+  place: ["Ward and bed", "病区床号"],
+  otherNumbers: ["Other identifiers", "其他证件号"],
+  otherNumber: ["Other identifier {position}", "其他证件号 {position}"],
+  addNumber: ["Add another identifier", "添加其他证件号"],
+  label: ["Label", "标签"],
+  overridden: ["Prescription check overridden: {reason}", "处方核对未通过，发药原因：{reason}"],
   find: ["Find a patient", "查找患者"],
   findHint: ["Name, pinyin, patient number, telephone or date of birth", "姓名、拼音、患者编号、电话或出生日期"],
   noneFound: ["No patient found", "未找到患者"],

@@ -1,4 +1,4 @@
-import { App, Card, Checkbox, Col, Flex, Form, type FormInstance, Input, Radio, Row } from "antd";
+import { App, Button, Card, Checkbox, Col, Flex, Form, type FormInstance, Input, Radio, Row } from "antd";
 import dayjs from "dayjs";
 import { type ReactNode, useState } from "react";
 import { resources } from "../../../shared/hospital/fhir.js";
@@ -36,7 +36,7 @@ export function NewPatientDialog({ number = "", onDone, onClose }: NewPatientPro
   const [similar, setSimilar] = useState<{ patients: Patient[]; hasNumber: boolean }>();
   const [isDifferent, setDifferent] = useState(false);
   const submit = async (details: Details): Promise<void> => {
-    const owners = await findOwners(details.number);
+    const owners = await findOwners(numbersOf(details));
     const patients = owners.length > 0 ? owners : await findSimilar(details);
     // The confirmation holds only for the patients that the user has seen.
     const isConfirmed =
@@ -85,7 +85,8 @@ export function EditPatientDialog({ patient, onClose }: { patient: Patient; onCl
   const [original] = useState(patient);
   const wasActive = original.active !== false;
   const submit = async ({ active, ...details }: Details & { active: boolean }): Promise<void> => {
-    const owners = details.number.trim() === detailsOf(original).number ? [] : await findOwners(details.number);
+    const known = numbersOf(detailsOf(original));
+    const owners = await findOwners(numbersOf(details).filter((number) => !known.includes(number)));
     if (owners.some(({ id }) => id !== original.id)) throw new InputError(t("numberTaken"));
     await updateResource({ ...withDetails(original, details), ...(active !== wasActive && { active }) });
   };
@@ -155,6 +156,12 @@ function DetailFields(): ReactNode {
         options={(["female", "male", "other", "unknown"] as const).map((value) => ({ value, label: gender(value) }))}
       />
     </Form.Item>,
+    ...(["ward", "bed"] as const).map((part) => (
+      <Form.Item key={part} name={part} label={t(part)}>
+        <Input autoComplete="off" maxLength={100} />
+      </Form.Item>
+    )),
+    <OtherNumbers key="otherNumbers" />,
   ];
   return (
     <Row gutter={16}>
@@ -164,6 +171,26 @@ function DetailFields(): ReactNode {
         </Col>
       ))}
     </Row>
+  );
+}
+
+function OtherNumbers(): ReactNode {
+  const t = useMessages(MESSAGES);
+  return (
+    <Form.List name="otherNumbers">
+      {(fields, { add }) => (
+        <>
+          {fields.map(({ key, name }) => (
+            <Form.Item key={key} name={name} label={t("otherNumber", { position: name + 1 })}>
+              <Input autoComplete="off" />
+            </Form.Item>
+          ))}
+          <Button className="spaced" onClick={() => add("")}>
+            {t("addNumber")}
+          </Button>
+        </>
+      )}
+    </Form.List>
   );
 }
 
@@ -186,9 +213,12 @@ function birthDateProblem(date: string): "dateInvalid" | "dateInFuture" | undefi
   return date > formatDate(Date.now()) ? "dateInFuture" : undefined;
 }
 
-/** Finds the patients with this number in any numbering system, because a shared number makes a wristband ambiguous. */
-async function findOwners(number: string): Promise<Patient[]> {
-  return number.trim() ? resources(await queryPatients({ identifier: escapeValue(number.trim()) })) : [];
+const numbersOf = ({ number, otherNumbers }: Details): string[] =>
+  [number, ...otherNumbers].map((text) => text.trim()).filter(Boolean);
+
+/** Finds the patients with one of these numbers in any numbering system, because a shared number makes a wristband ambiguous. */
+async function findOwners(numbers: string[]): Promise<Patient[]> {
+  return numbers.length > 0 ? resources(await queryPatients({ identifier: numbers.map(escapeValue).join(",") })) : [];
 }
 
 /** Finds namesakes, and patients whose number differs only in case. */

@@ -12,10 +12,23 @@ import { LinkButton } from "../../components/display.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
+import { READ_PRESCRIPTIONS } from "../prescriptions/api.js";
+import { MESSAGES as PRESCRIPTION_MESSAGES } from "../prescriptions/messages.js";
+import { PatientPrescriptions } from "../prescriptions/patient_prescriptions.js";
 import { AccessLog } from "./access_log.js";
-import { mergedInto, type Patient, patientName, queryPatients, READ_PATIENTS, usePatient } from "./api.js";
+import {
+  mergedInto,
+  type Patient,
+  patientName,
+  patientPlace,
+  queryPatients,
+  READ_PATIENTS,
+  usePatient,
+} from "./api.js";
+import { detailsOf } from "./details.js";
 import { EraseDialog } from "./erase_dialog.js";
 import { useHistory } from "./history.js";
 import { InviteDialog } from "./invite_dialog.js";
@@ -46,7 +59,12 @@ function PatientView({ id }: { id: string }): ReactNode {
   const query = usePatient(id);
   const { data } = query;
   const { remember } = useHistory();
-  const columns = useDetailColumns();
+  const language = useLanguage();
+  const optional = [
+    { title: t("place"), value: (patient: Patient) => patientPlace(patient, language) },
+    { title: t("otherNumbers"), value: (patient: Patient) => printable(detailsOf(patient).otherNumbers.join(" · ")) },
+  ];
+  const columns = [...useDetailColumns(), ...optional.filter(({ value }) => data && value(data))];
   useEffect(() => {
     if (data && !mergedInto(data)) remember(data);
   }, [data, remember]);
@@ -150,6 +168,7 @@ function MergedNotice({ duplicate }: { duplicate: Patient }): ReactNode {
 function Records({ patient }: { patient: Patient }): ReactNode {
   const t = useMessages(MESSAGES);
   const user = useUser();
+  const prescriptions = useMessages(PRESCRIPTION_MESSAGES);
   const [search, setSearch] = useSearchParams();
   const dispensings = usePatientResources<PatientRecord>("MedicationDispense", patient.id);
   const vaccinations = usePatientResources<PatientRecord>("Immunization", patient.id);
@@ -177,6 +196,11 @@ function Records({ patient }: { patient: Patient }): ReactNode {
           {(records) => <RecordTable records={records} recalls={recalls} isVaccines />}
         </Paged>
       ),
+    },
+    user.may(READ_PRESCRIPTIONS) && {
+      key: "prescriptions",
+      label: prescriptions("prescriptions"),
+      children: <PatientPrescriptions patientId={patient.id} />,
     },
     user.may("get /fhir/AuditEvent") && {
       key: "access",

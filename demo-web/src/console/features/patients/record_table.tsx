@@ -10,8 +10,8 @@ import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { BatchLink, Code, StatusTag } from "../../components/display.js";
 import { FormDialog } from "../../components/form_dialog.js";
+import { PrintButton } from "../../components/printout.js";
 import { COMMON } from "../../i18n/common.js";
-import { formatTime } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
@@ -19,8 +19,9 @@ import type { Source } from "../dispense/api.js";
 import { REVERSAL_MESSAGES } from "../dispense/messages.js";
 import { allowedReversals, type Reversal, ReversalDialog } from "../dispense/reversal_dialog.js";
 import { updateResource } from "./changes.js";
+import { DispensingLabel } from "./label.js";
 import { MESSAGES } from "./messages.js";
-import { packOf, type PatientRecord, type Recalls } from "./records.js";
+import { overrideOf, packOf, type PatientRecord, type Recalls, timeOf } from "./records.js";
 
 /** A patient's dispensings or vaccinations. */
 export function RecordTable({
@@ -52,6 +53,7 @@ export function RecordTable({
       name: product ? medicineName(product) : printable(whatIn(record)),
       lot: lotOf(record),
       pack: packOf(record),
+      override: overrideOf(record),
       isRecalled: wasGiven(record) && recalls.has(batchKey(record)),
     };
   });
@@ -72,7 +74,7 @@ export function RecordTable({
           {
             title: isVaccines ? t("vaccine") : common("medicine"),
             value: ({ name, pack }) => `${name} ${pack}`,
-            render: ({ product, name, pack }) => (
+            render: ({ product, name, pack, override }) => (
               <Flex vertical align="start">
                 {product ? <Link to={paths.medicine(product)}>{name}</Link> : name}
                 {pack &&
@@ -83,6 +85,7 @@ export function RecordTable({
                   ) : (
                     <Code>{serialOf(pack)}</Code>
                   ))}
+                {override && <span className="secondary">{t("overridden", { reason: printable(override) })}</span>}
               </Flex>
             ),
           },
@@ -120,6 +123,11 @@ export function RecordTable({
                         {reversal(kind)}
                       </Button>
                     ))}
+                  {reversals.length > 0 && !isVaccines && (
+                    <PrintButton type="link" size="small" label={t("label")}>
+                      <DispensingLabel recordId={record.id} />
+                    </PrintButton>
+                  )}
                   {mayMark && (
                     <Button type="link" size="small" onClick={() => setMistake(record)}>
                       {t("markError")}
@@ -181,12 +189,6 @@ function sourceOf(record: PatientRecord): Source | undefined {
   return product && lot && (record.contained || record.resourceType === "MedicationDispense")
     ? { product, lot }
     : undefined;
-}
-
-/** Formats the record's time. Other systems may record only a day, a month or a year. */
-function timeOf({ whenHandedOver, occurrenceDateTime }: PatientRecord): string {
-  const time = whenHandedOver ?? occurrenceDateTime ?? "";
-  return time.includes("T") ? formatTime(time) : time;
 }
 
 function statusOf(record: PatientRecord): keyof typeof MESSAGES {

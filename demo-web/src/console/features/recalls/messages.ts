@@ -1,6 +1,16 @@
 import { defineMessages } from "../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
+  patientSheet: ["Recall: patients to contact", "药品召回患者通知名单"],
+  place: ["Ward and bed", "病区床号"],
+  callNotes: ["Result of the call", "联系结果及时间"],
+  sheetIncomplete: [
+    "This list is incomplete: the patients of some dispensings were lost.",
+    "名单不完整：部分发药记录的患者信息已丢失。",
+  ],
+  confidential: ["Confidential. Destroy this list after use.", "本名单含患者隐私，用后请销毁。"],
+  signCalled: ["Called by", "通知人"],
+  signChecked: ["Checked by", "复核人"],
   recalls: ["Recalls", "召回管理"],
   newRecall: ["New recall", "发起召回"],
   enterNotice: ["Enter a recall notice", "登记召回通知"],

@@ -8,15 +8,17 @@ import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { StatusTag } from "../../components/display.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
+import { PrintButton, Sheet } from "../../components/printout.js";
 import { formatRecorded } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatDate } from "../../i18n/format.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { patientName, patientNumber } from "../patients/api.js";
-import type { Recall, Scope } from "./api.js";
+import { patientName, patientNumber, patientPlace } from "../patients/api.js";
+import { type Recall, type Scope, useProgress } from "./api.js";
 import { sum } from "./counts.js";
+import { recallName } from "./labels.js";
 import { MESSAGES } from "./messages.js";
 import { loadRecipients, type Recipient, recordCall } from "./recipients.js";
 
@@ -26,18 +28,51 @@ const RECIPIENTS = "recall-recipients";
 export function PatientList({ recall, dispensed }: { recall: Recall; dispensed: number }): ReactNode {
   const query = useQuery({ queryKey: [RECIPIENTS, recall.scope], queryFn: () => loadRecipients(recall), gcTime: 0 });
   return (
-    <Loaded query={query}>{(rows) => <RecipientTable scope={recall.scope} rows={rows} dispensed={dispensed} />}</Loaded>
+    <Loaded query={query}>{(rows) => <RecipientTable recall={recall} rows={rows} dispensed={dispensed} />}</Loaded>
   );
 }
 
-function RecipientTable({ scope, rows, dispensed }: { scope: Scope; rows: Recipient[]; dispensed: number }): ReactNode {
+function RecipientTable({
+  recall,
+  rows,
+  dispensed,
+}: {
+  recall: Recall;
+  rows: Recipient[];
+  dispensed: number;
+}): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
   const language = useLanguage();
+  const hasLost = useProgress(recall.scope).data?.holders.some((holder) => holder.lost_dispensings?.length) ?? false;
   const unrecorded =
     dispensed - sum(rows.map(({ dispensings }) => dispensings.filter(({ codes }) => codes.length > 0).length));
   const status = ({ call }: Recipient): string =>
     call ? t(call.isReached ? "reachedOn" : "triedOn", { date: call.sent && formatDate(call.sent) }) : t("notCalled");
+  const sheet = (
+    <Sheet
+      title={t("patientSheet")}
+      isLandscape
+      facts={[[common("medicine"), recallName(recall, language)]]}
+      rows={rows}
+      columns={[
+        { title: common("patient"), text: ({ patient }) => patientName(patient) },
+        { title: t("patientNumber"), kind: "whole", text: ({ patient }) => patientNumber(patient) },
+        { title: t("place"), text: ({ patient }) => patientPlace(patient, language) },
+        { title: t("phone"), kind: "whole", text: ({ patient }) => phoneOf(patient) },
+        { title: t("lastDispensed"), kind: "whole", text: lastDispensed },
+        { title: common("quantity"), kind: "number", text: (row) => totalQuantity(row, language) },
+        { title: common("status"), text: status },
+        { title: t("callNotes") },
+      ]}
+      notes={[
+        unrecorded > 0 && t("withoutRecord", { count: unrecorded }),
+        hasLost && t("sheetIncomplete"),
+        t("confidential"),
+      ]}
+      signatures={[t("signCalled"), t("signChecked")]}
+    />
+  );
   return (
     <Flex vertical gap="middle">
       {unrecorded > 0 && <Alert type="warning" showIcon title={t("withoutRecord", { count: unrecorded })} />}
@@ -47,9 +82,12 @@ function RecipientTable({ scope, rows, dispensed }: { scope: Scope; rows: Recipi
         empty={t("noPatients")}
         toolbar={
           rows.length > 0 && (
-            <strong role="status">
-              {t("stillToReach", { count: rows.filter(({ call }) => !call?.isReached).length })}
-            </strong>
+            <>
+              <strong role="status">
+                {t("stillToReach", { count: rows.filter(({ call }) => !call?.isReached).length })}
+              </strong>
+              <PrintButton>{sheet}</PrintButton>
+            </>
           )
         }
         columns={[
@@ -77,7 +115,7 @@ function RecipientTable({ scope, rows, dispensed }: { scope: Scope; rows: Recipi
           },
           user.may("post /fhir/{kind}") && {
             title: common("actions"),
-            render: ({ patient }) => <CallButtons scope={scope} patientId={patient.id} />,
+            render: ({ patient }) => <CallButtons scope={recall.scope} patientId={patient.id} />,
           },
         ]}
       />

@@ -1,11 +1,12 @@
-import { Alert, Checkbox, Form, Input, Select } from "antd";
+import { Alert, Checkbox, Collapse, Form, Input, Select } from "antd";
 import type { ReactNode } from "react";
 import { randomKey } from "../../api/client.js";
 import { objectionsIn } from "../../api/override.js";
-import { useMemberNames, useWards } from "../../api/queries.js";
+import { medicineName, useMemberNames, useSettings, useWards } from "../../api/queries.js";
 import { ErrorAlert } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { OverrideFields, type OverrideValues, toOverride } from "../../components/override_fields.js";
+import { PriceField, typedPrice } from "../../components/price_field.js";
 import { packName, unitName } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
@@ -25,6 +26,8 @@ interface Values extends OverrideValues {
   overrides?: boolean;
   isCompared?: boolean;
   reason?: string;
+  /** The cost of a pack, by product code. */
+  prices?: Record<string, string | undefined>;
 }
 
 interface ConfirmDialogProps {
@@ -80,6 +83,9 @@ export function ConfirmDialog({
       order: orderReference(order ?? only?.order),
       override_reason: reason?.trim() ?? null,
       confirmed: isCompared,
+      prices: Object.entries(values.prices ?? {})
+        .map(([product, price]) => ({ product, price: typedPrice(price) }))
+        .filter(({ price }) => price),
     };
     return Promise.resolve(onConfirm({ key: randomKey(), papers, accepted, rejected, despatches, override: seen }));
   };
@@ -134,6 +140,7 @@ export function ConfirmDialog({
             <Input maxLength={40} autoComplete="off" />
           </Form.Item>
           <LocationField />
+          <CostFields accepted={accepted} />
         </>
       )}
       {(differsFromOrder || lines.some(({ finding }) => finding === "surplus")) && (
@@ -156,6 +163,31 @@ export function ConfirmDialog({
         </Form.Item>
       )}
     </FormDialog>
+  );
+}
+
+/** Asks for the cost of each medicine. Most deliveries have it from their order, so the fields start folded. */
+function CostFields({ accepted }: { accepted: CheckedLine[] }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const language = useLanguage();
+  const currency = useSettings().data?.currency;
+  const medicines = new Map<string, string>();
+  for (const { preview } of accepted) {
+    const { product, medicine: info } = preview ?? {};
+    if (product && info) medicines.set(product, medicineName({ product, info }, language));
+  }
+  const children = (
+    <>
+      <p className="secondary">{t("costsHint")}</p>
+      {[...medicines].map(([product, name]) => (
+        <PriceField key={product} name={["prices", product]} label={name} currency={currency} />
+      ))}
+    </>
+  );
+  return (
+    medicines.size > 0 && (
+      <Collapse className="spaced" size="small" items={[{ key: "costs", label: t("costs"), children }]} />
+    )
   );
 }
 

@@ -11,6 +11,7 @@ import { FormDialog } from "../../components/form_dialog.js";
 import { acceptedCodes, actOnItems, ItemOutcomes } from "../../components/item_outcomes.js";
 import { MESSAGES as SHARED } from "../../components/messages.js";
 import { OverrideOffer } from "../../components/override_offer.js";
+import { PrintButton } from "../../components/printout.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
@@ -21,6 +22,7 @@ import { ItemList } from "../orders/steps.js";
 import { EMPTY, useDraft } from "./draft.js";
 import { LineTable, warningTexts } from "./line_table.js";
 import { MESSAGES } from "./messages.js";
+import { ReceiptSheet } from "./receipt_sheet.js";
 import { ReceiptLines } from "./receipts.js";
 import { hasOpenTasks, type Receiving, type Submission, toItems, toQuarantine, toReports } from "./submission.js";
 
@@ -43,6 +45,8 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
   const mayQuarantine = useUser().may("post /v1/packs/quarantine") && misprinted.length > 0;
   const reports = toReports(submission);
   const hasTasks = hasOpenTasks(submission);
+  const hasDifferences =
+    submission.rejected.length > 0 || submission.despatches.some(({ missing }) => missing.length > 0);
   const mayGoBack = !isReceived && objectionsOf(receiving.error).length > 0;
   const goBack = (): void => (receiving.reset(), update((draft) => ({ ...draft, submission: undefined })));
   const finish = (): Promise<void> => Promise.resolve((receiving.reset(), update(() => EMPTY)));
@@ -68,10 +72,15 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
       )}
       {isReported && <Alert type="info" showIcon title={t("reported")} />}
       <Flex justify="end" gap="small" wrap>
-        {isReceived && (
+        {isReceived && hasDifferences && (
           <Button size="large" onClick={() => print()}>
-            {t("print")}
+            {t("printDifferences")}
           </Button>
+        )}
+        {submission.receipt && (
+          <PrintButton size="large">
+            <ReceiptSheet receipt={submission.receipt} />
+          </PrintButton>
         )}
         {mayQuarantine && (
           <Button size="large" loading={quarantine.isPending} onClick={() => quarantine.mutate()}>

@@ -8,6 +8,7 @@ import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { BatchLink, StatusTag } from "../../components/display.js";
 import { Page } from "../../components/page.js";
+import { PrintButton } from "../../components/printout.js";
 import { QuantityText } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
@@ -16,6 +17,7 @@ import { paths } from "../../paths.js";
 import { LoadedPages } from "../orders/load_more.js";
 import { useLocationNames } from "../stock/queries.js";
 import { MESSAGES } from "./messages.js";
+import { ReceiptSheet } from "./receipt_sheet.js";
 
 type Receipt = Schema<"GoodsReceipt">;
 
@@ -75,6 +77,14 @@ export function Receipts(): ReactNode {
                   <StatusTag tone={receipt.is_complete ? "success" : "warning"}>
                     {t(receipt.is_complete ? "receiptComplete" : "interrupted")}
                   </StatusTag>
+                ),
+              },
+              {
+                title: common("actions"),
+                render: (receipt) => (
+                  <PrintButton type="link" size="small">
+                    <ReceiptSheet receipt={receipt} />
+                  </PrintButton>
                 ),
               },
             ]}

@@ -2,6 +2,22 @@ import { defineMessages, type Text } from "../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
   settings: ["Settings", "系统设置"],
+  pharmacy: ["Pharmacy", "药房设置"],
+  codes: ["Prescription codes", "处方编码对照"],
+  checkPrescriptions: ["Compare each dispensing with the patient's prescriptions", "发药时与患者的处方核对"],
+  checkHint: [
+    "Anything that is not prescribed then needs a reason. This includes vaccines.",
+    "开启后，发放处方以外的药品（含疫苗）须填写原因。",
+  ],
+  prescriptionDays: ["Days for which a prescription without an end date is valid", "未注明有效期的处方的有效天数"],
+  requireCountersigner: ["Ask for a second person for controlled medicines", "特殊管理药品须双人复核"],
+  countersignerHint: [
+    "A colleague confirms each dispensing, write-off and return with their own account. Mark the medicines under Stock.",
+    "发药、报损和退货时，由另一位同事用本人账号复核。药品目录在“库存”中设置。",
+  ],
+  currency: ["Currency", "币种"],
+  currencyHint: ["Prices in another currency count as missing.", "以其他币种录入的价格将显示为未录入。"],
+  settingsSaved: ["The settings are saved", "设置已保存"],
 
   staff: ["Staff accounts", "用户管理"],
   noAccounts: ["Nobody has an account yet", "暂无用户"],

@@ -5,14 +5,16 @@ import type { Operation } from "../../api/operations.js";
 import { type User, useUser } from "../../auth/user.js";
 import { Page } from "../../components/page.js";
 import { useMessages } from "../../i18n/messages.js";
+import { Mappings } from "../prescriptions/mappings.js";
 import { Accounts, AddAccountButton } from "./accounts.js";
 import { AddKeyButton, ApiKeys } from "./api_keys.js";
 import { Health } from "./health.js";
 import { MESSAGES } from "./messages.js";
+import { PharmacySettings } from "./pharmacy.js";
 import { AddWardButton, Wards } from "./wards.js";
 
 interface Tab {
-  key: "staff" | "keys" | "wards" | "health";
+  key: "staff" | "keys" | "wards" | "pharmacy" | "codes" | "health";
   requires: Operation;
   Content: ComponentType;
   Action?: ComponentType;
@@ -22,6 +24,8 @@ const TABS: Tab[] = [
   { key: "staff", requires: "get /v1/accounts", Content: Accounts, Action: AddAccountButton },
   { key: "keys", requires: "get /v1/api-keys", Content: ApiKeys, Action: AddKeyButton },
   { key: "wards", requires: "post /v1/wards", Content: Wards, Action: AddWardButton },
+  { key: "pharmacy", requires: "post /v1/settings", Content: PharmacySettings },
+  { key: "codes", requires: "post /v1/prescription-codes", Content: Mappings },
   { key: "health", requires: "get /v1/node", Content: Health },
 ];
 

@@ -1,10 +1,9 @@
 import { useQuery } from "@tanstack/react-query";
-import { Button, DatePicker, Flex } from "antd";
-import dayjs from "dayjs";
+import { Button, Flex } from "antd";
 import type { ReactNode } from "react";
-import { useSearchParams } from "react-router";
 import { download } from "../../../shared/download.js";
 import { api, body, type Schema } from "../../api/client.js";
+import { toCsv } from "../../components/csv.js";
 import { type Column, DataTable } from "../../components/data_table.js";
 import { Loaded } from "../../components/error_alert.js";
 import { unitName } from "../../components/quantity.js";
@@ -13,10 +12,10 @@ import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { useBatchColumns } from "./columns.js";
 import { MESSAGES } from "./messages.js";
+import { type Period, PeriodPicker, useChosenPeriod } from "./period.js";
 import { loadAllPages, useLocationNames } from "./queries.js";
 
 type Row = Schema<"BalanceRow">;
-type Period = Partial<Record<"from" | "to", string>>;
 
 /** The columns of the balance, which also name the kinds of movement. */
 export const FIGURES = [
@@ -34,12 +33,7 @@ export const FIGURES = [
 /** Opening stock, movements and closing stock for a period; by default the current month. */
 export function Balance(): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const [params, setParams] = useSearchParams();
-  const dayIn = (name: string): string | undefined =>
-    dayjs(params.get(name)).isValid() ? dayjs(params.get(name)).format("YYYY-MM-DD") : undefined;
-  const from = dayIn("from");
-  const to = dayIn("to");
-  const chosen = { ...(from && { from }), ...(to && { to }) };
+  const chosen = useChosenPeriod();
   const report = useQuery({ queryKey: ["stock", "balance", chosen], queryFn: () => loadBalance(chosen) });
   const period = report.data?.period ?? chosen;
   const language = useLanguage();
@@ -61,16 +55,7 @@ export function Balance(): ReactNode {
   return (
     <Flex vertical gap="small">
       <Flex gap="small" align="center" wrap>
-        {(["from", "to"] as const).map((end) => (
-          <label key={end}>
-            {t(end)}{" "}
-            <DatePicker
-              allowClear={false}
-              value={period[end] ? dayjs(period[end]) : null}
-              onChange={(day) => day && setParams({ tab: "balance", ...period, [end]: day.format("YYYY-MM-DD") })}
-            />
-          </label>
-        ))}
+        <PeriodPicker period={period} />
         <Button disabled={!report.isSuccess} onClick={save}>
           {t("saveReport")}
         </Button>
@@ -108,15 +93,4 @@ async function loadBalance(chosen: Period): Promise<{ period: Period; rows: Row[
     else rows.set(keyOf(part), part);
   }
   return { period, rows: [...rows.values()] };
-}
-
-/** Writes a table for Excel, which needs the byte order mark and would run text that starts like a formula. */
-function toCsv(rows: Row[], columns: Column<Row>[]): string {
-  const quote = (cell: string | number): string =>
-    typeof cell === "number" ? String(cell) : `"${cell.replace(/^[=+\-@\t\r]/, "'$&").replaceAll('"', '""')}"`;
-  const lines = [
-    columns.map(({ title }) => title),
-    ...rows.map((row) => columns.map(({ value }) => value?.(row) ?? "")),
-  ];
-  return `\ufeff${lines.map((cells) => cells.map(quote).join(",")).join("\r\n")}\r\n`;
 }

@@ -69,8 +69,8 @@ function Movements({ filter }: { filter: { product: string; lot?: string } }): R
     quantityColumn(common("quantity"), (entry) => entry.change),
     quantityColumn(t("lineBalance"), (entry) => entry.line_balance),
     quantityColumn(t(filter.lot ? "batchBalance" : "remaining"), (entry) => entry.balance),
-    { title: t("document"), value: (entry) => (kindOf(entry) === "shortfall" ? "" : entry.document) },
-    { title: t("staff"), value: ({ staff }) => staff },
+    { title: t("document"), value: documentOf },
+    { title: t("staff"), value: ({ staff, countersigner }) => [staff, countersigner].filter(Boolean).join(" + ") },
   ];
   return (
     <>
@@ -97,7 +97,12 @@ function Movements({ filter }: { filter: { product: string; lot?: string } }): R
   );
 }
 
-function kindOf({ kind, change, document }: Entry): keyof typeof MESSAGES {
+/** Returns an entry's document or reason. */
+export const documentOf = (entry: Schema<"StockCardEntry">): string =>
+  kindOf(entry) === "shortfall" ? "" : (entry.document ?? "");
+
+/** Returns the key of the text that names an entry's kind. */
+export function kindOf({ kind, change, document }: Schema<"StockCardEntry">): keyof typeof MESSAGES {
   if (kind === "dispensed" && change.value > 0) return "takenBack";
   if (kind === "adjusted" && document === "shortfall") return "shortfall";
   if (kind === "batch_corrected") return "batchCorrected";

@@ -9,6 +9,7 @@ import { ReturnPage } from "./movements/return.js";
 import { WriteOffPage } from "./movements/write_off.js";
 import { StockPage } from "./stock_page.js";
 import { loadTaskTodos } from "./tasks.js";
+import { TransfersPage } from "./transfers.js";
 
 /** A regulator's staff may call the stock's operations, but a regulator holds no goods. */
 const seesStock = (user: User): boolean =>
@@ -19,6 +20,7 @@ export const feature: Feature = {
     { path: "/stock", component: StockPage, requires: seesStock },
     { path: "/stock/card", component: StockPage, requires: seesStock },
     { path: "/stock/move", component: MovePage, requires: "post /v1/packs/ward-issue" },
+    { path: "/stock/transfers", component: TransfersPage, requires: "get /v1/stock/transfers" },
     { path: "/stock/write-off", component: WriteOffPage, requires: "post /v1/stock/write-off" },
     { path: "/stock/return", component: ReturnPage, requires: "post /v1/stock/return" },
   ],

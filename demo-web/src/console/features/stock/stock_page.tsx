@@ -12,6 +12,7 @@ import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { Balance } from "./balance.js";
 import { StockCard } from "./card.js";
+import { Controlled } from "./controlled.js";
 import { Levels } from "./levels.js";
 import { MESSAGES } from "./messages.js";
 import { StockList } from "./stock_list.js";
@@ -22,6 +23,7 @@ const TABS = [
   ["levels", Levels],
   ["balance", Balance],
   ["card", StockCard],
+  ["controlled", Controlled],
   ["tasks", StockTasks],
 ] as const;
 
@@ -29,6 +31,7 @@ const LINKS = [
   ["import", "/import", "post /v1/import"],
   ["writeOff", "/stock/write-off", "post /v1/stock/write-off"],
   ["return", "/stock/return", "post /v1/stock/return"],
+  ["transfers", "/stock/transfers", "get /v1/stock/transfers"],
   ["move", "/stock/move", "post /v1/packs/ward-issue"],
 ] as const;
 

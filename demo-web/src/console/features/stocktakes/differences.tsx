@@ -6,9 +6,9 @@ import type { Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, StatusTag, type Tone } from "../../components/display.js";
-import { formatUnits, QuantityText, WHOLE_PACKS } from "../../components/quantity.js";
+import { formatUnits, quantityText, WHOLE_PACKS } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
-import { formatNumber } from "../../i18n/format.js";
+import { formatNumber, formatTime } from "../../i18n/format.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
 import { translate, useMessages } from "../../i18n/messages.js";
 import { useLocationNames } from "../stock/queries.js";
@@ -138,12 +138,23 @@ export function Found({
 }
 
 function Amount({ packs, quantity }: { packs: number; quantity: Schema<"Quantity"> | null | undefined }): ReactNode {
-  const language = useLanguage();
-  return quantity ? <QuantityText quantity={quantity} /> : formatUnits(packs, WHOLE_PACKS, language);
+  return <span className="quantity">{amountText(packs, quantity, useLanguage())}</span>;
 }
 
+/** Words a quantity in base units, or else a number of packs. */
+export function amountText(packs: number, quantity: Schema<"Quantity"> | null | undefined, language: Language): string {
+  return quantity ? quantityText(quantity, language) : formatUnits(packs, WHOLE_PACKS, language);
+}
+
+/** Returns the time, the person and the reason of a step. */
+export const signOffText = (step: Schema<"StocktakeSignOff"> | null | undefined): string =>
+  step ? printable([formatTime(step.time_ms), step.by, step.reason].filter(Boolean).join(" · ")) : "";
+
 /** Words a loss or a surplus. */
-function changeOf({ kind, booked_quantity: booked, found_quantity: found }: Difference, language: Language): string {
+export function changeOf(
+  { kind, booked_quantity: booked, found_quantity: found }: Difference,
+  language: Language,
+): string {
   const change = booked && found ? found.value - booked.value : -Number(kind === "missing");
   const quantity = formatUnits(Math.abs(change), booked ?? WHOLE_PACKS, language);
   return change === 0 ? "" : translate(change < 0 ? MESSAGES.loss : MESSAGES.surplus, language, { quantity });

@@ -2,6 +2,12 @@ import type { Schema } from "../../api/client.js";
 import { defineMessages } from "../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
+  countSheet: ["Stocktake sheet", "药品盘点表"],
+  resultSheet: ["Stocktake result", "药品盘点盈亏表"],
+  sheetNumber: ["Stocktake", "盘点单号"],
+  signCounted: ["Counted by", "盘点人"],
+  signChecked: ["Checked by", "复核人"],
+  signApproved: ["Approved by", "审批人"],
   stocktakes: ["Stocktakes", "盘点"],
   stocktake: ["Stocktake", "盘点"],
   name: ["Stocktake {number}", "盘点单 {number}"],

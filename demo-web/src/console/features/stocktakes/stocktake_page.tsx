@@ -9,17 +9,19 @@ import { useUser } from "../../auth/user.js";
 import { Loaded } from "../../components/error_alert.js";
 import { LeaveGuard } from "../../components/leave_guard.js";
 import { Page } from "../../components/page.js";
+import { PrintButton } from "../../components/printout.js";
 import { COMMON } from "../../i18n/common.js";
-import { formatNumber, formatTime } from "../../i18n/format.js";
+import { formatNumber } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { useScanner } from "../../scanner/scanner.js";
 import { BatchCounts, draftKey, type Drafts, isTyped } from "./batch_counts.js";
 import { Decisions, hasMissingPacks } from "./decisions.js";
-import { BLOCK_SIZE, Differences } from "./differences.js";
+import { BLOCK_SIZE, Differences, signOffText } from "./differences.js";
 import { MESSAGES } from "./messages.js";
 import { OpenedCounts } from "./opened_counts.js";
 import { ScanCard, useScans } from "./scans.js";
+import { StocktakeSheet } from "./sheet.js";
 import { locationOf, StocktakeStatus } from "./stocktake_list.js";
 
 type Report = Schema<"StocktakeReport">;
@@ -62,7 +64,18 @@ function Stocktake({ number }: { number: string }): ReactNode {
     <Page
       title={title}
       parent={{ path: "/stocktakes", label: t("stocktakes") }}
-      actions={report && <Decisions report={report} isReady={!hasUnsaved && query.isSuccess} />}
+      actions={
+        report && (
+          <>
+            {report.status !== "cancelled" && (
+              <PrintButton>
+                <StocktakeSheet report={report} />
+              </PrintButton>
+            )}
+            <Decisions report={report} isReady={!hasUnsaved && query.isSuccess} />
+          </>
+        )
+      }
     >
       {report && <Summary report={report} />}
       {((takesScans && report) || scans.scans.length > 0) && <ScanCard isOpen={takesScans} scans={scans} />}
@@ -90,18 +103,16 @@ function Summary({ report }: { report: Report }): ReactNode {
   const mayApprove = useUser().may("post /v1/stocktakes/{number}/approve");
   const { products = [] } = report;
   const nameOf = useMedicineNames(products);
-  const signOff = (step: Schema<"StocktakeSignOff"> | null | undefined): string =>
-    step ? printable([formatTime(step.time_ms), step.by, step.reason].filter(Boolean).join(" · ")) : "";
   const items = [
     { label: common("status"), children: <StocktakeStatus status={report.status} /> },
     { label: t("scope"), children: [...new Set(products.map(nameOf))].join(" · ") || t("everything") },
     { label: t("packsScanned"), children: formatNumber(report.packs_scanned) },
     { label: t("batchesCounted"), children: formatNumber(report.batches_counted) },
-    { label: t("started"), children: signOff(report.started) },
+    { label: t("started"), children: signOffText(report.started) },
     { label: t("countedBy"), children: printable(report.counted_by.join(", ")) },
-    { label: t("approval"), children: signOff(report.approved) },
-    { label: t("cancellation"), children: signOff(report.cancelled) },
-    { label: t("writtenOff"), children: signOff(report.written_off) },
+    { label: t("approval"), children: signOffText(report.approved) },
+    { label: t("cancellation"), children: signOffText(report.cancelled) },
+    { label: t("writtenOff"), children: signOffText(report.written_off) },
   ];
   return (
     <>

@@ -7,7 +7,7 @@ import type { Schema } from "../../../api/client.js";
 import { useMedicineNames } from "../../../api/queries.js";
 import { useUser } from "../../../auth/user.js";
 import type { Column } from "../../../components/data_table.js";
-import { Code } from "../../../components/display.js";
+import { Code, LinkButton } from "../../../components/display.js";
 import { FormDialog } from "../../../components/form_dialog.js";
 import { acceptedCodes, actOnItems, type ItemOutcome, ItemOutcomes } from "../../../components/item_outcomes.js";
 import { LeaveGuard } from "../../../components/leave_guard.js";
@@ -88,9 +88,12 @@ export function MovementPage<Values extends object>({
       title={stock(kind)}
       {...(parent ? { parent } : back)}
       actions={
-        <Button type="primary" disabled={!isReady} onClick={confirm}>
-          {t(`${kind}Next`)}
-        </Button>
+        <>
+          {kind === "move" && <LinkButton to="/stock/transfers">{stock("transfers")}</LinkButton>}
+          <Button type="primary" disabled={!isReady} onClick={confirm}>
+            {t(`${kind}Next`)}
+          </Button>
+        </>
       }
     >
       {children}

@@ -1,0 +1,96 @@
+import type { Schema } from "../../api/client.js";
+import { defineMessages } from "../../i18n/messages.js";
+
+export const MESSAGES = defineMessages({
+  sales: ["Sales and value", "销售与金额"],
+  monthEnd: ["Month-end report", "月末报表"],
+  opening: ["Opening", "期初"],
+  purchases: ["Purchases", "购进"],
+  returns: ["Returned or shipped", "退货及发货"],
+  costOfSales: ["Sales at cost", "销售成本"],
+  losses: ["Losses", "损耗"],
+  corrections: ["Corrections", "调整"],
+  closing: ["Closing", "期末"],
+  revenue: ["Revenue", "销售收入"],
+  unit: ["Unit", "单位"],
+  unitsOf: ["{column}: quantity", "{column}数量"],
+  amountOf: ["{column}: {currency}", "{column}金额（{currency}）"],
+  sum: ["Total in {currency}", "合计（{currency}）"],
+  sumMissing: ["+ {count} missing", "另有 {count} 项未录入"],
+  valueHint: ["Stock is valued at each batch's average cost.", "库存按各批号的移动加权平均进价计价。"],
+  saveReport: ["Save as CSV", "导出 CSV"],
+  noRows: ["No stock and no movements in this period", "所选期间没有库存和出入库记录"],
+  enterCost: ["Enter a cost", "补录进价"],
+  costSaved: ["The cost is saved", "进价已保存"],
+  costHint: ["It applies to the receipts so far that have no cost.", "适用于此前未填进价的入库记录。"],
+  allBatches: ["Leave it empty for all batches.", "留空则适用于所有批号。"],
+  revalue: [
+    "Revalue the stock on hand instead. Earlier dispensings keep their cost.",
+    "改为调整现有库存的成本，已发药品的成本不变",
+  ],
+
+  prices: ["Prices", "零售价"],
+  price: ["Selling price", "零售价"],
+  noPrices: ["No medicine has a selling price yet", "尚未设置零售价"],
+  setPrice: ["Set a price", "设置零售价"],
+  change: ["Change", "修改"],
+  priceHint: [
+    "It applies from now on. Earlier dispensings keep their price. Leave it empty to remove it.",
+    "保存后立即生效，已发药品的价格不变。留空则删除价格。",
+  ],
+  priceSaved: ["The price is saved", "零售价已保存"],
+  pack: ["Pack", "包装"],
+  since: ["Since", "生效时间"],
+  staff: ["Person", "经手人"],
+
+  dispensings: ["Dispensings", "发药明细"],
+  noDispensings: ["Nothing was dispensed in this period", "所选期间没有发药记录"],
+  newestShown: [
+    "The newest {count} of {total} are shown. The export has all.",
+    "共 {total} 条，仅显示最近 {count} 条；导出文件包含全部记录。",
+  ],
+  exportHint: [
+    "The file has the trace codes and no patients. Nothing is sent to the insurer.",
+    "导出文件含追溯码，不含患者信息；不会向医保平台发送任何数据。",
+  ],
+  exportAs: ["Export as {format}", "导出 {format}"],
+  kind: ["Kind", "类型"],
+  dispensing: ["Dispensed", "发药"],
+  undo: ["Undone", "撤销发药"],
+  return: ["Returned", "退药"],
+  traceCode: ["Trace code", "追溯码"],
+  split: ["split pack", "拆零"],
+  inpatient: ["inpatient", "住院"],
+
+  comparison: ["Compare trace codes", "追溯码比对"],
+  comparisonHint: [
+    "Choose the list of codes that your hospital's system sent to the insurer for this period. Only the codes and the flag for split packs are read, and the file is not stored.",
+    "请选择 HIS 在该期间已上传医保平台的追溯码清单。仅读取追溯码和拆零标志，文件不会保存。",
+  ],
+  list: ["List as Excel or CSV", "清单文件（Excel 或 CSV）"],
+  compare: ["Compare", "比对"],
+  agrees: ["The list agrees with the dispensings", "清单与发药记录一致"],
+  nothingCompared: ["Nothing was compared", "没有可比对的追溯码"],
+  differs: ["{count} difference|{count} differences", "发现 {count} 项差异"],
+  summary: [
+    "{from} to {to}. Codes in the list: {listed}. Packs that agree: {matched}. Dispensings without a trace code, not compared: {other}.",
+    "{from} 至 {to}：清单含追溯码 {listed} 个，相符 {matched} 个。另有 {other} 笔发药无追溯码，未比对。",
+  ],
+  firstShown: ["Only the first {count} are shown.", "仅显示前 {count} 项。"],
+  finding: ["Finding", "差异"],
+  rows: ["Rows in the list", "清单行号"],
+  dispensedAt: ["Dispensed", "发药时间"],
+});
+
+/** The findings of a comparison. */
+export const FINDINGS = defineMessages<Schema<"TraceCodeFindingKind">>({
+  "dispensed-elsewhere": ["Dispensed elsewhere", "已在其他单位发出"],
+  doubled: ["Listed twice", "重复上传"],
+  "in-stock": ["Still in stock", "仍在库"],
+  "not-dispensed": ["Not dispensed here", "本院未发药"],
+  unknown: ["Not on the ledger", "账本中无此码"],
+  unreadable: ["Not a trace code", "无法识别"],
+  missing: ["Missing from the list", "漏传"],
+  returned: ["Returned by the patient", "已退药"],
+  "other-period": ["Dispensed in another period", "非本期发药"],
+});

@@ -1,0 +1,112 @@
+// Prices, the month-end report, trace codes and printouts, from an empty node.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { checked } from "../staff.js";
+import { checkScreen, choose, click, fill, goTo, row, scan, shows } from "./driver.js";
+import { EXPIRY, gs1, withHospital } from "./hospital_setup.js";
+import { checkPaper } from "./printing.js";
+
+const hospital = withHospital();
+const { call, open } = hospital;
+const MARKUP = "=Saline <img src=x>";
+const SALINE = checked("0690123400030");
+
+async function downloaded(page, button) {
+  const [download] = await Promise.all([page.waitForEvent("download"), click(page, button)]);
+  return readFileSync(await download.path(), "utf8");
+}
+
+test("a receipt keeps its costs, and the month-end report shows a missing price as missing", async (t) => {
+  const gtin = checked("0690123400031");
+  const medicine = { name_zh: "阿莫西林胶囊", name_en: "Amoxicillin", strength: "0.25 g", pack_size: "24粒/盒" };
+  const codes = ["A", "B", "C"].map((serial) => gs1(gtin, "R1", serial));
+  await call("/v1/goods-in", { lines: [{ code: codes[0], medicine }], prices: [{ price: "8.60" }] });
+  await hospital.receive({ code: gs1(SALINE, "S1"), quantity: 40, medicine: { name_en: MARKUP, pack_size: "1 bag" } });
+  const page = await open(t, "/receive");
+  for (const code of codes.slice(1)) await scan(page, code);
+  await row(page, "Amoxicillin").nth(1).waitFor();
+  await click(page, "Receive");
+  await page.getByText("Costs (optional)").click();
+  await fill(page, { Supplier: "红枫医药 <b>Red Maple</b>", "Amoxicillin 0.25 g": "９。２" });
+  await checkScreen(page, "receive-costs");
+  await click(page, "Confirm receipt");
+  await page.getByRole("dialog").waitFor({ state: "hidden" });
+  await click(page, "Print");
+  await checkPaper(page, "receipt", ["<b>Red Maple</b>", EXPIRY, /2 packs\s*9.20\s*18.40/, "Total: 18.40 CNY"]);
+  await goTo(page, "/receive/history");
+  await row(page, "Example Wholesale").getByRole("button", { name: "Print" }).click();
+  await checkPaper(page, "receipt-again", [MARKUP, "Total: missing"]);
+
+  await goTo(page, "/sales?tab=prices");
+  await click(page, "Set a price");
+  await choose(page, "Medicine", "Amoxicillin", "Amox");
+  await fill(page, { "Selling price": "12" });
+  await click(page, "Save");
+  await row(page, "12.00 CNY").waitFor();
+  const patient = await hospital.patient("Curie");
+  for (const code of codes.slice(0, 2)) await call("/v1/dispensings", { patient, code });
+  await page.getByRole("tab", { name: "Month-end report" }).click();
+  await row(page, /Amoxicillin.*27.00.*18.00.*9.00.*24.00/).waitFor();
+  await row(page, /Saline.*missing/).waitFor();
+  await checkScreen(page, "month-end");
+  assert.match(await downloaded(page, "Save as CSV"), /"'=Saline <img src=x>","S1","bags",0,0.00,40,"missing"/);
+  await click(page, "Enter a cost");
+  await choose(page, "Medicine", "Saline", "Saline");
+  await fill(page, { "Cost per pack": "3.10" });
+  await click(page, "Save");
+  await row(page, /Saline.*124.00/).waitFor();
+
+  await page.getByRole("tab", { name: "Dispensings" }).click();
+  await row(page, /Dispensed.*Amoxicillin.*12.00/)
+    .nth(1)
+    .waitFor();
+  await checkScreen(page, "sales");
+  const [headings, first] = (await downloaded(page, "Export as CSV")).split(/\r?\n/);
+  await page.getByRole("tab", { name: "Compare trace codes" }).click();
+  const buffer = Buffer.from([headings, first, first].join("\n"));
+  await page.getByLabel("List as Excel or CSV").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
+  await click(page, "Compare");
+  await row(page, "Listed twice").waitFor();
+  await row(page, "Missing from the list").waitFor();
+  await checkScreen(page, "trace-comparison");
+});
+
+test("transfers, stocktakes and recalls are printed from their history", async (t) => {
+  const gtin = checked("0690123400032");
+  const lots = Array.from({ length: 60 }, (_, number) => `T${number}`);
+  const medicine = { name_zh: "葡萄糖注射液", name_en: "Glucose <b>5 %</b>", strength: "250 ml", pack_size: "1 bag" };
+  const lines = lots.map((lot) => ({ code: gs1(gtin, lot), quantity: 9, medicine }));
+  await call("/v1/goods-in", { lines, confirmed: true });
+  await call("/v1/wards", { name: "ICU <b>1</b>" });
+  await call("/v1/stock/move", { to: "ICU <b>1</b>", lines: lots.map((lot) => ({ product: gtin, lot, quantity: 4 })) });
+  const page = await open(t, "/stock/transfers");
+  await row(page, "Glucose").waitFor();
+  await checkScreen(page, "transfers");
+  await click(page, "Print");
+  assert.ok((await checkPaper(page, "transfer", ["ICU <b>1</b>", "Glucose <b>5 %</b>", /T59.*4 bags/, "60 rows"])) > 1);
+
+  const { number } = await call("/v1/stocktakes", { location: "ICU <b>1</b>" });
+  await goTo(page, `/stocktakes/${number}`);
+  await click(page, "Print");
+  await checkPaper(page, "stocktake", ["Stocktake sheet", "Glucose", "60 rows"]);
+  const batches = lots.map((lot, index) => ({ product: gtin, lot, quantity: index === 7 ? 3 : 4 }));
+  await call(`/v1/stocktakes/${number}/count`, { batches });
+  await call(`/v1/stocktakes/${number}/approve`, { reason: "Month end" });
+  await page.reload();
+  await shows(page, "Month end");
+  await click(page, "Print");
+  await checkPaper(page, "stocktake-result", ["Month end", /Glucose.*T7.*4 bags\s*3 bags/, "1 row"]);
+
+  const extension = [{ url: "urn:medproof:ward", valueString: "ICU" }];
+  const patient = await hospital.patient("<b>Hopper</b>", {
+    extension,
+    telecom: [{ system: "phone", value: "555 0100" }],
+  });
+  await call("/v1/dispensings", { patient, product: gtin, lot: "T1" });
+  await call("/v1/recalls/notices", { product: gtin, lot: "T1", issuer: "Example Pharma" });
+  await goTo(page, `/recalls/1%3A${gtin}/T1?tab=patients`);
+  await click(page, "Print");
+  await checkPaper(page, "recall", [/<b>Hopper<\/b>.*ICU\s*555 0100/, "1 bag", "Confidential"]);
+});
