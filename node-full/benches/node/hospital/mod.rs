@@ -50,6 +50,7 @@ pub(crate) fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
         results.add(name, (long / short, "×"), PerformanceTarget::AtMost(1.5), None);
     }
     results.set_prefix(String::new());
+    throughput::measure_check(&site, site.start(15), results);
 }
 
 impl Site<'_> {
