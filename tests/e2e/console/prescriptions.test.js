@@ -167,7 +167,7 @@ test("a controlled medicine needs a second person, who is in its register", asyn
   await fill(page, { "Second person's user name": "Bo", "Second person's password": password });
   await checkScreen(page, "countersigner");
   await click(page, "Confirm");
-  await shows(page, "1 dispensed");
+  await answers(page, "success", "Dispensed to Meitner");
   await goTo(page, "/stock?tab=controlled");
   await click(page, "Register");
   await checkPaper(page, "register", ["Morphine 10 mg", /4 packs.*3 packs\s*staff-1\s*Bo/]);

@@ -39,7 +39,7 @@ const hasWarning = ({ headers }: Response, warning: Schema<"RequestWarning">): b
 
 /**
  * Dispatches `unauthorized` when the node no longer accepts the token, `quarantined` and `not-backed-up` for those
- * warnings, and `countersigner-refused` for a second person's wrong credentials.
+ * warnings, and `badge-refused` for a scan that is not a second person's badge.
  */
 export const apiEvents = new EventTarget();
 
@@ -88,14 +88,15 @@ async function fetchCountersigned(request: Request): Promise<Response> {
     try {
       return await fetchWhole(request.clone());
     } catch (error) {
-      if (error instanceof Refusal && error.told.code === "request.countersigner-needed") needed = error;
-      else if (needed && error instanceof Refusal && /^access\.(countersigner|login-wait)$/.test(error.told.code))
-        apiEvents.dispatchEvent(new Event("countersigner-refused"));
-      else throw error;
+      if (!(error instanceof Refusal)) throw error;
+      if (error.told.code === "request.countersigner-needed") needed = error;
+      else if (!needed || !/^access\.(countersigner|login-wait)$/.test(error.told.code)) throw error;
+      if (request.headers.get(COUNTERSIGNER_HEADER)?.startsWith("badge="))
+        apiEvents.dispatchEvent(new Event("badge-refused"));
       const subject = { product: needed.told.product ?? "", body: (await request.clone().json()) as Subject["body"] };
       const credentials = await askCountersigner(subject, error === needed ? undefined : error);
       if (credentials === undefined) throw needed;
-      request.headers.set("medproof-countersigner", credentials);
+      request.headers.set(COUNTERSIGNER_HEADER, credentials);
     }
   }
 }
@@ -124,6 +125,7 @@ export function randomKey(): string {
 }
 
 const KEY_HEADER = "idempotency-key";
+const COUNTERSIGNER_HEADER = "medproof-countersigner";
 const TIMEOUT_MS = 30_000;
 const FILE_TIMEOUT_MS = 300_000;
 

@@ -53,11 +53,11 @@ export function DeskProvider({ children }: { children: ReactNode }): ReactNode {
     // The scan that was taken for a badge may have been the next patient's wristband.
     const doubt = (): void => desk.doubtPatient();
     addEventListener("beforeunload", warn);
-    apiEvents.addEventListener("countersigner-refused", doubt);
+    apiEvents.addEventListener("badge-refused", doubt);
     return () => {
       [currentDesk, desk.isActive] = [undefined, false];
       removeEventListener("beforeunload", warn);
-      apiEvents.removeEventListener("countersigner-refused", doubt);
+      apiEvents.removeEventListener("badge-refused", doubt);
     };
   }, [desk]);
   return <DeskContext value={desk}>{children}</DeskContext>;
