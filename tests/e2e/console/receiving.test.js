@@ -76,7 +76,7 @@ test("goods-in receives a case and a loose pack against their order, starting fr
     ["delivery"],
   );
   await click(page, "Goods receipts");
-  await row(page, "DN-1").getByRole("button").click();
+  await row(page, "DN-1").getByRole("button", { name: "Expand row" }).click();
   await row(page, "SEA8").waitFor();
   await checkScreen(page, "receipts");
 });

@@ -106,7 +106,7 @@ test("an API key is created and revoked", async (t) => {
 test("a pharmacist adds, renames and removes wards, but not one with stock", async (t) => {
   const wards = async () => (await asked(node, "/v1/wards")).wards;
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/settings" });
-  assert.deepEqual(await page.getByRole("tab").allInnerTexts(), ["Wards"]);
+  assert.deepEqual(await page.getByRole("tab").allInnerTexts(), ["Wards", "Pharmacy", "Prescription codes"]);
   for (const name of ["Ward 70", "Ward 80"]) {
     await click(page, "Add ward");
     await fill(page, { "Ward name": name });
