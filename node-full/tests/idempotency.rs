@@ -3,6 +3,8 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
+mod counter;
+
 use crate::{
     patient_merge::merge_parameters,
     test_node::{GTIN, ME, TestNode, TestResponse},
@@ -416,29 +418,6 @@ async fn dispensing_requests(server: &TestNode, token: &str) -> Vec<TestRequest>
     ]
 }
 
-/// Builds the requests about prescriptions, prices and settings.
-async fn counter_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
-    let patient = json!({ "resourceType": "Patient", "name": [{ "text": "Lin" }] });
-    let entered = server.call("POST", "/fhir/Patient", Some(token), &patient.to_string()).await;
-    let patient = entered.headers["location"].to_str().expect("a place").split('/').nth(3).expect("an id");
-    let new = json!({ "patient": patient, "lines": [{ "product": GTIN, "quantity": { "value": 1, "unit": "pack" } }] });
-    let earlier = server.call("POST", "/v1/prescriptions", Some(token), &new.to_string()).await.json();
-    let uri = format!("/v1/prescriptions/{}/stop", earlier["ids"][0].as_str().expect("an ID"));
-    vec![
-        json_request("/v1/prescriptions", "", new),
-        TestRequest { uri, ..json_request("/v1/prescriptions/{id}/stop", "", json!({ "reason": "Changed" })) },
-        json_request(
-            "/v1/prescription-codes",
-            "",
-            json!({ "system": "", "code": "A1", "products": [{ "product": GTIN }] }),
-        ),
-        json_request("/v1/settings", "", json!({ "prescription_days": 3 })),
-        json_request("/v1/stock/prices", "", json!({ "product": GTIN, "price": "2.50" })),
-        json_request("/v1/stock/costs", "", json!({ "product": GTIN, "price": "2.00" })),
-        json_request("/v1/stock/controlled", "", json!({ "product": GTIN, "is_controlled": true })),
-    ]
-}
-
 /// Builds the requests that enter and lift recall notices, and one that repeats an open report of a suspect pack.
 async fn suspect_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let notice = |lot| json!({ "product": GTIN, "lot": lot, "issuer": "Example Pharma" });
@@ -522,7 +501,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
     let mut calls = pack_requests();
     calls.push(list);
     calls.extend(dispensing_requests(&server, &token).await);
-    calls.extend(counter_requests(&server, &token).await);
+    calls.extend(counter::requests(&server, &token).await);
     calls.extend(product_requests());
     calls.extend(leaflet_requests(&server, &token).await);
     calls.push(settle);
