@@ -1,5 +1,6 @@
 package org.medproof.app
 
+import android.annotation.SuppressLint
 import android.content.Context
 import android.content.res.ColorStateList
 import android.graphics.Typeface
@@ -39,6 +40,7 @@ class Page(val into: LinearLayout, val words: Words, val colours: Colours, priva
     }
 
     /** A paragraph. */
+    @SuppressLint("WrongConstant") // Lint asks for `LineBreaker`'s break strategy, which has the same value but needs API 29.
     fun text(text: String, size: Float = 18f, colour: Int = ink, above: Int = 8): TextView = add(TextView(context), above).apply {
         this.text = text
         setTextSize(TypedValue.COMPLEX_UNIT_SP, size)
