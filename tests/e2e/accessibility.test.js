@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { launch } from "../packaging/npm/browser.js";
 import { faults } from "./axe.js";
+import { expect } from "./expect.js";
 import { servePage, startLiar } from "./liar.js";
 import { measured } from "./measured.js";
 import { picture, SIZES, visit } from "./person.js";
@@ -80,13 +81,13 @@ async function tabTo(page, selector) {
 test("from the code to the report by the keyboard alone", { timeout: 90_000 }, async () => {
   const page = await visit(browser, server.url);
   await page.keyboard.press("Tab");
-  assert.equal(await page.evaluate(() => document.activeElement?.className), "skip");
+  await expect.poll(() => page.evaluate(() => document.activeElement?.className)).toBe("skip");
   await page.keyboard.press("Enter");
-  assert.equal(await page.evaluate(() => document.activeElement?.id), "main");
+  await expect.poll(() => page.evaluate(() => document.activeElement?.id)).toBe("main");
   await tabTo(page, "#way-type");
   await page.keyboard.press("Enter");
   await page.locator("#code").waitFor();
-  assert.equal(await page.evaluate(() => document.activeElement?.tagName), "H1", "a new screen is told by its heading");
+  await expect.poll(() => page.evaluate(() => document.activeElement?.tagName), "a new screen is told by its heading").toBe("H1");
   await tabTo(page, "#code");
   await page.keyboard.insertText(liar.outcomes.recalled.scan);
   await page.keyboard.press("Enter");
@@ -94,7 +95,7 @@ test("from the code to the report by the keyboard alone", { timeout: 90_000 }, a
   assert.equal(await page.locator("#headline").innerText(), "Recalled. Do not take this pack.");
   await tabTo(page, "summary");
   await page.keyboard.press("Enter");
-  assert.ok(await page.locator("#answer details[open]").count());
+  await expect(page.locator("#answer details[open]")).not.toHaveCount(0);
   await tabTo(page, "#keep");
   await page.keyboard.press("Enter");
   await page.getByText("Saved to My medicines").waitFor();
@@ -103,7 +104,7 @@ test("from the code to the report by the keyboard alone", { timeout: 90_000 }, a
   await page.locator("#signs-other").waitFor();
   await tabTo(page, "#signs-other");
   await page.keyboard.press("Space");
-  assert.ok(await page.locator("#signs-other").isChecked());
+  await expect(page.locator("#signs-other")).toBeChecked();
   await tabTo(page, "button.back");
   await page.keyboard.press("Enter");
   await page.locator("#headline").waitFor();

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { assertAbsent, expect } from "./expect.js";
 import { inspect } from "./inspect.js";
 import { withLiar } from "./liar.js";
 import { answer, check, home, picture, reopen, says } from "./person.js";
@@ -62,7 +63,9 @@ test("ten kept packs fit one sheet, without anything to press", { timeout: 90_00
   const sheets = String(await page.pdf({ format: "A4" })).match(/\/Type\s*\/Page\b/g).length;
   assert.equal(sheets, 1);
   assert.deepEqual(await page.locator("button:visible").allInnerTexts(), ["MedProof"]);
-  assert.match(await page.locator("main").innerText(), /\b20\d\d\b.*\d:\d\d/, "on paper it says when that was known");
+  await expect(page.locator("main"), "on paper it says when that was known").toHaveText(/\b20\d\d\b.*\d:\d\d/, {
+    useInnerText: true,
+  });
   await page.context().close();
 });
 
@@ -107,7 +110,7 @@ test("larger text stays, on top of what the browser is set to", { timeout: 60_00
   await page.locator("button.larger").click();
   await reopen(page);
   assert.ok(Math.abs((await size()) / before - 1.4) < 0.01);
-  assert.equal(await page.locator("button.larger").getAttribute("aria-pressed"), "true");
+  await expect(page.locator("button.larger")).toHaveAttribute("aria-pressed", "true");
   await check(page, here.liar.outcomes.recalled.scan, "holder");
   assert.equal(await answer(page), says("overall.do-not-use.holder"));
   await picture(page, "answer-en-larger");
@@ -142,7 +145,9 @@ test(
     await reopen(page);
     await page.locator("#way-cabinet").click();
     await page.locator(".packs > li").waitFor();
-    assert.equal(await page.locator("#lasting").count(), 0);
+    // The notice would appear once the browser has answered this question.
+    await page.evaluate(() => navigator.storage.persisted());
+    await assertAbsent(page.locator("#lasting"));
     await page.context().close();
   },
 );

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { faults } from "./axe.js";
+import { assertAbsent, expect } from "./expect.js";
 import { withLiar } from "./liar.js";
 import {
   answer,
@@ -38,8 +39,8 @@ test(
       const page = await open(["honest"], { locale });
       await scanned(page, lossy(here.liar.outcomes.ok.scan));
       assert.equal(await choose(page, "holder"), says("overall.ok.holder", locale === "en-GB" ? "en" : "zh-Hans"));
-      assert.match(await page.locator("#read-as").innerText(), said);
-      assert.match(await codeRead(page), /GIVEN-OUT\n[^]*LOT-7A/);
+      await expect.poll(() => page.locator("#read-as").innerText()).toMatch(said);
+      await expect.poll(() => codeRead(page)).toMatch(/GIVEN-OUT\n[^]*LOT-7A/);
       await page.context().close();
     }
   },
@@ -57,24 +58,26 @@ test(
       await page.locator("#reading-none").waitFor();
     };
     await ask();
-    assert.deepEqual(await page.locator(".choice label").allInnerTexts(), [
-      "Case or pallet 123456789012345675",
-      "Product code 0012345 · Serial number 6789012345675",
-      "None of these, or I am not sure",
-    ]);
-    assert.equal(await page.locator(".choice input:checked").count(), 0, "none is chosen beforehand");
+    await expect
+      .poll(() => page.locator(".choice label").allInnerTexts())
+      .toStrictEqual([
+        "Case or pallet 123456789012345675",
+        "Product code 0012345 · Serial number 6789012345675",
+        "None of these, or I am not sure",
+      ]);
+    await assertAbsent(page.locator(".choice input:checked"), "none is chosen beforehand");
     await submit();
     await page.locator("#reading-error").getByText("Choose what is printed").waitFor();
     await page.locator("#reading-1").check();
     await submit();
     assert.equal(await answer(page), says("overall.unknown.holder"));
-    assert.match(await codeRead(page), /0012345\n[^]*6789012345675/);
+    await expect.poll(() => codeRead(page)).toMatch(/0012345\n[^]*6789012345675/);
     // Whoever is not sure is told how to go on, and asked again when the code is checked again.
     await ask();
     await page.locator("#reading-none").check();
     await submit();
     assert.equal(await answer(page), says("overall.cannot-tell.holder"));
-    assert.deepEqual(await reasons(page), [says("identifier.scan.ambiguous")]);
+    await expect.poll(() => reasons(page)).toStrictEqual([says("identifier.scan.ambiguous")]);
     await page.locator("#recheck").click();
     await page.locator("#reading-none").waitFor();
     await page.context().close();
@@ -102,7 +105,7 @@ test(
       const page = await open(["honest"], { locale });
       await typeFields(page, gtin(), "given-out");
       assert.equal(await choose(page, "holder"), says("overall.ok.holder", language));
-      assert.match(await page.locator("#read-as").innerText(), said);
+      await expect.poll(() => page.locator("#read-as").innerText()).toMatch(said);
       await picture(page, `answer-${language}-letter-case`);
       assert.equal(
         await check(page, `(01)${gtin()}(21)Given-Out (10)lot-7a`, "holder"),
@@ -134,14 +137,13 @@ test(
       `(01) ${gtin()} (21) GIVEN-OUT`,
     ]) {
       assert.equal(await check(page, typed, "holder"), says("overall.ok.holder"), typed);
-      assert.equal(await page.locator("#read-as").count(), 0, typed);
+      await assertAbsent(page.locator("#read-as"), typed);
     }
     await typeFields(page, gtin(), "GIVEN-OUT", "LOT-7A");
     assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
-    assert.match(
-      await page.locator("#answer .details").textContent(),
-      /learnt which product was checked, not which pack/,
-    );
+    await expect
+      .poll(() => page.locator("#answer .details").textContent())
+      .toMatch(/learnt which product was checked, not which pack/);
     await page.context().close();
   },
 );
@@ -158,8 +160,8 @@ test(
       const ask = () => screen(page, "confirm");
       await typeFields(page, gtin(), "NEVER-MADE", "LOT-7A");
       await ask();
-      assert.equal(await page.locator("h1").innerText(), CHECK_TYPED[language]);
-      assert.match(await page.locator("dl.compare").textContent(), /NEVER-MADE[^]*LOT-7A/);
+      await expect.poll(() => page.locator("h1").innerText()).toBe(CHECK_TYPED[language]);
+      await expect.poll(() => page.locator("dl.compare").textContent()).toMatch(/NEVER-MADE[^]*LOT-7A/);
       assert.deepEqual(await faults(page), []);
       await picture(page, `confirm-${language}`);
       // A slip is put right where it was made.
@@ -181,7 +183,7 @@ test(
       await ask();
       await page.locator("#confirm-yes").click();
       assert.equal(await answer(page, "buyer"), says("overall.do-not-use.buyer", language));
-      assert.deepEqual(await reasons(page), [says("identifier.absent-pack", language)]);
+      await expect.poll(() => reasons(page)).toStrictEqual([says("identifier.absent-pack", language)]);
       await page.locator("#recheck").click();
       assert.equal(await answer(page, "buyer"), says("overall.do-not-use.buyer", language), "nobody is asked twice");
       await home(page);
@@ -205,7 +207,7 @@ test(
     ]) {
       await typeFields(page, ...fields);
       await screen(page, "confirm");
-      assert.equal(await page.locator("h1").innerText(), CHECK_TYPED.en);
+      await expect.poll(() => page.locator("h1").innerText()).toBe(CHECK_TYPED.en);
       await picture(page, `confirm-${reason}`);
       await page.locator("#confirm-yes").click();
       assert.equal(await answer(page), says(`overall.${overall}.holder`));
@@ -241,7 +243,7 @@ test(
       ["GIVEN-OUT", "holder"],
     ]) {
       assert.equal(await check(page, `(01)${gtin()}(21)${serial}`, purpose), says(`overall.ok.${purpose}`), serial);
-      assert.match(await panelText(page), /From a saved answer/);
+      await expect.poll(() => panelText(page)).toMatch(/From a saved answer/);
     }
     // A file from somebody else is about the code as it stands on the pack.
     await home(page);

@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { startDemo, withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { picture, visit } from "./person.js";
 
 const here = {};
@@ -23,7 +24,7 @@ test(
     try {
       const page = await visit(here.browser, node.url);
       const offer = page.locator("li", { has: page.locator("#way-app") });
-      assert.ok((await offer.innerText()).includes(createHash("sha256").update("an app").digest("hex")));
+      await expect.poll(() => offer.innerText()).toContain(createHash("sha256").update("an app").digest("hex"));
       await picture(page, "start-app-en");
       const [download] = await Promise.all([page.waitForEvent("download"), page.locator("#way-app").click()]);
       assert.equal(readFileSync(await download.path(), "utf8"), "an app");
@@ -34,7 +35,7 @@ test(
     }
     const page = await visit(here.browser, here.node.url);
     await page.locator("#way-about").waitFor();
-    assert.equal(await page.locator("#way-app").count(), 0);
+    await assertAbsent(page.locator("#way-app"));
     await page.context().close();
   },
 );

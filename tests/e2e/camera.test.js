@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { launch } from "../packaging/npm/browser.js";
+import { assertAbsent, expect } from "./expect.js";
 import { servePage, startLiar } from "./liar.js";
 import { choose, codeRead, headline, picture, says, verdict, visit } from "./person.js";
 import { dataMatrix, dataMatrixPng, ean13, qrCode } from "./symbols.js";
@@ -57,7 +58,7 @@ test("a QR code with a link in front of the camera", { timeout: 90_000 }, async 
   await withCamera(await qrCode(`https://evil.example/01/${gtin}/21/ON-THE-SHELF`), async (page) => {
     await page.locator("#way-camera").click();
     await verdict(page);
-    assert.match(await page.locator("main").innerText(), /a link to evil\.example\. It was read as data/);
+    await expect(page.locator("main")).toHaveText(/a link to evil\.example\. It was read as data/, { useInnerText: true });
     assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
   });
 });
@@ -75,7 +76,7 @@ test("the camera fills the screen, and collects several packs", { timeout: 90_00
     await picture(page, "camera-en-several");
     await page.locator("#collected").click();
     await page.locator("#results h2", { hasText: "1 of 2 needs attention" }).waitFor({ timeout: 20_000 });
-    assert.equal(await page.locator("video").count(), 0);
+    await assertAbsent(page.locator("video"));
   });
 });
 
@@ -133,7 +134,7 @@ test("a photo of a GS1 DataMatrix keeps the separator", { timeout: 60_000 }, asy
   await withCamera(null, async (page) => {
     const buffer = await dataMatrixPng(liar.outcomes.recalled.scan);
     await page.locator("#photo").setInputFiles({ name: "pack.png", mimeType: "image/png", buffer });
-    assert.match(await codeRead(page), /CALLED-BACK\n[^]*LOT-RECALLED/);
+    await expect.poll(() => codeRead(page)).toMatch(/CALLED-BACK\n[^]*LOT-RECALLED/);
   });
 });
 
@@ -143,7 +144,7 @@ test("the figures of the GS1 General Specifications, by camera and as photos", {
     const bytes = readFileSync(join(figures, name));
     let symbol;
     const isRead = async (page) => {
-      assert.match(await codeRead(page), /09504000059101[^]*12345678p901\n[^]*1234567p/, name);
+      await expect.poll(() => codeRead(page), name).toMatch(/09504000059101[^]*12345678p901\n[^]*1234567p/);
     };
     await withCamera(null, async (page) => {
       symbol = await page.evaluate(drawn, bytes.toString("base64"));

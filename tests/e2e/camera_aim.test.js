@@ -1,7 +1,7 @@
 // The live camera with a printed label that is not held in the centre, and with a code that needs zoom.
 
-import assert from "node:assert/strict";
 import { test } from "node:test";
+import { expect } from "./expect.js";
 import { withLiar } from "./liar.js";
 import { codeRead, home, picture } from "./person.js";
 import { squareMatrix } from "./symbols.js";
@@ -75,15 +75,15 @@ test("a code in each corner of the aiming frame is read", async (t) => {
     [150, 120, 0.05],
   ]) {
     await aimAt(page, { x, y, angle, modulePixels: 3.7 });
-    assert.match(await codeRead(page), /CALLED-BACK/, `${x}, ${y}`);
+    await expect.poll(() => codeRead(page), `${x}, ${y}`).toMatch(/CALLED-BACK/);
   }
 });
 
 test("the camera zooms in by itself, and reads a code that is too small without", async (t) => {
   const page = await openPage(t, { zoom: { min: 0.5, max: 8 } });
   await aimAt(page, { x: 60, y: -50, angle: 0.1, modulePixels: 1.45 });
-  assert.match(await codeRead(page), /CALLED-BACK/);
-  assert.deepEqual(await page.evaluate(() => window.controls), { zoom: 2 });
+  await expect.poll(() => codeRead(page)).toMatch(/CALLED-BACK/);
+  await expect.poll(() => page.evaluate(() => window.controls)).toStrictEqual({ zoom: 2 });
 });
 
 test("zoom and light do not reset each other", async (t) => {
@@ -95,7 +95,7 @@ test("zoom and light do not reset each other", async (t) => {
     ["Zoom in", 1.5],
   ]) {
     await page.getByRole("button", { name }).click();
-    assert.deepEqual(await page.evaluate(() => window.controls), { zoom, torch: true }, name);
+    await expect.poll(() => page.evaluate(() => window.controls), name).toStrictEqual({ zoom, torch: true });
   }
   await picture(page, "camera-en-zoom");
 });

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { launch } from "../packaging/npm/browser.js";
 import { copyYear, start, startDemo, startWithSamples } from "./demo.js";
+import { assertAbsent } from "./expect.js";
 import { visit } from "./person.js";
 
 const TIMEOUT = { timeout: 180_000 };
@@ -44,7 +45,8 @@ async function assertOrdinary(context, node) {
     [],
   );
   assert.deepEqual(page.complaints, []);
-  assert.equal(await page.locator(".sample, .role").count(), 0);
+  await page.locator("#way-type").waitFor();
+  await assertAbsent(page.locator(".sample, .role"));
 }
 
 test("only the node's own local page gets a token", TIMEOUT, async (context) => {

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { goTo } from "./console/driver.js";
 import { startWithSamples, withDemo } from "./demo.js";
 import { boxesDrawn, boxStatus, LAPTOP, openStart, PHONE, SAMPLES } from "./demo_page.js";
+import { assertAbsent, expect } from "./expect.js";
 import { inspect, LANGUAGES } from "./inspect.js";
 import { choosePurpose, codeRead, headline, home, picture, reopen, visit } from "./person.js";
 import { recall } from "./staff.js";
@@ -72,7 +73,7 @@ test("the page's scanner reads a screenshot of each box", TIMEOUT, async () => {
     const buffer = await page.locator(`#sample-${id}`).screenshot();
     await page.locator("#photo").setInputFiles({ name: "box.png", mimeType: "image/png", buffer });
     await choosePurpose(page, "buyer");
-    assert.ok((await codeRead(page)).includes(serialOf(id)), id);
+    await expect.poll(() => codeRead(page), id).toContain(serialOf(id));
     await assertAnswer(page, EXPECTED[id]);
   }
   await page.context().close();
@@ -81,7 +82,7 @@ test("the page's scanner reads a screenshot of each box", TIMEOUT, async () => {
 /** Waits until the console's page has loaded, and asserts that it shows no failure. */
 async function assertLoaded(page, name) {
   await page.waitForFunction(() => document.querySelector("h1") && !document.querySelector('[aria-busy="true"]'));
-  assert.equal(await page.locator(".error-alert").count(), 0, name);
+  await assertAbsent(page.locator(".error-alert"), name);
   assert.doesNotMatch(
     await page.locator("main").innerText(),
     /could not be loaded|Something went wrong|Page not found/,
@@ -167,8 +168,8 @@ test("under another host name, the page offers the boxes but neither recall nor 
   const page = await openStart(here.browser, here.node.url.replace("127.0.0.1", "phone.localhost"), {
     viewport: PHONE,
   });
-  assert.equal(await page.locator("#recall-sample, .role").count(), 0);
   await page.getByText("only on the computer that runs the demonstration").waitFor();
+  await assertAbsent(page.locator("#recall-sample, .role"));
   await assertBox(page, "ok", GOOD);
   await page.context().close();
 });
@@ -178,7 +179,7 @@ test("the ordinary screen works if the demonstration's part does not load", TIME
   await page.route("**/demo.json", (route) => route.abort());
   await page.reload();
   await page.locator("#way-type").waitFor();
-  assert.equal(await page.locator(".sample").count(), 0);
+  await assertAbsent(page.locator(".sample"));
   await page.context().close();
 });
 
@@ -195,7 +196,7 @@ test(
     await page.locator("#saved-medicines li.note").waitFor();
     assert.ok((await top("#saved-medicines")) < (await top("#sample-ok")));
     await page.locator("#way-cabinet").click();
-    assert.match(await page.locator(".packs > li.note").innerText(), /Not yet recorded as sold/);
+    await expect(page.locator(".packs > li.note")).toHaveText(/Not yet recorded as sold/, { useInnerText: true });
     await picture(page, "demo-saved-list");
     await page.locator("button[aria-label^=Open]").click();
     await assertAnswer(page, ["note", "Registered. No recall."]);

@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { goTo, openConsole, shows } from "./console/driver.js";
 import { startAsTask, withDemo } from "./demo.js";
 import { boxStatus, openStart } from "./demo_page.js";
+import { expect } from "./expect.js";
 import { inspect } from "./inspect.js";
 import { choose, codeRead, says } from "./person.js";
 
@@ -56,5 +57,5 @@ test("a patient scans the box with the Chinese trace code from the screen", asyn
   const buffer = await page.locator("#sample-trace").screenshot();
   await page.locator("#photo").setInputFiles({ name: "box.png", mimeType: "image/png", buffer });
   assert.equal(await choose(page, "buyer"), says("overall.warn.buyer"));
-  assert.match(await codeRead(page), /Banlangen granules/);
+  await expect.poll(() => codeRead(page)).toMatch(/Banlangen granules/);
 });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { inspect, LANGUAGES } from "./inspect.js";
 import { cardAction, check, choosePurpose, headline, home, picture, reopen, screen, type, visit } from "./person.js";
 import { storedRecords } from "./saved_records.js";
@@ -74,13 +75,15 @@ test(
     assert.ok(scans.some((scan) => scan.includes(pack.serial)));
 
     const [list] = await Promise.all([page.context().waitForEvent("page"), page.locator("#open-list").click()]);
-    assert.match(await list.locator(".packs > li.ok").innerText(), /Ibuprofen[^]+From your hospital’s records/);
+    await expect(list.locator(".packs > li.ok")).toHaveText(/Ibuprofen[^]+From your hospital’s records/, {
+      useInnerText: true,
+    });
     await home(list);
-    assert.match(await tile(list, "ok").innerText(), /Registered\. No recall\./);
+    await expect(tile(list, "ok")).toHaveText(/Registered\. No recall\./, { useInnerText: true });
     await recall(node, gtin, pack.lot);
     page.requests.length = 0;
     await reopen(list);
-    assert.match(await tile(list, "bad").innerText(), /Recalled\. Do not take this pack\./);
+    await expect(tile(list, "bad")).toHaveText(/Recalled\. Do not take this pack\./, { useInnerText: true });
     await list.locator(".news", { hasText: "Recalled since you last looked" }).waitFor();
     assert.deepEqual(
       page.requests.filter((url) => url.includes("/v1/proofs")),
@@ -113,15 +116,15 @@ test("a pack that was scanned, denied and added twice is one pack, and no copy",
   await page.locator("#keep").waitFor({ state: "detached" });
   await storedRecords(page, { label: "Mum" });
   await addAll(page, patient);
-  assert.match(await tile(page, "ok").innerText(), /^Mum: /);
+  await expect(tile(page, "ok")).toHaveText(/^Mum: /, { useInnerText: true });
   await openForm(page, patient);
   await page.getByText("Already in My medicines: 1").waitFor();
-  assert.equal(await page.locator("form").count(), 0);
+  await assertAbsent(page.locator("form"));
 
   await page.goto(node.url);
   await type(page, scan);
   await fromHospital(page).waitFor();
-  assert.equal(await page.locator("#got-it-no, #keep").count(), 0);
+  await assertAbsent(page.locator("#got-it-no, #keep"));
   await picture(page, "answer-en-from-hospital");
   await choosePurpose(page, "buyer");
   assert.match(await headline(page), /^Already dispensed/);
@@ -137,11 +140,11 @@ test("a typing slip is not mentioned again once the hospital's record names the 
   } = await patientWith("Franklin", "SLIP");
   const page = await open(context);
   await check(page, printed(scan).toLowerCase(), "holder");
-  assert.match(await page.locator("#read-as").innerText(), /^You entered/);
+  await expect(page.locator("#read-as")).toHaveText(/^You entered/, { useInnerText: true });
   await addAll(page, patient);
   await tile(page, "ok").locator("button").click();
   await fromHospital(page).waitFor();
-  assert.equal(await page.locator("#read-as").count(), 0);
+  await assertAbsent(page.locator("#read-as"));
 });
 
 test("a record of another day confirms nothing, unless the pack was dispensed in parts", OPTIONS, async (context) => {
@@ -160,11 +163,11 @@ test("a record of another day confirms nothing, unless the pack was dispensed in
   }
   const page = await open(context);
   await addAll(page, patient);
-  assert.match(await tile(page, "note").innerText(), /Did you get this around/);
+  await expect(tile(page, "note")).toHaveText(/Did you get this around/, { useInnerText: true });
   await dispense(split, other);
   await tile(page, "ok").locator("button").click();
   await fromHospital(page).waitFor();
-  assert.match(await page.locator("#answer .medicine").innerText(), /SPLIT/);
+  await expect(page.locator("#answer .medicine")).toHaveText(/SPLIT/, { useInnerText: true });
 });
 
 /** Registers and dispenses a pack of a product whose serials can be guessed, so that it has no buckets. */
@@ -189,10 +192,10 @@ test("a Chinese trace code is named and checked again, although it has no bucket
   const patient = await nationalPack("3:8123456", "0123456789012", "81234560123456789012");
   const page = await open(context);
   await addAll(page, patient);
-  assert.match(await tile(page, "ok").innerText(), /Amoxicillin/);
+  await expect(tile(page, "ok")).toHaveText(/Amoxicillin/, { useInnerText: true });
   await recall(node, "3:8123456", "NATIONAL");
   await reopen(page);
-  assert.match(await tile(page, "bad").innerText(), /Recalled/);
+  await expect(tile(page, "bad")).toHaveText(/Recalled/, { useInnerText: true });
 });
 
 test("a German pack is the same pack by its PPN and by its GTIN", OPTIONS, async (context) => {
@@ -250,10 +253,9 @@ for (const [language, locale] of LANGUAGES) {
       await inspect(page, language, "added", { site: "my" });
       await page.goto(node.url);
       await tile(page, "ok").waitFor();
-      assert.deepEqual(
-        await page.locator("#saved-medicines li").evaluateAll((rows) => rows.map(({ className }) => className)),
-        ["bad", "ok"],
-      );
+      await expect
+        .poll(() => page.locator("#saved-medicines li").evaluateAll((rows) => rows.map(({ className }) => className)))
+        .toStrictEqual(["bad", "ok"]);
       await picture(page, `first-${language}-home-saved`, false);
       await inspect(page, language, "home", { site: "saved" });
     },

@@ -9,6 +9,7 @@ import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { greyPng } from "../conformance/nodejs/png.mjs";
 import { start, withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { choose, codeRead, headline, home, says, visit } from "./person.js";
 
 const require = createRequire(join(process.env.MEDPROOF_TOOLS_NODE, "x.js"));
@@ -137,12 +138,12 @@ test("the patient page reads a printed label, and gives the pack's verdict", { t
     page.locator("#photo").setInputFiles({ name: "label.png", mimeType: "image/png", buffer: png });
   await give(good);
   assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
-  assert.match(await codeRead(page), new RegExp(serials[0]));
+  await expect.poll(() => codeRead(page)).toMatch(new RegExp(serials[0]));
   await home(page);
   await give(recalled);
   assert.match(await headline(page), /recall/i);
-  assert.equal(await page.locator("#answer .verdict.ok").count(), 0);
-  assert.match(await codeRead(page), new RegExp(serials[1]));
+  await assertAbsent(page.locator("#answer .verdict.ok"));
+  await expect.poll(() => codeRead(page)).toMatch(new RegExp(serials[1]));
   await page.context().close();
 });
 

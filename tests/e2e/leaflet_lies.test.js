@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { expect } from "./expect.js";
 import { openLeaflet, showsText } from "./leaflets.js";
 import { servePage } from "./liar.js";
 import { picture, type, verdict, visit } from "./person.js";
@@ -43,7 +44,9 @@ for (const [name, open] of Object.entries(CLIENTS)) {
       for (const behaviour of ["old", "impostor", "renamed", "tampered", "incomplete"]) {
         await lieAbout(page, "v1/leaflets/proof", behaviour);
         assert.equal(await openLeaflet(page, behaviour === "old" ? "#way-leaflet" : "#retry"), "not-proved", behaviour);
-        assert.equal(await page.locator("#absence h2").innerText(), "The leaflet could not be verified", behaviour);
+        await expect
+          .poll(() => page.locator("#absence h2").innerText(), behaviour)
+          .toBe("The leaflet could not be verified");
         assert.doesNotMatch(await page.locator(".reader").innerText(), /a day|No electronic|\{/, behaviour);
         await picture(page, `leaflet-${name}-${behaviour}`, false);
       }

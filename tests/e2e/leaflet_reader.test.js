@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { inspect } from "./inspect.js";
 import { newProduct, openLeaflet, publish, showsText, textSource, upload } from "./leaflets.js";
 import { linkOf, narrow } from "./narrow.js";
@@ -81,11 +82,11 @@ test(
     assert.equal(await openLeaflet(page), "published");
     await page.locator("#warning.bad", { hasText: /^Recalled.*ordered the recall/ }).waitFor();
     assert.ok((await top("#warning")) < (await top("article")));
-    assert.match(await page.locator("#published").innerText(), /^Published by \w.+ on \d+ \w+ \d{4}$/);
+    await expect(page.locator("#published")).toHaveText(/^Published by \w.+ on \d+ \w+ \d{4}$/, { useInnerText: true });
     await page.getByRole("img", { name: "Photo of the pack" }).waitFor();
     await picture(page, "leaflet-recalled", false);
     await showsText(page, MARKUP);
-    assert.equal(await page.locator("article :is(img, a)").count(), 0);
+    await assertAbsent(page.locator("article :is(img, a)"));
     assert.ok(
       await page
         .locator(".table")
@@ -97,25 +98,27 @@ test(
     const text = await page.locator("article").textContent();
     await page.getByRole("searchbox").fill("do not chew");
     await page.getByText("1 of 2").waitFor();
-    assert.deepEqual(await page.locator("mark.current").allTextContents(), ["Do", "not", "chew"]);
+    await expect.poll(() => page.locator("mark.current").allTextContents()).toStrictEqual(["Do", "not", "chew"]);
     await picture(page, "leaflet-search", false);
     await page.locator("#previous").click();
-    assert.deepEqual(await page.locator("mark.current, #matches").allTextContents(), ["2 of 2", "DO NOT CHÉW"]);
+    await expect
+      .poll(() => page.locator("mark.current, #matches").allTextContents())
+      .toStrictEqual(["2 of 2", "DO NOT CHÉW"]);
     assert.ok((await top("mark.current")) > (await top("#next")) && (await top("mark.current")) < 400);
     await page.getByRole("searchbox").fill(".*");
     await page.getByText("Not found").waitFor();
     assert.deepEqual([await page.locator("mark").count(), await page.locator("article").textContent()], [0, text]);
     await page.locator("#contents-toggle").click();
     await page.getByRole("button", { name: "Effects" }).click();
-    assert.equal(await page.locator(".heading:focus").innerText(), "Effects");
+    await expect.poll(() => page.locator(".heading:focus").innerText()).toBe("Effects");
 
     await page.locator("#print").click();
     await page.emulateMedia({ media: "print" });
-    assert.match(
-      await page.locator(".medproof-print .reader").innerText(),
+    await expect(page.locator(".medproof-print .reader")).toHaveText(
       /^Recalled.*Published by.*Example leaflet.*Dry\.$/s,
+      { useInnerText: true },
     );
-    assert.equal(await page.locator("button:visible").count(), 0);
+    await assertAbsent(page.locator("button:visible"));
     await page.keyboard.press("Shift");
     assert.deepEqual([await page.locator(".medproof-print").count(), page.complaints], [0, []]);
   },
@@ -149,10 +152,11 @@ test(
     await page.locator("#large").click();
     await inspect(page, "zh-Hans", "large", { site: "leaflet" });
     await page.locator("#edition").selectOption({ label: "العربية · 埃及" });
-    assert.equal(
-      await page.locator('article[lang="ar"][dir="rtl"]').evaluate((article) => getComputedStyle(article).fontSize),
-      "26px",
-    );
+    await expect
+      .poll(() =>
+        page.locator('article[lang="ar"][dir="rtl"]').evaluate((article) => getComputedStyle(article).fontSize),
+      )
+      .toBe("26px");
     await page.locator("#speak").click();
     await page.getByText("本机没有阿拉伯语的离线语音").waitFor();
     assert.deepEqual(await spoken(), ["cancel"]);
@@ -206,7 +210,7 @@ test("/my/ opens a dispensed medicine's leaflet below its recall", OPTIONS, asyn
   await press(page, ".packs button", "medicine");
   await picture(page, "leaflet-my-medicine", false);
   assert.equal(await openLeaflet(page), "published");
-  assert.match(await page.locator("#warning.bad").innerText(), /recalled/i);
+  await expect(page.locator("#warning.bad")).toHaveText(/recalled/i, { useInnerText: true });
   assert.deepEqual(page.complaints, []);
 });
 
@@ -239,7 +243,7 @@ for (const [file, language, locale] of [
       await page
         .locator(".placeholder, article li > span")
         .evaluateAll((added) => added.forEach((part) => part.remove()));
-      assert.equal(await page.locator("article").textContent(), textOf(blocks));
+      await expect.poll(() => page.locator("article").textContent()).toBe(textOf(blocks));
     },
   );
 }

@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { newProduct, openLeaflet, publish, showsText, textSource, upload } from "./leaflets.js";
 import { narrow } from "./narrow.js";
 import { cardAction, check, home, picture, reopen, visit } from "./person.js";
@@ -86,8 +87,10 @@ test(
     assert.equal(await openLeaflet(page, FROM_LIST), "published");
     await showsText(page, "One a day.");
     await page.getByRole("img", { name: "Photo of the pack" }).waitFor();
-    assert.match(await page.locator(".reader").innerText(), /^Recalled.*Saved copy from .* It may not be the newest/s);
-    assert.equal(await page.locator("#current").count(), 0);
+    await expect(page.locator(".reader")).toHaveText(/^Recalled.*Saved copy from .* It may not be the newest/s, {
+      useInnerText: true,
+    });
+    await assertAbsent(page.locator("#current"));
     await picture(page, "leaflet-offline", false);
 
     await openList(page);
@@ -110,10 +113,10 @@ test(
     };
     const read = async (version, words, opener = ".leaflet-news button") => {
       await openLeaflet(page, opener);
-      assert.match(await page.locator(".reader").innerText(), words);
+      await expect.poll(() => page.locator(".reader").innerText()).toMatch(words);
       await hasSeen(page, version);
       await openList(page);
-      assert.equal(await page.locator(".leaflet-news").count(), 0);
+      await assertAbsent(page.locator(".leaflet-news"));
     };
     await page.locator("#keep").click();
     await hasSeen(page, null);
@@ -218,14 +221,14 @@ test(
     await reopen(page);
     await allHave(({ leafletLatest }) => leafletLatest.anySafetyVersion === 2);
     await openList(page);
-    assert.deepEqual(await page.locator(".leaflet-news.safety").allInnerTexts(), [
-      "Safety change in another edition of the leaflet: Ibuprofen 200 mg",
-    ]);
+    await expect
+      .poll(() => page.locator(".leaflet-news.safety").allInnerTexts())
+      .toStrictEqual(["Safety change in another edition of the leaflet: Ibuprofen 200 mg"]);
     await openLeaflet(page, ".leaflet-news button");
-    assert.match(await page.locator(".reader").innerText(), /changed in another language.*One a day/s);
+    await expect(page.locator(".reader")).toHaveText(/changed in another language.*One a day/s, { useInnerText: true });
     await allHave(({ leafletSeen }) => leafletSeen.anySafetyVersion === 2);
     await openList(page);
-    assert.equal(await page.locator(".leaflet-news").count(), 0);
+    await assertAbsent(page.locator(".leaflet-news"));
   },
 );
 
@@ -241,5 +244,5 @@ test("a leaflet says so once its publisher is suspended", OPTIONS, async (contex
   assert.doesNotMatch(await page.locator(".reader").innerText(), /suspended|could not be checked/);
   await asked(node, `/v1/members/${member}`, { change: "suspend", reason: 4 }, node.demo.tokens.regulator);
   await page.reload();
-  assert.match(await page.locator("#suspended").innerText(), /publisher of this leaflet is suspended/);
+  await expect(page.locator("#suspended")).toHaveText(/publisher of this leaflet is suspended/, { useInnerText: true });
 });

@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { click, fill, goTo, openConsole } from "./console/driver.js";
 import { dispenseTo, heading, readQrCode } from "./console/people.js";
 import { withDemo } from "./demo.js";
+import { expect } from "./expect.js";
 import { inspect, LANGUAGES } from "./inspect.js";
 import { picture, screen, visit } from "./person.js";
 import { asked, checked, enterPack, entered, invited, newLot, newMedicine, newPatient, recall } from "./staff.js";
@@ -49,8 +50,8 @@ test("from the counter to the recall", { timeout: 120_000 }, async (t) => {
   const phone = await visit(browser, link);
   await screen(phone, "medicines");
   assert.equal(phone.url(), `${node.url}/my/`, "the code does not stay in the address");
-  assert.match(await phone.locator("#who").innerText(), /Ada Lovelace, born on 1 March 1950/);
-  assert.equal(await phone.locator("#summary h2").innerText(), "No problems found. 2 checked.");
+  await expect(phone.locator("#who")).toHaveText(/Ada Lovelace, born on 1 March 1950/, { useInnerText: true });
+  await expect.poll(() => phone.locator("#summary h2").innerText()).toBe("No problems found. 2 checked.");
   assert.deepEqual(await looksOf(phone, "#given"), ["ok", "ok"]);
   assert.deepEqual(phone.complaints, []);
   await picture(phone, "my-en-phone-good");
@@ -60,16 +61,16 @@ test("from the counter to the recall", { timeout: 120_000 }, async (t) => {
   await phone.locator("#renew").click();
   await phone.locator("#urgent").waitFor();
   const urgent = phone.locator("#urgent > li");
-  assert.equal(await urgent.count(), 1);
+  await expect(urgent).toHaveCount(1);
   // It was given out before the other one, and stands first all the same.
-  assert.match(await urgent.innerText(), /Recalled\. Do not take this pack[^]+Do not stop your treatment/);
-  assert.match(await phone.locator("#summary h2").innerText(), /^1 of 2 needs attention$/);
+  await expect(urgent).toHaveText(/Recalled\. Do not take this pack[^]+Do not stop your treatment/, { useInnerText: true });
+  await expect(phone.locator("#summary h2")).toHaveText(/^1 of 2 needs attention$/, { useInnerText: true });
   assert.deepEqual(await looksOf(phone, "#given"), ["ok"]);
   await picture(phone, "my-en-phone-recalled");
   await urgent.locator("button").click();
   await screen(phone, "medicine");
   assert.equal(await phone.locator(".verdict h2").innerText(), "Recalled. Do not take this pack.");
-  assert.match(await phone.locator(".pairs").innerText(), /LOT-A/);
+  await expect(phone.locator(".pairs")).toHaveText(/LOT-A/, { useInnerText: true });
   for (const word of ["Lovelace", "1950-03-01", "LOT-B", first.slice(21, 41), code]) assert.ok(!phone.requests.slice(1).some((url) => url.includes(word)), word);
   // Only the request for the public recall order names a batch, and it does not say who asks.
   assert.equal((await orderRequest).headers().authorization, undefined);
@@ -77,8 +78,8 @@ test("from the counter to the recall", { timeout: 120_000 }, async (t) => {
 
   const other = await visit(browser, link);
   await screen(other, "welcome");
-  assert.equal(await other.locator("h1").innerText(), "This code does not work");
-  assert.match(await other.locator("main .notice").innerText(), /^If you typed the code, check each character.+ask for a new code/);
+  await expect.poll(() => other.locator("h1").innerText()).toBe("This code does not work");
+  await expect(other.locator("main .notice")).toHaveText(/^If you typed the code, check each character.+ask for a new code/, { useInnerText: true });
   await picture(other, "my-en-phone-refused");
   await Promise.all([phone, other].map((page) => page.context().close()));
 });
@@ -105,7 +106,7 @@ async function isKnown(t, product, family, serial, code) {
   assert.deepEqual(await looksOf(phone, "#given"), ["ok"]);
   await recall(node, product, lot);
   await phone.locator("#renew").click();
-  assert.match(await phone.locator("#urgent > li").innerText(), /阿莫西林/);
+  await expect(phone.locator("#urgent > li")).toHaveText(/阿莫西林/, { useInnerText: true });
   await phone.context().close();
 }
 
@@ -114,7 +115,7 @@ test("after leaving, going back or another way in nothing is left", { timeout: 6
   const trace = new RegExp(`Hopper|${patient}|NEVER-MADE|medproof-my|stored:`);
   const phone = await visit(browser, `${node.url}/my`);
   assert.equal(phone.url(), `${node.url}/my/`, "as people type it");
-  assert.equal(await phone.locator("h1").innerText(), "Your medicines and records");
+  await expect.poll(() => phone.locator("h1").innerText()).toBe("Your medicines and records");
   const enter = async () => {
     // As somebody types it who reads it from the screen.
     await phone.locator("#code").fill((await invited(node, patient)).toUpperCase().replace(/(.{4})/g, "$1 "));
@@ -156,7 +157,7 @@ test("a code outlives a lost connection, and its time ends", { timeout: 60_000 }
   await screen(phone, "medicines");
   await phone.clock.fastForward("12:00:00");
   await screen(phone, "welcome");
-  assert.equal(await phone.locator("h1").innerText(), "Your session has ended");
+  await expect.poll(() => phone.locator("h1").innerText()).toBe("Your session has ended");
   assert.doesNotMatch(await kept(phone), /Franklin|medproof-my/);
   await phone.context().close();
 });
@@ -253,8 +254,8 @@ test("the worst news stands first, and what another patient was given is asked a
   assert.equal(urgent.length, 2);
   assert.match(urgent[0], /Recalled/);
   assert.deepEqual(await looksOf(phone, "#given"), ["unknown", "bad", "note"]);
-  assert.match(await phone.locator("#given > li").last().innerText(), /Did you get this around/);
-  assert.match(await phone.locator("#summary").innerText(), /^3 of 5 need attention[^]+Compare each dispensing date/);
+  await expect(phone.locator("#given > li").last()).toHaveText(/Did you get this around/, { useInnerText: true });
+  await expect(phone.locator("#summary")).toHaveText(/^3 of 5 need attention[^]+Compare each dispensing date/, { useInnerText: true });
   await phone.context().close();
 });
 
@@ -266,7 +267,7 @@ test("a vaccination is shown to somebody without the rest, and a changed file is
   const refused = await entered(node, { ...vaccine, vaccineCode: { text: "Polio" }, status: "not-done" });
   const phone = await visit(browser, await linkFor(patient));
   await screen(phone, "medicines");
-  assert.match(await phone.locator("#vaccines > li").innerText(), /MMR[^]+1 December 2026[^]+V-77/);
+  await expect(phone.locator("#vaccines > li")).toHaveText(/MMR[^]+1 December 2026[^]+V-77/, { useInnerText: true });
   await phone.locator("#way-choose").click();
   await phone.locator("#records button").click();
   await screen(phone, "show");

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
+import { expect } from "./expect.js";
 import { cardAction, check, headline, home, picture, visit } from "./person.js";
 import { asked, newLot, newMedicine, recall } from "./staff.js";
 
@@ -108,7 +109,7 @@ test(
     await greyAtHome();
     await page.locator("#saved-medicines li button").click();
     assert.equal(await headline(page), "No recall when last checked");
-    assert.match(await page.locator(".verdict.cannot-tell").innerText(), /would not show/);
+    await expect(page.locator(".verdict.cannot-tell")).toHaveText(/would not show/, { useInnerText: true });
     await page.context().unroute("**/v1/**");
     await home(page);
     await page.locator("#saved-medicines li.ok").waitFor();

@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 import { qrPng } from "../conformance/nodejs/qr.mjs";
 import { launch } from "../packaging/npm/browser.js";
 import { startDemo } from "./demo.js";
+import { expect } from "./expect.js";
 import { servePage, startLiar } from "./liar.js";
 import { answer, check, choose, headline, home, openSaved, panelText, picture, reasons, reopen, says, visit } from "./person.js";
 
@@ -76,8 +77,8 @@ test("airplane mode: the page opens, the scanner works, and what was checked is 
   await page.locator("#offline .notice").waitFor();
   await picture(page, "offline-en-start");
   assert.equal(await check(page, ok.scan, "buyer"), says("overall.ok.buyer"));
-  assert.match(await panelText(page), /From a saved answer, \d+ (second|minute)s? old/);
-  assert.ok((await reasons(page)).includes(says("freshness.carried")));
+  await expect.poll(() => panelText(page)).toMatch(/From a saved answer, \d+ (second|minute)s? old/);
+  await expect.poll(() => reasons(page)).toContain(says("freshness.carried"));
   await picture(page, "offline-en-saved");
   assert.equal(await check(page, recalled.scan, "holder"), says("overall.do-not-use.holder"));
   assert.equal(await check(page, dispensed.scan, "buyer"), "You are offline");
@@ -125,10 +126,10 @@ test("airplane mode: kept packs are answered with their age, and names and event
   await picture(page, "cabinet-en-offline");
   await named.locator("button").first().click();
   assert.equal(await answer(page), says("overall.do-not-use.holder"));
-  assert.match(await panelText(page), /From a saved answer, \d+ (second|minute)s? old/);
+  await expect.poll(() => panelText(page)).toMatch(/From a saved answer, \d+ (second|minute)s? old/);
   await happened();
-  assert.deepEqual(await page.locator("#answer ol.events li").allInnerTexts(), events);
-  assert.match(await page.locator("#answer .opened").innerText(), /No server answered, so a saved answer was used\. As of /);
+  await expect.poll(() => page.locator("#answer ol.events li").allInnerTexts()).toStrictEqual(events);
+  await expect(page.locator("#answer .opened")).toHaveText(/No server answered, so a saved answer was used\. As of /, { useInnerText: true });
   await picture(page, "timeline-en-offline");
   // A proof from a file does not stand in the way of the names that were kept.
   await home(page);
@@ -140,7 +141,7 @@ test("airplane mode: kept packs are answered with their age, and names and event
   await openSaved(page, Buffer.from(file));
   await check(page, recalled.scan, "holder");
   await happened();
-  assert.deepEqual(await page.locator("#answer ol.events li").allInnerTexts(), events);
+  await expect.poll(() => page.locator("#answer ol.events li").allInnerTexts()).toStrictEqual(events);
   await home(page);
   await page.locator("#way-cabinet").click();
   // What nobody asked about has no events to show.
@@ -160,7 +161,7 @@ test("a bundle from a file is judged without a connection, with its names", { ti
   await page.context().setOffline(true);
   await openSaved(page, buffer, "pack.mpbundle");
   assert.equal(await check(page, scan, "buyer"), says(`overall.${overall}.buyer`));
-  assert.match(await panelText(page), /From a saved answer/);
+  await expect.poll(() => panelText(page)).toMatch(/From a saved answer/);
   await page.locator("#answer details[part=timeline] summary").click();
   await page.locator('#answer [part="history"]').click();
   await page.locator("#answer ol.events li").first().waitFor({ timeout: 20_000 });
@@ -175,7 +176,7 @@ test("a pack's own link opens without a connection", { timeout: 60_000 }, async 
   const [, gtin, serial] = /^\]d201(\d{14})21([^\u001d]*)/.exec(scan);
   await page.goto(`${node.url}/01/${gtin}/21/${serial}`);
   assert.equal(await choose(page, "holder"), says("overall.do-not-use.holder"));
-  assert.match(await panelText(page), /From a saved answer/);
+  await expect.poll(() => panelText(page)).toMatch(/From a saved answer/);
   await page.context().close();
 });
 
@@ -194,7 +195,7 @@ test("a proof that is carried: as a file, as a QR code and at the end of a link"
     await page.getByText("A saved answer is open").waitFor({ timeout: 20_000 });
     assert.equal(await check(page, scan, "buyer"), says(`overall.${overall}.buyer`), name);
     assert.deepEqual((await reasons(page)).filter((title) => title !== says("freshness.carried")), codes.map((code) => says(code)), name);
-    assert.match(await panelText(page), /From a saved answer/, name);
+    await expect.poll(() => panelText(page), name).toMatch(/From a saved answer/);
     await page.context().close();
   }
   const page = await savedPage();
@@ -214,8 +215,8 @@ test("a proof that is too old: nothing good follows from it, and what is bad sta
       const response = await fetch(`${liar.nodes.old}v1/proofs?code=${encodeURIComponent(scan)}&have=0`);
       await openSaved(page, Buffer.from(await response.arrayBuffer()), "old.mproof");
       assert.equal(await check(page, scan, "buyer"), title);
-      assert.ok((await reasons(page)).includes(says("freshness.stale")));
-      assert.match(await panelText(page), /1 day old|2[4-9] hours old/);
+      await expect.poll(() => reasons(page)).toContain(says("freshness.stale"));
+      await expect.poll(() => panelText(page)).toMatch(/1 day old|2[4-9] hours old/);
       await picture(page, "stale-en");
     }
     await page.context().close();

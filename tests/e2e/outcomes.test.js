@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
+import { expect } from "./expect.js";
 import { inspect } from "./inspect.js";
 import { check, choose, codeRead, headline, listed, picture, reasons, says, type, visit } from "./person.js";
 
@@ -19,10 +20,10 @@ for (const size of ["phone", "desktop"]) {
       const page = await visit(browser, node.url, { size, locale });
       for (const [name, { scan, purpose, overall, reasons: codes }] of Object.entries(node.demo.outcomes)) {
         assert.equal(await check(page, scan, purpose), says(`overall.${overall}.${purpose}`, language), name);
-        assert.deepEqual(await reasons(page), listed(codes, overall, purpose, language), name);
+        await expect.poll(() => reasons(page), name).toStrictEqual(listed(codes, overall, purpose, language));
         if (name === "recalled") {
           await page.locator(".verdict .cause", { hasText: says("recall.reason.2", language) }).waitFor();
-          assert.match(await page.locator(".verdict .cause").last().innerText(), ISSUER_AND_DATE[language]);
+          await expect.poll(() => page.locator(".verdict .cause").last().innerText()).toMatch(ISSUER_AND_DATE[language]);
         }
         assert.ok(await page.locator("#demo").innerText(), "a demonstration says so");
         assert.deepEqual(page.requests.filter((url) => !url.startsWith(node.url)), [], name);
@@ -78,7 +79,7 @@ for (const [column, [language, locale]] of [["en", "en-GB"], ["zh-Hans", "zh-CN"
         assert.ok((await headline(page)).includes(headlines[column]), `${label}: ${await headline(page)}`);
         assert.equal(await page.locator("#answer .verdict").getAttribute("class"), `verdict ${tone}`, label);
         assert.equal(await page.locator(".question").count(), Number(tone === "note"), label);
-        assert.equal(await page.locator(".verdict #proof-checked").count(), 1, label);
+        await expect(page.locator(".verdict #proof-checked"), label).toHaveCount(1);
         assert.equal(await page.locator("#answer button.main").count(), Number(tone !== "note"), label);
         assert.match(medicine, NAMELESS[name] ?? /pack of \d+|×\d+/, label);
         const bottoms = await page.evaluate(edges);

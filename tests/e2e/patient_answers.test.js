@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { assertAbsent, expect } from "./expect.js";
 import { withLiar } from "./liar.js";
 import { check, choose, headline, home, panelText, picture, reopen, says, screen, type } from "./person.js";
 import { lossy } from "./tour.js";
@@ -56,7 +57,7 @@ test("offline, the saved proof is judged against the code just entered", OPTIONS
     await confirmTyped(page, `${code("GIVEN-OUT")}(10)X9999(17)491231`),
     "Batch does not match. Do not take this pack.",
   );
-  assert.match(await page.locator("#answer .medicine").innerText(), /X9999/);
+  await expect(page.locator("#answer .medicine")).toHaveText(/X9999/, { useInnerText: true });
   assert.match(await confirmTyped(page, `${code("given-out")}(10)X9999`), /^Batch does not match/);
   assert.equal(
     await check(page, code("GIVEN-OUT"), "holder"),
@@ -115,7 +116,7 @@ test("a possible copy can be saved, and stays red everywhere until the No is tak
   await type(page, code("GIVEN-OUT"));
   assert.equal(await headline(page), COPY);
   await submitSeveral(page, [code("GIVEN-OUT")], "holder");
-  assert.match(await page.locator("#results li.bad").innerText(), /Possibly a copy/);
+  await expect(page.locator("#results li.bad")).toHaveText(/Possibly a copy/, { useInnerText: true });
   assert.match(await savedPack(page, "bad"), /Possibly a copy/);
   await page.locator("#recheck-all").click();
   await page.getByText("1 of 1 checked").waitFor();
@@ -134,10 +135,14 @@ test("several packs need a purpose, and a holder sees each dispensing day", OPTI
   const page = await open(context);
   await submitSeveral(page, [code("ON-THE-SHELF")]);
   await page.locator(".summary").getByText("Choose why you are checking them").waitFor();
-  assert.equal(await page.locator("input:checked, #results .verdict").count(), 0);
+  await assertAbsent(page.locator("input:checked, #results .verdict"));
   await submitSeveral(page, [code("GIVEN-OUT")], "holder");
-  assert.match(await page.locator("#results li.note").innerText(), /Given to a patient on \d+ \w+ \d{4}/);
-  assert.match(await page.locator("#results .verdict.note").innerText(), /Compare each dispensing date/);
+  await expect(page.locator("#results li.note")).toHaveText(/Given to a patient on \d+ \w+ \d{4}/, {
+    useInnerText: true,
+  });
+  await expect(page.locator("#results .verdict.note")).toHaveText(/Compare each dispensing date/, {
+    useInnerText: true,
+  });
   await picture(page, "several-en-days");
 });
 
@@ -148,11 +153,13 @@ test(
     const page = await open(context);
     const mistyped = here.gtin().replace("0", "O");
     await submitSeveral(page, [code("NEVER-MADE"), `(01)${mistyped}(21)GIVEN-OUT`], "holder");
-    assert.match(await page.locator("#results li.warn").innerText(), /Check what you typed\s+No pack is registered/);
-    assert.match(await page.locator("#results li.cannot-tell").innerText(), /digits only/);
+    await expect(page.locator("#results li.warn")).toHaveText(/Check what you typed\s+No pack is registered/, {
+      useInnerText: true,
+    });
+    await expect(page.locator("#results li.cannot-tell")).toHaveText(/digits only/, { useInnerText: true });
     for (const typed of [mistyped, `(01)${mistyped}(21)GIVEN-OUT`, "81OO 0010 0000 0000 0123"]) {
       await type(page, typed);
-      assert.match(await page.locator("#code-error").innerText(), /digits only/, typed);
+      await expect(page.locator("#code-error"), typed).toHaveText(/digits only/, { useInnerText: true });
     }
   },
 );

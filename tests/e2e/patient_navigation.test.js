@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { linkOf } from "./narrow.js";
 import { check, codeRead, headline, home, panelText, screen, type, visit } from "./person.js";
 import { asked, invited, newLot, newMedicine, newPatient, press, recall } from "./staff.js";
@@ -39,7 +40,7 @@ test("an own pack takes one question, and Reload keeps the reply but checks agai
   await green(page);
   await page.reload();
   await green(page);
-  assert.match(await codeRead(page), /Ibuprofen 200 mg[^]+tablet · North Shore Pharmaceuticals/i);
+  await expect.poll(() => codeRead(page)).toMatch(/Ibuprofen 200 mg[^]+tablet · North Shore Pharmaceuticals/i);
   await recall(node, gtin, "RELOAD");
   await page.reload();
   assert.equal(await headline(page), RECALLED);
@@ -118,17 +119,17 @@ test("Reload keeps a sent report's number, which the next pack does not inherit"
   assert.ok(!(await page.locator("#sent").innerText()).includes(new URL(node.url).host));
   await type(page, node.demo.outcomes.recalled.scan);
   await press(page, "#way-report", "report");
-  assert.equal(await page.locator("#report-number").count(), 0);
+  await assertAbsent(page.locator("#report-number"));
 });
 
 test("only an unknown medicine links to the official lookup, and it shows its batch", OPTIONS, async (context) => {
   const page = await open(context);
   await type(page, "]d2010401234567890110ELSE7");
-  assert.match(await codeRead(page), /ELSE7/);
-  assert.equal(await page.locator(".verdict.unknown ~ .next #official-lookup").getAttribute("href"), LOOKUP);
+  await expect.poll(() => codeRead(page)).toMatch(/ELSE7/);
+  await expect(page.locator(".verdict.unknown ~ .next #official-lookup")).toHaveAttribute("href", LOOKUP);
   await type(page, node.demo.outcomes.absent.scan);
   assert.match(await panelText(page), /^Not registered/);
-  assert.equal(await page.locator("#official-lookup").count(), 0);
+  await assertAbsent(page.locator("#official-lookup"));
 });
 
 test("WeChat's browser is never told that a file was saved", OPTIONS, async (context) => {
@@ -157,7 +158,7 @@ test("a recall shows before its details have arrived", OPTIONS, async (context) 
   await type(page, node.demo.outcomes.recalled.scan);
   assert.equal(await page.locator("#early #headline").innerText(), RECALLED);
   await (await held).continue();
-  assert.match(await panelText(page), /ordered the recall/);
+  await expect.poll(() => panelText(page)).toMatch(/ordered the recall/);
 });
 
 test(
@@ -171,6 +172,6 @@ test(
     await page.locator("#code").fill(gtin.slice(1));
     await page.locator("#lot").fill("TYPED");
     await page.locator('button[type="submit"]').click();
-    assert.match(await panelText(page), /^No recall for this batch\.\s+In date until 30\sJune/);
+    await expect.poll(() => panelText(page)).toMatch(/^No recall for this batch\.\s+In date until 30\sJune/);
   },
 );

@@ -5,8 +5,10 @@ import { test } from "node:test";
 import { boxPng } from "../conformance/nodejs/qr.mjs";
 import { HOSTILE } from "../packaging/npm/hostile.js";
 import { faults } from "./axe.js";
+import { assertAbsent, expect } from "./expect.js";
 import { servePage, withLiar } from "./liar.js";
 import { advanceClock, answer, check, choose, codeRead, headline, home, listed, openSaved, panelText, picture, reasons, reopen, says, scanned, screen, type, untilTaken, verdict } from "./person.js";
+import { storedRecords } from "./saved_records.js";
 
 const here = withLiar();
 const { open, gtin, proofOf } = here;
@@ -19,7 +21,7 @@ test("each outcome in the words of its purpose, in both languages", { timeout: 1
     const page = await open(["honest"], { locale });
     for (const [name, { scan, purpose, overall, reasons: codes }] of Object.entries(here.liar.outcomes)) {
       assert.equal(await check(page, scan, purpose), says(`overall.${overall}.${purpose}`, language), name);
-      assert.deepEqual(await reasons(page), listed(codes, overall, purpose, language), name);
+      await expect.poll(() => reasons(page), name).toStrictEqual(listed(codes, overall, purpose, language));
     }
     assert.deepEqual(foreign(page), []);
     // This node has no order of a recall to show.
@@ -58,7 +60,7 @@ test("each behaviour of a lying node is refused in words of its own", { timeout:
       said.set(name, title);
     }
     assert.deepEqual(foreign(page), [], name);
-    if (name !== "old") assert.equal(await page.locator("#proof-checked").count(), 0, name);
+    if (name !== "old") await assertAbsent(page.locator("#proof-checked"), name);
     await picture(page, `lie-en-${name}`);
     await page.context().close();
   }
@@ -72,11 +74,11 @@ test("what is hidden is named: history that was not shown, and a node that wants
   // At the first visit there is no history to compare with.
   await check(quiet, here.liar.outcomes.ok.scan, "holder");
   await check(quiet, here.liar.outcomes.ok.scan, "holder");
-  assert.ok((await quiet.locator("#answer .not-proved").textContent()).includes(says("not-proved.history")));
+  await expect.poll(() => quiet.locator("#answer .not-proved").textContent()).toContain(says("not-proved.history"));
   await quiet.context().close();
   const nosy = await open(["nosy"]);
   await check(nosy, here.liar.outcomes.ok.scan, "holder");
-  assert.match(await nosy.locator("#answer .details").textContent(), /learnt which pack/);
+  await expect.poll(() => nosy.locator("#answer .details").textContent()).toMatch(/learnt which pack/);
   await nosy.context().close();
 });
 
@@ -152,7 +154,7 @@ test("a bundle that was kept counts where no node answers", { timeout: 60_000 },
 
 test("a pack's own link opens the page with the code filled in", { timeout: 60_000 }, async () => {
   const page = await open(["honest"], { path: `/01/${gtin()}/21/GIVEN-OUT` });
-  assert.match(await codeRead(page), /GIVEN-OUT/);
+  await expect.poll(() => codeRead(page)).toMatch(/GIVEN-OUT/);
   assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
   await page.context().close();
 });
@@ -160,7 +162,7 @@ test("a pack's own link opens the page with the code filled in", { timeout: 60_0
 test("a code as it is printed below the square, in fields or with brackets", { timeout: 60_000 }, async () => {
   const page = await open(["honest"]);
   assert.equal(await check(page, `(01)${gtin()}(21)GIVEN-OUT(10)LOT-7A`, "holder"), says("overall.ok.holder"));
-  assert.match(await page.locator("#answer .checks dl").first().textContent(), /Batch number agrees/);
+  await expect.poll(() => page.locator("#answer .checks dl").first().textContent()).toMatch(/Batch number agrees/);
   await page.locator("#again").click();
   await page.locator("#way-type").click();
   await page.locator("#code").fill(gtin());
@@ -178,6 +180,28 @@ test("a code as it is printed below the square, in fields or with brackets", { t
   await page.context().close();
 });
 
+/** Runs in the page, and records each further call to the verifier's worker in `window.workerCalls`. */
+function trackWorkerCalls() {
+  const { postMessage } = Worker.prototype;
+  window.workerCalls = [];
+  Worker.prototype.postMessage = function (message, ...rest) {
+    const entry = { call: message.call, isDone: false };
+    if (entry.call) window.workerCalls.push(entry);
+    this.addEventListener("message", ({ data }) => (entry.isDone ||= data.id === message.id && !("early" in data)));
+    postMessage.call(this, message, ...rest);
+  };
+}
+
+/** Waits until no check is running. A check alternates between the worker and the database, so both must be idle. */
+async function checksFinished(page) {
+  await expect.poll(async () => {
+    const done = await page.evaluate(() => window.workerCalls.filter(({ isDone }) => isDone).length);
+    // This transaction queues behind the page's own.
+    await storedRecords(page);
+    return (await page.evaluate(() => window.workerCalls.length)) - done;
+  }).toBe(0);
+}
+
 test("an answer belongs to its pack, its purpose and its reading", { timeout: 90_000 }, async () => {
   const page = await open(["honest"]);
   const { ok, recalled } = here.liar.outcomes;
@@ -189,9 +213,12 @@ test("an answer belongs to its pack, its purpose and its reading", { timeout: 90
     await new Promise((resolve) => setTimeout(resolve, 1_000));
     await route.continue();
   });
+  await page.evaluate(trackWorkerCalls);
   await page.locator("#recheck").click();
+  await page.waitForFunction(() => window.workerCalls.some(({ call }) => call === "check"));
   await type(page, recalled.scan);
-  await page.waitForTimeout(4_000);
+  await verdict(page);
+  await checksFinished(page);
   assert.equal(await choose(page, "holder"), says("overall.do-not-use.holder"));
   await page.context().close();
 });
@@ -234,7 +261,7 @@ test("every purpose is answered where the verifier can store nothing", { timeout
   const change = (bytes, path) => (/check_worker-[^/]*\.js$/.test(path) ? `indexedDB.open = () => { throw new Error("storage is off"); };${bytes}` : bytes);
   const page = await open(["honest"], { change });
   assert.equal(await check(page, here.liar.outcomes.ok.scan, "buyer"), says("overall.do-not-use.buyer"));
-  assert.match(await page.locator("#answer .details").textContent(), /could not save what it learnt/);
+  await expect.poll(() => page.locator("#answer .details").textContent()).toMatch(/could not save what it learnt/);
   assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
   await page.context().close();
 });
@@ -243,7 +270,7 @@ test("dates are in the calendar and the digits of the pack, whatever the browser
   for (const locale of ["th-TH", "fa-IR", "ar-SA"]) {
     const page = await open(["honest"], { locale });
     await check(page, here.liar.outcomes.recalled.scan, "holder");
-    assert.match(await page.locator("#answer .as-of").textContent(), /\b20\d\d\b/, locale);
+    await expect.poll(() => page.locator("#answer .as-of").textContent(), locale).toMatch(/\b20\d\d\b/);
     await page.context().close();
   }
 });
@@ -272,12 +299,12 @@ test("typing is helped: digits that are wrong, missing or doubled, and what is s
   await page.locator("#way-type").click();
   await page.locator('button[type="submit"]').click();
   await page.locator(".summary").getByText("Enter the product code").waitFor();
-  assert.equal(await page.evaluate(() => document.activeElement?.className), "summary");
+  await expect.poll(() => page.evaluate(() => document.activeElement?.className)).toBe("summary");
   const code = gtin();
   const wrong = code.slice(0, -1) + ((Number(code.at(-1)) + 1) % 10);
   for (const [typed, help] of [[wrong, /digit .* is wrong/], [`(01)${code.slice(1)}`, /has 13 digits; 14 are needed.*missing/], [`(01)${code}7`, /has 15 digits; 14 are needed.*twice/], [code, /check digit .* is correct/]]) {
     await page.locator("#code").fill(typed);
-    assert.match(await page.locator("#code ~ .told").innerText(), help, typed);
+    await expect.poll(() => page.locator("#code ~ .told").innerText(), typed).toMatch(help);
   }
   await page.locator("#code").fill(wrong);
   await page.locator('button[type="submit"]').click();
@@ -289,7 +316,7 @@ test("typing is helped: digits that are wrong, missing or doubled, and what is s
   await page.locator("#serial-error").getByText("Enter the serial number").waitFor();
   await page.getByRole("button", { name: "Check only the product" }).click();
   await choose(page, "buyer");
-  assert.match(await page.locator("#answer .checks dl").first().textContent(), /A product/);
+  await expect.poll(() => page.locator("#answer .checks dl").first().textContent()).toMatch(/A product/);
   await page.context().close();
 });
 
@@ -350,7 +377,7 @@ test("a pack's own link brings its proof along", { timeout: 60_000 }, async () =
   const proof = await proofOf(`https://id.example${path}`);
   const page = await open(["error"], { path: `${path}#mp1=${proof.toString("base64url")}` });
   assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
-  assert.match(await panelText(page), /From a saved answer/);
+  await expect.poll(() => panelText(page)).toMatch(/From a saved answer/);
   await page.context().close();
 });
 
@@ -358,7 +385,7 @@ test("a report of a patient's wristband has nothing of its code", { timeout: 60_
   const number = "950400005910000014";
   const page = await open(["honest"]);
   await scanned(page, `]d28018${number}`, "#answer .verdict");
-  assert.deepEqual(await reasons(page), [says("identifier.scan.patient-data")]);
+  await expect.poll(() => reasons(page)).toStrictEqual([says("identifier.scan.patient-data")]);
   await page.locator("#way-report").click();
   await page.locator("#signs-other").check();
   let sent = "";
@@ -377,7 +404,7 @@ test("a trace code is typed as it is printed, in groups", { timeout: 60_000 }, a
   const page = await open(["honest"]);
   await type(page, "8100 0010 0000 0000 0123");
   await screen(page, "confirm");
-  assert.match(await page.locator("dl.compare").textContent(), /Product code8100001$/);
+  await expect.poll(() => page.locator("dl.compare").textContent()).toMatch(/Product code8100001$/);
   await page.context().close();
 });
 
@@ -389,9 +416,9 @@ test("several packs: one code on two boxes is named", { timeout: 60_000 }, async
     await page.locator("#purpose-buyer").check();
     await page.locator('button[type="submit"]').click();
     await page.locator("#results li.warn").nth(1).waitFor({ timeout: 20_000 });
-    assert.match(await page.locator("#results h2").first().innerText(), /2[^]*2/);
+    await expect(page.locator("#results h2").first()).toHaveText(/2[^]*2/, { useInnerText: true });
     for (const row of await page.locator("#results li").allInnerTexts()) assert.match(row, said);
-    assert.equal(await page.locator("#results li.ok").count(), 0);
+    await assertAbsent(page.locator("#results li.ok"));
     await picture(page, `several-${language}-repeated`);
     await page.context().close();
   }
@@ -411,7 +438,7 @@ test("a scanner types into the field for several packs, with its separators and 
   await field.evaluate((input) => {
     for (const key of ["C", "Tab"]) input.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
   });
-  assert.equal(await field.inputValue(), "21A␝10B␝17C\n");
+  await expect(field).toHaveValue("21A␝10B␝17C\n");
   await page.locator("button.language").click();
   await page.locator("button.language", { hasText: "English" }).waitFor();
   assert.equal(await field.inputValue(), "21A␝10B␝17C\n", "it is kept as what was typed is");
@@ -468,7 +495,7 @@ test("an answer has the medicine's name, for which no server learns the pack", {
     await page.context().setOffline(true);
     await home(page);
     await page.locator("#way-cabinet").click();
-    assert.equal(await page.locator(".packs h2").innerText(), name.replace(/(,|×).*/, ""));
+    await expect.poll(() => page.locator(".packs h2").innerText()).toBe(name.replace(/(,|×).*/, ""));
     await picture(page, `cabinet-${locale}-named`);
     await page.context().close();
   }
@@ -481,7 +508,7 @@ test("a holder's answer says the day, and a No changes all of it and leads to th
     const shown = (tone) => page.locator(`#answer .verdict.${tone} h2`).innerText();
     await check(page, here.liar.outcomes.ok.scan, "holder");
     assert.equal(await shown("ok"), title);
-    assert.ok((await page.locator(".next h2").innerText()).includes(today(locale)));
+    await expect.poll(() => page.locator(".next h2").innerText()).toContain(today(locale));
     await picture(page, `answer-${locale}-given-out`);
     await page.locator("#got-it-no").click();
     assert.equal(await shown("bad"), denied);
@@ -492,7 +519,7 @@ test("a holder's answer says the day, and a No changes all of it and leads to th
     await page.locator("#got-it-no").click();
     await page.locator("#way-report.main").click();
     await screen(page, "report");
-    assert.ok(await page.locator("#signs-not-given-to-me").isChecked());
+    await expect(page.locator("#signs-not-given-to-me")).toBeChecked();
     await page.context().close();
   }
 });
@@ -504,8 +531,8 @@ test("a date on the pack that has passed is said first: registered or not, with 
     const language = locale === "en-GB" ? "en" : "zh-Hans";
     assert.equal(await check(page, late, "holder"), says("overall.do-not-use.holder", language));
     assert.equal(await headline(page), title);
-    assert.deepEqual(await reasons(page), ["expiry.expired-on-pack", "identifier.unknown-product"].map((code) => says(code, language)));
-    assert.match(await page.locator("#answer .verdict.bad").innerText(), date);
+    await expect.poll(() => reasons(page)).toStrictEqual(["expiry.expired-on-pack", "identifier.unknown-product"].map((code) => says(code, language)));
+    await expect.poll(() => page.locator("#answer .verdict.bad").innerText()).toMatch(date);
     await picture(page, `answer-${locale}-expired-unknown`);
     await home(page);
     await page.context().setOffline(true);
@@ -525,13 +552,13 @@ test("200 hostile codes: nothing leaves but questions to the node, and nothing b
     await scanned(page, code);
     await page.locator("#reading-none, #answer #headline").first().waitFor({ timeout: 30_000 });
     if (await page.locator("#reading-none").count()) {
-      assert.equal(await page.locator("main img, main script, main iframe, main a[href^='http']").count(), 0, code.slice(0, 80));
+      await assertAbsent(page.locator("main img, main script, main iframe, main a[href^='http']"), code.slice(0, 80));
       await page.locator("#reading-0").check();
       await page.locator('button[type="submit"]').click();
       await answer(page);
     }
-    assert.equal(await page.locator("main img, main script, main iframe, main a[href^='http']").count(), 0, code.slice(0, 80));
-    assert.equal(await page.locator("#answer .verdict.ok").count(), 0, code.slice(0, 80));
+    await assertAbsent(page.locator("main img, main script, main iframe, main a[href^='http']"), code.slice(0, 80));
+    await assertAbsent(page.locator("#answer .verdict.ok"), code.slice(0, 80));
     await page.locator("#again").click();
     await page.locator("#way-type").waitFor();
   }
@@ -548,7 +575,7 @@ test("a photo of a QR code is read and checked, on the device", { timeout: 60_00
   await page.locator("#photo").setInputFiles(photo(null));
   await page.getByText("No code was found in this photo").waitFor({ timeout: 20_000 });
   await page.locator("#photo").setInputFiles(photo(`https://id.example/01/${gtin()}/21/ON-THE-SHELF`));
-  assert.match(await codeRead(page), /a link to id\.example\. It was read as data/);
+  await expect.poll(() => codeRead(page)).toMatch(/a link to id\.example\. It was read as data/);
   await picture(page, "answer-en-link");
   assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
   assert.deepEqual(foreign(page), []);
@@ -563,6 +590,6 @@ test("the language changes in the middle, and what was given stays", { timeout: 
   await page.locator('#headline:text-is("已召回，请勿使用")').waitFor();
   assert.deepEqual(page.requests.slice(asked).filter((url) => url.includes("/v1/")), [], "nobody is asked again");
   await reopen(page);
-  assert.equal(await page.locator("html").getAttribute("lang"), "zh-Hans");
+  await expect(page.locator("html")).toHaveAttribute("lang", "zh-Hans");
   await page.context().close();
 });

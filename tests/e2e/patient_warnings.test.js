@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { inspect, LANGUAGES } from "./inspect.js";
 import { advanceClock, check, headline, picture, says, screen, type, verdict, visit } from "./person.js";
 import { asked, newLot, newMedicine, press, recall } from "./staff.js";
@@ -46,18 +47,18 @@ for (const [language, locale] of LANGUAGES) {
   test(`a product-only check and a mistyped serial name the recalled batch, ${language}`, OPTIONS, async (context) => {
     const page = await open(context, locale);
     await checkProduct(page);
-    assert.match(await lotsNotice(page), /BAD1/);
+    await expect.poll(() => lotsNotice(page)).toMatch(/BAD1/);
     assert.doesNotMatch(await page.locator("#answer").innerText(), /GOOD1|No recall|没有召回/);
     await inspect(page, language, "product", { site: "lots" });
     await type(page, `(01)${gtin}(21)MISTYPED`);
     await screen(page, "confirm");
-    assert.match(await lotsNotice(page), /BAD1/);
+    await expect.poll(() => lotsNotice(page)).toMatch(/BAD1/);
     await type(page, `(01)${gtin}(21)MISTYPED(10)BAD1`);
     await screen(page, "confirm");
-    assert.match(await lotsNotice(page), /Batch BAD1 is recalled|批号 BAD1 已召回/);
+    await expect.poll(() => lotsNotice(page)).toMatch(/Batch BAD1 is recalled|批号 BAD1 已召回/);
     await inspect(page, language, "confirm", { site: "lots" });
     await press(page, "#confirm-yes", "answer");
-    assert.match(await lotsNotice(page), /^(Recalled|已召回)/);
+    await expect.poll(() => lotsNotice(page)).toMatch(/^(Recalled|已召回)/);
   });
 
   test(`a bad answer can be shown to a pharmacist, ${language}`, OPTIONS, async (context) => {
@@ -67,13 +68,15 @@ for (const [language, locale] of LANGUAGES) {
     await press(page, "#way-pharmacist.main", "pharmacist");
     await page.locator(".verdict.bad", { hasText: says("recall.severity.1", language) }).waitFor();
     assert.equal(await page.locator("#headline").innerText(), title);
-    assert.match(await page.locator(".compare").textContent(), new RegExp(`BAD1.*${recalled.slice(21, 41)}.*${gtin}`));
+    await expect
+      .poll(() => page.locator(".compare").textContent())
+      .toMatch(new RegExp(`BAD1.*${recalled.slice(21, 41)}.*${gtin}`));
     await inspect(page, language, "recalled", { site: "pharmacist" });
     await type(page, good.replace("10GOOD1", "10FAKE1"));
     await press(page, "#way-pharmacist", "pharmacist");
-    assert.match(await page.locator(".compare").textContent(), /FAKE1.*GOOD1/);
+    await expect.poll(() => page.locator(".compare").textContent()).toMatch(/FAKE1.*GOOD1/);
     await check(page, good, "holder");
-    assert.equal(await page.locator("#way-pharmacist").count(), 0);
+    await assertAbsent(page.locator("#way-pharmacist"));
   });
 }
 
@@ -88,7 +91,7 @@ test("a node cannot invent a recalled batch, and a missing list is mentioned", O
   for (const handle of [rename, (route) => route.abort()]) {
     await page.context().route("**/v1/proofs?product=*", handle);
     await checkProduct(page);
-    assert.match(await lotsNotice(page), /recalled batches could not be checked/);
+    await expect.poll(() => lotsNotice(page)).toMatch(/recalled batches could not be checked/);
     assert.doesNotMatch(await lotsNotice(page), /FAKE|BAD1/);
   }
 });
@@ -108,16 +111,17 @@ test(
     await press(page, "#way-several", "several");
     await page.locator("#purpose-holder").check();
     await submit(typedCode(good, "G00D1"), typedCode(recalled, "BADI"), `(01)${gtin}(21)MISTYPED`);
-    assert.deepEqual(await tones(), ["bad", "warn", "warn"]);
+    await expect.poll(tones).toStrictEqual(["bad", "warn", "warn"]);
     await inspect(page, "en", "typos", { site: "several" });
     for (let left = 2; left > 0; left -= 1) await page.locator("#results li.warn button").first().click();
     await page.locator("#results li.bad").nth(2).waitFor();
-    assert.deepEqual(
-      await page.locator("#results li.bad .status").allInnerTexts(),
-      ["Recalled", "Batch does not match", "Not registered"].map((cause) => `${cause}. Do not take this pack.`),
-    );
+    await expect
+      .poll(() => page.locator("#results li.bad .status").allInnerTexts())
+      .toStrictEqual(
+        ["Recalled", "Batch does not match", "Not registered"].map((cause) => `${cause}. Do not take this pack.`),
+      );
     await submit(good.replace("10GOOD1", "10G00D1"));
-    assert.deepEqual(await tones(), ["bad"]);
+    await expect.poll(tones).toStrictEqual(["bad"]);
   },
 );
 
@@ -131,7 +135,7 @@ test(
     const [onSale] = await newLot(node, gtin, "SALE1", 1);
     await page.locator("#codes").fill(`(01)${gtin}\n${onSale}`);
     await page.locator('button[type="submit"]').click();
-    assert.match(await page.locator("#results li.warn").innerText(), /batch number BAD1/);
+    await expect(page.locator("#results li.warn")).toHaveText(/batch number BAD1/, { useInnerText: true });
     await inspect(page, "en", "lots", { site: "several" });
     await page.locator("#results li.ok button.open").click();
     assert.equal(await headline(page), "Registered. No recall.");
@@ -141,7 +145,7 @@ test(
 test("the question about the day allows for time zones", OPTIONS, async (context) => {
   const page = await open(context);
   await type(page, good);
-  assert.match(await page.locator(".question").innerText(), /a day earlier or later/);
+  await expect(page.locator(".question")).toHaveText(/a day earlier or later/, { useInnerText: true });
 });
 
 test(

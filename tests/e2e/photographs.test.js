@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { greyPng } from "../conformance/nodejs/png.mjs";
+import { assertAbsent, expect } from "./expect.js";
 import { withLiar } from "./liar.js";
 import { choose, codeRead, headline, home, picture, says } from "./person.js";
 import { isRead } from "./photographed.js";
@@ -65,10 +66,10 @@ test(
       const page = await here.open(["honest"], { locale });
       await give(page, sheet(shop));
       await page.locator("#product-only").waitFor({ timeout: 20_000 });
-      assert.match(await page.locator(".told").innerText(), hint);
+      await expect.poll(() => page.locator(".told").innerText()).toMatch(hint);
       await picture(page, `start-${language}-shop-code`);
       await page.locator("#product-only").click();
-      assert.match(await page.locator("#answer .medicine .hint").innerText(), hint);
+      await expect.poll(() => page.locator("#answer .medicine .hint").innerText()).toMatch(hint);
       assert.equal(await choose(page, "buyer"), says("overall.warn.buyer", language));
       assert.match(await headline(page), /LOT-RECALLED/);
       // Typed.
@@ -83,7 +84,7 @@ test(
         page,
         sheet(shop, await qrCode("https://shop.example/offers"), await squareMatrix(here.liar.outcomes.recalled.scan)),
       );
-      assert.match(await codeRead(page), /CALLED-BACK/);
+      await expect.poll(() => codeRead(page)).toMatch(/CALLED-BACK/);
       await page.context().close();
     }
   },
@@ -107,7 +108,7 @@ test(
       });
       await page.locator("#results h2", { hasText: summary }).waitFor({ timeout: 20_000 });
       await page.locator("#results h3", { hasText: name }).nth(1).waitFor();
-      assert.deepEqual(await tones(), ["bad", "note"]);
+      await expect.poll(tones).toStrictEqual(["bad", "note"]);
       await picture(page, `several-${locale}-photo`);
       for (const [purpose, tone] of [
         ["holder", "note"],
@@ -115,10 +116,10 @@ test(
       ]) {
         await page.locator(`#purpose-${purpose}`).check();
         await page.locator("#results h2").waitFor();
-        assert.deepEqual(await tones(), ["bad", tone]);
+        await expect.poll(tones).toStrictEqual(["bad", tone]);
       }
       await page.locator("#results li", { hasText: "CALLED-BACK" }).locator("button.open").click();
-      assert.match(await codeRead(page), /CALLED-BACK/);
+      await expect.poll(() => codeRead(page)).toMatch(/CALLED-BACK/);
       assert.match(await headline(page), /Do not buy|购买/);
       await page.context().close();
     }
@@ -143,8 +144,8 @@ test(
     ];
     await give(square, square);
     await page.locator("#results h2", { hasText: "2 of 2 need attention" }).waitFor({ timeout: 20_000 });
-    assert.equal(await page.locator("#results li.warn", { hasText: "one is a copy" }).count(), 2);
-    assert.equal(await page.locator("#results button.open").count(), 0);
+    await expect(page.locator("#results li.warn", { hasText: "one is a copy" })).toHaveCount(2);
+    await assertAbsent(page.locator("#results button.open"));
     await give(square, link);
     assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
     const product = await qrCode(`https://id.example/01/${here.gtin()}`);
@@ -158,7 +159,7 @@ test(
       height: 60,
       data: Uint8Array.from([...bars.data, ...bars.data]).fill(255, 20 * bars.width, 40 * bars.width),
     });
-    assert.match(await codeRead(page), /GIVEN-OUT/);
+    await expect.poll(() => codeRead(page)).toMatch(/GIVEN-OUT/);
     await page.context().close();
   },
 );
@@ -181,7 +182,7 @@ test("every medicine in a photo is judged, also without a serial number", { time
   ]) {
     await give(symbols);
     await page.locator("#results .verdict.bad", { hasText: `of ${count} need` }).waitFor();
-    assert.match(await page.locator("#results li.bad").innerText(), /Recalled[^]*LOT-RECALLED/);
+    await expect(page.locator("#results li.bad")).toHaveText(/Recalled[^]*LOT-RECALLED/, { useInnerText: true });
   }
   const [known, unknown] = [await ean13(here.gtin().slice(1)), await ean13("9504009999996")];
   const trace = await traceCode("81234560000000000017");
@@ -198,10 +199,10 @@ test("every medicine in a photo is judged, also without a serial number", { time
   await page.locator("#results h2", { hasText: "of 10 need" }).waitFor();
   const courier = await traceCode("773012345678901");
   await give([courier, pack]);
-  assert.match(await codeRead(page), /ON-THE-SHELF/);
+  await expect.poll(() => codeRead(page)).toMatch(/ON-THE-SHELF/);
   // One Chinese box has both of these.
   await give([trace, unknown]);
-  assert.match(await codeRead(page), /8123456/);
+  await expect.poll(() => codeRead(page)).toMatch(/8123456/);
   await page.context().close();
 });
 

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { faults } from "./axe.js";
 import { withDemo } from "./demo.js";
+import { expect } from "./expect.js";
 import { measured } from "./measured.js";
 import { picture, says, visit } from "./person.js";
 
@@ -61,7 +62,7 @@ test("the honest answer comes first, without the slash as well, and nobody else 
   const { recalled } = node.demo.outcomes;
   const page = await visit(browser, `${node.url}/playground`);
   assert.equal(page.url(), `${node.url}/playground/`);
-  assert.equal(await title(page), says(`overall.${recalled.overall}.${recalled.purpose}`));
+  await expect.poll(() => title(page)).toBe(says(`overall.${recalled.overall}.${recalled.purpose}`));
   assert.equal(await page.locator("#strip").innerText(), "");
   assert.deepEqual(page.requests.filter((url) => !url.startsWith(`${node.url}/`)), []);
   assert.deepEqual(page.complaints, []);
@@ -73,12 +74,12 @@ test("each ready-made lie is refused by its check, but for a copied code", { tim
   const fine = says(`overall.ok.${node.demo.outcomes.ok.purpose}`);
   for (const [pack, lies] of Object.entries(LIES)) {
     await choose(page, pack);
-    assert.deepEqual(await page.locator(".lies button").evaluateAll((buttons) => buttons.map(({ id }) => id)), Object.keys(lies));
+    await expect.poll(() => page.locator(".lies button").evaluateAll((buttons) => buttons.map(({ id }) => id))).toStrictEqual(Object.keys(lies));
     for (const [lie, expected] of Object.entries(lies)) {
       await page.locator(`#${lie}`).click();
       await page.locator(`li:has(#${lie}) .came strong`).waitFor();
-      if (expected) assert.equal(await reason(page), expected, lie);
-      else assert.equal(await title(page), fine, lie);
+      if (expected) await expect.poll(() => reason(page), lie).toBe(expected);
+      else await expect.poll(() => title(page), lie).toBe(fine);
       assert.equal(await page.locator("#result .checks li.bad").count(), expected ? 1 : 0, lie);
     }
     assert.deepEqual(page.complaints, []);
@@ -101,8 +102,8 @@ test("any other pack can be played with by its code", { timeout: 60_000 }, async
   const [, gtin, serial] = /^\]d201(\d{14})21([^\u001d]*)/.exec(node.demo.outcomes.expired.scan);
   await ask(`(01)${gtin}(21)${serial}`);
   await page.locator('#packs:not(:has([aria-pressed="true"]))').waitFor();
-  assert.equal(await title(page), says("overall.do-not-use.buyer"));
-  assert.equal(await page.evaluate(() => document.activeElement?.id), "result-title");
+  await expect.poll(() => title(page)).toBe(says("overall.do-not-use.buyer"));
+  await expect.poll(() => page.evaluate(() => document.activeElement?.id)).toBe("result-title");
   assert.deepEqual(page.complaints, []);
   await page.context().close();
 });
@@ -116,17 +117,17 @@ test("a byte that is pressed is refused, and can be taken back in three ways", {
   const strip = page.locator("#strip p");
   const isRefused = async () => {
     await strip.getByText("Refused by check 5").waitFor();
-    assert.equal(await reason(page), "trust.state.root");
-    assert.equal(await title(page), says("overall.cannot-tell.holder"));
-    assert.match(await group.locator("summary").innerText(), /1 changed/);
+    await expect.poll(() => reason(page)).toBe("trust.state.root");
+    await expect.poll(() => title(page)).toBe(says("overall.cannot-tell.holder"));
+    await expect(group.locator("summary")).toHaveText(/1 changed/, { useInnerText: true });
   };
   const isHonest = async () => {
     await strip.getByText("Nothing is changed").waitFor();
-    assert.equal(await title(page), honest);
+    await expect.poll(() => title(page)).toBe(honest);
   };
   await state.click();
   await isRefused();
-  assert.match(await group.locator('h3:has-text("State")').first().innerText(), /^State\s+Stolen$/);
+  await expect(group.locator('h3:has-text("State")').first()).toHaveText(/^State\s+Stolen$/, { useInnerText: true });
   await picture(page, "playground-en-phone-byte");
   await state.click();
   await isHonest();
@@ -141,8 +142,8 @@ test("a byte that is pressed is refused, and can be taken back in three ways", {
   await state.click();
   await page.locator("#language").click();
   await strip.getByText("被第 5 项核验拒绝").waitFor();
-  assert.equal(await title(page), says("overall.cannot-tell.holder", "zh-Hans"));
-  assert.equal(await page.evaluate(() => document.activeElement?.id), "language");
+  await expect.poll(() => title(page)).toBe(says("overall.cannot-tell.holder", "zh-Hans"));
+  await expect.poll(() => page.evaluate(() => document.activeElement?.id)).toBe("language");
   await page.context().close();
 });
 
@@ -160,15 +161,15 @@ test("by the keyboard alone", { timeout: 60_000 }, async () => {
   await page.keyboard.press("Enter");
   await tabTo(/^Byte 1: 4d/);
   await page.keyboard.press("ArrowRight");
-  assert.match(await focused(), /^Byte 2: 50/);
+  await expect.poll(focused).toMatch(/^Byte 2: 50/);
   await page.keyboard.press("End");
-  assert.match(await focused(), /^Byte 7: 01/);
+  await expect.poll(focused).toMatch(/^Byte 7: 01/);
   await page.keyboard.press("ArrowRight");
-  assert.match(await focused(), /^Byte 8: 00/, "the arrows go on in the next field");
+  await expect.poll(focused, "the arrows go on in the next field").toMatch(/^Byte 8: 00/);
   await page.keyboard.press("ArrowLeft");
   await page.keyboard.press("Enter");
   await page.locator("#strip p").getByText("Refused by check 1").waitFor();
-  assert.equal(await reason(page), "trust.newer-client.suite");
+  await expect.poll(() => reason(page)).toBe("trust.newer-client.suite");
   assert.match(await focused(), /^Byte 7: 00/, "the focus stays");
   await page.context().close();
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { withDemo } from "./demo.js";
+import { expect } from "./expect.js";
 import { check, choose, codeRead, panelText, says, type, visit } from "./person.js";
 import { asked, entered, invited, newPatient, press } from "./staff.js";
 
@@ -48,14 +49,14 @@ test("a recorded pack names its medicine and its source, and claims no more than
   await assertShows(panel(page, "note"), ...caveats);
   await choose(page, "holder");
   await assertShows(panel(page, "ok"), ...caveats);
-  assert.match(await codeRead(page), /^Cefalexin/);
-  assert.ok((await page.locator("#answer .checks").textContent()).includes(SOURCE));
+  await expect.poll(() => codeRead(page)).toMatch(/^Cefalexin/);
+  await expect.poll(() => page.locator("#answer .checks").textContent()).toContain(SOURCE);
   await check(page, inStock, "holder");
   await assertShows(panel(page, "warn"), says("state.not-dispensed"), SOURCE);
   await assertShows(page.locator(".next"), "Do not stop your treatment");
   await type(page, unrecorded);
   await assertShows(panel(page, "unknown"), says("identifier.not-recorded"));
-  assert.ok((await page.locator("#answer .checks").textContent()).includes(says("identifier.not-recorded")));
+  await expect.poll(() => page.locator("#answer .checks").textContent()).toContain(says("identifier.not-recorded"));
   await openRecords();
   await assertShows(page.locator("#given > li.ok"), ...caveats);
 });
@@ -81,7 +82,7 @@ test("a hospital's notice is red with its cause for its own packs, and amber for
   for (const scan of [dispensed, inStock]) {
     await type(page, scan);
     await assertShows(panel(page, "bad"), CAUSE, SOURCE);
-    assert.match(await panelText(page), /recall/i);
+    await expect.poll(() => panelText(page)).toMatch(/recall/i);
     assert.doesNotMatch(await panelText(page), /too warm/);
   }
   await type(page, unrecorded);
@@ -140,5 +141,5 @@ test("a published notice that /my/ passed on ends without another visit there", 
       );
   do await page.reload();
   while (!(await isGreen()));
-  assert.match(await page.locator(".notice:not(.bad) .news").innerText(), /^No longer recalled/);
+  await expect(page.locator(".notice:not(.bad) .news")).toHaveText(/^No longer recalled/, { useInnerText: true });
 });

@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { checkScreen, click, goTo, openConsole, row, shows, staffToken } from "./console/driver.js";
 import { withDemo } from "./demo.js";
 import { PHONE } from "./demo_page.js";
+import { expect } from "./expect.js";
 import { inspect, LANGUAGES } from "./inspect.js";
 import { check, picture, visit } from "./person.js";
 import { press, told } from "./staff.js";
@@ -127,10 +128,9 @@ test(
       await page.evaluate(async () => [...new Uint8Array(await window.uploaded.arrayBuffer())]),
     );
     assert.ok(hasMetadata(cameraPhoto) && !hasMetadata(uploaded) && uploaded.length > 1_000);
-    assert.match(
-      await told(page),
-      /Your written details were received[\s\S]+What happens next[\s\S]+erased after 180 days/,
-    );
+    await expect
+      .poll(() => told(page))
+      .toMatch(/Your written details were received[\s\S]+What happens next[\s\S]+erased after 180 days/);
     assert.ok(!(await page.locator(SUBMIT).isVisible()));
     const id = await numberOn(page);
     await page.context().close();
@@ -143,7 +143,7 @@ test(
     const staff = await openConsole(t, browser, node, "qa");
     await openNewestReport(staff);
     assert.deepEqual(await shownPhoto(staff), [1067, 1600, true], "scaled, and turned upright");
-    for (const text of [id, NOTE, PLACE]) assert.ok((await told(staff)).includes(text), text);
+    for (const text of [id, NOTE, PLACE]) await expect.poll(() => told(staff), text).toContain(text);
     await checkScreen(staff, "report");
     await click(staff, "Erase note, place and photo");
     await staff.getByRole("dialog").waitFor();
@@ -200,7 +200,7 @@ test(
     const [, gtin, serial] = /^\]d201(\d{14})21([!-~]+)/.exec(node.demo.outcomes.recalled.scan);
     const page = await visit(browser, `${node.url}/01/${gtin}/21/${serial}`, { more: { viewport: PHONE } });
     await page.locator("#way-report").waitFor();
-    assert.ok((await told(page)).includes(serial));
+    await expect.poll(() => told(page)).toContain(serial);
     assert.doesNotMatch(await told(page), /Nothing was opened/);
     await press(page, "#way-report", "report");
     assert.doesNotMatch(await told(page), /Nothing was opened/);
@@ -287,7 +287,7 @@ test(
         await page.locator("#send-plain").click();
       }
       await page.getByText("The report was sent").waitFor();
-      assert.match(await told(page), /could not store what you wrote[\s\S]+Your photo was not received/);
+      await expect.poll(() => told(page)).toMatch(/could not store what you wrote[\s\S]+Your photo was not received/);
       assert.doesNotMatch(await told(page), /(was|were) received|erased after/);
       await page.context().close();
     }
@@ -304,7 +304,7 @@ test(
     await page.getByText("could not be read as a photo").waitFor();
     await page.locator("#report-note").fill("药".repeat(1_001));
     await page.locator(SUBMIT).click();
-    assert.match(await page.locator(".summary").innerText(), /at most 1,?000 characters/);
+    await expect(page.locator(".summary")).toHaveText(/at most 1,?000 characters/, { useInnerText: true });
     await page.locator("#report-note").fill("5\u202emg");
     await page.locator(SUBMIT).click();
     await page.getByText("The report was sent").waitFor();

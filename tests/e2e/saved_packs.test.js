@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { inspect } from "./inspect.js";
 import { cardAction, check, home, picture, reopen, says, screen, visit } from "./person.js";
 
@@ -35,17 +36,17 @@ test("packs that are kept: shown again, checked again, with notices of what beca
   await page.getByText("Packs in My medicines that must not be used (2)").waitFor();
   await page.locator("#way-cabinet").click();
   await page.locator(".packs > li").nth(2).waitFor();
-  assert.equal(await page.locator(".packs > li").count(), 3);
-  assert.deepEqual(await page.locator("li.bad .status").allInnerTexts(), ["Recalled. Do not take this pack.", "Expired. Do not take this pack."]);
+  await expect(page.locator(".packs > li")).toHaveCount(3);
+  await expect.poll(() => page.locator("li.bad .status").allInnerTexts()).toStrictEqual(["Recalled. Do not take this pack.", "Expired. Do not take this pack."]);
   // A pack that was saved before its sale is calm.
   await page.locator(".packs > li.note").waitFor();
-  assert.deepEqual(await classes(page), ["bad", "bad", "note"], "what needs attention stands first");
+  await expect.poll(() => classes(page), "what needs attention stands first").toStrictEqual(["bad", "bad", "note"]);
   const last = page.locator(".packs > li").last();
   await cardAction(last, "label");
   await page.locator("#label").fill("  <b>Mum’s</b>   {medicine} ");
   await page.keyboard.press("Enter");
   await page.getByText("The label was saved").waitFor();
-  assert.match(await last.locator("h2").innerText(), /^<b>Mum’s<\/b> {medicine}: \w+/);
+  await expect(last.locator("h2")).toHaveText(/^<b>Mum’s<\/b> {medicine}: \w+/, { useInnerText: true });
   await picture(page, "cabinet-en");
   // While it lay at home, its lot was recalled.
   const [, gtin, lot] = /^\]d201(\d{14}).*?\u001d10([^\u001d]+)/.exec(ok.scan);
@@ -57,7 +58,7 @@ test("packs that are kept: shown again, checked again, with notices of what beca
   await page.locator(".packs > li.bad").nth(2).waitFor();
   await home(page);
   await page.getByText("Packs in My medicines that must not be used (3)").waitFor();
-  assert.match(await page.locator(".news").innerText(), /^Recalled since you last looked: <b>Mum’s/);
+  await expect(page.locator(".news")).toHaveText(/^Recalled since you last looked: <b>Mum’s/, { useInnerText: true });
   await picture(page, "start-en-notices");
   await page.locator(".notice.bad button").first().click();
   await screen(page, "cabinet");
@@ -70,7 +71,9 @@ test("packs that are kept: shown again, checked again, with notices of what beca
     await page.waitForFunction((count) => document.querySelectorAll(".packs > li").length === count, left - 1);
   }
   await home(page);
-  assert.equal(await page.locator(".notice.bad").count(), 0);
+  // The menu has this entry only if there is no tile of saved medicines, whose warnings can come late.
+  await page.locator("nav #way-cabinet").waitFor();
+  await assertAbsent(page.locator(".notice.bad"));
   await page.context().close();
 });
 
@@ -90,7 +93,7 @@ test("a pack that is removed while all are checked stays removed", { timeout: 60
   await page.locator("#recheck-all").click();
   await cardAction(page.locator(".packs > li").first(), "remove");
   await page.getByText("Removed from My medicines").waitFor();
-  assert.equal(await page.evaluate(() => document.activeElement?.textContent), "Removed from My medicines", "a place for the keyboard");
+  await expect.poll(() => page.evaluate(() => document.activeElement?.textContent), "a place for the keyboard").toBe("Removed from My medicines");
   answer();
   // If the list's own check was still running, it was the stalled one, and the requested check saw one pack.
   await page.getByText(/(2 of 2|1 of 1) checked/).waitFor({ timeout: 20_000 });
@@ -133,7 +136,7 @@ test("names and timeline are shown, proved, once somebody asks for them", { time
     await page.locator('#answer [part="history"]').click();
     await page.locator("#answer ol.events li").first().waitFor({ timeout: 20_000 });
     const recall = says("event-kind.508", locale === "zh-CN" ? "zh-Hans" : "en");
-    assert.match(await page.locator("#answer ol.events li").last().innerText(), new RegExp(`^${recall}\\s`), "what befell the batch is part of it");
+    await expect.poll(() => page.locator("#answer ol.events li").last().innerText(), "what befell the batch is part of it").toMatch(new RegExp(`^${recall}\\s`));
     assert.ok((await page.locator("#answer .opened dl").innerText()).trim().length > 10);
     await inspect(page, locale === "zh-CN" ? "zh-Hans" : "en", "timeline", { site: "answer" });
     await page.context().close();
@@ -156,7 +159,8 @@ test("everything is forgotten when a person wants that", { timeout: 60_000 }, as
   await page.locator("#forget").click();
   await page.getByText("Everything was forgotten").waitFor();
   await reopen(page);
-  assert.equal(await page.locator(".notice.bad").count(), 0);
+  await page.locator("nav #way-cabinet").waitFor();
+  await assertAbsent(page.locator(".notice.bad"));
   await page.context().close();
 });
 
@@ -180,9 +184,9 @@ test("a report is sent with code, answer and proof, and reaches the inbox; witho
   await check(page, scan, "holder");
   await page.locator("#way-report").click();
   await screen(page, "report");
-  assert.match(await page.locator("main").innerText(), /12315/);
+  await expect(page.locator("main")).toHaveText(/12315/, { useInnerText: true });
   await page.locator('button[type="submit"]').click();
-  assert.match(await page.locator(".summary").innerText(), /Choose at least one/);
+  await expect(page.locator(".summary")).toHaveText(/Choose at least one/, { useInnerText: true });
   await page.locator("#signs-seal-broken").check();
   const sending = page.waitForRequest((request) => request.url().endsWith("/v1/reports") && request.method() === "POST");
   await page.locator('button[type="submit"]').click();
@@ -213,7 +217,7 @@ test("a pallet of 1,000 packs in one go", { timeout: 120_000 }, async () => {
   const page = await visit(browser, node.url);
   await page.locator("#way-several").click();
   await page.locator('button[type="submit"]').click();
-  assert.match(await page.locator("#codes-error").innerText(), /Enter at least one code/);
+  await expect(page.locator("#codes-error")).toHaveText(/Enter at least one code/, { useInnerText: true });
   await page.locator("#codes").fill([...packs, scan].join("\n"));
   await page.locator(`#purpose-${purpose}`).check();
   const begin = Date.now();
@@ -221,13 +225,13 @@ test("a pallet of 1,000 packs in one go", { timeout: 120_000 }, async () => {
   await page.locator("#results h2", { hasText: "No problems found. 1001 checked" }).waitFor({ timeout: 60_000 });
   console.log(`# 1,001 codes, from the button to the answer: ${Date.now() - begin} ms`);
   assert.equal(page.requests.filter((url) => url.endsWith("/v1/proofs")).length, 1, "one question for all");
-  assert.match(await page.locator("#results").innerText(), /All \d+ packs or cases directly in \d{18} were scanned/);
+  await expect(page.locator("#results")).toHaveText(/All \d+ packs or cases directly in \d{18} were scanned/, { useInnerText: true });
   await picture(page, "several-en");
   const { recalled } = node.demo.outcomes;
   await page.locator("#codes").fill([packs[0], recalled.scan].join("\n"));
   await page.locator('button[type="submit"]').click();
   await page.locator("#results h2", { hasText: "1 of 2 needs attention" }).waitFor({ timeout: 20_000 });
-  assert.match(await page.locator("#results .packs").innerText(), /Recalled\. Do not accept this pack/);
+  await expect(page.locator("#results .packs")).toHaveText(/Recalled\. Do not accept this pack/, { useInnerText: true });
   await picture(page, "several-en-not-in-order");
   await page.context().close();
 });

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { expect } from "./expect.js";
 import { inspect } from "./inspect.js";
 import { withLiar } from "./liar.js";
 import { cardAction, choose, codeRead, home, picture, reopen, says, SIZES } from "./person.js";
@@ -46,20 +47,23 @@ test(
       await pictures(page, `recalled-since-${language}-start`);
       await page.locator(".notice button").first().click();
       await page.locator(".packs > li.bad").waitFor();
-      assert.match(await page.locator(".packs .status").innerText(), /^(Recalled|已召回)/);
+      await expect(page.locator(".packs .status")).toHaveText(/^(Recalled|已召回)/, { useInnerText: true });
       await inspect(page, language, "cabinet", { site: "recalled-since" });
       await pictures(page, `recalled-since-${language}-cabinet`);
       await cardAction(page, "share");
       await page.locator(".qr").waitFor({ timeout: 20_000 });
       await inspect(page, language, "share", { site: "recalled-since" });
       const code = await page.locator(".qr").screenshot();
-      assert.ok(await page.getByText(`${page.server.url}/01/${here.gtin()}/10/LOT-RECALLED/21/CALLED-BACK`).count());
+      await expect(
+        page.getByText(`${page.server.url}/01/${here.gtin()}/10/LOT-RECALLED/21/CALLED-BACK`),
+      ).not.toHaveCount(0);
       await page.locator("#news-seen").click();
       await page.locator("#news-seen").waitFor({ state: "detached" });
       await home(page);
+      await page.locator(".notice.bad").waitFor();
       assert.deepEqual([await page.locator(".news").count(), await page.locator(".notice.bad").count()], [0, 1]);
       await page.locator("#photo").setInputFiles({ name: "code.png", mimeType: "image/png", buffer: code });
-      assert.match(await codeRead(page), /CALLED-BACK/);
+      await expect.poll(() => codeRead(page)).toMatch(/CALLED-BACK/);
       await page.context().close();
     }
   },
@@ -75,7 +79,7 @@ test("a node that wants to know the pack is told nothing, and nothing old looks 
   await refused;
   await page.locator("#way-cabinet").click();
   await page.locator(".packs > li.cannot-tell", { hasText: "No recall when last checked" }).waitFor();
-  assert.match(await page.locator(".packs").innerText(), /1 day old/);
+  await expect(page.locator(".packs")).toHaveText(/1 day old/, { useInnerText: true });
   assert.deepEqual(naming(page), []);
   await page.context().close();
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { HOSTILE } from "../packaging/npm/hostile.js";
 import { faults } from "./axe.js";
+import { assertAbsent, expect } from "./expect.js";
 import { picture as pictureOf } from "./person.js";
 import { answerTo, foreign, sellerLine, shop, title, town } from "./shop.js";
 
@@ -44,9 +45,9 @@ test("each check has its outcome, the record its time and age", { timeout: 60_00
   await title(page);
   const rows = await page.locator("medproof-verify [part=checked] dl > div").allTextContents();
   assert.ok(rows.length >= 8, rows.join(" | "));
-  assert.equal(await page.locator("medproof-verify dd[part=outcome] svg").count(), rows.length);
-  assert.match(await page.locator("medproof-verify .as-of").textContent(), /It was \d+ (second|minute)s? old/);
-  assert.match(await page.locator("medproof-verify [part=seal] a").getAttribute("href"), new RegExp(`^http://127\\.0\\.0\\.1:\\d+/01/\\d{14}`));
+  await expect(page.locator("medproof-verify dd[part=outcome] svg")).toHaveCount(rows.length);
+  await expect.poll(() => page.locator("medproof-verify .as-of").textContent()).toMatch(/It was \d+ (second|minute)s? old/);
+  await expect(page.locator("medproof-verify [part=seal] a")).toHaveAttribute("href", new RegExp(`^http://127\\.0\\.0\\.1:\\d+/01/\\d{14}`));
 });
 
 test("a seller is proved by its domain, in the page's language, and the page says that it is on another host", { timeout: 60_000 }, async () => {
@@ -58,8 +59,8 @@ test("a seller is proved by its domain, in the page's language, and the page say
     const line = await sellerLine(page);
     assert.match(line, proved);
     assert.ok(line.includes(elsewhere), line);
-    assert.equal(await page.locator("medproof-verify [part=seller] svg").count(), 1, "a shape beside the words");
-    assert.match(await page.locator("medproof-verify [part=seller] dd").getAttribute("style"), /--warn/, "another host gets no tick");
+    await expect(page.locator("medproof-verify [part=seller] svg"), "a shape beside the words").toHaveCount(1);
+    await expect(page.locator("medproof-verify [part=seller] dd"), "another host gets no tick").toHaveAttribute("style", /--warn/);
     assert.ok(page.requests.some((asked) => asked.includes("/v1/bundles?seller=shop.example&")));
     assert.deepEqual([page.refused, foreign(page, here)], [[], []]);
     await picture(page, `seller-${language}`);
@@ -68,8 +69,8 @@ test("a seller is proved by its domain, in the page's language, and the page say
 
 test("a shop on its own host has a tick at its name, and nothing said of another host", { timeout: 60_000 }, async () => {
   const page = await shop(here, "en", { host: "shop.localhost", change: (html) => html.replace(/seller="[^"]*"/, 'seller="shop.localhost"') });
-  assert.match(await sellerLine(page), /Proved: Example Pharmacy \(.*\), admitted to the register, lists shop\.localhost as its domain\. As of [^.]*\.$/);
-  assert.match(await page.locator("medproof-verify [part=seller] dd").getAttribute("style"), /--ok/);
+  await expect.poll(() => sellerLine(page)).toMatch(/Proved: Example Pharmacy \(.*\), admitted to the register, lists shop\.localhost as its domain\. As of [^.]*\.$/);
+  await expect(page.locator("medproof-verify [part=seller] dd")).toHaveAttribute("style", /--ok/);
   assert.deepEqual([page.refused, foreign(page, here)], [[], []]);
 });
 
@@ -88,7 +89,7 @@ test("a seller that is not proved is told with the reason, and never by another'
       if (expected instanceof RegExp) assert.match(line, expected);
       else assert.ok(line.includes(expected), line);
       assert.ok(!/Pharmacy|Hospital|Proved:/.test(line), line);
-      assert.equal(await page.locator("medproof-verify img").count(), 0);
+      await assertAbsent(page.locator("medproof-verify img"));
     }
   } finally {
     await lying.close();
@@ -98,11 +99,11 @@ test("a seller that is not proved is told with the reason, and never by another'
 test("one wasm file checks the pack and the seller, and without a seller no node is asked about one", { timeout: 60_000 }, async () => {
   const without = await shop(here, "en", { change: (html) => html.replace(/seller="[^"]*"/, "") });
   await title(without);
-  assert.equal(await without.locator("medproof-verify [part=seller]").count(), 0);
-  assert.match(await without.locator("medproof-verify [part=medicine]:not(:empty)").innerText(), /^Amoxicillin \d/);
+  await assertAbsent(without.locator("medproof-verify [part=seller]"));
+  await expect(without.locator("medproof-verify [part=medicine]:not(:empty)")).toHaveText(/^Amoxicillin \d/, { useInnerText: true });
   assert.deepEqual(without.requests.filter((url) => url.includes("seller=")), []);
   const page = await shop(here, "en");
-  assert.match(await sellerLine(page), /Example Pharmacy/);
+  await expect.poll(() => sellerLine(page)).toMatch(/Example Pharmacy/);
   assert.deepEqual(page.requests.filter((url) => url.endsWith(".wasm")).map((url) => url.split("/").at(-1)), ["medproof_wasm_bg.wasm"]);
 });
 
@@ -120,7 +121,7 @@ test("a product code alone is answered about the product", { timeout: 60_000 }, 
   const gtin = /01(\d{14})/.exec(here.liar.outcomes.ok.scan)[1];
   const page = await shop(here, "en", { change: (html) => html.replace(/code="[^"]*"/, `code="(01)${gtin}"`) });
   assert.equal(await title(page), "Batch LOT-RECALLED recalled");
-  assert.match(await page.locator("medproof-verify [part=checked] dl").textContent(), /A product/);
+  await expect.poll(() => page.locator("medproof-verify [part=checked] dl").textContent()).toMatch(/A product/);
   await picture(page, "product");
 });
 
@@ -132,18 +133,18 @@ test("a code of another product than the page sells gets no tick, and the card s
   for (const product of ["09504000000011", "9504000000011", "950-4000 000011", "(01)09504000000011"]) {
     assert.deepEqual(await answerTo(page, { code, product }), ["ok", TITLE], product);
   }
-  assert.ok((await ticks.count()) > 1);
+  await expect.poll(() => ticks.count()).toBeGreaterThan(1);
   const other = "This is another product's code";
   assert.deepEqual(await answerTo(page, { product: "950 400 000 0028" }), ["bad", other]);
-  assert.match(await page.locator("medproof-verify .verdict").textContent(), /sells the product 09504000000028\. The code belongs to 09504000000011\./);
-  assert.equal(await ticks.count(), 0);
+  await expect.poll(() => page.locator("medproof-verify .verdict").textContent()).toMatch(/sells the product 09504000000028\. The code belongs to 09504000000011\./);
+  await assertAbsent(ticks);
   await picture(page, "other-product");
   // A recall is not hidden behind it.
   assert.deepEqual(await answerTo(page, { code: here.liar.outcomes.recalled.scan }), ["bad", other]);
-  assert.match(await page.locator("medproof-verify .verdict").textContent(), /Recalled\. Do not buy this pack/);
+  await expect.poll(() => page.locator("medproof-verify .verdict").textContent()).toMatch(/Recalled\. Do not buy this pack/);
   // A Chinese trace code names its product by other digits.
   assert.deepEqual(await answerTo(page, { code, product: "81234567890123456789" }), ["cannot-tell", "This may be another product"]);
-  assert.equal(await ticks.count(), 0);
+  await assertAbsent(ticks);
   const trace = { code: "81234560000000000001", product: "81234567890123456789" };
   assert.deepEqual(await answerTo(page, trace), ["unknown", "This medicine is not in this register"]);
   assert.deepEqual(await answerTo(page, { ...trace, code: "81999990000000000001" }), ["bad", other]);
@@ -159,12 +160,12 @@ test("the seal is one line, which a key or a press opens, and it says when no no
     const page = await shop(here, language, { change: (html) => html.replace(/seller="[^"]*"/, 'look="seal"'), context: { bypassCSP: true } });
     const [line, card] = [page.locator("medproof-verify summary").first(), page.locator("medproof-verify .card")];
     await card.waitFor({ state: "attached", timeout: 20_000 });
-    assert.equal(await line.textContent(), said);
-    assert.equal(await line.evaluate((line) => line.getBoundingClientRect().height), 50);
+    await expect.poll(() => line.textContent()).toBe(said);
+    await expect.poll(() => line.evaluate((line) => line.getBoundingClientRect().height)).toBe(50);
     assert.equal(await card.isVisible(), false);
     await picture(page, `seal-${language}`);
     await line.press("Enter");
-    assert.equal(await card.isVisible(), true);
+    await expect(card).toBeVisible();
     await picture(page, `seal-${language}-open`);
     assert.deepEqual(await faults(page), []);
     // A new answer leaves it open, and the focus where it is.
@@ -191,7 +192,7 @@ test("without a trust file there is no answer, and nobody is asked for one", { t
 
 test("an address that is none is told apart from a file that was changed", { timeout: 60_000 }, async () => {
   const page = await shop(here, "en", { change: (html) => html.replace(/nodes="[^"]*"/, 'nodes="javascript:alert(1)"') });
-  assert.match(await page.locator("medproof-verify .cause").innerText(), /^This page is not set up correctly\./);
+  await expect(page.locator("medproof-verify .cause")).toHaveText(/^This page is not set up correctly\./, { useInnerText: true });
   assert.equal(await title(page), "The check cannot start");
 });
 
@@ -234,7 +235,8 @@ test("one byte changed in the script, or no script: the text inside the element 
   };
   for (const spoil of [spoiled("medproof-verify.js"), absent]) {
     const page = await shop(here, "en", { spoil });
-    await page.waitForTimeout(500);
+    // A module script has run or failed before the load event.
+    await page.waitForLoadState("load");
     assert.match(await page.locator("medproof-verify").innerText(), /The check has not started/);
     assert.equal(await page.evaluate(() => customElements.get("medproof-verify") === undefined), true);
     await picture(page, "script-changed");
@@ -260,7 +262,7 @@ test("200 hostile codes: nobody but the two nodes is asked, and no markup appear
     assert.notEqual(overall, "card ok", code);
     assert.doesNotMatch(text, /[\p{Cc}\p{Bidi_Control}]/u, code);
   }
-  assert.equal(await page.locator("medproof-verify img, medproof-verify script, medproof-verify iframe").count(), 0);
+  await assertAbsent(page.locator("medproof-verify img, medproof-verify script, medproof-verify iframe"));
   assert.deepEqual(foreign(page, here), []);
   const paths = page.requests.filter((url) => here.nodes.some((node) => url.startsWith(node.url))).map((url) => new URL(url).pathname);
   for (const path of paths) assert.match(path, /^\/v1\/(updates|proofs|bundles|notices|buckets\/\d+\/[0-9a-f]+)$/);

@@ -7,6 +7,7 @@ import { after, test } from "node:test";
 import { serve } from "../packaging/npm/browser.js";
 import { faults } from "./axe.js";
 import { withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { picture, says } from "./person.js";
 import { answerTo } from "./shop.js";
 import { newLot, newMedicine, recall } from "./staff.js";
@@ -80,15 +81,15 @@ test(
         const [shownTone, headline] = await answerTo(page, { code: scanOf(name), lang });
         assert.deepEqual([shownTone, headline.includes(headlines[column])], [tone, true], `${name}: ${headline}`);
         assert.equal(await page.locator(".question").count(), Number(tone === "note"), name);
-        assert.equal(await page.locator(".verdict #proof-checked").count(), 1, name);
-        assert.equal(await page.locator(".next").count(), 1, name);
-        assert.match(await page.locator(".medicine").innerText(), /pack of \d+|×\d+|\d{14}/, name);
+        await expect(page.locator(".verdict #proof-checked"), name).toHaveCount(1);
+        await expect(page.locator(".next"), name).toHaveCount(1);
+        await expect(page.locator(".medicine"), name).toHaveText(/pack of \d+|×\d+|\d{14}/, { useInnerText: true });
         const { y, height } = await page.locator(".medicine").boundingBox();
         assert.ok(y + height <= 844, `${name}: ${y + height} px`);
         if (name === "recalled")
-          assert.ok(
-            (await page.locator(".verdict").innerText()).includes(says("recall.reason.2", column ? lang : "en")),
-          );
+          await expect
+            .poll(() => page.locator(".verdict").innerText())
+            .toContain(says("recall.reason.2", column ? lang : "en"));
         if (column === 0 && tone !== "bad") assert.deepEqual(await faults(page), [], name);
         await picture(page, `widget-${lang}-${name}`);
       }
@@ -111,7 +112,7 @@ test(
     assert.deepEqual(await press(page, "#purpose-buyer"), sold);
     assert.equal((await answerTo(page, { purpose: "holder" }))[0], "note", "the shop's purpose wins");
     assert.deepEqual(await answerTo(page, { purpose: "buyer" }), sold);
-    assert.equal(await page.locator("#purpose, [part=purpose]").count(), 0);
+    await assertAbsent(page.locator("#purpose, [part=purpose]"));
   },
 );
 
@@ -119,13 +120,13 @@ test("a dispensed pack is neutral until Yes, and a No stays until it is taken ba
   const page = await openShop(context);
   const attributes = { code: scanOf("dispensed"), purpose: "holder", look: "seal" };
   assert.equal((await answerTo(page, attributes))[0], "note");
-  assert.match(await page.locator("[part=line]").textContent(), /Did you get this around/);
+  await expect.poll(() => page.locator("[part=line]").textContent()).toMatch(/Did you get this around/);
   await page.locator("[part=line]").click();
   await picture(page, "widget-day-open");
   assert.deepEqual(await press(page, "#got-it-yes"), GOOD);
   await picture(page, "widget-day-yes");
   assert.deepEqual(await press(page, "#got-it-no"), COPY);
-  assert.match(await page.locator("[part=line]").textContent(), /Possibly a copy/);
+  await expect.poll(() => page.locator("[part=line]").textContent()).toMatch(/Possibly a copy/);
   assert.deepEqual(await faults(page), []);
   await picture(page, "widget-day-no");
 
@@ -150,7 +151,7 @@ test("a code that may be another product's offers no way to green", OPTIONS, asy
   const attributes = { code: scanOf("dispensed"), product: "81234567890123456789" };
   for (const more of [{}, { purpose: "holder" }]) {
     assert.deepEqual(await answerTo(page, { ...attributes, ...more }), ["cannot-tell", "This may be another product"]);
-    assert.equal(await page.locator("[part=question]").count(), 0);
+    await assertAbsent(page.locator("[part=question]"));
   }
 });
 
@@ -160,7 +161,7 @@ test("a card that was left open checks again before it turns green", OPTIONS, as
   await page.clock.setFixedTime(Date.now() + 150_000);
   const request = page.waitForRequest(`${node.url}/v1/buckets/**`);
   await page.route(`${node.url}/v1/buckets/**`, async (route) => {
-    assert.equal(await page.locator(".verdict.ok").count(), 0);
+    await assertAbsent(page.locator(".verdict.ok"));
     await route.continue();
   });
   assert.deepEqual(await press(page, "#got-it-yes"), GOOD);
@@ -207,11 +208,13 @@ test(
       "warn",
     );
     await page.locator("[part=line]").click();
-    assert.deepEqual(await page.locator(".cause").allInnerTexts(), [
-      "Do not take or buy a pack with the batch number D0000.",
-      says("recall.severity.1"),
-      says("recall.reason.2"),
-    ]);
+    await expect
+      .poll(() => page.locator(".cause").allInnerTexts())
+      .toStrictEqual([
+        "Do not take or buy a pack with the batch number D0000.",
+        says("recall.severity.1"),
+        says("recall.reason.2"),
+      ]);
     await picture(page, "widget-lot-order");
   },
 );
@@ -229,7 +232,7 @@ test(
         .first()
         .evaluate((sign) => getComputedStyle(sign).fill);
     await answerTo(page, { code: scanOf("ok"), look: "seal" });
-    assert.equal(await color(), "rgb(36, 80, 127)", "an open question is blue, like its card");
+    await expect.poll(color, "an open question is blue, like its card").toBe("rgb(36, 80, 127)");
     await answerTo(page, { code: scanOf("dispensed") });
     assert.deepEqual(
       [await color(), await line.textContent()],
@@ -256,7 +259,7 @@ test("every released part can still be styled, and the journey shows a recall", 
   const page = await openShop(context);
   await answerTo(page, { code: scanOf("recalled"), purpose: "buyer", look: "seal", seller: "shop.example" });
   for (const part of ["line", "timeline", "history"]) await page.locator(`[part=${part}]`).click();
-  assert.match(await page.locator("[part=picture] li.bad").innerText(), /recall/i);
+  await expect(page.locator("[part=picture] li.bad")).toHaveText(/recall/i, { useInnerText: true });
   for (const part of [
     "card",
     "line",
@@ -275,14 +278,16 @@ test("every released part can still be styled, and the journey shows a recall", 
     "picture",
   ]) {
     await page.addStyleTag({ content: `medproof-verify::part(${part}) { order: 7 }` });
-    assert.equal(
-      await page
-        .locator(`[part~=${part}]`)
-        .first()
-        .evaluate((found) => getComputedStyle(found).order),
-      "7",
-      part,
-    );
+    await expect
+      .poll(
+        () =>
+          page
+            .locator(`[part~=${part}]`)
+            .first()
+            .evaluate((found) => getComputedStyle(found).order),
+        part,
+      )
+      .toBe("7");
   }
   await picture(page, "widget-journey");
 });
@@ -326,9 +331,9 @@ test("green expires and is checked again, and each event carries the answer", OP
 test("an unknown medicine links to the official lookup, if that is an HTTPS address", OPTIONS, async (context) => {
   const page = await openShop(context);
   await answerTo(page, { code: scanOf("unknown_product"), "official-lookup": "https://lookup.example/" });
-  assert.equal(await page.locator("[part=official-lookup]").getAttribute("href"), "https://lookup.example/");
+  await expect(page.locator("[part=official-lookup]")).toHaveAttribute("href", "https://lookup.example/");
   await answerTo(page, { "official-lookup": "javascript:void 0" });
-  assert.equal(await page.locator(".card a").count(), 0);
+  await assertAbsent(page.locator(".card a"));
 });
 
 test("24 seals share one header check and ask in parallel", OPTIONS, async (context) => {

@@ -8,6 +8,7 @@ import { after, test } from "node:test";
 import { serve } from "../packaging/npm/browser.js";
 import { until } from "./branch.js";
 import { withDemo } from "./demo.js";
+import { assertAbsent, expect } from "./expect.js";
 import { DAY_MS, aged } from "./old_chain.js";
 import { headline, picture, visit } from "./person.js";
 import { asked, newLot, newMedicine, recall } from "./staff.js";
@@ -64,7 +65,7 @@ test("two lines show the seal, and the node supplies no anchor", { timeout: 60_0
   assert.ok(lines.includes(`anchor="data:;base64,${readFileSync(join(node.place, "newest.mpanchor"), "base64")}"`));
   const page = await openShop(lines);
   await sealSays(page, "Registered product");
-  assert.equal(await page.locator("medproof-verify [part=expiry]").count(), 0);
+  await assertAbsent(page.locator("medproof-verify [part=expiry]"));
   const requested = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
   assert.deepEqual(
     requested.filter((url) => url.includes("anchor")),
@@ -76,9 +77,9 @@ test("two lines show the seal, and the node supplies no anchor", { timeout: 60_0
 
 test("the lines follow the product as it is typed, and the first press copies them", { timeout: 60_000 }, async () => {
   await widgetPage.locator("#product").fill(healthy.slice(0, -1));
-  assert.equal(await widgetPage.locator("#embed, #shown medproof-verify, #product-error:not(:empty)").count(), 0);
+  await assertAbsent(widgetPage.locator("#embed, #shown medproof-verify, #product-error:not(:empty)"));
   await widgetPage.locator("#product").fill(recalled);
-  assert.ok((await widgetPage.locator("#embed").inputValue()).includes(recalled));
+  await expect.poll(() => widgetPage.locator("#embed").inputValue()).toContain(recalled);
   await widgetPage.locator("#copy-embed").click();
   await widgetPage.locator("#copy-embed + [role=status]:not(:empty)").waitFor();
 });
@@ -97,12 +98,12 @@ test("the form says which entry is wrong and why, and offers no lines", { timeou
     const valid = await field.inputValue();
     await field.fill(value);
     await field.blur();
-    assert.match(await page.locator(`#${id}-error`).textContent(), error);
-    assert.match(await page.locator("#shown").textContent(), /^An entry below is incomplete or wrong/);
-    assert.equal(await page.locator("#embed").count(), 0);
+    await expect.poll(() => page.locator(`#${id}-error`).textContent()).toMatch(error);
+    await expect.poll(() => page.locator("#shown").textContent()).toMatch(/^An entry below is incomplete or wrong/);
+    await assertAbsent(page.locator("#embed"));
     await field.fill(valid);
     await field.blur();
-    assert.equal(await page.locator("#embed").count(), 1);
+    await expect(page.locator("#embed")).toHaveCount(1);
   }
 });
 
@@ -125,7 +126,7 @@ test(
     await restrict("recall", "A2");
     await page.reload();
     await sealSays(page, "2 batches recalled or withdrawn");
-    assert.match(await page.locator("medproof-verify .card").textContent(), /number A1, A2\./);
+    await expect.poll(() => page.locator("medproof-verify .card").textContent()).toMatch(/number A1, A2\./);
     await page.locator("[part=line]").click();
     await page.locator(".cause", { hasText: "Batch A2: It may cause death or lasting harm" }).waitFor();
     await restrict("recall");
@@ -190,10 +191,9 @@ test(
     const first = readFileSync(join(node.data, "anchor.mpanchor"), "base64");
     const page = await openShop((await copyLines(healthy)).replace(/base64,[^"]*/, `base64,${first}`));
     await sealSays(page, "Registered");
-    assert.match(
-      await page.locator("medproof-verify [part=expiry]").textContent(),
-      /^For the owner of this site: .* valid until /,
-    );
+    await expect
+      .poll(() => page.locator("medproof-verify [part=expiry]").textContent())
+      .toMatch(/^For the owner of this site: .* valid until /);
   },
 );
 
@@ -252,7 +252,7 @@ test(
     await page.locator("medproof-verify").waitFor({ state: "hidden" });
     await choose("4");
     await sealSays(page, "The check cannot start");
-    assert.equal(await page.locator("img").count(), 0);
+    await assertAbsent(page.locator("img"));
     assert.doesNotMatch(renderLiquid(snippet, [{ id: 1, barcode: hostile }]), /<img/);
   },
 );

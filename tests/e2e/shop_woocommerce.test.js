@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { launch } from "../packaging/npm/browser.js";
 import { until } from "./branch.js";
+import { assertAbsent, expect } from "./expect.js";
 import { DAY_MS, aged } from "./old_chain.js";
 import { picture, visit } from "./person.js";
 import { newLot, newMedicine, recall } from "./staff.js";
@@ -102,7 +103,7 @@ async function install() {
   await admin.getByText("Plugin activated.").waitFor();
   await admin.goto(site.url + SETTINGS);
   await admin.getByText(node.json("anchor").newest.fingerprint).waitFor();
-  assert.equal(await admin.locator("#medproof-renewal, #medproof-warning").count(), 0);
+  await assertAbsent(admin.locator("#medproof-renewal, #medproof-warning"));
   await picture(admin, "woocommerce-settings");
 }
 
@@ -116,7 +117,7 @@ async function showsSeal() {
   for (const name of ["none", "tagged"]) {
     const other = await productPage(name);
     await other.getByRole("heading", { name: "Ibuprofen" }).first().waitFor();
-    assert.equal(await other.locator("medproof-verify, script[src*=medproof]").count(), 0, name);
+    await assertAbsent(other.locator("medproof-verify, script[src*=medproof]"), name);
   }
   const theme = site.php("$before = get_stylesheet(); switch_theme('twentytwentyone'); return $before;");
   await sealSays(await productPage("healthy"), "Registered product");
@@ -251,7 +252,7 @@ async function warnsOwner() {
   await failRenewal();
   assert.equal(currentAnchor(), firstAnchor());
   await admin.getByText("The last renewal failed").waitFor();
-  assert.match(await admin.locator("#medproof-warning").textContent(), /trust file expires on/);
+  await expect.poll(() => admin.locator("#medproof-warning").textContent()).toMatch(/trust file expires on/);
   const [mail] = dailyMails();
   assert.equal(mail.to, "owner@shop.example");
   assert.match(mail.message, /trust file expires on/);
@@ -294,10 +295,10 @@ async function renews() {
   assert.deepEqual(dailyMails(), []);
   const page = await productPage("healthy");
   await sealSays(page, "Registered product");
-  assert.equal(await page.locator("medproof-verify").getAttribute("anchor"), `data:;base64,${renewed}`);
+  await expect(page.locator("medproof-verify")).toHaveAttribute("anchor", `data:;base64,${renewed}`);
   await manager.goto(site.url + SETTINGS);
   await manager.getByText("信任文件有效期至").waitFor();
-  assert.equal(await manager.locator("#medproof-renewal, #medproof-warning").count(), 0);
+  await assertAbsent(manager.locator("#medproof-renewal, #medproof-warning"));
 }
 
 async function stopsAfterFork() {
@@ -305,6 +306,6 @@ async function stopsAfterFork() {
   await failRenewal();
   await admin.request.post((await renewalTask(admin)).endpoint, { form: { previous: firstAnchor(), result: "fork" } });
   await admin.goto(site.url + SETTINGS);
-  assert.match(await admin.locator("#medproof-warning").textContent(), /two conflicting signed records/);
-  assert.equal(await admin.locator("#medproof-renewal").count(), 0);
+  await expect.poll(() => admin.locator("#medproof-warning").textContent()).toMatch(/two conflicting signed records/);
+  await assertAbsent(admin.locator("#medproof-renewal"));
 }

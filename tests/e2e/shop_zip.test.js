@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { serve } from "../packaging/npm/browser.js";
 import { faults } from "./axe.js";
+import { assertAbsent, expect } from "./expect.js";
 import { measured } from "./measured.js";
 import { SIZES, picture, visit } from "./person.js";
 import { town } from "./shop.js";
@@ -96,7 +97,7 @@ test(
     const shop = await customer(address, { viewport: SIZES.phone });
     await seal(shop).getByText("Demo · No recall or block").waitFor({ timeout: 20_000 });
     await seal(shop).press("Enter");
-    assert.equal(await shop.locator("medproof-verify .card").isVisible(), true);
+    await expect(shop.locator("medproof-verify .card")).toBeVisible();
     const known = [address, `${new URL(address).origin}/favicon.ico`, ...here.nodes.map(({ url }) => url)];
     assert.deepEqual(
       shop.requests.filter((url) => !known.some((start) => url.startsWith(start))),
@@ -132,6 +133,6 @@ test("whatever a code has in it stays text in the lines to copy", { timeout: 60_
   // What is wrong is told at its field, and there is nothing to copy.
   await page.locator("#product").fill("9504000000012");
   await page.locator("#product").blur();
-  assert.match(await page.locator("#product-error").textContent(), /check digit does not match/);
-  assert.equal(await page.locator("#lines").count(), 0);
+  await expect.poll(() => page.locator("#product-error").textContent()).toMatch(/check digit does not match/);
+  await assertAbsent(page.locator("#lines"));
 });

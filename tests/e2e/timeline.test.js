@@ -8,6 +8,7 @@ import { after, before, test } from "node:test";
 import { launch, serve } from "../packaging/npm/browser.js";
 import { faults } from "./axe.js";
 import { startDemo } from "./demo.js";
+import { expect } from "./expect.js";
 import { picture } from "./person.js";
 
 let node;
@@ -77,11 +78,11 @@ test("names and events are proved, drawn, and said in both languages", { timeout
     assert.match(events[0], new RegExp(registered));
     assert.match(events.at(-1), given);
     const drawing = page.locator("medproof-verify [part=picture]");
-    assert.match(await drawing.getAttribute("aria-label"), new RegExp(String(events.length)));
-    assert.equal(await drawing.locator(".stop").count(), events.length);
-    assert.ok((await drawing.locator(".stop svg").count()) >= 2, "it went from one place to another");
-    assert.match(await page.locator("medproof-verify .opened dl").textContent(), /\S{2,}/);
-    assert.equal(await page.evaluate(() => document.querySelector("medproof-verify").shadowRoot.activeElement?.className), "opened");
+    await expect(drawing).toHaveAttribute("aria-label", new RegExp(String(events.length)));
+    await expect(drawing.locator(".stop")).toHaveCount(events.length);
+    await expect.poll(() => drawing.locator(".stop svg").count(), "it went from one place to another").toBeGreaterThanOrEqual(2);
+    await expect.poll(() => page.locator("medproof-verify .opened dl").textContent()).toMatch(/\S{2,}/);
+    await expect.poll(() => page.evaluate(() => document.querySelector("medproof-verify").shadowRoot.activeElement?.className)).toBe("opened");
     await picture(page, `timeline-${lang}`);
     await page.context().close();
   }

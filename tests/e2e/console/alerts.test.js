@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { says } from "../person.js";
 import { asked, enterPack, newLot, newMedicine, newPacks, newPatient, refused, tokenOf } from "../staff.js";
-import { checkScreen, click, goTo, openConsole, openMenu, row, shows } from "./driver.js";
+import { checkScreen, click, goTo, loaded, openConsole, openMenu, row, shows } from "./driver.js";
 
 let node, browser, packs;
 
@@ -48,7 +49,7 @@ test("an alert is a task, and keeps each outcome", async (t) => {
   await recordOutcome(page, "System error");
   await shows(page, /System error demo-qa/);
   await shows(page, /Under investigation demo-qa/);
-  assert.equal(await page.getByText("Keep the pack apart").count(), 0);
+  await assertAbsent(page.getByText("Keep the pack apart"));
   assert.equal((await newest()).outcome.what, "technical");
   await page.getByRole("link", { name: "‹ Alerts" }).click();
   await page.waitForURL(/tab=investigating/);
@@ -73,10 +74,9 @@ test("each kind of refusal has its own title", async (t) => {
   for (const [action, code] of refusals) await refused(node, action, code);
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/alerts" });
   await row(page, "Undo refused").waitFor();
-  assert.deepEqual(
-    await row(page, "").getByRole("link").allInnerTexts(),
-    refusals.map(([, , title]) => title).reverse(),
-  );
+  await expect
+    .poll(() => row(page, "").getByRole("link").allInnerTexts())
+    .toStrictEqual(refusals.map(([, , title]) => title).reverse());
   await checkScreen(page, "alerts");
   for (const [, , title, code] of refusals) {
     await openAlert(page, title);
@@ -130,6 +130,7 @@ test("a patient's report shows the warning signs, and no code that the reporter 
     says("state.active"),
   ])
     await shows(page, text);
+  await loaded(page);
   assert.doesNotMatch(await page.locator("main").innerText(), /call-0900/);
 });
 
@@ -192,7 +193,7 @@ test("the list says that older alerts exist, and a failure is not an empty list"
   await page.route(/\/v1\/alerts\?/, (route) => route.abort());
   await page.getByTitle("All", { exact: true }).click();
   await shows(page, "The node did not answer");
-  assert.equal(await page.getByText("No alerts").count(), 0);
+  await assertAbsent(page.getByText("No alerts"));
 });
 
 test("an alert about a dispensed pack leads to the patient", async (t) => {

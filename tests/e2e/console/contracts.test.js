@@ -6,9 +6,22 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent } from "../expect.js";
 import { newMedicine } from "../staff.js";
 import { memberOf, newBatch, publish, refuser, ship, sign, switchOn } from "./contract_setup.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, openMenu, row, shows, staffToken } from "./driver.js";
+import {
+  checkScreen,
+  choose,
+  click,
+  fill,
+  goTo,
+  loaded,
+  openConsole,
+  openMenu,
+  row,
+  shows,
+  staffToken,
+} from "./driver.js";
 import { confirm, heading } from "./people.js";
 
 let node, browser, maker, wholesaler, hospital, gtin;
@@ -168,13 +181,16 @@ test("roles that cannot change contracts see no buttons for it", async (t) => {
   const controls = (page) => page.locator("main .ant-btn").allInnerTexts();
   const auditor = await open(t, { token: staffToken(node, { member: hospital.member, roles: ["auditor"] }) });
   await card(auditor, "Minimum shelf life").waitFor();
+  await loaded(auditor);
   assert.deepEqual(await controls(auditor), []);
   await goTo(auditor, `/contracts/${id}`);
   await shows(auditor, "In force");
+  await loaded(auditor);
   assert.deepEqual(await controls(auditor), ["Download", "Ask"]);
   const qa = await open(t, { token: staffToken(node, { member: hospital.member, roles: ["qa"] }) });
   await card(qa, "Minimum shelf life").getByRole("link").click();
   await shows(qa, "Only an administrator can switch it on");
+  await loaded(qa);
   assert.deepEqual(await controls(qa), ["Try on the last 30 days"]);
 });
 
@@ -205,7 +221,8 @@ test("an uploaded ledger contract is available once the validators have approved
   await upload(wasm);
   await page.getByRole("dialog").waitFor({ state: "hidden" });
   await shows(page, "Nothing has changed yet");
-  assert.equal(await card(page, "house-rule").count(), 0);
+  await loaded(page);
+  await assertAbsent(card(page, "house-rule"));
   await submitSigned(page, "publish.json");
   for (const text of ["Publish a contract’s code", "house-rule", createHash("sha256").update(wasm).digest("hex")])
     await shows(page, text);

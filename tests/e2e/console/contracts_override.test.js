@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent } from "../expect.js";
 import { asked, checked, newMedicine } from "../staff.js";
 import {
   eventually,
@@ -121,7 +122,7 @@ test("a mismatched label is not hidden by a contract's refusal", async (t) => {
   await row(page, "Mismatched").waitFor();
   await click(page, "Receive");
   await shows(page, "Nothing goes into stock");
-  assert.equal(await page.getByRole("checkbox", { name: /^Override/ }).count(), 0);
+  await assertAbsent(page.getByRole("checkbox", { name: /^Override/ }));
 });
 
 test("outside goods without serials are refused, and received with a reason", async (t) => {
@@ -183,7 +184,7 @@ test("a wholesaler sees the refused packs before receiving, and overrides the co
   await scanAll(page, packs);
   await shows(page, "3 of 3 packs scanned");
   await shows(page, "2 to set aside");
-  assert.equal(await page.locator("main .ant-alert-success").count(), 0);
+  await assertAbsent(page.locator("main .ant-alert-success"));
   await click(page, "Receive");
   await overrideInDialog(page, "Sold on today", "Confirm receipt");
   await shows(page, "A contract was overridden for this delivery");

@@ -1,11 +1,11 @@
 // Node contracts in the console: proposed orders, invoices and the three-way match.
 
-import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { newMedicine } from "../staff.js";
 import { eventually, memberOf, newBatch, ship, switchOn } from "./contract_setup.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, row, shows, staffToken } from "./driver.js";
+import { checkScreen, choose, click, fill, goTo, loaded, openConsole, row, shows, staffToken } from "./driver.js";
 import { confirm } from "./people.js";
 
 let node, browser, maker, hospital;
@@ -31,7 +31,7 @@ test("automatic reorder asks first, and a pharmacist accepts one proposal and de
   const admin = await open(t, hospital, "/contracts");
   await admin.getByRole("group", { name: "Automatic reorder" }).getByRole("link", { name: "Set up" }).click();
   await choose(admin, "Supplier for medicines that were never ordered", "Central Pharmaceuticals", "Central Ph");
-  assert.ok(await admin.getByRole("radio", { name: "Ask a person first" }).isChecked());
+  await expect(admin.getByRole("radio", { name: "Ask a person first" })).toBeChecked();
   await checkScreen(admin, "contract-node-form");
   await click(admin, "Switch on");
   await shows(admin, "Asks a person first");
@@ -108,11 +108,12 @@ test("the seller enters an invoice, both see it, and both sign its due date", as
       .waitFor();
     return (await row(page, number).locator("td").last().innerText()).split(/\n+/);
   };
-  assert.deepEqual(await tagsOf("INV-1"), ["Not matched"]);
-  assert.deepEqual(await tagsOf("INV-MANY"), ["Bills more than was ordered", "Not matched"]);
-  assert.deepEqual(await tagsOf("INV-DEAR"), ["Price differs from the order", "Not matched"]);
+  await expect.poll(() => tagsOf("INV-1")).toStrictEqual(["Not matched"]);
+  await expect.poll(() => tagsOf("INV-MANY")).toStrictEqual(["Bills more than was ordered", "Not matched"]);
+  await expect.poll(() => tagsOf("INV-DEAR")).toStrictEqual(["Price differs from the order", "Not matched"]);
   await row(page, "INV-1").getByText("Ibuprofen 200 mg: 2 packs × 12.50").waitFor();
-  assert.equal(await page.getByRole("button", { name: "Enter invoice" }).count(), 0);
+  await loaded(page);
+  await assertAbsent(page.getByRole("button", { name: "Enter invoice" }));
   await checkScreen(page, "invoices");
 
   await switchOn(t, maker, "three-way-match", {}, { is_automatic: true });
@@ -136,5 +137,5 @@ test("the seller enters an invoice, both see it, and both sign its due date", as
     await page.reload();
     return /^Matched, due on \d{4}-\d\d-\d\d$/.test((await tagsOf("INV-1"))[0]);
   });
-  assert.ok((await tagsOf("INV-MANY")).includes("Not matched"));
+  await expect.poll(() => tagsOf("INV-MANY")).toContain("Not matched");
 });

@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { launch } from "../../packaging/npm/browser.js";
 import { openBranch, until } from "../branch.js";
 import { startDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, checked, newPacks, newWearer } from "../staff.js";
 import { recorded, scanFor, wristband } from "./bedside.js";
 import { checkScreen, click, goTo, openConsole, row, shows } from "./driver.js";
@@ -45,7 +46,7 @@ test("a queued dispensing is amber until the ledger takes it, and a later refusa
   await wristband(page, "20001", "Curie");
   await scanFor(page, accepted, "warning", "Queued for Curie");
   await scanFor(page, refused, "warning", "Queued for Curie");
-  assert.equal(await page.locator(".ant-alert-success, .dispense-success").count(), 0);
+  await assertAbsent(page.locator(".ant-alert-success, .dispense-success"));
   await checkScreen(page, "dispense-queued", { widths: [1440, 390] });
   await scanFor(page, accepted, "warning", "Scanned twice");
   await wristband(page, "20002", "Hopper");
@@ -68,8 +69,8 @@ test("a queued dispensing is amber until the ledger takes it, and a later refusa
 
   const pharmacist = await openConsole(t, browser, node, "pharmacist", { path: "/outbox" });
   const [alert] = (await asked(node, "/v1/alerts?cause=outbox")).alerts;
-  assert.match(
-    await pharmacist.getByRole("link", { name: /in quarantine/ }).getAttribute("href"),
+  await expect(pharmacist.getByRole("link", { name: /in quarantine/ })).toHaveAttribute(
+    "href",
     new RegExp(`/alerts/${alert.id}$`),
   );
 });

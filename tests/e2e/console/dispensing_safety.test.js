@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, newLot, newMedicine, newWearer } from "../staff.js";
 import { answers, askForPart, checkRound, planRound, recorded, scanFor, wristband } from "./bedside.js";
 import { checkScreen, click, goTo, openConsole, scan, shows } from "./driver.js";
@@ -46,7 +47,7 @@ test("scans that outrun the node keep their order, and their refusals stay on sc
   const steps = planRound(packs.splice(0, 28), patients);
   for (const { code } of steps) await scan(page, code);
   await answers(page, "info", "Wait for the result");
-  assert.equal(await page.locator(".ant-alert-success").count(), 0);
+  await assertAbsent(page.locator(".ant-alert-success"));
   release();
   await page.locator(".dispense-banner", { hasText: "Checking" }).waitFor({ state: "hidden", timeout: 120_000 });
   await checkRound(node, steps);
@@ -67,7 +68,7 @@ test("a lost response is sent again under the same key, for the same patient, an
   await askForPart(page, "4");
   await scan(page, box);
   await shows(page, "No answer: the dispensing to Curie may not be recorded");
-  assert.equal(await page.locator(".ant-alert-success").count(), 0);
+  await assertAbsent(page.locator(".ant-alert-success"));
   await checkScreen(page, "dispense-lost", { widths: [1440, 390] });
   await scan(page, box);
   await wristband(page, hopper.number, hopper.name);
@@ -116,7 +117,7 @@ test("an open question does not pass to the next patient", async (t) => {
   await shows(page, "How many for Curie?");
   await wristband(page, hopper.number, hopper.name);
   await page.locator(".dispense-pinned", { hasText: "The question was not answered" }).waitFor();
-  assert.equal(await page.getByText("How many for").count(), 0);
+  await assertAbsent(page.getByText("How many for"));
   assert.deepEqual(await recorded(node, box), []);
 });
 
@@ -159,7 +160,7 @@ test("a recall that another hospital has reported needs a confirmation, also for
   for (const code of [pack, `]d201${gtin}10TOLD2`]) {
     await scan(page, code);
     const question = page.locator(".dispense-alert.ant-alert-warning", { hasText: "Dispense anyway" });
-    assert.match(await question.innerText(), /(reported a recall|recall-reported).*Contaminated/);
+    await expect(question).toHaveText(/(reported a recall|recall-reported).*Contaminated/, { useInnerText: true });
     await click(page, "Dispense anyway");
     await answers(page, "success", `Dispensed to ${curie.name}`);
   }

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { expect } from "../expect.js";
 import { checked } from "../staff.js";
 import { answers, askForPart, scanFor } from "./bedside.js";
 import { checkScreen, choose, click, fill, goTo, row, scan, shows } from "./driver.js";
@@ -136,5 +137,5 @@ test("one broken ampoule is written off from a box with a serial", async (t) => 
   await choose(page, "Reason", "Damaged");
   await confirm(page, "Write off a part");
   assert.deepEqual(await stock(gtin), ["W1: 9 / 9"]);
-  assert.equal(await row(page, "W1").count(), 0);
+  await expect(row(page, "W1")).toHaveCount(0);
 });

@@ -102,6 +102,9 @@ export async function choose(page, label, option, search) {
 /** Waits until `text` is visible. */
 export const shows = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
 
+/** Waits until no part of the screen is still loading. */
+export const loaded = (page) => page.waitForFunction(() => !document.querySelector('[aria-busy="true"]'));
+
 /** Locates the table rows that contain `text`. */
 export const row = (page, text) => page.locator("tr.ant-table-row", { hasText: text });
 
@@ -110,7 +113,7 @@ export const row = (page, text) => page.locator("tr.ant-table-row", { hasText: t
  * `MEDPROOF_PICTURES`, also saves a picture at each width in both languages.
  */
 export async function checkScreen(page, name, { widths = [1440, 1024] } = {}) {
-  await page.waitForFunction(() => !document.querySelector('[aria-busy="true"]'));
+  await loaded(page);
   // `evaluate` is exempt from the Content-Security-Policy, so the page keeps its own.
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(AXE);
   const { violations } = await page.evaluate(() => window.axe.run({ resultTypes: ["violations"], preload: false }));

@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { checkScreen, goTo, openConsole, shows } from "./driver.js";
 
 let node, browser;
@@ -12,7 +13,7 @@ withDemo((here) => ({ node, browser } = here));
 
 test("a token link opens the dashboard and leaves the address", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist");
-  assert.equal(await page.locator("h1").innerText(), "Dashboard");
+  await expect.poll(() => page.locator("h1").innerText()).toBe("Dashboard");
   assert.doesNotMatch(page.url(), /token/);
   await shows(page, "Ledger in sync");
   await checkScreen(page, "dashboard", { widths: [1440, 1024, 390] });
@@ -47,7 +48,7 @@ test("the to-do list of every role is complete while the node answers", async (t
   for (const role of Object.keys(node.demo.tokens).filter((name) => name !== "patient" && name !== "machine")) {
     const page = await openConsole(t, browser, node, role);
     await page.locator('.ant-card[aria-busy="false"]', { hasText: "To do" }).waitFor();
-    assert.equal(await page.getByText("this list may be incomplete").count(), 0, role);
+    await assertAbsent(page.getByText("this list may be incomplete"), role);
     await page.close();
   }
 });
@@ -57,5 +58,5 @@ test("the to-do list says when recalls could not be loaded", async (t) => {
   await page.route("**/v1/recalls*", (route) => route.abort());
   await page.reload();
   await shows(page, "this list may be incomplete");
-  assert.equal(await page.getByText("Nothing is waiting for you").count(), 0);
+  await assertAbsent(page.getByText("Nothing is waiting for you"));
 });

@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, checked, newMedicine } from "../staff.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, row, shows } from "./driver.js";
+import { checkScreen, choose, click, fill, goTo, loaded, openConsole, row, shows } from "./driver.js";
 import { loseResponse, onHand } from "./stock_setup.js";
 
 let node, browser;
@@ -38,12 +39,7 @@ test("a list is previewed with each row's problem, and registered once", async (
   await upload(page, "packs.csv", rows);
   await click(page, "Day, month, year");
   await shows(page, "1 row has a problem");
-  assert.match(
-    await row(page, /not a valid serial/)
-      .first()
-      .innerText(),
-    /^5\s/,
-  );
+  await expect(row(page, /not a valid serial/).first()).toHaveText(/^5\s/, { useInnerText: true });
   assert.deepEqual(await onHand(node, "IMP1"), {});
   await checkScreen(page, "import-preview");
   await answerGoods(page, "own");
@@ -60,7 +56,7 @@ test("a list is previewed with each row's problem, and registered once", async (
   await upload(page, "packs.csv", rows.slice(0, -1));
   await click(page, "Day, month, year");
   await shows(page, "nothing new to import");
-  assert.equal(await page.getByRole("button", { name: /^Import/ }).count(), 0);
+  await assertAbsent(page.getByRole("button", { name: /^Import/ }));
   await upload(page, "page.html", [["<html>"]]);
   await page.locator(".error-alert").waitFor();
 });
@@ -74,7 +70,7 @@ test("an unclear column is a question, and the answer is saved for the supplier"
     [2, "Saline", gtin, "MAP2", expiry, 30],
   ]);
   await shows(page, "S/N has values such as 1, 2");
-  assert.equal(await page.getByRole("button", { name: /^Import/ }).count(), 0);
+  await assertAbsent(page.getByRole("button", { name: /^Import/ }));
   await checkScreen(page, "import-question");
   await choose(page, "Read S/N as", "Not used");
   await shows(page, "They are: S/N, Ref");
@@ -150,6 +146,7 @@ test("a packing line's file registers its packs and cases", async (t) => {
   await goTo(page, "/scan/89990020000000011234");
   await shows(page, "Internal case number");
   await shows(page, "Verified in this browser");
+  await loaded(page);
   assert.doesNotMatch(await page.locator("main").innerText(), /not in this regist/);
 });
 
@@ -173,5 +170,6 @@ test("a long list is imported in parts, and continues after a lost response", { 
 
 test("a role that may not import does not get the page", async (t) => {
   const page = await openConsole(t, browser, node, "nurse", { path: "/import" });
-  assert.equal(await page.locator('input[type="file"]').count(), 0);
+  await shows(page, "Your role cannot open this page");
+  await assertAbsent(page.locator('input[type="file"]'));
 });

@@ -4,9 +4,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, checked, entered, newLot, newMedicine, newWearer } from "../staff.js";
 import { recorded } from "./bedside.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, row, scan, shows, staffToken } from "./driver.js";
+import { checkScreen, choose, click, fill, goTo, loaded, openConsole, row, scan, shows, staffToken } from "./driver.js";
 
 const [MAKER, WHOLESALER, HOSPITAL] = [2, 7, 13];
 const CASE = checked("09504000000007770");
@@ -59,21 +60,11 @@ test("a nurse scans a pack, sees its verified journey, dispenses a part, undoes 
   const pack = packs.pop();
   await scan(page, pack);
   await verdict(page, "success", "OK to dispense");
-  assert.deepEqual(await page.locator(".journey strong").allInnerTexts(), [
-    "Registered",
-    "Packed",
-    "Shipped",
-    "Received",
-    "Shipped",
-    "Received",
-  ]);
-  assert.deepEqual(
-    await page
-      .locator("main")
-      .getByRole("button", { name: /Destroy|Release|More/ })
-      .count(),
-    0,
-  );
+  await expect
+    .poll(() => page.locator(".journey strong").allInnerTexts())
+    .toStrictEqual(["Registered", "Packed", "Shipped", "Received", "Shipped", "Received"]);
+  await loaded(page);
+  await assertAbsent(page.locator("main").getByRole("button", { name: /Destroy|Release|More/ }));
   const [download] = await Promise.all([page.waitForEvent("download"), click(page, "Save proof")]);
   assert.ok(readFileSync(await download.path()).length > 200);
   await act(page, "Dispense", async () => {
@@ -201,7 +192,7 @@ test("a step that waits for the ledger is amber", async (t) => {
   await page.route("**/v1/items?*", (route) => route.fulfill({ json: queued }));
   await act(page, "Quarantine", () => choose(page, "Reason", "Damaged"));
   await verdict(page, "warning", "Waiting for the ledger: Quarantined");
-  assert.equal(await page.locator(".ant-alert-success, .ant-message-success, h1 .status-success").count(), 0);
+  await assertAbsent(page.locator(".ant-alert-success, .ant-message-success, h1 .status-success"));
 });
 
 test("a node that invents a step, or sends no proof, gets no green mark", async (t) => {
@@ -212,12 +203,12 @@ test("a node that invents a step, or sends no proof, gets no green mark", async 
   });
   await scan(page, packs[1]);
   await shows(page, "history differs from the proof");
-  assert.equal(await page.locator(".item-proved, .ant-alert-success").count(), 0);
+  await assertAbsent(page.locator(".item-proved, .ant-alert-success"));
   await page.unroute("**/v1/items?*");
   await page.route("**/v1/bundles?*", (route) => route.abort());
   await scan(page, packs[1]);
   await shows(page, "This journey could not be verified");
-  assert.equal(await page.locator(".item-proved, .ant-alert-success").count(), 0);
+  await assertAbsent(page.locator(".item-proved, .ant-alert-success"));
   await page.unroute("**/v1/bundles?*");
   await click(page, "Try again");
   await verdict(page, "success", "OK to dispense");
@@ -237,7 +228,7 @@ test("suspect packs are red and cannot be dispensed; a scan raises an alert and 
   ]) {
     await scan(page, code);
     await verdict(page, "error", text);
-    assert.equal(await page.locator("main").getByRole("button", { name: "Dispense", exact: true }).count(), 0, text);
+    await assertAbsent(page.locator("main").getByRole("button", { name: "Dispense", exact: true }), text);
   }
   assert.equal(await alerts(), before + 2);
 });

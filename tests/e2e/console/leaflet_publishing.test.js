@@ -5,8 +5,21 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { expect } from "../expect.js";
 import { asked, newLot } from "../staff.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, openMenu, row, shows, staffToken } from "./driver.js";
+import {
+  checkScreen,
+  choose,
+  click,
+  fill,
+  goTo,
+  loaded,
+  openConsole,
+  openMenu,
+  row,
+  shows,
+  staffToken,
+} from "./driver.js";
 import { closeReader, nextMedicine, publish, readerText, sourceText } from "./leaflet_setup.js";
 
 const SPL = `<document xmlns="urn:hl7-org:v3"><title>Ibuprofen 200 mg (example)</title><component><structuredBody><component><section>
@@ -75,7 +88,7 @@ test("an issuer publishes a file with a picture, a photo and the original", asyn
   await attach(page, "Pictures", "tablet.jpg", await drawJpeg(page, 120, 60));
   await checkScreen(page, "leaflet-form", { widths: [1440, 1024, 390] });
   await click(page, "Preview");
-  assert.match(await readerText(page, "preview"), /Take 2 tablets. <b>Swallow<\/b>/);
+  await expect.poll(() => readerText(page, "preview")).toMatch(/Take 2 tablets. <b>Swallow<\/b>/);
   await page.locator("article canvas").waitFor();
   assert.deepEqual(await history(gtin), []);
 
@@ -97,7 +110,7 @@ test("an issuer publishes a file with a picture, a photo and the original", asyn
   }
   await click(page, "Read");
   await page.locator("article canvas").waitFor();
-  assert.equal(await page.locator("#photo canvas").getAttribute("width"), "1600");
+  await expect(page.locator("#photo canvas")).toHaveAttribute("width", "1600");
 });
 
 test("a replacement survives a refusal, an outdated preview and a lost response", async (t) => {
@@ -136,7 +149,7 @@ test("a replacement survives a refusal, an outdated preview and a lost response"
   await row(page, "Current").getByText("Safety change").waitFor();
   assert.deepEqual(await statuses(gtin), ["current", "replaced", "replaced"]);
   await click(page, "Read");
-  assert.match(await readerText(page), /Take 1 tablet/);
+  await expect.poll(() => readerText(page)).toMatch(/Take 1 tablet/);
 });
 
 test("a regulator publishes Chinese text for some batches, and withdraws it", async (t) => {
@@ -159,7 +172,7 @@ test("a regulator publishes Chinese text for some batches, and withdraws it", as
   await click(page, "Publish");
   const own = row(page, "OWN1, TYPO9");
   await own.getByRole("button", { name: "Read" }).click();
-  assert.match(await readerText(page), /一次半片/);
+  await expect.poll(() => readerText(page)).toMatch(/一次半片/);
   await closeReader(page);
 
   await own.getByRole("button", { name: "Withdraw" }).click();
@@ -172,7 +185,7 @@ test("a regulator publishes Chinese text for some batches, and withdraws it", as
   await checkScreen(page, "leaflet-list", { widths: [1440, 1024, 390] });
   await goTo(page, `${path}/batches/OWN1`);
   await click(page, "Read the leaflet");
-  assert.match(await readerText(page), /一次 2 片/);
+  await expect.poll(() => readerText(page)).toMatch(/一次 2 片/);
   await goTo(page, "/ledger?tab=events&own=1");
   for (const label of ["Stored a leaflet’s file", "Published a leaflet", "Withdrew a leaflet"])
     await row(page, `${label}: Ibuprofen`).waitFor();
@@ -185,6 +198,7 @@ test("other roles and members cannot publish, and the audit log names the attemp
   const visit = async (user) => {
     const page = await openConsole(t, browser, node, user, { path });
     await row(page, "Current").waitFor();
+    await loaded(page);
     assert.doesNotMatch(await page.locator("main").innerText(), /Publish a leaflet|Withdraw/);
     return page;
   };

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { expect } from "../expect.js";
 import { startLiar } from "../liar.js";
 import { newLot, newMedicine, newWearer, recall } from "../staff.js";
 import { scanFor, wristband } from "./bedside.js";
@@ -37,10 +38,10 @@ test("a nurse reads the leaflet of a medicine, batch, pack and dispensing, below
   assert.deepEqual(proofs, []);
   assert.match(await read(page), /Some batches have their own[^]*Published by[^]*Take 2 tablets/);
   await row(page, "OWN1").getByRole("button", { name: "Read" }).click();
-  assert.match(await readerText(page), /Take half a tablet/);
+  await expect.poll(() => readerText(page)).toMatch(/Take half a tablet/);
   await page.getByRole("button", { name: "Close" }).focus();
   await page.keyboard.press("Tab");
-  assert.equal(await page.locator(".leaflet #large:focus").count(), 1, "Tab enters the reader");
+  await expect(page.locator(".leaflet #large:focus"), "Tab enters the reader").toHaveCount(1);
   await scan(page, pack);
   await shows(page, "OK to dispense");
   assert.match(await read(page), /Take half a tablet/);
@@ -51,7 +52,7 @@ test("a nurse reads the leaflet of a medicine, batch, pack and dispensing, below
   await checkScreen(page, "leaflet-dispensing");
   await recall(node, gtin, "OWN1");
   await click(page, "Leaflet");
-  assert.match(await readerText(page), /^Recalled: do not dispense[^]*Take half a tablet/);
+  await expect.poll(() => readerText(page)).toMatch(/^Recalled: do not dispense[^]*Take half a tablet/);
   await checkScreen(page, "leaflet-recalled", { widths: [1440, 390] });
   await scan(page, unused);
   await closeReader(page);
@@ -97,7 +98,7 @@ test("a changed dose, an old version, another product's leaflet and a false abse
     assert.doesNotMatch(await readerText(page, "not-proved"), /Take \d|No electronic leaflet/, name);
     respond = () => proofOf(gtin);
     await click(page, "Try again");
-    assert.match(await readerText(page), /Take 1 tablet/, name);
+    await expect.poll(() => readerText(page), name).toMatch(/Take 1 tablet/);
     await closeReader(page);
   }
 });

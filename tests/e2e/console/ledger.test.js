@@ -5,8 +5,21 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { expect } from "../expect.js";
 import { asked, newMedicine, newPacks, newPatient } from "../staff.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, openMenu, row, shows, staffToken } from "./driver.js";
+import {
+  checkScreen,
+  choose,
+  click,
+  fill,
+  goTo,
+  loaded,
+  openConsole,
+  openMenu,
+  row,
+  shows,
+  staffToken,
+} from "./driver.js";
 import { startEmpty } from "./empty_node.js";
 
 const VERIFY = "Verify in this browser";
@@ -38,6 +51,7 @@ test("the public browses, searches and verifies, and sees no contents", async (t
   const page = await openConsole(t, browser, node, null);
   await click(page, "Browse the public ledger");
   await row(page, "Dispensed").first().waitFor();
+  await loaded(page);
   assert.doesNotMatch(await page.locator("main").innerText(), /Ibuprofen/);
   await click(page, VERIFY);
   await row(page, "Verified").first().waitFor();
@@ -112,7 +126,9 @@ test("a changed block or event is never verified", async (t) => {
     await page.reload();
     await page.locator("tr.ant-table-row").nth(1).waitFor();
     await click(page, VERIFY);
-    assert.match(await page.getByRole("alert").innerText(), /does not match the signed ledger/, String(forge));
+    await expect(page.getByRole("alert"), String(forge)).toHaveText(/does not match the signed ledger/, {
+      useInnerText: true,
+    });
     await page.unrouteAll();
   }
   await page.route("**/v1/updates?*", async (route) => {
@@ -141,7 +157,7 @@ test("blocks on both sides of a change of validators are verified", async (t) =>
   await newMedicine(own, { token: staffToken(own, { member: 1, roles: ["qa"] }) });
   const page = await openConsole(t, browser, own, null, { path: "/ledger?empty=1" });
   await row(page, "First block").waitFor();
-  assert.equal(await row(page, "Changed the validators").count(), 2);
+  await expect(row(page, "Changed the validators")).toHaveCount(2);
   await click(page, VERIFY);
   await row(page, "First block").filter({ hasText: "Verified" }).waitFor();
 });
@@ -153,16 +169,19 @@ test("an auditor reads, filters and exports the audit log", async (t) => {
   await shows(page, "Recent activity");
   await openMenu(page, "Audit log");
   await shows(page, "Export the whole log");
-  assert.match(await row(page, "Dispensed: Ibuprofen 200 mg, 1 pack").innerText(), /demo-nurse[^]*Done/);
+  await expect(row(page, "Dispensed: Ibuprofen 200 mg, 1 pack")).toHaveText(/demo-nurse[^]*Done/, {
+    useInnerText: true,
+  });
   await row(page, "Created a patient’s file").first().waitFor();
   await row(page, "Changed the account Night shift").getByText("Roles: Pharmacist · Closed").waitFor();
+  await loaded(page);
   assert.doesNotMatch(await page.locator("main").innerText(), /Secretname|\/fhir|\/v1\//);
   await checkScreen(page, "audit");
 
   await fill(page, { Person: "NURSE" });
   await choose(page, "Result", "Refused");
   await row(page, "Done").first().waitFor({ state: "detached" });
-  assert.match(await row(page, "Tried to dispense").innerText(), /Refused\s+\w+/);
+  await expect(row(page, "Tried to dispense")).toHaveText(/Refused\s+\w+/, { useInnerText: true });
   await fill(page, { To: "2020-01-01" });
   await page.keyboard.press("Tab");
   await click(page, "Filter");

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent } from "../expect.js";
 import { asked, newWearer } from "../staff.js";
 import { checkScreen, click, fill, goTo, openConsole, openMenu, row, scan, shows } from "./driver.js";
 import { changeAccount, chooseFromMenu, confirm, heading, logIn, statusFor } from "./people.js";
@@ -107,7 +108,7 @@ test("a badge logs in with one scan, until the account is closed", async (t) => 
   const page = await openConsole(t, browser, node, null);
   await scan(page, badge);
   await page.getByRole("button", { name: "Badge nurse" }).waitFor();
-  assert.equal(await page.getByRole("dialog").count(), 0);
+  await assertAbsent(page.getByRole("dialog"));
   await changeAccount(node, "Badge nurse", { closed: true });
   await page.evaluate((id) => (location.hash = `/patients/${id}`), patient);
   await shows(page, "Your session has ended");

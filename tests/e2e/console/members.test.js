@@ -6,8 +6,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent } from "../expect.js";
 import { asked } from "../staff.js";
-import { checkScreen, choose, click, fill, openConsole, openMenu, row, shows } from "./driver.js";
+import { checkScreen, choose, click, fill, loaded, openConsole, openMenu, row, shows } from "./driver.js";
 
 let node, browser;
 withDemo((here) => ({ node, browser } = here));
@@ -68,5 +69,6 @@ test("a regulator admits a member, suspends it, and excludes it with the validat
 test("other staff see a member, but no way to change it", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/members/2" });
   await shows(page, "Public key");
-  assert.equal(await page.locator("main").getByRole("button").count(), 0);
+  await loaded(page);
+  await assertAbsent(page.locator("main").getByRole("button"));
 });

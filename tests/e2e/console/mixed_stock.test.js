@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, checked } from "../staff.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, row, scan, shows, staffToken } from "./driver.js";
+import { checkScreen, choose, click, fill, goTo, loaded, openConsole, row, scan, shows, staffToken } from "./driver.js";
 import { startEmpty } from "./empty_node.js";
 
 const BARCODE = "06901234000030";
@@ -80,8 +81,8 @@ test("a pharmacist links two codes, and gets one stock card", async (t) => {
   await shows(page, "the same medicine?");
   await checkScreen(page, "mixed-dashboard");
   await page.getByRole("link", { name: "the same medicine?" }).click();
-  assert.match(
-    await page.getByRole("link", { name: "Enter the pack size" }).getAttribute("href"),
+  await expect(page.getByRole("link", { name: "Enter the pack size" })).toHaveAttribute(
+    "href",
     /8765432\?action=change$/,
   );
   await checkScreen(page, "mixed-tasks");
@@ -183,8 +184,9 @@ test("two people count one medicine, with loose units and an opened box", async 
   await page.getByRole("dialog").getByText("Start a stocktake").click();
   await click(page, "Start");
   await shows(page, "What is left in opened packs?");
-  assert.equal(await row(page, "V1").count(), 0);
   await shows(page, "Scan these boxes first");
+  await loaded(page);
+  await assertAbsent(row(page, "V1"));
   const colleague = await open(t, "/stocktakes/1", staffToken(node, { member: 1, roles: ["nurse"], subject: "li" }));
   await fill(colleague, { "Counted quantity of batch b2501": 1, "Counted quantity of batch b2501, loose units": 16 });
   await fill(page, { "Counted quantity of batch b2501": 20 });
@@ -213,6 +215,7 @@ test("two people count one medicine, with loose units and an opened box", async 
   assert.deepEqual(await units(), [183, 183]);
   const auditor = await open(t, "/audit", staffToken(node, { member: 1, roles: ["auditor"] }));
   await shows(auditor, "Wrote off as lost");
+  await loaded(auditor);
   assert.doesNotMatch(await auditor.locator("main").innerText(), /stolen|theft|Other event|another request/);
   await checkScreen(auditor, "mixed-audit");
 });
@@ -227,10 +230,9 @@ test("a notice blocks both codes, lists both patients, and counts only what staf
   await figure("Set aside", 0);
   await shows(page, /^Published$/);
   await checkScreen(page, "mixed-recall");
-  assert.equal(
-    await page.getByRole("navigation").getByRole("link", { name: "Recalls" }).locator(".count").innerText(),
-    "1",
-  );
+  await expect
+    .poll(() => page.getByRole("navigation").getByRole("link", { name: "Recalls" }).locator(".count").innerText())
+    .toBe("1");
   await click(page, "Collect stock");
   for (const place of ["Store", "ICU"]) {
     await page.getByRole("button", { name: `b2501 · ${place}` }).click();
@@ -246,7 +248,8 @@ test("a notice blocks both codes, lists both patients, and counts only what staf
   await figure("Blocked, not collected", 0);
   await figure("Set aside", 9);
   await shows(page, "1 pack is missing");
-  assert.equal(await page.getByText("100%").count(), 0);
+  await loaded(page);
+  await assertAbsent(page.getByText("100%"));
 
   for (const path of ["/recalls/3:8123456/B2501", `/recalls/1:${BARCODE}`]) {
     const list = await open(t, `${path}?tab=patients`);
@@ -301,6 +304,7 @@ test("a refrigerator's log asks about its probes, holds what was in it, and list
   assert.deepEqual(await units(product), [8, 4]);
   await click(page, "List the patients");
   await row(page, "Frozen").waitFor();
-  assert.equal(await row(page, "Elsewhere").count(), 0);
+  await loaded(page);
+  await assertAbsent(row(page, "Elsewhere"));
   await checkScreen(page, "temperature-alert");
 });

@@ -1,6 +1,5 @@
 // What an administrator sees of the other nodes, on the console of a real network.
 
-import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,6 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { withDemo } from "../demo.js";
+import { expect } from "../expect.js";
 import { tokenOf } from "../staff.js";
 import { checkScreen, openConsole, row, shows } from "./driver.js";
 
@@ -58,9 +58,9 @@ test("an administrator sees which validators are missing and why, in both langua
   const page = await openConsole(t, browser, node, "admin");
   await page.getByRole("link", { name: /Quorum lost/ }).click();
   await row(page, "Member 1 (this node)").waitFor();
-  assert.match(
-    await page.locator("main").innerText(),
+  await expect(page.locator("main")).toHaveText(
     /No new blocks are arriving[^]+These validators are missing: Member 2, Member 3[^]+600 seconds fast/u,
+    { useInnerText: true },
   );
   await checkScreen(page, "network", { widths: [1440, 1024, 390] });
   await page.getByRole("button", { name: "中文" }).click();

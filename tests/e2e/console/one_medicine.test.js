@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { assertAbsent, expect } from "../expect.js";
 import { checked } from "../staff.js";
 import { checkScreen, choose, click, fill, goTo, row, scan, shows } from "./driver.js";
 import { EXPIRY, gs1, withHospital } from "./hospital_setup.js";
@@ -110,10 +111,10 @@ test("a pack on hold is not green, and goes back to the supplier that delivered 
   await call("/v1/stock/holds", { reason: "quality", lines: [{ product: gtin, lot: "H1" }] });
   const page = await open(t, `/scan/${encodeURIComponent(code)}`);
   await page.locator(".item-verdict.ant-alert-error", { hasText: "This stock is on hold" }).waitFor();
-  assert.equal(await page.locator("main .status-success").count(), 0);
+  await assertAbsent(page.locator("main .status-success"));
   await checkScreen(page, "pack-held");
   await click(page, "Return to an outside supplier");
-  assert.equal(await page.getByLabel("Supplier", { exact: true }).inputValue(), "Example Wholesale");
+  await expect(page.getByLabel("Supplier", { exact: true })).toHaveValue("Example Wholesale");
   await choose(page, "Reason", "Quality concern");
   await confirm(page, "Return to an outside supplier");
   await row(page, "Returned to the supplier").getByText("Example Wholesale").waitFor();

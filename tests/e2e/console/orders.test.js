@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, newMedicine, newPacks } from "../staff.js";
 import { HOSPITAL, supplierOf, supplies } from "../supplier.js";
 import {
@@ -11,6 +12,7 @@ import {
   click,
   fill,
   goTo,
+  loaded,
   openConsole,
   openMenu,
   row,
@@ -64,7 +66,7 @@ test("a pharmacist places an order with two lines once, despite a lost response,
   await fill(page, { Packs: 10, "Price per pack": "3" });
   await goTo(page, "/orders");
   await click(page, "New order");
-  assert.equal(await page.getByLabel("Packs").first().inputValue(), "1200");
+  await expect(page.getByLabel("Packs").first()).toHaveValue("1200");
   await checkScreen(page, "order-new");
   await loseFirstResponse(page, /purchase-orders$/);
   await click(page, "Place order");
@@ -97,10 +99,10 @@ test("a wholesaler confirms an order, picks against it, ships once despite lost 
   await checkScreen(page, "dashboard-wholesaler");
   await page.locator(`a[href$="${id}"]`, { hasText: "Confirm the order" }).click();
   await click(page, "Confirm order");
-  assert.equal(await page.getByRole("dialog").getByLabel("Ibuprofen 200 mg").inputValue(), "2");
+  await expect(page.getByRole("dialog").getByLabel("Ibuprofen 200 mg")).toHaveValue("2");
   await click(page, "Confirm order");
   await shows(page, "Ibuprofen 200 mg: 2 packs");
-  assert.equal(await page.getByRole("button", { name: "Confirm order" }).count(), 0);
+  await assertAbsent(page.getByRole("button", { name: "Confirm order" }));
   await click(page, "Pick and ship");
   await shows(page, "2 left to pick");
   for (const code of [first, foreign, second, third]) await scan(page, code);
@@ -141,7 +143,8 @@ test("a wholesaler confirms an order, picks against it, ships once despite lost 
   await shows(buyer, "cancelled a shipment");
   await openMenu(buyer, "Receiving");
   await buyer.locator("table").getByText("Despatched").waitFor();
-  assert.equal(await row(buyer, "PO-PICK").count(), 0);
+  await loaded(buyer);
+  await assertAbsent(row(buyer, "PO-PICK"));
 });
 
 test("a manufacturer ships without an order, and the wholesaler receives", async (t) => {
@@ -149,7 +152,7 @@ test("a manufacturer ships without an order, and the wholesaler receives", async
   const token = staffToken(node, { member: maker, roles: ["goods-in", "qa"] });
   const [made, unshipped] = await newPacks(node, 2, { token, digits: "0950400008000" });
   const page = await openConsole(t, browser, node, token);
-  assert.match(await page.getByRole("link", { name: "Batches released" }).innerText(), /[1-9]/);
+  await expect(page.getByRole("link", { name: "Batches released" })).toHaveText(/[1-9]/, { useInnerText: true });
   await openMenu(page, "Shipping");
   await shows(page, "shipped without an order");
   await scan(page, made);
@@ -178,11 +181,12 @@ test("an auditor reads orders and is offered no action, and a failed list is not
   await place("PO-READ", 1);
   const page = await openConsole(t, browser, node, "auditor", { path: "/orders/PO-READ" });
   await shows(page, "Order placed");
+  await loaded(page);
   assert.deepEqual(await page.locator("main .ant-btn").allInnerTexts(), ["Print"]);
   await page.route(/purchase-orders/, (route) => route.abort());
   await openMenu(page, "Orders");
   await shows(page, "The node did not answer");
-  assert.equal(await page.getByText("No orders").count(), 0);
+  await assertAbsent(page.getByText("No orders"));
 });
 
 test("an order that the node finds overdue says so", async (t) => {
@@ -193,5 +197,6 @@ test("an order that the node finds overdue says so", async (t) => {
   );
   await goTo(page, "/orders/PO-LATE");
   await page.locator(".status-error", { hasText: "Overdue" }).waitFor();
-  assert.equal(await page.getByText("Send it yourself").count(), 0);
+  await loaded(page);
+  await assertAbsent(page.getByText("Send it yourself"));
 });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, checked } from "../staff.js";
 import {
   checkScreen,
@@ -10,6 +11,7 @@ import {
   click,
   fill,
   goTo,
+  loaded,
   openConsole,
   openMenu,
   row,
@@ -62,7 +64,7 @@ test("a pharmacist orders from an outside supplier, and records a case of packs 
   for (const serial of ["A1", "A2", "A3"]) await scan(page, pack(serial));
   await click(page, "Case done");
   await enterDetails(page, "A1");
-  assert.equal(await page.getByLabel("Strength").inputValue(), "250 mg");
+  await expect(page.getByLabel("Strength")).toHaveValue("250 mg");
   await click(page, "Save");
   await shows(page, "Enter the pack size");
   await checkScreen(page, "receive-details", { widths: [1440, 390] });
@@ -72,7 +74,7 @@ test("a pharmacist orders from an outside supplier, and records a case of packs 
 
   await scan(page, `]E0${SALINE.slice(1)}`);
   await enterDetails(page, "No serial number");
-  assert.equal(await page.getByLabel("English name").inputValue(), "Saline 500 ml", "the order's name");
+  await expect(page.getByLabel("English name"), "the order's name").toHaveValue("Saline 500 ml");
   await fill(page, {
     "English name": "Saline",
     "Pack size": "500 ml",
@@ -223,7 +225,8 @@ test("an outside vaccine gets its ATC code and storage limits at goods-in, and i
   const medicine = await openConsole(t, browser, node, qa, { path: `/medicines/${gtin}` });
   const takeOver = medicine.getByRole("button", { name: "Take over" });
   await shows(medicine, "Recorded by a hospital");
-  assert.equal(await takeOver.count(), 0);
+  await loaded(medicine);
+  await assertAbsent(takeOver);
   await medicine.getByRole("button", { name: "staff-1" }).click();
   await medicine.getByRole("menuitem", { name: "Show the manufacturing pages" }).click();
   await takeOver.waitFor();
@@ -246,7 +249,7 @@ test("a return goes to an outside supplier where no member supplies", async (t) 
   const page = await openConsole(t, browser, node, token, { path: "/stock/return" });
   await scan(page, pack("A1"));
   await click(page, "Choose the supplier");
-  assert.ok(await page.getByRole("radio", { name: "Not on the ledger" }).isChecked());
+  await expect(page.getByRole("radio", { name: "Not on the ledger" })).toBeChecked();
 });
 
 test("a stocktake lists a trace code in full, with its medicine", async (t) => {

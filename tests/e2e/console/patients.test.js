@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, entered, newLot, newMedicine, newPatient, newWearer, recall } from "../staff.js";
-import { checkScreen, click, fill, goTo, openConsole, openMenu, row, scan, shows } from "./driver.js";
+import { checkScreen, click, fill, goTo, loaded, openConsole, openMenu, row, scan, shows } from "./driver.js";
 import { chooseFromMenu, confirm, heading, readQrCode } from "./people.js";
 
 let node, browser, gtin;
@@ -133,7 +134,8 @@ test("search finds by pinyin, number and date of birth, and a failure is not an 
   await heading(page, "欧阳小明");
   await page.getByRole("main").getByRole("link", { name: "Dispense", exact: true }).waitFor();
   await page.getByRole("tab", { name: "Vaccinations" }).waitFor();
-  assert.equal(await page.getByRole("tab", { name: "Access log" }).count(), 0);
+  await loaded(page);
+  await assertAbsent(page.getByRole("tab", { name: "Access log" }));
 });
 
 test("search finds a telephone number in any notation", async (t) => {
@@ -155,9 +157,9 @@ test("the patient's page marks recalled medicines, corrects a record, and invite
   const page = await openConsole(t, browser, node, "records");
   await scan(page, "20001");
   await shows(page, "received a medicine that has been recalled");
-  assert.match(await row(page, "BAD-1").innerText(), /Recalled/);
+  await expect(row(page, "BAD-1")).toHaveText(/Recalled/, { useInnerText: true });
   assert.doesNotMatch(await row(page, "GOOD-1").innerText(), /Recalled/);
-  assert.equal(await page.getByRole("link", { name: "Dispense", exact: true }).count(), 0);
+  await assertAbsent(page.getByRole("link", { name: "Dispense", exact: true }));
   await checkScreen(page, "patient", { widths: [1440, 1024, 390] });
 
   await row(page, "GOOD-1").getByRole("button", { name: "Mark as error" }).click();
@@ -196,7 +198,7 @@ test("many records load in parts, the newest first", async (t) => {
     });
   }
   const page = await openPatient(t, "records", `${id}?tab=vaccinations`);
-  assert.match(await row(page, "Vaccine").first().innerText(), /Vaccine 51\./);
+  await expect(row(page, "Vaccine").first()).toHaveText(/Vaccine 51\./, { useInnerText: true });
   await click(page, "Load older entries");
   await shows(page, "51 rows");
   await fill(page, { "Filter the list": "error" });
@@ -258,7 +260,7 @@ test("a duplicate is merged, and the merge is logged and undone", async (t) => {
   await row(page, /demo-records\s*Merged/)
     .first()
     .waitFor();
-  assert.match(await row(page, "Created").first().innerText(), /demo-nurse[^]+Treatment/);
+  await expect(row(page, "Created").first()).toHaveText(/demo-nurse[^]+Treatment/, { useInnerText: true });
   await checkScreen(page, "patient-access-log");
   await openTab(page, "Merged duplicates");
   await click(page, "Meitnerr");
@@ -273,6 +275,7 @@ test("a duplicate is merged, and the merge is logged and undone", async (t) => {
 
   const auditor = await openPatient(t, "auditor", kept);
   await row(auditor, "Undid a merge").waitFor();
+  await loaded(auditor);
   assert.doesNotMatch(await auditor.locator("body").innerText(), /Meitner/);
 });
 
@@ -286,7 +289,7 @@ test("an erasure that the backup lacks is not reported as complete", async (t) =
   await click(page, "Erase patient");
   await heading(page, "Patients");
   await shows(page, "not in the backup yet");
-  assert.equal(await page.getByText("Patient erased").count(), 0);
+  await assertAbsent(page.getByText("Patient erased"));
 });
 
 test("erasing needs the name, and is refused during the retention period", async (t) => {

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { assertAbsent, expect } from "../expect.js";
 import { checkScreen, click } from "./driver.js";
 
 const PICTURES = process.env.MEDPROOF_PICTURES;
@@ -19,8 +20,8 @@ export async function checkPaper(page, name, texts) {
       .catch(async () => assert.fail(`${name} lacks ${text}: ${await page.locator(".printout").textContent()}`));
   await page.evaluate(() => (window.print = () => (window.printed = true)));
   await click(page, "Print");
-  assert.equal(await page.evaluate(() => window.printed), true);
-  assert.equal(await paper.locator("img, b").count(), 0, "users' text became markup");
+  await expect.poll(() => page.evaluate(() => window.printed)).toBe(true);
+  await assertAbsent(paper.locator("img, b"), "users' text became markup");
   await checkScreen(page, `print-${name}`, { widths: [1440] });
   const render = (language) =>
     page.pdf({ format: "A4", preferCSSPageSize: true, path: PICTURES && join(PICTURES, `${name}-${language}.pdf`) });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent } from "../expect.js";
 import { asked, checked } from "../staff.js";
 import { checkScreen, click, fill, openConsole, openMenu, row, scan, shows, staffToken } from "./driver.js";
 import { startEmpty } from "./empty_node.js";
@@ -27,7 +28,8 @@ async function downloaded(page, button) {
 test("a manufacturer registers a medicine, prints its labels and packs a case", async (t) => {
   const page = await openConsole(t, browser, node, token);
   const manufacturing = page.getByRole("navigation").getByRole("link", { name: /Production|Packing|Shipping/ });
-  assert.equal(await manufacturing.count(), 0, "a hospital has to ask for these pages");
+  await page.getByRole("navigation").getByRole("link").first().waitFor();
+  await assertAbsent(manufacturing, "a hospital has to ask for these pages");
   await page.getByRole("button", { name: "staff-1" }).click();
   await page.getByRole("menuitem", { name: "Show the manufacturing pages" }).click();
   await page.reload();

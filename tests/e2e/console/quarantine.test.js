@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent } from "../expect.js";
 import { asked, checked, newLot, newPacks } from "../staff.js";
 import { packed } from "../supplier.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, openMenu, row, scan, shows } from "./driver.js";
+import { checkScreen, choose, click, fill, goTo, loaded, openConsole, openMenu, row, scan, shows } from "./driver.js";
 
 let node, browser, packs, vaccines;
 
@@ -61,7 +62,8 @@ test("a pharmacist quarantines packs with a reason, and cannot release them", as
   await checkScreen(page, "quarantine-new");
   await goTo(page, "/quarantine?reason=damaged");
   await row(page, "Case of 3 packs").getByText("Release, return or destroy").waitFor();
-  assert.equal(await page.getByRole("button", { name: "Release" }).count(), 0);
+  await loaded(page);
+  await assertAbsent(page.getByRole("button", { name: "Release" }));
   assert.deepEqual(
     (await held("WARD7")).map(({ holds }) => holds[0].reason),
     Array(5).fill("damaged"),
@@ -152,5 +154,5 @@ test("a list that fails to load does not look empty", async (t) => {
   await page.route("**/v1/stock/quarantine?*", (route) => route.abort());
   await goTo(page, "/quarantine");
   await shows(page, "The node did not answer");
-  assert.equal(await page.getByText("Nothing is in quarantine").count(), 0);
+  await assertAbsent(page.getByText("Nothing is in quarantine"));
 });

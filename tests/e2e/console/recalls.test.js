@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, checked, newLot, newMedicine, newPatient } from "../staff.js";
 import { HOSPITAL, packed } from "../supplier.js";
 import {
@@ -11,6 +12,7 @@ import {
   click,
   fill,
   goTo,
+  loaded,
   openConsole,
   openMenu,
   row,
@@ -81,6 +83,7 @@ test("the issuer recalls its batch with a class and a cause, after seeing the ef
   await shows(page, "Contaminated, or not sterile");
   await page.getByRole("img", { name: /Flow diagram/ }).waitFor();
   assert.equal(await stateOf(LOT), "recalled");
+  await loaded(page);
   assert.equal(await buttons(page, /Lift/), 0, "only a regulator lifts a recall");
 });
 
@@ -93,14 +96,15 @@ test("a pharmacist quarantines and returns the recalled packs, and no others", a
   const addresses = await Promise.all(open.map((link) => link.getAttribute("href")));
   const recalls = new Set(addresses.map((address) => address.split("?")[0]));
   const badge = page.getByRole("navigation").getByRole("link", { name: "Recalls" }).locator(".count");
-  assert.equal(await badge.innerText(), String(recalls.size), "the badge counts recalls, not their steps");
+  await expect.poll(() => badge.innerText(), "the badge counts recalls, not their steps").toBe(String(recalls.size));
   await checkScreen(page, "recall-dashboard");
   await openMenu(page, "Recalls");
   await row(page, LOT).getByText("Class I recall").waitFor();
   await checkScreen(page, "recalls");
   await row(page, LOT).getByRole("link", { name: "Ibuprofen" }).click();
   await shows(page, "Packs collected: 0 of 6");
-  assert.equal(await page.getByText("Where the packs are").count(), 0, "other members' stock is private");
+  await loaded(page);
+  await assertAbsent(page.getByText("Where the packs are"), "other members' stock is private");
   await checkScreen(page, "recall");
   await click(page, "Collect stock");
   await heading(page, "Collect stock");
@@ -185,6 +189,7 @@ test("the regulator follows the recall across holders, and lifts it in two steps
   assert.equal(total, packs.length, "a returned pack counts once");
   assert.doesNotMatch(await page.getByRole("img", { name: /Flow diagram/ }).textContent(), /Returned/);
   await row(page, "1 / 1").waitFor();
+  await loaded(page);
   assert.equal(await buttons(page, /Collect stock|Return stock/), 0);
   await checkScreen(page, "recall-regulator");
   for (const [action, title, state] of [
@@ -205,13 +210,14 @@ test("a hospital enters a notice for its own stock, and quality assurance lifts 
   await fill(page, { Batch: "R8" });
   await page.getByText("The ledger has no such medicine or batch").waitFor({ state: "hidden" });
   await page.getByRole("radio", { name: /^Enter a recall notice/ }).check();
-  assert.equal(await page.getByRole("radio", { name: /^Recall/ }).count(), 0);
+  await assertAbsent(page.getByRole("radio", { name: /^Recall/ }));
   await page.getByRole("radio", { name: /^Class II ·/ }).check();
   await fill(page, { "Issued by": "Example Pharma", "Notice number": "EP-7" });
   await click(page, "Review");
   await click(page, "Enter a recall notice");
   await heading(page, "Class II recall: Ibuprofen 200 mg, batch R8");
   await shows(page, "From Example Pharma");
+  await loaded(page);
   assert.equal(await buttons(page, /Lift/), 0);
   const qa = await openConsole(t, browser, node, "qa", { path: "/recalls?tab=notices" });
   await row(qa, "EP-7").getByText("In force").waitFor();

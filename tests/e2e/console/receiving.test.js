@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, newMedicine } from "../staff.js";
 import { HOSPITAL, packed, send, supplierOf, supplies } from "../supplier.js";
 import { checkScreen, click, fill, goTo, openConsole, row, scan, shows } from "./driver.js";
@@ -87,7 +88,7 @@ test("missing, mismatched and suspect packs are set aside, and the sender is tol
   const page = await openConsole(t, browser, node, "goods-in", { path: "/receive" });
   await scanAll(page, [good, wrong.replace("SEA8", "SEA9"), foreign]);
   await row(page, serialOf(foreign)).getByText("Suspect").waitFor();
-  assert.match(await row(page, serialOf(wrong)).innerText(), /Mismatched.*SEA9.*SEA8/s);
+  await expect(row(page, serialOf(wrong))).toHaveText(/Mismatched.*SEA9.*SEA8/s, { useInnerText: true });
   await shows(page, "2 of 5 packs scanned");
   await shows(page, "Missing: 3");
   await checkScreen(page, "receive-differs", WIDTHS);
@@ -128,7 +129,7 @@ test("another medicine than was ordered is never green, and is received only wit
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/receive" });
   await scanAll(page, wrong);
   await row(page, "This product was not ordered").nth(1).waitFor();
-  assert.equal(await page.locator("main .ant-alert-success, main .status-success").count(), 0);
+  await assertAbsent(page.locator("main .ant-alert-success, main .status-success"));
   await click(page, "Receive");
   await shows(page, "Nothing goes into stock");
   await page.getByLabel("Also receive the goods that differ from the order").check();

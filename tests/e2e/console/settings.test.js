@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent } from "../expect.js";
 import { asked, newPacks } from "../staff.js";
 import { checkScreen, click, fill, openConsole, openMenu, row, scan, shows, staffToken } from "./driver.js";
 import { startEmpty } from "./empty_node.js";
@@ -145,5 +146,5 @@ test("the dashboard leads to a missing backup, and old health is not shown as cu
   await openMenu(page, "Settings");
   await page.getByRole("tab", { name: "Node health" }).click();
   await shows(page, "The node did not answer");
-  assert.equal(await page.getByText("Last backup").count(), 0);
+  await assertAbsent(page.getByText("Last backup"));
 });

@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, newMedicine } from "../staff.js";
-import { checkScreen, choose, click, fill, goTo, openConsole, row, shows } from "./driver.js";
+import { checkScreen, choose, click, fill, goTo, loaded, openConsole, row, shows } from "./driver.js";
 import { addCounted, addPacks, addWard, asPharmacist } from "./stock_setup.js";
 
 let node, browser, gtin;
@@ -94,8 +95,8 @@ test("a failed request is not shown as empty stock", async (t) => {
   await page.route("**/v1/stock/lines?*", (route) => route.abort());
   await goTo(page, "/stock");
   await shows(page, "The node did not answer");
-  assert.equal(await page.locator("main table").count(), 0);
-  assert.equal(await page.getByRole("link", { name: /Move stock|Write off|Return to|Start a|Import/ }).count(), 0);
+  await assertAbsent(page.locator("main table"));
+  await assertAbsent(page.getByRole("link", { name: /Move stock|Write off|Return to|Start a|Import/ }));
   await page.unrouteAll();
   await click(page, "Try again");
   await row(page, "Stock card").first().waitFor();
@@ -114,8 +115,8 @@ test("a medicine below its reorder level becomes a task, and can be ordered", as
   const level = async () =>
     (await asked(node, "/v1/stock/levels")).levels.find(({ product }) => product === `1:${gtin}`);
   assert.deepEqual(await level(), { product: `1:${gtin}`, level: 50, packs: 45 });
-  assert.match(
-    await row(page, "Ibuprofen").getByRole("link", { name: "Order" }).getAttribute("href"),
+  await expect(row(page, "Ibuprofen").getByRole("link", { name: "Order" })).toHaveAttribute(
+    "href",
     /orders\/new\?product=/,
   );
   await checkScreen(page, "stock-levels");
@@ -147,7 +148,8 @@ test("the balance report and the stock card explain the stock", async (t) => {
   await choose(page, "Medicine", gtin, gtin);
   await row(page, "LIST2").getByText("-5 packs", { exact: true }).waitFor();
   await row(page, "LIST1").getByText("-2 packs", { exact: true }).waitFor();
-  assert.equal(await row(page, "NOTICE1").count(), 0);
+  await loaded(page);
+  await assertAbsent(row(page, "NOTICE1"));
   await click(page, "Check the journal");
   await shows(page, "The journal is intact");
   await checkScreen(page, "stock-card");

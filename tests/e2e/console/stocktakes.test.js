@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent } from "../expect.js";
 import { asked } from "../staff.js";
 import { checkScreen, choose, click, fill, goTo, openConsole, row, scan, shows } from "./driver.js";
 import { addCounted, addPacks, addWard, asPharmacist, leaveAndStay, onHand, serialOf } from "./stock_setup.js";
@@ -37,7 +38,7 @@ test("a nurse counts a ward, and a pharmacist approves the differences", async (
   await click(nurse, "Save");
   await shows(nurse, "Quantity differs");
   await shows(nurse, "Differences so far (3)");
-  assert.equal(await nurse.getByRole("button", { name: "Approve" }).count(), 0);
+  await assertAbsent(nurse.getByRole("button", { name: "Approve" }));
   await checkScreen(nurse, "stocktake-counting");
 
   const page = await openConsole(t, browser, node, "pharmacist");

@@ -1,8 +1,8 @@
 // What one hospital enters reaches its own stock and patients, and only warns another hospital.
 
-import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent } from "../expect.js";
 import { asked, checked, invited, newMedicine, newPatient } from "../staff.js";
 import { inDays, memberOf } from "./contract_setup.js";
 import { checkScreen, choose, click, fill, goTo, openConsole, row, scan, shows } from "./driver.js";
@@ -88,7 +88,7 @@ test("a patient sees the hospital's expiry date and notice for all stock, and no
   await cards("cannot-tell", /shortened the expiry date.*recall notices could not be checked/)
     .nth(1)
     .waitFor();
-  assert.equal(await page.locator("main .ok").count(), 0);
+  await assertAbsent(page.locator("main .ok"));
 
   const findings = [true, false].map((is_recalled) => ({
     is_recalled,

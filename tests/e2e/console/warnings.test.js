@@ -5,6 +5,7 @@ import { readFileSync, statfsSync, statSync, truncateSync, writeFileSync } from 
 import { join } from "node:path";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
+import { assertAbsent, expect } from "../expect.js";
 import { checkScreen, openConsole, shows, staffToken } from "./driver.js";
 import { startEmpty } from "./empty_node.js";
 
@@ -34,8 +35,8 @@ test("an administrator sees each warning with its next step, in both languages, 
     warnings.map(({ check }) => check),
     ["disk", "anchor"],
   );
-  assert.equal(await page.locator(".ant-alert-error").count(), 2);
-  assert.equal(await page.locator(".ant-alert-success").count(), 0);
+  await expect(page.locator(".ant-alert-error")).toHaveCount(2);
+  await assertAbsent(page.locator(".ant-alert-success"));
   await checkScreen(page, "node-warnings", { widths: [1440, 390] });
   await page.getByRole("button", { name: "中文" }).click();
   await shows(page, "请腾出空间");
