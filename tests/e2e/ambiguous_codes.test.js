@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { faults } from "./axe.js";
+import { DISTANT_EXPIRY } from "./calendar.js";
 import { assertAbsent, expect } from "./expect.js";
 import { withLiar } from "./liar.js";
 import {
@@ -202,7 +203,7 @@ test(
     const unknown = /01(\d{14})/.exec(here.liar.outcomes.unknown_product.scan)[1];
     for (const [fields, overall, reason] of [
       [[gtin(), "GIVEN-OUT", "L0T-7A"], "do-not-use", "agreement.lot-mismatch"],
-      [[`(01)${gtin()}(21)GIVEN-OUT(17)491231`, ""], "do-not-use", "agreement.expiry-mismatch"],
+      [[`(01)${gtin()}(21)GIVEN-OUT(17)${DISTANT_EXPIRY}`, ""], "do-not-use", "agreement.expiry-mismatch"],
       [[unknown, "GIVEN-OUT"], "unknown", "identifier.unknown-product"],
     ]) {
       await typeFields(page, ...fields);

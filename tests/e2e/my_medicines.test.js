@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { daysAgo } from "./calendar.js";
 import { click, fill, goTo, openConsole } from "./console/driver.js";
 import { dispenseTo, heading, readQrCode } from "./console/people.js";
 import { withDemo } from "./demo.js";
@@ -225,7 +226,7 @@ test("a record that is not completed is not shown as given", { timeout: 120_000 
 
 test("the node knows who asks about many packs, and is asked first about those that could not be checked", { timeout: 60_000 }, async () => {
   const patient = await newPatient(node, "Euler");
-  for (let count = 1; count <= 51; count += 1) await enterPack(node, patient, `(01)${gtin}(21)NEVER-MADE-${count}`, "2026-12-01");
+  for (let count = 1; count <= 51; count += 1) await enterPack(node, patient, `(01)${gtin}(21)NEVER-MADE-${count}`, daysAgo(30));
   const phone = await visit(browser, `${node.url}/my/`);
   const calls = [];
   await phone.context().route(/\/v1\/proofs$/, (route) => {
@@ -246,7 +247,7 @@ test("the worst news stands first, and what another patient was given is asked a
   const { recalled, expired, dispensed, unknown_product: unknown } = node.demo.outcomes;
   const patient = await newPatient(node, "Goeppert", { pack: `(01)${gtin}(21)NEVER-MADE` });
   // The ledger has the last one on another day.
-  const given = [[recalled, "2026-02-01"], [expired, "2026-03-01"], [unknown, "2026-04-01"], [dispensed, "1999-12-31"]];
+  const given = [[recalled, daysAgo(333)], [expired, daysAgo(305)], [unknown, daysAgo(274)], [dispensed, "1999-12-31"]];
   for (const [{ scan }, day] of given) await enterPack(node, patient, scan.replace(/^\]d201(\d{14})21([^\u001d]+).*/s, "(01)$1(21)$2"), day);
   const phone = await visit(browser, await linkFor(patient));
   await screen(phone, "medicines");

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { DISTANT_EXPIRY } from "./calendar.js";
 import { assertAbsent, expect } from "./expect.js";
 import { withLiar } from "./liar.js";
 import { check, choose, headline, home, panelText, picture, reopen, says, screen, type } from "./person.js";
@@ -54,7 +55,7 @@ test("offline, the saved proof is judged against the code just entered", OPTIONS
   await check(page, code("GIVEN-OUT"), "holder");
   await page.context().setOffline(true);
   assert.equal(
-    await confirmTyped(page, `${code("GIVEN-OUT")}(10)X9999(17)491231`),
+    await confirmTyped(page, `${code("GIVEN-OUT")}(10)X9999(17)${DISTANT_EXPIRY}`),
     "Batch does not match. Do not take this pack.",
   );
   await expect(page.locator("#answer .medicine")).toHaveText(/X9999/, { useInnerText: true });

@@ -16,6 +16,12 @@ const SUITES = process.env.MEDPROOF_SUITES ?? join(import.meta.dirname, "../../.
 const ARCHIVE = join(SUITES, "../released-pharmacy/6fa3dd4/node.tar.xz");
 const skip = !existsSync(ARCHIVE) && "the released pharmacy's data is absent";
 
+// The recorded batch expires on 30 June 2031. An expired batch needs no public warning, so none is pending after that.
+const RECALL_TEXT =
+  Date.now() < Date.parse("2031-07-01")
+    ? /has recalled this batch.*not yet published/
+    : /has recalled this batch.*has expired/;
+
 const command = (data, ...words) =>
   execFileSync(process.env.MEDPROOF_NODE, ["--data", data, ...words], { stdio: "pipe" });
 
@@ -58,10 +64,7 @@ test(
     const code = await invited({ ...node, demo: { tokens: { nurse: token } } }, entry[0].resource.id);
     const patient = await browser.newPage({ locale: "en-GB", serviceWorkers: "block" });
     await patient.goto(`${node.url}/my/#code=${code}`);
-    await patient
-      .locator(".packs > li.bad", { hasText: /has recalled this batch.*not yet published/ })
-      .nth(1)
-      .waitFor();
+    await patient.locator(".packs > li.bad", { hasText: RECALL_TEXT }).nth(1).waitFor();
 
     approveRules(node);
     const regulator = await openConsole(t, browser, node, staffToken(node, { member: 1, roles: ["regulator"] }), {
