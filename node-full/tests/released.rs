@@ -3,6 +3,8 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
+#[path = "released/ageing.rs"]
+mod ageing;
 #[path = "released/answers.rs"]
 mod answers;
 #[path = "released/api.rs"]
@@ -21,6 +23,8 @@ mod record;
 mod routes;
 #[path = "released/rust_paths.rs"]
 mod rust_paths;
+#[path = "released/succession.rs"]
+mod succession;
 
 use std::{
     fs,

@@ -1,7 +1,5 @@
 //! Compares a release's JSON responses with the current ones. A response may gain fields but must not lose any.
 
-use medproof_basics::clock::format_day;
-use medproof_tests::calendar;
 use serde_json::Value;
 
 /// Lists the paths where `now` lacks a field of `before` or has a different value.
@@ -14,17 +12,6 @@ pub(super) fn differences(before: &Value, now: &Value) -> Vec<String> {
 /// Removes the fields that change with the next block, the time of the request or the node's port.
 pub(super) fn without_volatile_fields(json: Value) -> Value {
     without(json, &["age_ms", "height", "time_ms", "creationDate", "link", "fullUrl", "runs"])
-}
-
-/// Removes the state of each counted batch that has expired by today.
-pub(super) fn without_expired_states(mut json: Value) -> Value {
-    let today = format_day(calendar::today());
-    for balance in json.get_mut("balances").and_then(Value::as_array_mut).into_iter().flatten() {
-        if balance["expiry"].as_str().is_some_and(|expiry| *expiry < *today) {
-            *balance = without(balance.take(), &["is_usable", "state"]);
-        }
-    }
-    json
 }
 
 /// Removes the alerts that contracts have raised since the release, because stock has expired.

@@ -32,6 +32,13 @@ impl ApiClient {
         body(path, self.agent.get(format!("{}{path}", self.url)).header("authorization", &self.token).call())
     }
 
+    /// Fetches a binary message from a public route.
+    pub(super) fn get_bytes(&self, path: &str) -> Vec<u8> {
+        let mut response = self.agent.get(format!("{}{path}", self.url)).call().expect("the node answers");
+        assert!(response.status().is_success(), "{path}: {}", response.status());
+        response.body_mut().read_to_vec().expect("bytes")
+    }
+
     /// Sends a POST request with an idempotency key.
     pub(super) fn post(&self, path: &str, key: &str, json: &Value) -> Value {
         let request = self.agent.post(format!("{}{path}", self.url)).content_type("application/json");

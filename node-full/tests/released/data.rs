@@ -1,15 +1,16 @@
 //! Runs the current binary on the data directory, backup, proofs and audit log of each release.
 
 use super::{
-    answers::{differences, without, without_expired_states, without_newer_alerts, without_volatile_fields},
+    ageing,
+    answers::{differences, without, without_newer_alerts, without_volatile_fields},
     api::ApiClient,
     external_releases, read, releases,
 };
 use medproof_core::{
     encoding::Message,
-    plain::{Client, Policy},
+    plain::{Client, Policy, parse_scan},
     proof::Proof,
-    verdict::codes::EXPIRED,
+    verdict::codes::{EXPIRED, EXPIRED_ON_PACK},
 };
 use medproof_ledger::genesis_file::GenesisFile;
 use medproof_tests::calendar;
@@ -139,7 +140,8 @@ impl ReleaseFixture {
     fn command(&self, arguments: &[&str]) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_medproof"));
         command.args(arguments).arg("--json").env("MEDPROOF_DATA", self.data()).env("LANG", "C.UTF-8");
-        command.stdin(Stdio::null());
+        // The recorded days are days in UTC.
+        command.env("TZ", "UTC").stdin(Stdio::null());
         command
     }
 
@@ -255,10 +257,10 @@ impl ReleaseFixture {
         }
         for (scan, purpose, expected) in expected {
             let view = verdict(self, &scan, &purpose);
-            if has_expired(&view) && !expected.contains(EXPIRED) {
+            if let Some(expired) = expiry_reason(&scan, &view).filter(|reason| !expected.contains(reason)) {
                 // The lot has expired since the release, so expect the recorded reasons plus the expiry reason.
                 let mut reasons = reasons(&view);
-                let position = reasons.iter().position(|reason| reason == EXPIRED).expect("the expiry is a reason");
+                let position = reasons.iter().position(|reason| reason == expired).expect("the expiry is a reason");
                 reasons.remove(position);
                 assert_eq!(view["overall"], "do-not-use", "{scan} {purpose}");
                 assert_eq!(expected.split(' ').nth(1), Some(reasons.join(",").as_str()), "{scan} {purpose}");
@@ -308,8 +310,8 @@ impl ReleaseFixture {
             // Stock levels count only unexpired packs, so ignore the pack count once the lot has expired.
             let is_outdated = path == "/v1/stock/levels" && has_expired(&verdict(self, &scan("A1"), "holder"));
             let before = without(before, if is_outdated { &["packs"] } else { &[] });
-            let before = without_expired_states(before);
-            let now = without_newer_alerts(api.get(path), &before);
+            let now = without_newer_alerts(api.get(&ageing::request(&self.release, path, &before)), &before);
+            let before = ageing::expected_today(&self.release, path, before);
             assert_eq!(differences(&before, &now), [""; 0], "{}: {path}", self.release.display());
         }
     }
@@ -399,6 +401,15 @@ fn summary(verdict: &Value) -> String {
 
 fn reasons(verdict: &Value) -> Vec<String> {
     verdict["reasons"].as_array().expect("reasons").iter().map(text).collect()
+}
+
+/// Returns the reason that a verdict must have once its lot has expired, or the date on a pack that is not registered.
+fn expiry_reason(scan: &str, verdict: &Value) -> Option<&'static str> {
+    if reasons(verdict).iter().any(|reason| reason == "identifier.absent-pack") && !has_expired(verdict) {
+        let printed = parse_scan(scan, false).readings.first()?.expiry_day?;
+        return (printed < calendar::today().0).then_some(EXPIRED_ON_PACK);
+    }
+    has_expired(verdict).then_some(EXPIRED)
 }
 
 /// Returns true if the expiry date in the verdict is before today.

@@ -1,27 +1,49 @@
-//! Runs the current binary on a pharmacy's whole year, as commit 6fa3dd4 left it when it was killed.
+//! Runs the current binary on a pharmacy's whole year, as released commits left it.
 
 use super::{
     api::ApiClient,
     data::{ReleaseFixture, text},
+    read,
 };
 use crate::testnet::wait_until;
+use medproof_core::identity::Day;
 use medproof_tests::{calendar, suites};
-use serde_json::json;
+use serde_json::{Value, json};
+use std::fs;
 
-const RELEASE: &str = "../released-pharmacy/6fa3dd4";
+/// A node that was killed, under rules version 3.
+const KILLED: &str = "../released-pharmacy/6fa3dd4";
+const KILLED_PATIENT: &str = "W-90017";
+
+/// A node that was stopped, with prices, a prescription and a paper key, under rules version 4.
+const WITH_PRESCRIPTIONS: &str = "../released-pharmacy/ebfe16b";
 
 #[test]
 fn the_year_opens_from_its_write_ahead_log_and_continues() {
-    let Some(release) = suites::find(RELEASE) else { return };
+    let Some(release) = suites::find(KILLED) else { return };
+    assert_opens_and_continues(&ReleaseFixture::unpack(release), KILLED_PATIENT, 2);
+}
+
+#[test]
+fn the_year_with_prices_and_prescriptions_opens_and_continues() {
+    let Some(release) = suites::find(WITH_PRESCRIPTIONS) else { return };
+    let key: Value = serde_json::from_str(&read(&release, "paper-key.json")).unwrap();
     let fixture = ReleaseFixture::unpack(release);
+    assert_opens_and_continues(&fixture, "W-90018", 2);
+    fs::write(fixture.file("paper-key"), text(&key["paper_key"])).unwrap();
+    fixture.json(&["paper-key", "check", "--paper-key-file", &fixture.file("paper-key")]);
+}
+
+/// Checks the recorded responses, then dispenses a new pack to the patient with this number.
+fn assert_opens_and_continues(fixture: &ReleaseFixture, number: &str, earlier_dispensings: u64) {
     fixture.assert_genesis();
     let node = fixture.upgrade_and_run();
     fixture.assert_same_responses();
-    let api = ApiClient::new(&fixture);
+    let api = ApiClient::new(fixture);
     let pack = format!("(01)09504009990016(17){}(10)A(21)A1", calendar::expiry_yymmdd());
     fixture.json(&["goods-in", "receive", "--name-en", "Example", "--pack-size", "1", &pack]);
-    fixture.json(&["patient", "dispense", &patient(&api), &pack]);
-    assert_eq!(dispensings(&api), Some(3));
+    fixture.json(&["patient", "dispense", &patient(&api, number), &pack]);
+    assert_eq!(dispensings(&api, number), Some(earlier_dispensings + 1));
     fixture.json(&["stock", "verify"]);
     node.stop();
     fixture.assert_fsck_clean();
@@ -29,7 +51,7 @@ fn the_year_opens_from_its_write_ahead_log_and_continues() {
 
 #[test]
 fn a_pharmacist_repairs_the_two_codes_and_the_mistaken_import() {
-    let Some(release) = suites::find(RELEASE) else { return };
+    let Some(release) = suites::find(KILLED) else { return };
     let fixture = ReleaseFixture::unpack(release);
     let _node = fixture.upgrade_and_run();
     let api = ApiClient::new(&fixture);
@@ -43,7 +65,9 @@ fn a_pharmacist_repairs_the_two_codes_and_the_mistaken_import() {
         .find(|it| it["lot"] == "B2501")
         .cloned()
         .unwrap();
-    assert_eq!(notice["publication"], "unpublished");
+    // Once the batch has expired, every client rejects it, and the notice needs no report.
+    let is_in_date = Some(calendar::today()) <= Day::from_date(2031, 6, 30);
+    assert_eq!(notice["publication"], if is_in_date { "unpublished" } else { "published" });
 
     let duplicate = task("duplicate").expect("a task");
     let codes = ["product", "other"].map(|field| text(&duplicate[field]));
@@ -68,21 +92,24 @@ fn a_pharmacist_repairs_the_two_codes_and_the_mistaken_import() {
         &format!("(01)09504000059101(17){}(10)NEXT(21)N1", calendar::expiry_yymmdd()),
     ]);
     assert_eq!((task("duplicate"), task("owned-by-mistake")), (None, None));
-    wait_until("the notice is published", || api.get("/v1/recalls/reports")["reports"].as_array().unwrap().len() == 2);
+    let reports = if is_in_date { 2 } else { 0 };
+    wait_until("the notice is published", || {
+        api.get("/v1/recalls/reports")["reports"].as_array().unwrap().len() == reports
+    });
 }
 
 #[test]
 fn the_continuous_backup_brings_the_patient_back() {
-    let Some(release) = suites::find(RELEASE) else { return };
+    let Some(release) = suites::find(KILLED) else { return };
     let fixture = ReleaseFixture::recover(release).expect("a backup");
     let _node = fixture.upgrade_and_run();
-    assert_eq!(dispensings(&ApiClient::new(&fixture)), Some(1));
+    assert_eq!(dispensings(&ApiClient::new(&fixture), KILLED_PATIENT), Some(1));
 }
 
-fn patient(api: &ApiClient) -> String {
-    text(&api.get("/fhir/Patient?identifier=W-90017")["entry"][0]["resource"]["id"])
+fn patient(api: &ApiClient, number: &str) -> String {
+    text(&api.get(&format!("/fhir/Patient?identifier={number}"))["entry"][0]["resource"]["id"])
 }
 
-fn dispensings(api: &ApiClient) -> Option<u64> {
-    api.get(&format!("/fhir/MedicationDispense?patient={}", patient(api)))["total"].as_u64()
+fn dispensings(api: &ApiClient, number: &str) -> Option<u64> {
+    api.get(&format!("/fhir/MedicationDispense?patient={}", patient(api, number)))["total"].as_u64()
 }

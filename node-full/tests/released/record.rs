@@ -5,7 +5,10 @@ use super::{
     api::ApiClient,
     commands,
     data::{GTIN, PURPOSES, ReleaseFixture, query, scan, text},
+    succession,
 };
+use crate::testnet::wait_until;
+use medproof_basics::clock::format_day;
 use medproof_server::http::openapi;
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -20,7 +23,7 @@ const SSCC: &str = "095040000000000011";
 const WARD: u64 = 10_000_000_000_001;
 
 /// The commands whose output is recorded, and then compared with the output of every later version.
-const COMMANDS: [&[&str]; 13] = [
+const COMMANDS: [&[&str]; 15] = [
     &["medicine", "list"],
     &["medicine", "show", GTIN],
     &["member", "list"],
@@ -31,13 +34,16 @@ const COMMANDS: [&[&str]; 13] = [
     &["recall", "list"],
     &["recall", "impact", "--product", GTIN, "--lot", "L2"],
     &["patient", "find", "李"],
+    &["patient", "find", "hanmei"],
     &["patient", "with-lot", GTIN, "L1"],
+    &["patient", "with-lot", "09504000059132", "P1"],
     &["query", "(01)09504000059101(21)A4", "--purpose", "holder"],
     &["query", "(01)09504000059101(21)C1", "--purpose", "holder"],
 ];
 
-/// The routes whose responses must stay the same in every later version.
-const ROUTES: [&str; 19] = [
+/// The routes whose responses must stay the same in every later version. `PATIENT` is the patient with the
+/// prescriptions, and `TODAY` is the day of the recording.
+const ROUTES: [&str; 32] = [
     "/v1/medicines",
     "/v1/stock",
     "/v1/stock/levels",
@@ -57,6 +63,19 @@ const ROUTES: [&str; 19] = [
     "/epcis/queries",
     "/epcis/queries/quiet/subscriptions",
     "/fhir/Patient?identifier=A-7",
+    "/fhir/MedicationRequest?patient=PATIENT&status=active",
+    "/fhir/MedicationDispense?patient=PATIENT",
+    "/v1/prescriptions?patient=PATIENT&all=true",
+    "/v1/prescription-codes",
+    "/v1/recalls/reports",
+    "/v1/settings",
+    "/v1/stock/controlled",
+    "/v1/stock/lines",
+    "/v1/stock/prices",
+    "/v1/stock/quarantine",
+    "/v1/stock/transfers?from=TODAY&to=TODAY",
+    "/v1/stock/value?from=TODAY&to=TODAY",
+    "/v1/sales?from=TODAY&to=TODAY",
 ];
 
 #[test]
@@ -76,7 +95,10 @@ fn record() {
     fill(&fixture);
     fill_boxes(&fixture);
     fill_settings(&fixture);
+    let node = succession::record(&fixture, node, &release.join("succession"));
     fill_pharmacy(&fixture);
+    let patient = fill_counter(&fixture);
+    succession::record_update(&fixture, &release.join("succession"));
     write("account.json", fixture.json(&["account", "add", "--staff", "nurse", "Example Nurse"]).to_string());
     let mut expected = String::new();
     for serial in ["A1", "A2", "A3", "A4", "A5", "A6", "B1", "C1", "C2", "C3", "C4", "C5", "C6", "ZZ"] {
@@ -89,7 +111,7 @@ fn record() {
     }
     write("expected.tsv", expected);
     write("answers.json", answers(&fixture));
-    record_routes(&fixture, &release.join("answers"));
+    record_routes(&fixture, &patient, &release.join("answers"));
     fixture.json(&["audit", "export", "--out", &release.join("audit.log").display().to_string()]);
     record_continuous_backup(&fixture, &release);
     node.stop();
@@ -113,7 +135,8 @@ fn record_continuous_backup(fixture: &ReleaseFixture, release: &Path) {
 }
 
 fn archive(folder: &str, names: &[&str], to: &Path) {
-    let status = Command::new("tar").arg("-czf").arg(to).args(["-C", folder]).args(names).status();
+    let status =
+        Command::new("tar").args(["--numeric-owner", "-czf"]).arg(to).args(["-C", folder]).args(names).status();
     assert!(status.expect("tar runs").success());
 }
 
@@ -125,12 +148,13 @@ fn answers(fixture: &ReleaseFixture) -> String {
 }
 
 /// Saves the responses of [`ROUTES`] and lists them in `calls.tsv`.
-fn record_routes(fixture: &ReleaseFixture, folder: &Path) {
+fn record_routes(fixture: &ReleaseFixture, patient: &str, folder: &Path) {
     fs::create_dir_all(folder).expect("made");
     let (api, mut calls) = (ApiClient::new(fixture), String::new());
     for route in ROUTES {
         let file = format!("{}.json", route.split('?').next().unwrap_or(route)[1..].replace('/', "-"));
-        let answer = serde_json::to_string_pretty(&without_volatile_fields(api.get(route))).expect("JSON");
+        let route = route.replace("PATIENT", patient).replace("TODAY", &format_day(calendar::today()));
+        let answer = serde_json::to_string_pretty(&without_volatile_fields(api.get(&route))).expect("JSON");
         fs::write(folder.join(&file), answer).expect("written");
         calls += &format!("{file}\t{route}\n");
     }
@@ -217,6 +241,41 @@ fn fill_pharmacy(fixture: &ReleaseFixture) {
     ] {
         fixture.json(&line.split(' ').collect::<Vec<_>>());
     }
+}
+
+/// Adds prices, costs, a hold, a controlled medicine, and a filled and a partly filled prescription. Returns their
+/// patient.
+fn fill_counter(fixture: &ReleaseFixture) -> String {
+    let run = |line: &str| fixture.json(&line.split(' ').collect::<Vec<_>>());
+    let patient = text(&run("patient add --family 吴 --given 芳 --identifier A-9 --ward 三病区")["id"]);
+    let product = "09504000059132";
+    let pack = |serial| format!("(01){product}(17){}(10)P1(21){serial}", calendar::expiry_yymmdd());
+    let [first, second] = ["S1", "S2"].map(pack);
+    let prescribe = format!("prescription add {patient} {product} --valid-until {}", calendar::expiry_date());
+    for line in [
+        &format!("goods-in receive {first} {second} --name-en Examplol --pack-size 10 --price 4.5"),
+        &format!("stock prices --product {product} --price 6"),
+        &format!("stock cost --product {GTIN} --lot L1 --price 8.60"),
+        &format!("prescription map urn:example:his|X1 {product}=50 --unit mg"),
+        "settings --check-prescriptions true --prescription-days 30",
+        &format!("{prescribe} --packs 1 --number RX-1"),
+        &format!("patient dispense {patient} {first}"),
+        &format!("{prescribe} --units 8 --number RX-2 --dosage 每日一次 --prescriber Example"),
+        &format!("patient dispense {patient} {second} --units 3"),
+        // The tests dispense to other patients, who have no prescription.
+        "settings --check-prescriptions false",
+        &format!("stock controlled --add {product}"),
+        "stock hold --product 09504000059118 --lot B7 --location 三病区 --quantity 2 --reason damaged",
+        "stock anchor",
+    ] {
+        run(line);
+    }
+    // Rules version 4 puts a hospital's recall notice on the ledger.
+    let api = ApiClient::new(fixture);
+    wait_until("the notice is published", || {
+        api.get("/v1/recalls/notices")["notices"][0]["publication"] == "published"
+    });
+    patient
 }
 
 fn event() -> Value {

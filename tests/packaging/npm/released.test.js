@@ -42,7 +42,16 @@ const CHANGES = [
 ];
 
 // Types of which callers make values. All others are answers, which may gain fields.
-const MADE_BY_CALLERS = ["About", "Message", "Options", "Policy", "Storage"];
+const MADE_BY_CALLERS = [
+  "About",
+  "CheckOptions",
+  "ConnectOptions",
+  "Message",
+  "Options",
+  "Policy",
+  "Storage",
+  "Stored",
+];
 
 const TOOLS = `
 /** Refuses to compile if anything is left, and names it. */
@@ -187,7 +196,7 @@ function typeNames(file) {
     const wanted = names.split(",").map((name) => name.trim().replace("type ", ""));
     return beside(from).filter((name) => wanted.includes(name));
   });
-  return [...own, ...whole, ...listed];
+  return [...new Set([...own, ...whole, ...listed])];
 }
 
 /** What others can import, by name. */
