@@ -12,10 +12,12 @@ use axum::response::Response;
 use content::SchemaGenerators;
 use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use serde_json::{Map, Value, json};
+use std::sync::LazyLock;
 
-/// Serves the OpenAPI document.
+/// Serves the OpenAPI document. It depends only on the program, so the first request builds it for all.
 pub(crate) async fn serve() -> Response {
-    response::cacheable_for(300, response::json(&document()))
+    static BODY: LazyLock<Vec<u8>> = LazyLock::new(|| serde_json::to_vec(&document()).unwrap_or_default());
+    response::cacheable_for(300, response::bytes(BODY.clone(), response::JSON))
 }
 
 /// Builds the OpenAPI 3.1 document.
