@@ -93,7 +93,10 @@ struct SubscriptionFixture {
 impl SubscriptionFixture {
     /// Starts a node with a named query `storing`.
     async fn new() -> Self {
-        let test_node = TestNode::new(&RateLimits::default()).await;
+        Self::on(TestNode::new(&RateLimits::default()).await).await
+    }
+
+    async fn on(test_node: TestNode) -> Self {
         let member = Self { token: test_node.token(&[StaffRole::Machine], PurposeOfUse::Hoperat), test_node };
         let query = json!({ "name": "storing", "query": { "EQ_bizStep": ["storing"] } });
         assert_eq!(member.post("/epcis/queries", &query).await.0, 201);
@@ -168,8 +171,13 @@ async fn subscriber_receives_each_new_event_after_outages() {
     assert!(shown["lastNotifiedAt"].is_string(), "{shown}");
     assert_eq!(member.test_node.call("DELETE", &path, Some(&member.token), "").await.status, 204);
     assert_eq!(member.test_node.call("GET", SUBSCRIPTIONS_PATH, Some(&member.token), "").await.json(), json!([]));
-    member.capture("storing", "A4").await;
-    sleep(Duration::from_millis(2_500)).await;
+    // Another subscriber shows when two more rounds of deliveries have run.
+    let (other, dest) = MockWebhook::listening(0).await;
+    member.subscribe(json!({ "dest": dest, "stream": true })).await;
+    for (index, serial) in ["A4", "A5"].into_iter().enumerate() {
+        member.capture("storing", serial).await;
+        assert_eq!(serials(&other.documents(index + 1).await[index].1), [serial]);
+    }
     assert_eq!(receiver.documents(2).await.len(), 2, "nothing comes any more");
     delivery_task.abort();
 }
@@ -283,7 +291,9 @@ async fn rejects_invalid_subscription_requests() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn websocket_delivers_events_until_the_token_expires() {
-    let member = SubscriptionFixture::new().await;
+    let mut test_node = TestNode::new(&RateLimits::default()).await;
+    let token_clock = test_node.inject_token_clock();
+    let member = SubscriptionFixture::on(test_node).await;
     let api = ApiConfig { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..ApiConfig::default() };
     let serving = server::serve(member.test_node.router.clone(), &api).await.expect("served");
     let connect = async |query: &str, token: &str| {
@@ -292,13 +302,18 @@ async fn websocket_delivers_events_until_the_token_expires() {
         request.headers_mut().insert("authorization", token.parse().expect("a header"));
         tokio_tungstenite::connect_async(request).await
     };
-    let token = member.test_node.expiring_token(&[StaffRole::Auditor], PurposeOfUse::Hoperat, 5);
+    let token = member.test_node.expiring_token(&[StaffRole::Auditor], PurposeOfUse::Hoperat, 1_800);
     let (mut socket, _) = connect("stream=true", &token).await.expect("connected");
     member.capture("storing", "C1").await;
     let mut received = Vec::new();
     let reason = loop {
         match socket.next().await.expect("a message").expect("read") {
-            Message::Text(text) => received.push(serde_json::from_str::<Value>(&text).expect("JSON")),
+            Message::Text(text) => {
+                received.push(serde_json::from_str::<Value>(&text).expect("JSON"));
+                // Leave time for a repeated delivery to show. A slow machine cannot fail the test here.
+                sleep(Duration::from_millis(1_500)).await;
+                token_clock.advance(1_800);
+            }
             Message::Close(frame) => break frame.expect("a reason").reason.to_string(),
             other => assert!(matches!(other, Message::Ping(_)), "{other}"),
         }

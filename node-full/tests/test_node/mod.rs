@@ -4,6 +4,8 @@
 
 pub(crate) mod epcis_check;
 mod openapi_check;
+mod openapi_schemas;
+mod token_clock;
 
 use crate::goods::amoxicillin;
 use axum::{
