@@ -182,13 +182,6 @@ async fn check_routes(hospital: Staff<'_>, stock: &Stock, (is_opened, fault): (b
         let is_accepted = matches!(response.status.as_u16(), 200..=202);
         if fault == Fault::None || (fault, effect) == (Fault::Hold, Effect::Receive) {
             assert!(is_accepted && ["", "repeated-dispensing"].contains(&warnings(&response)), "{case}");
-            // A capture job must not change the stock while the reports are compared.
-            let job = response.headers.get("location").filter(|_| route == "/epcis/capture");
-            while let Some(job) = job
-                && hospital.get(job.to_str().unwrap()).await["running"] == true
-            {
-                tokio::time::sleep(Duration::from_millis(50)).await;
-            }
             continue;
         }
         if route.starts_with("/fhir") {

@@ -56,8 +56,15 @@ impl<'a> Staff<'a> {
         self.node.token_of(MemberId(self.member), roles, PurposeOfUse::Treat)
     }
 
+    /// Sends a request, and waits for the capture job that it starts, if any. The job could otherwise change the stock
+    /// between two reports that a test compares.
     async fn send(self, path: &str, body: &Value) -> TestResponse {
-        self.node.call("POST", path, Some(&self.token()), &body.to_string()).await
+        let token = self.token();
+        let response = self.node.call("POST", path, Some(&token), &body.to_string()).await;
+        if let Some(job) = response.headers.get("location").filter(|_| path == "/epcis/capture") {
+            self.node.wait_for_job(&token, job.to_str().unwrap()).await;
+        }
+        response
     }
 
     async fn send_bytes(self, path: &str, media_type: &str, body: Vec<u8>) -> TestResponse {
