@@ -3,12 +3,15 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::cli_fixture::{CliFixture, GTIN};
+use crate::{
+    cli_fixture::{CliFixture, GTIN},
+    servers::free_address,
+};
 use medproof_tests::suites;
 use serde_json::Value;
 use std::{
     fs,
-    net::{SocketAddr, TcpListener},
+    net::SocketAddr,
     path::Path,
     process::{Output, Stdio},
     time::{Duration, Instant},
@@ -354,7 +357,7 @@ fn older_ledger_is_migrated_and_newer_ledger_is_rejected() {
 /// Overwrites the format version in both copies of the ledger's file header, and updates their checksums.
 fn set_version(path: &Path, version: u16) {
     let mut bytes = fs::read(path).expect("a file");
-    for copy in bytes[..8_192].chunks_exact_mut(4_096) {
+    for copy in bytes[..8_192].as_chunks_mut::<4_096>().0 {
         copy[8..10].copy_from_slice(&version.to_be_bytes());
         let sum = medproof_core::hash::sha256(&copy[..98]);
         copy[98..130].copy_from_slice(&sum.0);
@@ -438,9 +441,7 @@ fn validators_are_added_and_approve_irreversible_changes() {
     let genesis = first.data().join("genesis.toml").display().to_string();
     second.json(&["init", "--genesis", &genesis]);
     let text = |value: &Value| value.as_str().expect("a text").to_owned();
-    // Hold both listeners until both ports are chosen, so that they differ.
-    let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
-    let places = listeners.map(|listener| listener.local_addr().expect("an address"));
+    let places = [free_address(), free_address()];
     let configure = |cli: &CliFixture, listen: SocketAddr, peers: &str| {
         let config =
             format!("[api]\nlisten = \"127.0.0.1:0\"\n[consensus]\nlisten = \"{listen}\"\npeers = [{peers}]\n");

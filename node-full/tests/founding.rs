@@ -2,6 +2,7 @@
 
 use crate::{
     cli_fixture::RunningNode,
+    servers::free_address,
     testnet::{NodeHandle, wait_until},
 };
 use serde_json::{Value, json};
@@ -23,7 +24,7 @@ impl FoundingFixture {
     pub(crate) fn new(count: usize) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let members = (1..=count).map(|number| NodeHandle::new(dir.path(), number)).collect();
-        Self { members, ports: (0..count).map(|_| TcpListener::bind("127.0.0.1:0").ok()).collect(), dir }
+        Self { members, ports: (0..count).map(|_| TcpListener::bind(free_address()).ok()).collect(), dir }
     }
 
     pub(crate) fn join(&self, index: usize, more: &str) -> String {

@@ -1,5 +1,6 @@
 //! Runs the manual's shell commands verbatim, in both languages, except those that need root or the network.
 
+use crate::servers::free_port;
 use medproof_lists::{CellValue, ListFileFormat, write};
 use medproof_tests::{calendar, report};
 use std::{fs, path::Path, process::Command};
@@ -30,11 +31,7 @@ const SETUP_STEPS: [(&str, &str); 17] = [
     ),
     ("medproof --data C pack receive", "catch_up C B"),
     ("medproof --data D pack receive", "catch_up D C"),
-    (
-        "medproof --data A join",
-        r#"read a b c d e < <(python3 -c 'import socket
-print(*(one.getsockname()[1] for one in [socket.create_server(("127.0.0.1", 0)) for _ in range(5)]))')"#,
-    ),
+    ("medproof --data A join", r#"read a b c d e <<< "$FREE_PORTS""#),
     ("medproof --data A status", "for _ in {1..300}; do medproof --data A status > said && break; sleep 0.2; done"),
     (
         "medproof run",
@@ -203,6 +200,7 @@ fn run_manual(language: &str) {
     let path = format!("{programs}:{}", std::env::var("PATH").expect("a path"));
     let mut bash = Command::new("bash");
     bash.args(["-c", &script]).current_dir(folder.path()).env("PATH", path).env("LANG", "C.UTF-8");
+    bash.env("FREE_PORTS", [(); 5].map(|()| free_port().to_string()).join(" "));
     let output = bash.env_remove("MEDPROOF_DATA").output().expect("bash runs");
     assert!(
         output.status.success(),

@@ -3,7 +3,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::goods::amoxicillin;
+use crate::{goods::amoxicillin, servers::free_address};
 use ed25519_dalek::SigningKey;
 use medproof_basics::{
     clock::Clock,
@@ -27,12 +27,7 @@ use medproof_ledger::{
 use medproof_rules::body::{Act, Capacity, EventBody, ItemsAtSite, LotRelease, PackRegister, ProductRegister, SiteId};
 use medproof_server::http::AppState;
 use medproof_tests::calendar;
-use std::{
-    net::{SocketAddr, TcpListener},
-    num::NonZero,
-    sync::Arc,
-    time::Duration,
-};
+use std::{net::SocketAddr, num::NonZero, sync::Arc, time::Duration};
 
 const ME: MemberId = MemberId(1);
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -51,8 +46,6 @@ async fn network() -> Vec<NetworkNode> {
     let member = MemberKey::new(ME, KeyNumber(1), &[9; 32]);
     let mut file = GenesisFile::new("Region", jiff::Timestamp::now());
     file.members.push(MemberEntry::new(&member, &Role::ALL, "Hospital"));
-    // Hold all listeners at once, so that the ports differ.
-    let listeners: Vec<_> = folders.iter().map(|_| TcpListener::bind("127.0.0.1:0").expect("a port")).collect();
     let mut peers = Vec::new();
     for (number, folder) in folders.iter().enumerate() {
         folder.create().expect("made");
@@ -62,9 +55,8 @@ async fn network() -> Vec<NetworkNode> {
             file.validators.push(GenesisValidatorEntry { key, power: 1 });
         }
         let name = NodeName(secret("node.key").verifying_key().to_bytes());
-        peers.push((name, listeners[number].local_addr().expect("an address")));
+        peers.push((name, free_address()));
     }
-    drop(listeners);
     let path = keyring::member_file(&folders[0].keys(), ME, KeyNumber(1));
     keyring::write_secret(&path, &member.secret()).expect("written");
     let mut nodes = Vec::new();

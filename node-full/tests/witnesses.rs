@@ -4,12 +4,12 @@
 
 use crate::{
     cli_fixture::RunningNode,
+    servers::free_address,
     testnet::{NodeHandle, wait_until},
 };
 use serde_json::Value;
 use std::{
     fs,
-    net::TcpListener,
     path::Path,
     process::{Command, Stdio},
 };
@@ -38,7 +38,7 @@ fn witness(dir: &Path) -> ([RunningNode; 2], String, String) {
     let fingerprint =
         stdout_of(dir, "ssh-keygen -q -t ed25519 -N '' -f key && ssh-add -q key && ssh-keygen -lf key | cut -d' ' -f2");
     // The witness does not report its port, so choose one for it.
-    let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let address = free_address();
     let line = format!("exec litewitness -name witness.example -key {fingerprint} -listen {address} 2> witness.log");
     let witness = RunningNode(shell(dir, &line).spawn().unwrap());
     let key = || {

@@ -3,6 +3,7 @@
 use super::{Hospital, start};
 use crate::{
     cli_fixture::RunningNode,
+    servers::free_address,
     testnet::{NodeHandle, wait_until},
 };
 use medproof_basics::folder;
@@ -173,7 +174,7 @@ fn other_validators_confirm_a_corrected_clock_but_not_a_wrong_one() {
     let (dir, Some(machine)) = (tempfile::tempdir().unwrap(), Machine::new()) else { return };
     let [first, second] = [1, 2].map(|number| NodeHandle::new(dir.path(), number));
     let ports = [(&first, " --chain Region --founders 2"), (&second, "")].map(|(node, founding)| {
-        let port = TcpListener::bind("127.0.0.1:0").unwrap();
+        let port = TcpListener::bind(free_address()).unwrap();
         let member = format!("--role regulator --name-zh 成员{0} --name-en Member{0}{founding}", node.number);
         node.json(&format!("join network.toml --api 127.0.0.1:0 --address {} {member}", port.local_addr().unwrap()));
         port

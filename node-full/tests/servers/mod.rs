@@ -12,14 +12,19 @@ mod seaweedfs;
 
 use std::{
     env, fs,
-    net::TcpListener,
+    net::{SocketAddr, TcpListener, UdpSocket},
+    ops::Range,
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
+    process::{self, Child, Command, Stdio},
+    sync::Mutex,
     time::{Duration, Instant},
 };
 
 pub(crate) const PASSWORD: &str = "pass/word+1";
+
+/// Ports below the ephemeral range of Linux and macOS, so that neither port 0 nor an outgoing connection gets one.
+const RESERVABLE_PORTS: Range<u16> = 20_000..32_000;
 
 /// A process that can be killed and restarted.
 pub(crate) struct ServerProcess {
@@ -118,9 +123,25 @@ pub(crate) fn find_executable(name: &str) -> Option<PathBuf> {
     found
 }
 
-/// Returns a free port. These servers must restart on the same port, so they cannot bind port 0 themselves.
+/// Reserves a TCP port until this process ends, for a server that cannot bind port 0 or must restart on the same port.
+///
+/// The UDP port with the same number is the lock that keeps other tests away, also those in other processes.
 pub(crate) fn free_port() -> u16 {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
+    static LOCKS: Mutex<Vec<UdpSocket>> = Mutex::new(Vec::new());
+    let reserve = |port| {
+        let lock = UdpSocket::bind(("127.0.0.1", port)).ok()?;
+        TcpListener::bind(("127.0.0.1", port)).ok()?;
+        LOCKS.lock().unwrap().push(lock);
+        Some(port)
+    };
+    // Each process starts elsewhere, so that a port is not reused while an earlier test's peers may still dial it.
+    let offset = process::id() as usize % RESERVABLE_PORTS.len();
+    RESERVABLE_PORTS.skip(offset).chain(RESERVABLE_PORTS).find_map(reserve).unwrap()
+}
+
+/// Returns the loopback address of a [`free_port`].
+pub(crate) fn free_address() -> SocketAddr {
+    SocketAddr::from(([127, 0, 0, 1], free_port()))
 }
 
 /// Creates a temporary directory with three files: the password in `secret`, and a TLS certificate and key for
