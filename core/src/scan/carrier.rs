@@ -41,7 +41,7 @@ impl<'a> ScanEnvelope<'a> {
         if !is_symbology_letter(letter) || !modifier.is_ascii_digit() {
             return Err(ScanError::Symbology);
         }
-        let marks = |ids: &[u8]| ids.chunks_exact(2).any(|id| id == [letter, modifier]);
+        let marks = |ids: &[u8]| ids.as_chunks::<2>().0.contains(&[letter, modifier]);
         let kind = match letter {
             _ if marks(b"C1J1e0d2d8Q3") => ScanDataKind::Gs1,
             b'E' if modifier == b'0' => ScanDataKind::Gtin(13),

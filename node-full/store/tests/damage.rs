@@ -196,7 +196,7 @@ fn open_and_create_return_specific_errors() {
 /// Overwrites the version in both copies of the file header and updates their checksums.
 fn with_version(bytes: &[u8], version: u16) -> Vec<u8> {
     let mut bytes = bytes.to_vec();
-    for copy in bytes[..8192].chunks_exact_mut(4096) {
+    for copy in bytes[..8192].as_chunks_mut::<4096>().0 {
         copy[8..10].copy_from_slice(&version.to_be_bytes());
         let sum = medproof_core::hash::sha256(&copy[..98]);
         copy[98..130].copy_from_slice(&sum.0);

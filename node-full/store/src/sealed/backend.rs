@@ -95,7 +95,7 @@ impl redb::StorageBackend for EncryptedDisk {
         self.writer.flush_if_buffered(first..first + (out.len() / PAGE_BYTES) as u64)?;
         let (pages, []) = out.as_chunks_mut::<PAGE_BYTES>() else { return Err(unaligned_error()) };
         self.disk.read_at(page_offset(first), &mut sealed)?;
-        for ((index, sealed), page) in (first..).zip(sealed.chunks_exact(SEALED_BYTES)).zip(pages) {
+        for ((index, sealed), page) in (first..).zip(sealed.as_chunks::<SEALED_BYTES>().0).zip(pages) {
             if !self.cipher.open(PagePosition::Page(index), sealed, page) {
                 if !self.blank_pages().contains(index) {
                     return Err(self.health.damaged(PageIndex(index)));

@@ -90,7 +90,7 @@ impl PageWriter {
         for run in pages.chunk_by(|one, next| one.0 + 1 == next.0).flat_map(|run| run.chunks(MAX_PAGES_PER_WRITE)) {
             sealed.resize(run.len() * SEALED_BYTES, 0);
             for (((index, page), frame), nonce) in
-                run.iter().zip(sealed.chunks_exact_mut(SEALED_BYTES)).zip(&mut nonces)
+                run.iter().zip(sealed.as_chunks_mut::<SEALED_BYTES>().0).zip(&mut nonces)
             {
                 frame.iter_mut().zip(nonce).for_each(|(to, from)| *to = *from);
                 self.cipher.seal(PagePosition::Page(*index), page, frame)?;
