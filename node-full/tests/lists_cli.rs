@@ -146,12 +146,13 @@ fn columns_are_shown_chosen_and_saved() {
     let other = fixture.file("other.csv", list("Warfarin").as_bytes());
     assert!(fixture.text(&["import", &other, "--supplier", "North"], 0).contains("The ledger says: Amoxicillin"));
 
+    let year = calendar::expiry_year();
     let dated =
-        |heading: &str| fixture.file("dated.csv", format!("GTIN,Lot,{heading}\n{GTIN},L2,03/04/2040").as_bytes());
+        |heading: &str| fixture.file("dated.csv", format!("GTIN,Lot,{heading}\n{GTIN},L2,03/04/{year}").as_bytes());
     fixture.text(&["import", &dated("Exp"), "--dry-run", "--dates", "dmy", "--save-mapping", "East"], 0);
-    for (heading, expiry) in [("Exp", "2040-04-03"), ("Exp (MM/DD/YYYY)", "2040-03-04")] {
+    for (heading, expiry) in [("Exp", "04-03"), ("Exp (MM/DD/YYYY)", "03-04")] {
         let preview = fixture.text(&["import", &dated(heading), "--dry-run", "--supplier", "East"], 0);
-        assert!(preview.contains(expiry), "{preview}");
+        assert!(preview.contains(&format!("{year}-{expiry}")), "{preview}");
     }
 }
 

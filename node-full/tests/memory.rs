@@ -1,5 +1,7 @@
 //! Checks that memory use does not grow with the amount of data ingested.
 
+#![cfg(target_os = "linux")]
+
 use crate::{
     capture::{document, object},
     cli_fixture::CliFixture,
@@ -19,7 +21,6 @@ fn peak_kib(process: u32) -> u64 {
 }
 
 #[test]
-#[cfg(target_os = "linux")]
 fn capturing_documents_does_not_leak_memory() {
     let fixture = CliFixture::new();
     let mut config = fs::File::options().append(true).open(fixture.data().join("config.toml")).expect("a file");

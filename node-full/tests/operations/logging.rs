@@ -6,8 +6,13 @@ use std::{fs::File, io, os::fd::OwnedFd};
 
 #[test]
 fn node_answers_with_a_closed_pipe_or_a_full_disk() {
-    let (closed, full) = (io::pipe().unwrap().1, File::options().write(true).open("/dev/full").unwrap());
-    for output in [OwnedFd::from(closed), full.into()] {
+    let mut outputs = vec![OwnedFd::from(io::pipe().unwrap().1)];
+    if cfg!(target_os = "linux") {
+        outputs.push(File::options().write(true).open("/dev/full").unwrap().into());
+    } else {
+        medproof_tests::report::skipped("only Linux has /dev/full");
+    }
+    for output in outputs {
         let hospital = Hospital::new();
         let _node = spawn(&hospital, hospital.command("run").stdout(output.try_clone().unwrap()).stderr(output));
         hospital.stock();
