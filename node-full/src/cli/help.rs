@@ -15,13 +15,13 @@ use clap::{
 use medproof_basics::{code::Code, messages::Language};
 use std::{collections::BTreeMap, env, process::ExitCode, sync::LazyLock};
 
-/// Translates the help of the root command into `language`, and groups its subcommands.
+/// Translates the help of the root command into `language`, and groups its subcommands and global options.
 pub(super) fn localised(command: Command, language: Language) -> Command {
-    let translated = match language {
-        Language::Chinese => chinese(command, true),
-        _ => command,
+    let (translated, heading) = match language {
+        Language::Chinese => (chinese(command, true), "全局选项"),
+        _ => (command, "Global options"),
     };
-    grouped(translated, language)
+    grouped(translated.mut_args(|arg| if arg.is_global_set() { arg.help_heading(heading) } else { arg }), language)
 }
 
 /// Returns the help language from `--language`, falling back to `LANG`.
@@ -164,6 +164,22 @@ mod tests {
             assert!(page.contains("用法：") && page.contains("显示帮助"), "{page}");
             for word in ["Usage", "Options", "Commands", "Arguments", "Print ", "default", "possible"] {
                 assert!(!page.contains(word), "{word} {page}");
+            }
+        }
+    }
+
+    #[test]
+    fn global_options_follow_those_of_the_command() {
+        for (language, heading) in [(Language::English, "Global options:"), (Language::Chinese, "全局选项:")] {
+            let parsed =
+                localised(CliArgs::command(), language).try_get_matches_from(["medproof", "lot", "add", "--help"]);
+            let help = parsed.expect_err("help").to_string();
+            let (own, global) = help.split_once(heading).expect("a heading");
+            assert!(own.contains("--expiry") && !global.contains("--expiry"), "{help}");
+            for option in
+                ["--data", "--json", "--language", "--override-contract", "--override-reason", "--countersign"]
+            {
+                assert!(global.contains(option) && !own.contains(option), "{option}: {help}");
             }
         }
     }
