@@ -154,7 +154,9 @@ async fn docs_list_the_deviations_from_the_standard() {
     ] {
         let response = test_node.call("POST", path, Some(&machine), &body).await;
         let compared = epcis_check::compare("POST", path, response.status, &response.headers, &response.body);
-        let Some((name, differences)) = compared else { return report::absent("epcis/reference/epcis_openapi.json") };
+        let Some((name, differences)) = compared else {
+            return report::skipped("no outside data: epcis/reference/epcis_openapi.json");
+        };
         assert!(!differences.is_empty(), "{name} does not differ");
         differing.insert(name);
     }

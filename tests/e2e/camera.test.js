@@ -138,7 +138,7 @@ test("a photo of a GS1 DataMatrix keeps the separator", { timeout: 60_000 }, asy
   });
 });
 
-test("the figures of the GS1 General Specifications, by camera and as photos", { timeout: 180_000, skip: existsSync(figures) ? false : "the suites are absent" }, async () => {
+test("the figures of the GS1 General Specifications, by camera and as photos", { timeout: 180_000, skip: existsSync(figures) ? false : "no outside data: images" }, async () => {
   const names = readdirSync(figures).filter((name) => name.endsWith(".png"));
   for (const name of names) {
     const bytes = readFileSync(join(figures, name));

@@ -220,7 +220,7 @@ for (const [file, language, locale] of [
   ["spl/lipitor-orig.xml", "en", "en-GB"],
   ["fhir-epi/aemps-107436006.xml", "es", "zh-CN"],
 ]) {
-  const skip = !existsSync(join(SUITE, file)) && `the outside suite has no leaflets/${file}`;
+  const skip = !existsSync(join(SUITE, file)) && `no outside data: leaflets/${file}`;
   test(
     `${file} loads only when opened, in at most 60 KB, and shows its whole text`,
     { ...OPTIONS, skip },

@@ -17,8 +17,7 @@ export const NO_PHP = spawnSync("php", ["-v"]).status !== 0 && "PHP is missing: 
 /** Why tests that need WordPress are skipped, or false. */
 export const NO_WORDPRESS =
   NO_PHP ||
-  (!existsSync(join(SOURCE, "wp-content/plugins/woocommerce/woocommerce.php")) &&
-    `${SOURCE} has no WordPress with WooCommerce`) ||
+  (!existsSync(join(SOURCE, "wp-content/plugins/woocommerce/woocommerce.php")) && "no outside data: wordpress") ||
   (!DATABASE_SERVER && "MariaDB is missing: install mariadb-server") ||
   (spawnSync("php", ["--ri", "mysqli"]).status !== 0 && "PHP cannot reach MariaDB: install php-mysql");
 

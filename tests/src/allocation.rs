@@ -2,9 +2,11 @@
 //!
 //! A test file declares it as its global allocator and measures with [`peak_of`]:
 //!
-//! ```ignore
+//! ```no_run
+//! use medproof_tests::allocation::CountingAllocator;
+//!
 //! #[global_allocator]
-//! static ALLOCATOR: Counting = Counting;
+//! static ALLOCATOR: CountingAllocator = CountingAllocator;
 //! ```
 
 use std::{

@@ -23,7 +23,7 @@ pub fn skipped(reason: &str) {
     append(&format!("skipped\t{test}\t{reason}\n"));
 }
 
-/// Marks the current test as skipped because a suite or a program is missing.
+/// Marks the current test as skipped because a program is missing.
 pub fn absent(name: &str) {
     skipped(&format!("{name} is absent"));
 }

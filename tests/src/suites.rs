@@ -11,7 +11,7 @@ pub fn find(name: &str) -> Option<PathBuf> {
     if path.exists() {
         return Some(path);
     }
-    report::absent(name);
+    report::skipped(&format!("no outside data: {name}"));
     None
 }
 

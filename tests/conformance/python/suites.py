@@ -105,7 +105,7 @@ def main() -> int:
     failures = 0
     for name, run in runs.items():
         if not (folder / name.split()[0]).exists():
-            print(f"skipped: {name} is not at {folder}")
+            print(f"{name} ... skipped 'no outside data: {folder}'")
             continue
         results = list(run(folder))
         failed = [case for case, agrees in results if not agrees]

@@ -14,7 +14,7 @@ import { confirm } from "./people.js";
 
 const SUITES = process.env.MEDPROOF_SUITES ?? join(import.meta.dirname, "../../../../shared/suites");
 const ARCHIVE = join(SUITES, "../released-pharmacy/6fa3dd4/node.tar.xz");
-const skip = !existsSync(ARCHIVE) && "the released pharmacy's data is absent";
+const skip = !existsSync(ARCHIVE) && "no outside data: released-pharmacy";
 
 // The recorded batch expires on 30 June 2031. An expired batch needs no public warning, so none is pending after that.
 const RECALL_TEXT =

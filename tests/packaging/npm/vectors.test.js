@@ -24,7 +24,7 @@ for (const name of FILES) {
 }
 
 const suites = ed25519Cases();
-test(`the Ed25519 suites by ${entry}`, { skip: suites.length === 0 && "ed25519 is absent" }, () => {
+test(`the Ed25519 suites by ${entry}`, { skip: suites.length === 0 && "no outside data: ed25519" }, () => {
   for (const { name, cases } of suites) {
     const wrong = cases.filter(({ key, message, signature, expect }) => verifier.verifySignature(key, message, signature) !== expect);
     assert.deepEqual(wrong.map(({ name }) => name), [], name);

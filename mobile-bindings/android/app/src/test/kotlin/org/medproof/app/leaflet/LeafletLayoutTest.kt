@@ -72,7 +72,7 @@ class LeafletLayoutTest {
     private fun showAndPrint(path: String, query: String): Unit = Person().use { person ->
         val tests = File(System.getProperty("medproof.checkout"), "tests")
         val file = tests.resolve(System.getenv("MEDPROOF_SUITES") ?: "../../shared/suites").resolve("leaflets/$path")
-        assumeTrue("the suite leaflets/$path is missing", file.exists())
+        assumeTrue("no outside data: leaflets/$path", file.exists())
         Demonstration.publishLeaflet(ownScan, file.readText())
         val leaflet = Medproof.of(app).leaflet("1:${ownScan.substring(5, 19)}", null, Words("en").edition, null).leaflet
         val content = LeafletContent(leaflet, null, null)
