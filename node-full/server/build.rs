@@ -1,5 +1,5 @@
-//! Embeds the web pages in the binary (`cargo xtask dist`). If `MEDPROOF_WEB` is set, every file in that folder is
-//! gzipped and included. Identical files are stored once.
+//! Embeds the web pages in the binary (`cargo xtask install` and `dist`). If `MEDPROOF_WEB` is set, every file in that
+//! folder is gzipped and included. Identical files are stored once.
 
 use flate2::{Compression, write::GzEncoder};
 use std::{

@@ -23,6 +23,7 @@ mod capture;
 mod capture_crashes;
 mod cases;
 mod catalogue;
+mod checkout_pages;
 mod cli;
 mod cli_fixture;
 mod cli_leaflets;

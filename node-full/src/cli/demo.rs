@@ -195,7 +195,7 @@ fn print_instructions(
     )?;
     let message = OutputMessage::new("cli.demo").with("path", path.display()).with("address", url);
     println!("{}", context.output.render(&message.with("console", format!("{url}/console/#token={token}"))));
-    if node.config().api.web_dir.is_none() && !StaticPages::are_built_in() {
+    if node.config().api.web_dir.is_none() && !StaticPages::have_default() {
         println!("{}", context.output.render(&OutputMessage::new("cli.demo.no-pages")));
     }
     if let Some(certificate) = certificate {

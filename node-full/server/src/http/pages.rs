@@ -9,7 +9,13 @@ use bytes::Bytes;
 use flate2::{Compression, read::GzDecoder};
 use medproof_basics::error::{NodeError, Result};
 use sha2::{Digest, Sha256};
-use std::{collections::HashMap, fs, io::Read, path::Path, sync::OnceLock};
+use std::{
+    collections::HashMap,
+    env, fs,
+    io::Read,
+    path::{Path, PathBuf},
+    sync::OnceLock,
+};
 
 /// Static files by path, without the leading slash.
 #[derive(Debug, Default)]
@@ -29,15 +35,15 @@ struct StaticFile {
 /// The file name of the start page, which is the page for patients.
 const START_PAGE: &str = "index.html";
 
-/// The gzipped files embedded in the binary; empty unless it was built by `cargo xtask dist`.
+/// The gzipped files embedded in the binary; empty unless it was built by `cargo xtask install` or `dist`.
 static BUILT_IN: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/pages.rs"));
 
 impl StaticPages {
-    /// Loads the files under `folder`, or the embedded ones if it is `None`.
+    /// Loads the files under `folder`, or else the embedded ones, or else those of the checkout that the program runs in.
     pub fn load(folder: Option<&Path>) -> Result<Self> {
         let mut files = HashMap::new();
-        match folder {
-            Some(folder) => add_folder(&mut files, folder, "")?,
+        match folder.map(Path::to_path_buf).or_else(checkout_pages) {
+            Some(folder) => add_folder(&mut files, &folder, "")?,
             None => {
                 for (name, gzip) in BUILT_IN {
                     files.insert((*name).to_owned(), StaticFile::from_gzip(name, gzip)?);
@@ -50,6 +56,11 @@ impl StaticPages {
     /// Returns true if the binary has embedded pages.
     pub fn are_built_in() -> bool {
         !BUILT_IN.is_empty()
+    }
+
+    /// Returns true if the node has pages without the setting `api.web_dir`.
+    pub fn have_default() -> bool {
+        Self::are_built_in() || checkout_pages().is_some()
     }
 
     /// Adds a file, such as the chain's trust anchor, unless a file with that name already exists.
@@ -139,6 +150,14 @@ impl StaticFile {
         let pack = || compression::gzip(&self.contents, Compression::best());
         compression::is_compressible(self.media_type).then(|| self.gzip.get_or_init(pack).as_ref()).flatten()
     }
+}
+
+/// Finds `target/web/site` for a program without embedded pages that runs from `target/debug` or `target/release`.
+fn checkout_pages() -> Option<PathBuf> {
+    let program = env::current_exe().and_then(fs::canonicalize).ok().filter(|_| BUILT_IN.is_empty())?;
+    // A copy of the program must not serve scripts from whatever folder is near it.
+    let profile = program.parent().filter(|folder| folder.join(".cargo-lock").exists())?;
+    Some(profile.parent()?.join("web/site")).filter(|site| site.join(START_PAGE).is_file())
 }
 
 fn add_folder(files: &mut HashMap<String, StaticFile>, folder: &Path, below: &str) -> Result {

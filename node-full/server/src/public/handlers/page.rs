@@ -8,7 +8,7 @@ use crate::http::{
 };
 use axum::{
     extract::State,
-    http::HeaderMap,
+    http::{HeaderMap, StatusCode},
     response::{Html, IntoResponse, Redirect, Response},
 };
 use medproof_basics::code::Code;
@@ -29,7 +29,9 @@ pub(crate) async fn file(State(app): State<SharedState>, context: RequestContext
     // Redirect a folder path to its form with a trailing slash, because the folder's pages use relative URLs.
     let folder = format!("/{}/", context.path.trim_matches('/'));
     let page = app.pages.find(&folder, &context.headers).map(|_| Redirect::permanent(&folder).into_response());
-    page.ok_or_else(|| Problem::new(Code::RequestPath))
+    let placeholder =
+        || (folder == "/console/").then(|| (StatusCode::NOT_FOUND, Html(PLACEHOLDER_PAGE)).into_response());
+    page.or_else(placeholder).ok_or_else(|| Problem::new(Code::RequestPath))
 }
 
 /// Serves the trust anchor as the static file `anchor.mpanchor`. A user who loads a web page from this node already
@@ -49,7 +51,4 @@ pub(crate) fn patient(app: &AppState, headers: &HeaderMap) -> Response {
     app.pages.find("", headers).unwrap_or_else(|| Html(PLACEHOLDER_PAGE).into_response())
 }
 
-const PLACEHOLDER_PAGE: &str = "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>MedProof</title>\n\
-    <h1>MedProof</h1>\n<p>This node serves proofs. It was started without pages: name their folder in <code>api.web_dir</code>.</p>\n\
-    <p lang=\"zh-Hans\">本节点提供证明，启动时未配置页面：请在 <code>api.web_dir</code> 中指定其目录。</p>\n\
-    <p><a href=\"/openapi.json\">/openapi.json</a></p>\n";
+const PLACEHOLDER_PAGE: &str = include_str!("no_pages.html");
