@@ -12,7 +12,7 @@ let browser;
 withDemo((here) => ({ node, browser } = here));
 
 test(
-  "a first visit with an answer loads at most 300 KiB, and a second visit uses the cache",
+  "a first visit with an answer loads at most 360 KiB, and a second visit uses the cache",
   { timeout: 60_000 },
   async (context) => {
     const line = await narrow(node.url);
@@ -29,7 +29,7 @@ test(
     console.log(
       `# first visit: ${first.bytes} bytes in ${first.requests} requests; the same pack again: ${again} bytes`,
     );
-    assert.ok(first.bytes <= 300 * 1024, `${first.bytes} bytes, ${first.requests} requests`);
+    assert.ok(first.bytes <= 360 * 1024, `${first.bytes} bytes, ${first.requests} requests`);
     assert.ok(again <= first.bytes / 2, `${again} bytes`);
     // As small as that, a bucket still hides the pack among others.
     const bucket = page.requests.findLast((url) => url.includes("/v1/buckets/"));

@@ -7,7 +7,7 @@
 //! (nodes with PostgreSQL and object storage).
 
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, all_passed, app, bindings, command, machine, npm, paths, programs, setup, web};
+use crate::{Result, all_passed, app, bindings, browser_tests, command, machine, npm, paths, programs, setup, web};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -56,9 +56,9 @@ fn browser() -> Result {
 
 /// Benchmarks the patient page and the console in Chromium, with a demo node.
 fn page() -> Result {
-    setup::provide(web::TEST_NEEDS)?;
+    setup::provide(browser_tests::NEEDS)?;
     machine::print();
-    web::bench()
+    browser_tests::bench()
 }
 
 /// Runs the benchmark `name` of `medproof-node` with `flags`, and checks its performance targets.

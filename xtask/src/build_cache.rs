@@ -10,18 +10,22 @@ use std::sync::{Arc, Mutex};
 /// Builds `output` unless it was already built from the current `inputs`, which are files or whole directories. Blocks
 /// while another thread builds it.
 pub(crate) fn build_if_changed(output: &Path, inputs: &[PathBuf], make: impl FnOnce() -> Result) -> Result {
+    build_for_key(output, &hash_inputs(inputs)?, make)
+}
+
+/// Builds `output` unless it was last built for the same `key`. Blocks while another thread builds it.
+pub(crate) fn build_for_key(output: &Path, key: &str, make: impl FnOnce() -> Result) -> Result {
     let entry = lock_for(&output.to_string_lossy())?;
     let _guard = entry.lock().map_err(|_| PANICKED)?;
     let stamp_file = output.with_extension("made-from");
-    let state = hash_inputs(inputs)?;
-    if output.exists() && fs::read_to_string(&stamp_file).is_ok_and(|known| known == state) {
+    if output.exists() && fs::read_to_string(&stamp_file).is_ok_and(|known| known == key) {
         return Ok(());
     }
     if stamp_file.exists() {
         fs::remove_file(&stamp_file)?;
     }
     make()?;
-    Ok(fs::write(stamp_file, state)?)
+    Ok(fs::write(stamp_file, key)?)
 }
 
 /// Builds the artifact `name` unless this run has already built it, since sources do not change during a run. Blocks

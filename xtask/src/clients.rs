@@ -20,6 +20,8 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     check_client(run, "FHIR with fhirpy", python.arg(&node.url).arg(&token), STEPS)?;
     if let Some(mut java) = java()? {
         check_client(run, "FHIR with HAPI", java.arg(&node.url).arg(&token), STEPS + 2)?;
+    } else {
+        run.skip("FHIR with HAPI", "Maven's registry does not answer");
     }
     Ok(StageOutcome::Passed)
 }
@@ -47,7 +49,6 @@ fn token(node: &DemoNode) -> Result<String> {
 /// Builds the Java client and returns its command, or `None` if Maven's registry is unreachable.
 fn java() -> Result<Option<Command>> {
     if !bindings::kotlin::is_maven_available() {
-        println!("Maven's registry does not answer: HAPI FHIR is not tried");
         return Ok(None);
     }
     build()?;

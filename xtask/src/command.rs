@@ -1,6 +1,6 @@
 //! Child processes. They run in the checkout's root, with the installed tools first on `PATH`.
 
-use crate::{Result, paths};
+use crate::{Result, deadline, paths};
 use std::cell::Cell;
 use std::env;
 use std::ffi::OsString;
@@ -58,8 +58,16 @@ thread_local! {
 }
 
 /// Works like [`run`], and also passes each line of standard output and standard error to `on_line`.
-pub(crate) fn run_reading(command: &mut Command, on_line: impl FnMut(&str)) -> Result {
+pub(crate) fn run_reading(command: &mut Command, mut on_line: impl FnMut(&str)) -> Result {
     show(command);
+    read_lines(command, |line| {
+        println!("{line}");
+        on_line(line);
+    })
+}
+
+/// Works like [`run_reading`], but prints nothing.
+pub(crate) fn read_lines(command: &mut Command, on_line: impl FnMut(&str)) -> Result {
     let (reader, writer) = std::io::pipe()?;
     let spawned = command.stdout(writer.try_clone()?).stderr(writer).spawn();
     // The command holds the pipe's writing ends, which must close before the reader sees the end.
@@ -71,11 +79,9 @@ pub(crate) fn run_reading(command: &mut Command, on_line: impl FnMut(&str)) -> R
 }
 
 fn forward_lines(pipe: impl Read, mut on_line: impl FnMut(&str)) -> Result {
-    for line in BufReader::new(pipe).split(b'\n') {
-        let line = line?;
-        let line = String::from_utf8_lossy(&line);
-        println!("{line}");
-        on_line(&line);
+    // After the deadline, a runner would report its killed tests as failed.
+    for line in BufReader::new(pipe).split(b'\n').filter(|_| !deadline::has_passed()) {
+        on_line(&String::from_utf8_lossy(&line?));
     }
     Ok(())
 }

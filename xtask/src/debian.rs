@@ -56,7 +56,8 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     run.check(command::program("bash").arg(script).arg(packages()))
 }
 
-fn packages() -> PathBuf {
+/// Returns the directory of the built packages.
+pub(crate) fn packages() -> PathBuf {
     paths::target().join("dist/packages")
 }
 

@@ -1,13 +1,13 @@
 //! A small demo node for tests and samples. It runs the real binary on one simulated year of data, which is generated
-//! once per run.
+//! once and then copied.
 
-use crate::{Result, bindings, command, paths, programs};
+use crate::{Result, bindings, build_cache, command, paths, programs};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 use std::sync::OnceLock;
 use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 /// A node that runs until it is stopped or dropped.
 pub(crate) struct DemoNode {
@@ -17,18 +17,24 @@ pub(crate) struct DemoNode {
     pub(crate) url: String,
 }
 
-/// Returns the directory with the demo data, and generates the data on the first call. Nodes must run on a copy of the
-/// directory, never on the original.
+/// Returns the directory with the demo data, and generates the data unless this program has done so within the hour.
+/// Nodes must run on a copy of the directory, never on the original.
 pub(crate) fn data() -> Result<&'static Path> {
     static DATA: OnceLock<PathBuf> = OnceLock::new();
     if let Some(data) = DATA.get() {
         return Ok(data);
     }
     let data = paths::target().join("demonstration");
-    if data.exists() {
-        fs::remove_dir_all(&data)?;
-    }
-    DemoNode::run(&programs::build(programs::NODE)?, data.clone(), Stdio::null())?.stop()?;
+    let program = programs::build(programs::NODE)?;
+    // The year ends today, and its tokens expire after 12 hours.
+    let hour = SystemTime::UNIX_EPOCH.elapsed()?.as_secs() / 3600;
+    let key = format!("{:?} {hour} {:?}", fs::metadata(&program)?.modified()?, std::env::var_os("TZ"));
+    build_cache::build_for_key(&data, &key, || {
+        if data.exists() {
+            fs::remove_dir_all(&data)?;
+        }
+        DemoNode::run(&program, data.clone(), Stdio::null())?.stop()
+    })?;
     Ok(DATA.get_or_init(|| data))
 }
 

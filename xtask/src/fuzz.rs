@@ -1,6 +1,6 @@
 //! `cargo xtask fuzz`: runs every fuzz target for a fixed time, with memory and time limits.
 
-use crate::parallel::map_parallel;
+use crate::parallel::{cores, map_parallel};
 use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, build_cache, command, paths, setup, table};
 use std::collections::BTreeMap;
@@ -83,7 +83,7 @@ fn fuzz(targets: &BTreeMap<String, &Package>, seconds: u32, arguments: fn(&Packa
     println!("fuzzing {} targets for {seconds} s each", targets.len());
     let programs = programs_folder()?;
     let names: Vec<&str> = targets.keys().map(String::as_str).collect();
-    let results = map_parallel(&names, |target| {
+    let results = map_parallel(&names, cores(), |target| {
         let package = targets.get(target).ok_or("unknown fuzz target")?;
         fuzz_one(&programs.join(target), package, target, seconds, arguments(package))
     })?;

@@ -13,8 +13,8 @@ pub(crate) const REPORTS: &str = "surefire-reports";
 pub(crate) fn skipped(target: &Path, since: SystemTime) -> Result<Vec<(String, String)>> {
     let (mut found, mut folders) = (Vec::new(), vec![(target.to_owned(), 0)]);
     while let Some((folder, depth)) = folders.pop() {
-        for entry in fs::read_dir(&folder)? {
-            let entry = entry?;
+        // A build in the background may remove a folder at any time.
+        for entry in fs::read_dir(&folder).into_iter().flatten().flatten() {
             let path = entry.path();
             let is_report = entry.file_name().to_string_lossy().starts_with("TEST-")
                 && path.extension().is_some_and(|ending| ending == "xml");

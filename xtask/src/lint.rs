@@ -1,5 +1,5 @@
-//! Linters for TypeScript, JavaScript and Python. `.eslintignore` and `ruff.toml` list the legacy files that are
-//! exempt.
+//! Linters for TypeScript, JavaScript, Python and GitHub workflows. `.eslintignore` and `ruff.toml` list the legacy
+//! files that are exempt.
 
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun};
@@ -15,7 +15,15 @@ pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
     all_passed([scripts(), python(), python_types()]).map(|()| StageOutcome::Passed)
 }
 
-/// Lints TypeScript and JavaScript. `tsc` checks their types when the npm package and the pages are built.
+/// Lints the GitHub workflows.
+pub(crate) fn workflows_stage(run: &mut TestRun) -> Result<StageOutcome> {
+    if !(setup::ACTIONLINT.present)() {
+        return Ok(StageOutcome::Skipped("actionlint is absent; set-up needs Go to build it".into()));
+    }
+    run.check(&mut command::program("actionlint"))
+}
+
+/// Lints TypeScript and JavaScript. `tsc` checks their types in the stage `pages`.
 fn scripts() -> Result {
     let mut oxlint = command::program(&npm::tool(".bin/oxlint").display().to_string());
     oxlint.args(["--type-aware", "--deny-warnings", "--no-error-on-unmatched-pattern"]);

@@ -4,10 +4,12 @@ mod advisories;
 mod app;
 mod bench;
 mod bindings;
+mod browser_tests;
 mod build_cache;
 mod clients;
 mod command;
 mod cover;
+mod deadline;
 mod debian;
 mod demo;
 mod demonstration;
@@ -17,6 +19,7 @@ mod features;
 mod format;
 mod fuzz;
 mod install;
+mod install_check;
 mod junit;
 mod lint;
 mod machine;
@@ -26,14 +29,20 @@ mod npm;
 mod parallel;
 mod paths;
 mod programs;
+mod release;
 mod reproduce;
+mod resume;
+mod rust_lints;
 mod rust_tests;
 mod sbom;
+mod semver;
 mod setup;
 mod size;
 mod stage;
+mod stages;
 mod steps;
 mod suites;
+mod system_tests;
 mod table;
 mod tally;
 mod test;
@@ -67,6 +76,12 @@ const TASKS: &[TaskDefinition] = &[
         run: demo::task,
     },
     TaskDefinition {
+        name: "install",
+        arguments: "[--root DIR]...",
+        about: "install an optimised `medproof` with the pages inside (the arguments are passed to `cargo install`)",
+        run: install::task,
+    },
+    TaskDefinition {
         name: "story",
         arguments: "",
         about: "demonstrate the light client in the terminal, on a generated chain",
@@ -74,9 +89,9 @@ const TASKS: &[TaskDefinition] = &[
     },
     TaskDefinition {
         name: "test",
-        arguments: "[--all | --long] [STAGE]...",
-        about: "run the quick check, or the named stages; --all runs all that a change must pass, \
-            and --long adds the stages that take hours",
+        arguments: "[--all | --long] [--no-cache] [--minutes N] [STAGE | SUITE]...",
+        about: "run the quick check, or the named stages and suites; --all runs all that a change must pass and has \
+            not passed yet (with --minutes: until the time is up), and --long adds the stages that take hours",
         run: test::task,
     },
     TaskDefinition {
@@ -130,6 +145,12 @@ const TASKS: &[TaskDefinition] = &[
         about: "build the node as one static binary with embedded pages, check its size and memory, \
             and write its SBOMs and Debian package (or only package a program that is already built)",
         run: dist::task,
+    },
+    TaskDefinition {
+        name: "release",
+        arguments: "[--program FILE]",
+        about: "run `dist`, build the npm package, the jar and the wheel, and collect all packages with their checksums",
+        run: release::task,
     },
     TaskDefinition {
         name: "reproduce",

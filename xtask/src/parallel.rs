@@ -1,13 +1,14 @@
-//! Parallel execution, with one job per core.
+//! Parallel execution.
 
 use crate::{Result, command};
 use std::sync::Mutex;
 use std::thread;
 
-/// Runs `work` on each item in order as cores become free, and returns the items with their results. The first error is
+/// Runs `work` on each item in order on several threads, and returns the items with their results. The first error is
 /// returned after all work has finished.
 pub(crate) fn map_parallel<'a, T: Send>(
     items: &[&'a str],
+    threads: usize,
     work: impl Fn(&'a str) -> Result<T> + Sync,
 ) -> Result<Vec<(&'a str, T)>> {
     let waiting = Mutex::new(items.iter().enumerate());
@@ -21,7 +22,7 @@ pub(crate) fn map_parallel<'a, T: Send>(
         done
     };
     let mut done = thread::scope(|scope| {
-        let workers: Vec<_> = (0..cores()).map(|_| scope.spawn(worker)).collect();
+        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(worker)).collect();
         workers.into_iter().filter_map(|worker| worker.join().ok()).flatten().collect::<Vec<_>>()
     });
     done.sort_by_key(|(number, ..)| *number);
@@ -81,10 +82,10 @@ mod tests {
     #[test]
     fn results_are_ordered_and_a_failure_stops_no_other_job() {
         let names = ["one", "two", "three"];
-        let lengths = map_parallel(&names, |name| Ok(name.len()));
+        let lengths = map_parallel(&names, 2, |name| Ok(name.len()));
         assert_eq!(lengths.ok(), Some(vec![("one", 3), ("two", 3), ("three", 5)]));
         let done = std::sync::atomic::AtomicUsize::new(0);
-        let result = map_parallel(&names, |name| {
+        let result = map_parallel(&names, 2, |name| {
             done.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
             if name == "one" { Err("no".into()) } else { Ok(()) }
         });

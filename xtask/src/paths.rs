@@ -1,6 +1,6 @@
 //! Paths of the checkout, the build output and the installed tools.
 
-use crate::Result;
+use crate::{Result, command};
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -52,6 +52,36 @@ pub(crate) fn android() -> PathBuf {
 /// Returns the directory of the committed test vectors.
 pub(crate) fn vectors() -> PathBuf {
     root().join("tests/vectors")
+}
+
+/// Returns the directory of other people's test data, which may be absent.
+pub(crate) fn suites() -> PathBuf {
+    path_from_env("MEDPROOF_SUITES").unwrap_or_else(|| root().join("../shared/suites"))
+}
+
+/// Lists the checkout's files that git does not ignore, committed or not, as sorted relative paths.
+pub(crate) fn checkout_files() -> Result<Vec<String>> {
+    let mut git = command::program("git");
+    let names = command::stdout(git.args(["ls-files", "-z", "--cached", "--others", "--exclude-standard"]))?;
+    // git also lists tracked files that have been deleted from the working tree.
+    let mut names: Vec<_> = names.split('\0').filter(|name| root().join(name).is_file()).map(String::from).collect();
+    names.sort();
+    Ok(names)
+}
+
+/// Lists the files under `folder` as sorted relative paths.
+pub(crate) fn files_under(folder: &Path) -> Result<Vec<String>> {
+    let mut names = Vec::new();
+    for entry in fs::read_dir(folder)? {
+        let name = entry?.file_name().display().to_string();
+        if folder.join(&name).is_dir() {
+            names.extend(files_under(&folder.join(&name))?.iter().map(|inner| format!("{name}/{inner}")));
+        } else {
+            names.push(name);
+        }
+    }
+    names.sort();
+    Ok(names)
 }
 
 /// Copies a directory's contents recursively.

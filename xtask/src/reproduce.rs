@@ -76,15 +76,10 @@ fn crate_sources_dir() -> Result<PathBuf> {
 
 /// Copies the checkout's files, including uncommitted changes.
 pub(crate) fn copy_checkout(to: &Path) -> Result {
-    let mut git = command::program("git");
-    let names = command::stdout(git.args(["ls-files", "-z", "--cached", "--others", "--exclude-standard"]))?;
-    for name in names.split('\0').filter(|name| !name.is_empty()) {
-        let (from, to) = (paths::root().join(name), to.join(name));
-        // git also lists tracked files that have been deleted from the working tree. Skip those.
-        if from.exists() {
-            fs::create_dir_all(to.parent().unwrap_or(&to))?;
-            fs::copy(from, to)?;
-        }
+    for name in paths::checkout_files()? {
+        let copy = to.join(&name);
+        fs::create_dir_all(copy.parent().unwrap_or(to))?;
+        fs::copy(paths::root().join(name), copy)?;
     }
     Ok(())
 }

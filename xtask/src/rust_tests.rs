@@ -2,24 +2,31 @@
 
 use crate::parallel::cores;
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, command, witness};
+use crate::{Result, command, system_tests};
 use std::{env, process::Command};
 
-/// Runs the tests that need no other server and inject no faults.
+/// The programs that the quick check builds. The others take minutes to compile for a few tests.
+const QUICK_TARGETS: &[&str] = &["--lib", "--bin=medproof", "--bin=xtask", "--test=all", "--test=engine"];
+
+/// The nextest filter for the fast tests in [`QUICK_TARGETS`].
+const QUICK: &str = "default() and (kind(lib) or binary(/^(medproof|xtask|all|engine)$/))";
+
+/// Runs the fast tests of each crate.
 pub(crate) fn quick_stage(run: &mut TestRun) -> Result<StageOutcome> {
-    let outcome = run.check(&mut runner())?;
-    // A run does not tell ignored tests from those that its filter left out.
-    let only_ignored = ["--ignore-default-filter", "--run-ignored=only", "--message-format=oneline"];
-    for test in command::stdout(nextest("list").args(only_ignored))?.lines() {
-        run.skip(test, "marked `#[ignore]`");
-    }
-    Ok(outcome)
+    run.check(runner(QUICK).args(QUICK_TARGETS))
 }
 
-/// Runs all other tests, except the one that has its own stage.
-pub(crate) fn system_stage(run: &mut TestRun) -> Result<StageOutcome> {
-    let filter = format!("not default() and not test({})", witness::TEST);
-    run.check(runner().args(["--ignore-default-filter", "--filterset", &filter]))
+/// Runs the tests that belong neither to the quick check nor to the stage `system`.
+pub(crate) fn slow_stage(run: &mut TestRun) -> Result<StageOutcome> {
+    run.check(&mut runner(&format!("not ({QUICK}) and not {}", system_tests::BINARY)))
+}
+
+/// Reports the tests that are marked `#[ignore]`, because a run does not tell them from those that its filter left out.
+pub(crate) fn ignored_stage(run: &mut TestRun) -> Result<StageOutcome> {
+    for test in list("all()", "--run-ignored=only")? {
+        run.skip(&test, "marked `#[ignore]`");
+    }
+    Ok(StageOutcome::Passed)
 }
 
 /// Runs the examples in doc comments, which nextest cannot.
@@ -27,16 +34,25 @@ pub(crate) fn doc_stage(run: &mut TestRun) -> Result<StageOutcome> {
     run.cargo(&["test", "--doc", "--workspace", "--all-features", "--no-fail-fast"])
 }
 
-/// Runs more tests than there are cores, because the node's tests spend half their time waiting for blocks.
-fn runner() -> Command {
+/// Returns the names of the tests that match `filter`. `option` is passed to nextest.
+pub(crate) fn list(filter: &str, option: &str) -> Result<Vec<String>> {
+    let mut list = nextest("list", filter);
+    list.args([option, "--message-format=oneline"]).stderr(std::process::Stdio::inherit());
+    Ok(command::stdout(&mut list)?.lines().filter_map(|line| line.rsplit(' ').next()).map(String::from).collect())
+}
+
+/// Creates the command that runs the tests that match `filter`. It runs more at once than there are cores, because the
+/// node's tests spend half their time waiting for blocks.
+pub(crate) fn runner(filter: &str) -> Command {
     let threads = env::var("RUST_TEST_THREADS").unwrap_or_else(|_| (2 * cores() + 1).to_string());
-    let mut runner = nextest("run");
-    runner.args(["--test-threads", &threads]);
+    let mut runner = nextest("run", filter);
+    runner.args(["--test-threads", &threads, "--status-level=pass"]);
     runner
 }
 
-fn nextest(verb: &str) -> Command {
+fn nextest(verb: &str, filter: &str) -> Command {
     let mut cargo = command::cargo();
     cargo.args(["nextest", verb, "--workspace", "--all-features", "--profile=quick", "--color=never"]);
+    cargo.args(["--ignore-default-filter", "--filterset", filter]);
     cargo
 }

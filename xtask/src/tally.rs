@@ -10,7 +10,7 @@ pub(crate) struct TestCounts {
     failed: u64,
     /// The reasons why each test was skipped, keyed by test name.
     skipped: BTreeMap<String, BTreeSet<String>>,
-    /// Names of the Rust tests that failed.
+    /// Names of the tests that failed, known before their runner prints its totals.
     failures: BTreeSet<String>,
 }
 
@@ -22,8 +22,10 @@ impl TestCounts {
             self.skip(name, reason);
         } else if let Some(name) = line.strip_prefix("test ").and_then(|rest| rest.strip_suffix(" ... FAILED")) {
             self.failures.insert(name.to_owned());
-        } else if let Some(rest) = line.trim_start().strip_prefix("FAIL [") {
-            self.failures.extend(rest.rsplit(' ').next().map(str::to_owned));
+        } else if let Some((name, false)) = nextest_result(line) {
+            self.failures.insert(name.to_owned());
+        } else if let Some(name) = line.trim_start().strip_prefix("not ok ") {
+            self.failures.insert(name.to_owned());
         } else if let Some(counts) = line.trim_start().strip_prefix("Summary [") {
             counts.split([':', ',', '(']).for_each(|part| self.count(part));
         } else if let Some(counts) = line.strip_prefix("test result: ") {
@@ -53,10 +55,43 @@ impl TestCounts {
         self.skip(name, reason);
     }
 
-    /// Lists each skipped test as `name: reasons`.
+    /// Lists each skipped test as `name: reasons`. Those that only lack outside data share one line.
     pub(crate) fn skipped(&self) -> Vec<String> {
+        let lacks_data = |reasons: &BTreeSet<String>| reasons.iter().all(|reason| reason.starts_with(NO_OUTSIDE_DATA));
+        let (without_data, others): (Vec<_>, Vec<_>) =
+            self.skipped.iter().partition(|(_, reasons)| lacks_data(reasons));
         let joined = |reasons: &BTreeSet<String>| reasons.iter().cloned().collect::<Vec<_>>().join("; ");
-        self.skipped.iter().map(|(name, reasons)| format!("{name}: {}", joined(reasons))).collect()
+        let mut lines: Vec<_> = others.iter().map(|(name, reasons)| format!("{name}: {}", joined(reasons))).collect();
+        if !without_data.is_empty() {
+            lines.push(format!(
+                "{} without their outside data: see CONTRIBUTING.md, \"Outside suites\"",
+                without_data.len()
+            ));
+        }
+        lines
+    }
+
+    pub(crate) fn has_skips(&self) -> bool {
+        !self.skipped.is_empty()
+    }
+
+    pub(crate) fn has_failures(&self) -> bool {
+        self.failed > 0 || !self.failures.is_empty()
+    }
+
+    /// Counts one failure if there is none yet, for a command that failed without printing totals.
+    pub(crate) fn count_failure(&mut self) {
+        self.failed = self.failed.max(1);
+    }
+
+    /// Adds the results of other tests.
+    pub(crate) fn add(&mut self, other: Self) {
+        self.passed += other.passed;
+        self.failed += other.failed;
+        self.failures.extend(other.failures);
+        for (name, reasons) in other.skipped {
+            self.skipped.entry(name).or_default().extend(reasons);
+        }
     }
 
     fn count(&mut self, part: &str) {
@@ -98,6 +133,17 @@ impl fmt::Display for TestCounts {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{} passed, {} failed, {} skipped", self.passed, self.failed, self.skipped.len())
     }
+}
+
+/// The start of the reason that a test gives when data from outside the repository is missing.
+pub(crate) const NO_OUTSIDE_DATA: &str = "no outside data";
+
+/// Parses nextest's line about a finished test into the test's name and whether it passed.
+pub(crate) fn nextest_result(line: &str) -> Option<(&str, bool)> {
+    let (status, rest) = line.trim_start().split_once(" [")?;
+    let has_passed = ["PASS", "LEAK"].contains(&status);
+    let has_failed = ["FAIL", "XFAIL", "TIMEOUT", "SIG", "ABORT"].iter().any(|start| status.starts_with(start));
+    (has_passed || has_failed).then_some((rest.rsplit(' ').next()?, has_passed))
 }
 
 /// Finds the test's name and the reason in a line that reports a skip.
@@ -162,6 +208,33 @@ mod tests {
         ]);
         tally.skip_passed("http::broken", "nginx is absent");
         assert_eq!(tally.to_string(), "9 passed, 3 failed, 0 skipped");
+    }
+
+    #[test]
+    fn a_failure_is_known_before_the_totals() {
+        for line in
+            ["not ok 2 - logs in", "     TIMEOUT [ 1s] (1/2) node::all a::b", "     SIGSEGV [ 1s] node::all a::b"]
+        {
+            assert!(tally(&[line]).has_failures(), "{line}");
+        }
+        assert!(
+            !tally(&["ok 1 - not ok", "        SLOW [> 60s] node::all a::b", "   PASS [ 1s] node::all a::b"])
+                .has_failures()
+        );
+    }
+
+    #[test]
+    fn skips_for_outside_data_take_one_line() {
+        let tally = tally(&[
+            "ok 1 - a # SKIP no outside data: gs1",
+            "ok 2 - b # SKIP no outside data: x",
+            "ok 3 - c # SKIP no PHP",
+        ]);
+        assert_eq!(
+            tally.skipped(),
+            ["c: no PHP", "2 without their outside data: see CONTRIBUTING.md, \"Outside suites\""]
+        );
+        assert_eq!(tally.to_string(), "0 passed, 0 failed, 3 skipped");
     }
 
     #[test]

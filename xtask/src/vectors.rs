@@ -3,7 +3,6 @@
 use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command, paths, programs};
 use std::collections::BTreeSet;
-use std::ffi::OsString;
 use std::fs;
 use std::path::Path;
 
@@ -36,29 +35,16 @@ fn check() -> Result {
         println!("the committed vectors are what is written");
         return Ok(());
     }
-    let names: Vec<_> = differing.iter().map(|name| name.to_string_lossy()).collect();
-    Err(format!("not as committed: {}; `cargo xtask vectors` writes them anew", names.join(", ")).into())
+    Err(format!("not as committed: {}; `cargo xtask vectors` writes them anew", differing.join(", ")).into())
 }
 
 /// Returns the names of the files that differ or exist in only one directory. Markdown files are ignored.
-fn differing(committed: &Path, fresh: &Path) -> Result<Vec<OsString>> {
-    let names: BTreeSet<OsString> = files(committed)?.into_iter().chain(files(fresh)?).collect();
-    let same = |name: &OsString| {
+fn differing(committed: &Path, fresh: &Path) -> Result<Vec<String>> {
+    let names: BTreeSet<String> =
+        paths::files_under(committed)?.into_iter().chain(paths::files_under(fresh)?).collect();
+    let same = |name: &String| {
         let [one, other] = [committed, fresh].map(|folder| fs::read(folder.join(name)).ok());
         one.is_some() && one == other
     };
-    Ok(names.into_iter().filter(|name| !same(name)).collect())
-}
-
-fn files(folder: &Path) -> Result<Vec<OsString>> {
-    let mut names = Vec::new();
-    for entry in fs::read_dir(folder)? {
-        let name = entry?.file_name();
-        if folder.join(&name).is_dir() {
-            names.extend(files(&folder.join(&name))?.iter().map(|inner| Path::new(&name).join(inner).into()));
-        } else if Path::new(&name).extension().is_none_or(|ending| ending != "md") {
-            names.push(name);
-        }
-    }
-    Ok(names)
+    Ok(names.into_iter().filter(|name| !name.ends_with(".md") && !same(name)).collect())
 }

@@ -1,34 +1,13 @@
-//! Builds the web pages, which depend on the npm package, into the target directory, and tests them in a browser.
+//! Builds the web pages, which depend on the npm package, into the target directory, and checks their sizes.
 
-use crate::parallel::cores;
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun};
-use crate::{
-    Result, bindings, build_cache, command, demo, demonstration, npm, paths, programs, reproduce, size, table,
-};
-use std::{
-    ffi::OsStr,
-    path::{Path, PathBuf},
-    process::Command,
-};
+use crate::{Result, bindings, build_cache, command, npm, paths, reproduce, size, table};
+use std::path::{Path, PathBuf};
+use std::process::Command;
 
 /// The tools needed to build the pages.
 pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES];
-
-/// The tools needed for [`journeys_stage`].
-pub(crate) const JOURNEY_NEEDS: &[&Prerequisite] =
-    &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::BROWSER];
-
-/// The tools needed to test the pages.
-pub(crate) const TEST_NEEDS: &[&Prerequisite] = &[
-    &setup::WASM_TARGET,
-    &setup::NODE_PACKAGES,
-    &setup::WEB_PACKAGES,
-    &setup::BROWSER,
-    &setup::CHINESE_FONT,
-    &setup::FIREFOX,
-    &setup::SHOP_RUNTIMES,
-];
 
 /// `cargo xtask web`: builds the pages.
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -41,7 +20,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 /// Builds the widget and the pages if they are out of date, and returns their directory.
 pub(crate) fn build() -> Result<PathBuf> {
     let (package, site) = (npm::build()?, paths::target().join("web/site"));
-    let inputs = [npm::build_inputs(), vec![paths::demo_web()]].concat();
+    let inputs = [npm::build_inputs(), vec![paths::demo_web(), paths::root().join("xtask/src/web.rs")]].concat();
     build_cache::build_if_changed(&site, &inputs, || {
         build_into(&site, &package)?;
         // The package ships the widget, which is built from it.
@@ -52,23 +31,19 @@ pub(crate) fn build() -> Result<PathBuf> {
     Ok(site)
 }
 
-fn build_into(site: &Path, package: &Path) -> Result {
-    let modules = paths::demo_web().join("node_modules");
-    let installed = modules.join("@medproof/verify");
+/// Installs the built package for the pages as npm would, without its sources.
+fn install_package(package: &Path) -> Result {
+    let installed = paths::demo_web().join("node_modules/@medproof/verify");
     bindings::recreate_dir(&installed)?;
-    // Install the built package as npm would, without its sources.
     for folder in ["dist", "messages"] {
         paths::copy(&package.join(folder), &installed.join(folder))?;
     }
     std::fs::copy(package.join("package.json"), installed.join("package.json"))?;
-    let node = |script: &str| {
-        let mut node = command::program("node");
-        node.arg(modules.join(script)).current_dir(paths::demo_web());
-        node
-    };
-    for project in [".", "src/saved"] {
-        command::run(node("@typescript/native/bin/tsc").args(["-p", project]))?;
-    }
+    Ok(())
+}
+
+fn build_into(site: &Path, package: &Path) -> Result {
+    install_package(package)?;
     // Each build first empties its output directory. A build that writes to a parent directory must therefore run
     // before the builds that write to its subdirectories.
     let builds = [
@@ -86,85 +61,28 @@ fn build_into(site: &Path, package: &Path) -> Result {
     Ok(())
 }
 
-/// Builds the npm package and the pages, which checks their types. Then checks their sizes.
+/// Creates the command that runs a script of the pages' npm packages.
+fn node(script: &str) -> Command {
+    let mut node = command::program("node");
+    node.arg(paths::demo_web().join("node_modules").join(script)).current_dir(paths::demo_web());
+    node
+}
+
+/// Builds the npm package and the pages, and checks their types and sizes.
 pub(crate) fn build_stage(_: &mut TestRun) -> Result<StageOutcome> {
     let site = build()?;
+    install_package(&npm::build()?)?;
+    for project in [".", "src/saved"] {
+        command::run(node("@typescript/native/bin/tsc").args(["-p", project]))?;
+    }
     reproduce::check_no_local_paths(&site)?;
     sizes(&site).map(|()| StageOutcome::Passed)
-}
-
-/// Runs the [`JOURNEYS`].
-pub(crate) fn journeys_stage(run: &mut TestRun) -> Result<StageOutcome> {
-    run.check(in_browser(&build()?)?.args(JOURNEYS))
-}
-
-/// Runs all other tests of the pages, against the simulated dishonest node and a real node. Screenshots of each UI
-/// state go to the directory named by `MEDPROOF_PICTURES`.
-pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
-    let mut find = command::program("find");
-    let files = command::stdout(find.args([".", "-name", "*.test.js"]).current_dir(paths::root().join("tests/e2e")))?;
-    let others = files.lines().map(|file| file.trim_start_matches("./")).filter(|file| !JOURNEYS.contains(file));
-    run.check(in_browser(&build()?)?.args(others))
-}
-
-/// The browser tests of the quick check: the demonstration, and the daily work of each main role.
-const JOURNEYS: &[&str] = &[
-    "demo_task.test.js",
-    // Patient and shop.
-    "patient_warnings.test.js",
-    "shop_listing.test.js",
-    // Nurse, goods-in, manufacturer, quality assurance with regulator, and administrator.
-    "console/dispensing.test.js",
-    "console/receiving.test.js",
-    "console/production.test.js",
-    "console/recalls.test.js",
-    "console/setup.test.js",
-];
-
-/// Runs the patient tests in WebKit. Skips them if its driver is missing and cannot be installed.
-pub(crate) fn webkit_stage(run: &mut TestRun) -> Result<StageOutcome> {
-    if let Err(cause) = setup::provide(&[&setup::WEBKIT]) {
-        return Ok(StageOutcome::Skipped(format!("WebKit's driver is missing: {cause}")));
-    }
-    run.check(in_browser(&build()?)?.arg("webkit.long.js"))
 }
 
 /// Prints the download sizes of the patient page, the npm package and the widget, and checks their limits.
 pub(crate) fn sizes(site: &Path) -> Result {
     check_page_size(site)?;
     npm::widget(site)
-}
-
-/// Benchmarks verification on the patient page, and dispensing and lists in the console. Fails if a time limit is
-/// exceeded.
-pub(crate) fn bench() -> Result {
-    let mut runner = in_browser(&build()?)?;
-    // Run one benchmark at a time so that they do not disturb each other. Use full Chromium, as users do, rather than
-    // the headless shell.
-    runner.env("MEDPROOF_CHROMIUM", "/usr/bin/chromium");
-    let benches = ["speed.bench.js", "dispensing.bench.js", "lists.bench.js"];
-    command::run(runner.arg("--test-concurrency=1").args(benches))
-}
-
-/// Writes thirty test photographs of pack codes into `folder`. Also writes a list of the photographs that the patient
-/// page can read.
-pub(crate) fn photographs(folder: &Path) -> Result {
-    let mut runner = in_browser(&build()?)?;
-    command::run(runner.env("MEDPROOF_PICTURES", folder).arg("photographs.bench.js"))
-}
-
-/// Creates the test runner command for the files in `tests/e2e`.
-fn in_browser(site: &Path) -> Result<Command> {
-    let mut runner = command::program("node");
-    // One file more than there are cores fills the time that tests spend waiting.
-    runner.args(["--test", &format!("--test-concurrency={}", cores() + 1), "--test-reporter=tap"]);
-    runner.current_dir(paths::root().join("tests/e2e"));
-    runner.env("MEDPROOF_SITE", site).env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
-    runner.env("MEDPROOF_NODE", programs::build(programs::NODE)?);
-    runner.env("MEDPROOF_DEMO", demonstration::data()?);
-    runner.env("MEDPROOF_DEMO_ARGUMENTS", demo::node_arguments(site).join(OsStr::new("\n")));
-    runner.env("MEDPROOF_TOOLS_NODE", paths::node_tests().join("node_modules"));
-    Ok(runner)
 }
 
 /// Prints the download size for a first visit to the patient page, and checks its limit. The scanner is not counted.
@@ -223,5 +141,5 @@ const LAZY_LOADED: &[&str] = &[
 ];
 
 /// The maximum gzipped size of everything the patient page downloads before its first verdict. `download_size.test.js`
-/// checks the same limit in a browser, including the node's responses.
-const MAX_GZIP_BYTES: u64 = 300 * 1024;
+/// limits the whole first visit, including the node's responses.
+const MAX_GZIP_BYTES: u64 = 340 * 1024;

@@ -3,15 +3,15 @@
 
 use super::{project::property, screens};
 use crate::bindings::recreate_dir;
-use crate::{Result, command, paths, setup, table, web};
+use crate::{Result, browser_tests, command, paths, setup, table};
 use std::fs;
 
 /// Prints which photographs each scanner reads, and the totals.
 pub(crate) fn bench() -> Result {
-    setup::provide(web::TEST_NEEDS)?;
+    setup::provide(browser_tests::NEEDS)?;
     let folder = paths::target().join("photographs");
     recreate_dir(&folder)?;
-    web::photographs(&folder)?;
+    browser_tests::photographs(&folder)?;
     screens::build()?;
     let mut test = screens::test_command()?;
     command::run(test.args(["--tests", "PhotographsTest", "--quiet"]).arg(property("photographs", &folder)))?;

@@ -5,7 +5,7 @@ use super::{
     samples::LanguageSample,
 };
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, build_cache, command, expect_no_arguments, install, maven, paths, programs, setup};
+use crate::{Result, build_cache, command, expect_no_arguments, install_check, maven, paths, programs, setup};
 use std::env;
 use std::env::consts::{ARCH, OS};
 use std::path::{Path, PathBuf};
@@ -65,7 +65,7 @@ pub(crate) fn install(project: &Path) -> Result<Option<Command>> {
         return Ok(None);
     }
     package()?;
-    paths::copy(&install::projects().join("maven"), project)?;
+    paths::copy(&install_check::projects().join("maven"), project)?;
     let jar = jar();
     let mut maven = maven::project(project);
     command::run(maven.args(["--quiet", "process-classes"]).arg(format!("-Dmedproof.jar={}", jar.display())))?;

@@ -3,9 +3,8 @@
 use super::python;
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun};
+use crate::tally::NO_OUTSIDE_DATA;
 use crate::{Result, command, npm, paths, programs};
-use std::env;
-use std::path::PathBuf;
 
 /// The tools that the clients need.
 pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING];
@@ -13,10 +12,8 @@ pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_P
 /// Fails if a client parses a scan differently from the expected result in `scans.tsv`, or from the Rust client.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let tests = paths::root().join("tests");
-    let suites = env::var_os("MEDPROOF_SUITES").map_or_else(|| "../../shared/suites".into(), PathBuf::from);
-    let table = tests.join(suites).join("../cases/scans/scans.tsv");
-    if !table.exists() {
-        return Ok(StageOutcome::Skipped(format!("{} is absent", table.display())));
+    if !paths::suites().join("../cases/scans/scans.tsv").exists() {
+        return Ok(StageOutcome::Skipped(format!("{NO_OUTSIDE_DATA}: cases/scans")));
     }
     python::install()?;
     let consumer = npm::test::install()?;

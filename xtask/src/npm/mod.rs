@@ -64,7 +64,8 @@ pub(crate) fn build_inputs() -> Vec<PathBuf> {
         "tests/vectors/answers",
         "wasm",
         "tests/conformance/nodejs/package-lock.json",
-        "xtask/src",
+        "xtask/src/npm",
+        "xtask/src/reproduce.rs",
         "xtask/glue",
     ];
     names.map(|name| paths::root().join(name)).into()

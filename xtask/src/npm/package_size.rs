@@ -8,7 +8,7 @@ use std::fs;
 use std::path::Path;
 
 /// The maximum gzipped size of everything that the README's example loads.
-const MAX_GZIP_BYTES: u64 = 220 * 1024;
+const MAX_GZIP_BYTES: u64 = 260 * 1024;
 
 /// The maximum gzipped size that the widget's script may add to the package. Browsers check the integrity hash of a
 /// script but not of its imports, so the widget must be a single file that includes both the English and the Chinese

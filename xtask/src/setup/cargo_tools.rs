@@ -41,6 +41,13 @@ pub(crate) const CARGO_CYCLONEDX: Prerequisite = Prerequisite {
     install: || build("cargo-cyclonedx", "0.5.10"),
 };
 
+pub(crate) const CARGO_SEMVER_CHECKS: Prerequisite = Prerequisite {
+    name: "cargo-semver-checks",
+    about: "the check that released Rust interfaces still work",
+    present: || has_version("cargo-semver-checks", &["semver-checks", "--version"], "0.51.0"),
+    install: || build("cargo-semver-checks", "0.51.0"),
+};
+
 pub(crate) const WASM_PACK: Prerequisite = Prerequisite {
     name: "wasm-pack",
     about: "the check that wasm-pack builds the same package",

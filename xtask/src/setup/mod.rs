@@ -8,6 +8,7 @@ mod browser;
 mod cargo_tools;
 mod conda;
 mod debian_rust;
+mod go;
 mod icu;
 mod jvm;
 mod kotlin;
@@ -22,10 +23,12 @@ mod swift;
 mod wheels;
 
 pub(crate) use android::{ANDROID_RUNTIMES, ANDROID_SDK, GRADLE, gradle};
-pub(crate) use browser::{BROWSER, CHINESE_FONT, FIREFOX, SHOP_RUNTIMES, WEBKIT};
+pub(crate) use browser::{BROWSER, CHINESE_FONT, FIREFOX, SHOP_RUNTIMES, WEBKIT, find_chromium};
 pub(crate) use cargo_tools::{
-    CARGO_CYCLONEDX, CARGO_DENY, CARGO_FUZZ, CARGO_LLVM_COV, CARGO_NEXTEST, WASM_BINDGEN, WASM_PACK,
+    CARGO_CYCLONEDX, CARGO_DENY, CARGO_FUZZ, CARGO_LLVM_COV, CARGO_NEXTEST, CARGO_SEMVER_CHECKS, WASM_BINDGEN,
+    WASM_PACK,
 };
+pub(crate) use go::ACTIONLINT;
 pub(crate) use icu::ICU;
 pub(crate) use jvm::JVM;
 pub(crate) use kotlin::{KOTLIN, debian_jar, kotlin_home};
@@ -38,7 +41,7 @@ pub(crate) use rustup::{LINTERS, LLVM_TOOLS, MIRI, NIGHTLY, RUST_SRC};
 pub(crate) use servers::{SEAWEEDFS, SERVERS};
 pub(crate) use swift::{SWIFT, swift};
 
-use crate::{Result, table};
+use crate::{Result, deadline, table};
 use std::time::Instant;
 
 /// A tool or package that set-up can install.
@@ -76,6 +79,8 @@ const PARTS: &[&Prerequisite] = &[
     &CARGO_DENY,
     &CARGO_NEXTEST,
     &CARGO_CYCLONEDX,
+    &CARGO_SEMVER_CHECKS,
+    &ACTIONLINT,
     &BROWSER,
     &CHINESE_FONT,
     &FIREFOX,
@@ -135,7 +140,7 @@ fn install_if_absent(part: &Prerequisite) -> Result<InstallOutcome> {
         return Ok(InstallOutcome::Done);
     }
     let begin = Instant::now();
-    let end = (part.install)().map_err(|cause| format!("set-up of {}: {cause}", part.name))?;
+    let end = deadline::uninterrupted(part.install).map_err(|cause| format!("set-up of {}: {cause}", part.name))?;
     if matches!(end, InstallOutcome::Done) {
         println!("  {} took {} s", part.name, begin.elapsed().as_secs());
     }

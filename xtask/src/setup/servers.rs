@@ -1,6 +1,6 @@
 //! PostgreSQL, PgBouncer, nginx and S3 servers. Tests start their own instances, and report a skip if one is missing.
 
-use super::{InstallOutcome, Prerequisite, browser::apt_install_optional, conda};
+use super::{InstallOutcome, Prerequisite, browser::apt_install_optional, conda, go};
 use crate::{Result, command, paths};
 use std::{fs, path::Path};
 
@@ -34,12 +34,8 @@ fn install() -> Result<InstallOutcome> {
     if !missing_packages().is_empty() {
         apt_install_optional(&missing_packages())?;
     }
-    if !has("go", "version") {
-        println!("  the tests with S3 are skipped until you install Go");
-    } else if !has("versitygw", "--version") {
-        let mut go = command::program("go");
-        go.args(["install", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-s", S3_SERVER]);
-        command::run(go.env("CGO_ENABLED", "0").env("GOBIN", paths::tools().join("bin")))?;
+    if !has("versitygw", "--version") {
+        go::install(S3_SERVER)?;
     }
     Ok(InstallOutcome::Done)
 }
