@@ -41,6 +41,7 @@ mod state_forged;
 mod state_large;
 mod state_nomt;
 mod state_simulate;
+mod story;
 mod structure;
 mod suite_ed25519;
 mod suite_gs1;

@@ -8,13 +8,26 @@ use std::{env, ffi::OsString, fs, path::Path};
 
 /// Builds the node and the pages, then runs a demo node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    let mut steps = ProgressReporter::new(&["tools", "the node and the pages", "the demonstration"]);
-    // Installing tools mostly waits for the network, so build `medproof-glue` at the same time. The web pages need that
-    // program, and it cannot be built in the next step, when cargo is busy building the node.
-    steps.next(|| with_background(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;
-    // The node's last crates compile on a single core for a minute, so build the pages in parallel.
-    let (node, pages) = steps.next(|| with_background(|| programs::build(programs::NODE), web::build))?;
-    steps.last("the demonstration: its year is made once, in half a minute, then the address is shown");
+    let mut steps = ProgressReporter::new(&["tools and the verifier", "the node and the pages", "the demonstration"]);
+    // Installing tools mostly waits for the network, so compile at the same time. The pages need `medproof-glue`, which
+    // cannot be built in the next step, when cargo is busy with the node.
+    let compile = || programs::build(programs::GLUE).and_then(|_| programs::build(STORY));
+    steps.next(|| with_background(compile, || setup::provide(web::NEEDS)))?;
+    println!("\nThe verifier is ready. It checks three sample packs against their proofs:\n");
+    story(&["--short"])?;
+    let (node, pages) = steps.next(|| {
+        // The node's last crates leave a core idle, so build the pages in parallel.
+        let (node, _) = with_background(
+            || programs::build_with_progress(programs::NODE),
+            || {
+                command::silence();
+                Ok(web::build().is_ok())
+            },
+        )?;
+        // If the silent build has failed, this one shows why.
+        Ok((node, web::build()?))
+    })?;
+    steps.last("the demonstration: its year is made once, in about a minute, then the address is shown");
     let data = paths::target().join("demo");
     if fs::read_to_string(data.join("demo.json")).is_ok_and(|samples| !samples.contains(r#""trace_code": ""#)) {
         println!("  {} holds a smaller or older demonstration; delete it to get the whole one", data.display());
@@ -38,5 +51,11 @@ pub(crate) fn node_arguments(pages: &Path) -> Vec<OsString> {
 /// Runs the light client's terminal demo.
 pub(crate) fn light_client_demo(arguments: &[&str]) -> Result {
     expect_no_arguments(arguments)?;
-    command::run(&mut command::program(&programs::build("story")?.display().to_string()))
+    story(&[])
 }
+
+fn story(arguments: &[&str]) -> Result {
+    command::run(command::program(&programs::build(STORY)?.display().to_string()).args(arguments))
+}
+
+const STORY: &str = "story";

@@ -31,10 +31,34 @@ pub(crate) fn build_all() -> Result {
 /// The build uses the features of the whole workspace, as `cargo test` does. Otherwise a single differing feature would
 /// make cargo recompile hundreds of dependencies.
 pub(crate) fn build(name: &str) -> Result<PathBuf> {
-    build_cache::once_per_run(name, || {
-        command::run(command::cargo().args(["build", "--workspace", "--all-features", "--bin", name]))
+    build_cache::once_per_run(name, || command::run(&mut build_command(name)))?;
+    Ok(path(name))
+}
+
+/// Works like [`build`], but prints only every fiftieth compiled crate, so that earlier output stays on the screen.
+pub(crate) fn build_with_progress(name: &str) -> Result<PathBuf> {
+    let mut compiled = 0_u32;
+    command::read_lines(&mut build_command(name), |line| match line.split_whitespace().collect::<Vec<_>>()[..] {
+        ["Compiling", package, ..] => {
+            compiled += 1;
+            if compiled.is_multiple_of(50) || ["medproof-pharmacy", "medproof-node"].contains(&package) {
+                println!("  compiling crate {compiled}: {package}");
+            }
+        }
+        ["Downloaded", ..] | ["Blocking", .., "cache"] => {}
+        _ => println!("{line}"),
     })?;
-    Ok(paths::target().join("debug").join(name))
+    Ok(path(name))
+}
+
+fn build_command(name: &str) -> Command {
+    let mut cargo = command::cargo();
+    cargo.args(["build", "--workspace", "--all-features", "--bin", name]);
+    cargo
+}
+
+fn path(name: &str) -> PathBuf {
+    paths::target().join("debug").join(name)
 }
 
 /// Creates a command that runs the tests in `targets` that match `filter` and shows their output. It uses the same

@@ -1,5 +1,5 @@
 //! A terminal demo on a freshly generated chain. It shows the verdicts that a patient, a buyer and a hospital get, and
-//! that a dishonest server cannot fool them.
+//! that a dishonest server cannot fool them. With `--short`, it stops after three packs.
 
 use medproof_core::{
     encoding::Message,
@@ -109,6 +109,9 @@ fn main() {
         "holder",
         "online",
     );
+    if std::env::args().any(|argument| argument == "--short") {
+        return;
+    }
     narrator.verify_and_show(
         ("dispensed: someone is offered a pack with the same code", "已发药：有人被推销同码的一盒"),
         &scan,
