@@ -41,13 +41,18 @@ fn a_program_serves_the_pages_of_its_checkout_or_says_how_to_get_them() {
 fn pages(program: &Path) -> [(u16, String); 2] {
     let cli = CliFixture::new();
     let mut command = Command::new(program);
-    command.arg("--data").arg(cli.data()).arg("run").stdout(Stdio::piped()).stderr(Stdio::null());
+    command.arg("--data").arg(cli.data()).arg("run").env("MEDPROOF_LOG", "info");
+    command.stdout(Stdio::piped()).stderr(fs::File::create(cli.file("log")).unwrap());
     let mut node = RunningNode(command.spawn().unwrap());
     BufReader::new(node.0.stdout.as_mut().unwrap()).read_line(&mut String::new()).unwrap();
     let run: serde_json::Value = serde_json::from_slice(&fs::read(cli.data().join("run.json")).unwrap()).unwrap();
     let agent: ureq::Agent = ureq::Agent::config_builder().http_status_as_error(false).proxy(None).build().into();
-    ["/", "/console/"].map(|path| {
+    let pages = ["/", "/console/"].map(|path| {
         let mut response = agent.get(format!("{}{path}", run["api"].as_str().unwrap())).call().unwrap();
         (response.status().as_u16(), response.body_mut().read_to_string().unwrap())
-    })
+    });
+    node.stop();
+    let log = fs::read_to_string(cli.file("log")).unwrap();
+    assert_eq!(log.contains("cargo xtask install"), pages[1].0 == 404, "{log}");
+    pages
 }

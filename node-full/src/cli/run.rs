@@ -158,6 +158,9 @@ pub(super) async fn serve_until_stopped(
     let signals = signals.map_or_else(listen, Ok).map_err(runtime_error)?;
     let setup_link = if is_demo { None } else { setup::open(&app, &browser_url(&node, serving.address()))? };
     announce(context, &node, &consensus, (&serving, local.as_ref()))?;
+    if !is_demo && !app.pages.has_console() {
+        tracing::info!("{}", context.output.phrase("note.no-console", &[]));
+    }
     if let Some(link) = setup_link {
         announce_setup(context, &link);
     }

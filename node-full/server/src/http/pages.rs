@@ -63,6 +63,11 @@ impl StaticPages {
         Self::are_built_in() || checkout_pages().is_some()
     }
 
+    /// Returns true if the console is among the pages.
+    pub fn has_console(&self) -> bool {
+        self.0.contains_key("console/index.html")
+    }
+
     /// Adds a file, such as the chain's trust anchor, unless a file with that name already exists.
     #[must_use]
     pub fn with(mut self, name: &str, contents: Vec<u8>) -> Self {
