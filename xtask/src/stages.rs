@@ -53,8 +53,8 @@ const QUICK_STAGES: &[TestStage] = &[
     ]),
 ];
 
-const REQUIRED_STAGES: &[TestStage] = &[TestStage::new("clippy", &[&setup::LINTERS], rust_lints::workspace_stage)
-    .reading(&[NODE, NODE_TESTS, NODE_FIXTURES, NODE_BENCHES, CRATE_TESTS, NPM, MOBILE, DOCS])];
+const REQUIRED_STAGES: &[TestStage] =
+    &[TestStage::new("clippy", &[&setup::LINTERS], rust_lints::workspace_stage).reading(AREAS)];
 
 /// The other stages of `--all`, in the order of a first run.
 ///

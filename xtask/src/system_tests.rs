@@ -29,7 +29,9 @@ pub(crate) fn modules() -> Result<Vec<TestModule>> {
         modules.push(TestModule {
             name: name.into(),
             files: own().map(|file| format!("{FOLDER}/{file}")).collect(),
-            has_tests: source.contains("#[test]") || source.contains("#[tokio::test"),
+            // The witness has its own stage.
+            has_tests: name != module_of(witness::TEST)
+                && (source.contains("#[test]") || source.contains("#[tokio::test")),
             is_global: extends_other_types(&source),
             imports: imports(&source),
             source,

@@ -44,7 +44,16 @@ pub(crate) const KOTLIN: Area = &["mobile-bindings/kotlin/", "mobile-bindings/an
 pub(crate) const SWIFT: Area = &["mobile-bindings/swift/", "mobile-bindings/ios/"];
 pub(crate) const PYTHON: Area = &["mobile-bindings/python/"];
 pub(crate) const DOCS: Area = &["docs/", "README.md", "README.zh.md"];
-pub(crate) const PROJECT: Area = &[".github/", "CONTRIBUTING.md", "SECURITY.md", "docs/benchmarks.md"];
+/// Files that only the linters and the quick tests read.
+pub(crate) const PROJECT: Area = &[
+    ".github/",
+    "CONTRIBUTING.md",
+    "SECURITY.md",
+    "docs/benchmarks.md",
+    "xtask/src/install.rs",
+    "xtask/src/release.rs",
+    "xtask/src/semver.rs",
+];
 
 /// All areas.
 pub(crate) const AREAS: &[Area] = &[
