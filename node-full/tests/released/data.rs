@@ -103,7 +103,9 @@ impl ReleaseFixture {
         let archives = ["gz", "xz"].map(|ending| release.join(format!("{name}.tar.{ending}")));
         let archive = archives.iter().find(|path| path.exists())?;
         let temp_dir = tempfile::tempdir().expect("a folder");
-        let status = Command::new("tar").arg("-xf").arg(archive).arg("-C").arg(temp_dir.path()).status();
+        // As root, tar would restore the recording user, whose keys the node refuses.
+        let status =
+            Command::new("tar").args(["--no-same-owner", "-xf"]).arg(archive).arg("-C").arg(temp_dir.path()).status();
         assert!(status.expect("tar runs").success());
         Some(Self { release, temp_dir })
     }
