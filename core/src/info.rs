@@ -16,7 +16,7 @@ use crate::{
 use alloc::{string::String, vec::Vec};
 
 /// A product's names, marketing details and storage limits.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "product information has these fields in format version 0")]
 pub struct ProductInfo {
     /// Generic name in Chinese.

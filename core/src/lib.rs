@@ -21,6 +21,7 @@ pub mod bundle;
 pub mod certificate;
 pub mod client;
 mod compat;
+pub mod coverage;
 pub mod custody;
 pub mod disclosure;
 pub mod encoding;

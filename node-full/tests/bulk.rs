@@ -294,8 +294,11 @@ async fn the_batch_number_does_not_bypass_the_serial_check() {
     let patient = pharmacy.patient().await;
     let request = json!({ "code": scan("L1"), "patient": patient });
     assert_eq!(pharmacy.post("/v1/dispensings", request.clone()).await.code(), "request.serial-needed");
-    pharmacy.ok("/v1/stock/receive", json!({ "lines": lines("L1", 1) })).await;
-    pharmacy.ok("/v1/dispensings", request).await;
+    assert_eq!(
+        pharmacy.post("/v1/stock/receive", json!({ "lines": lines("L1", 1) })).await.code(),
+        "request.parameter"
+    );
+    assert_eq!(pharmacy.post("/v1/dispensings", request).await.code(), "request.serial-needed");
 
     // A batch number that contains "21" is not split into a batch and a serial.
     pharmacy.add_lot("202103").await;

@@ -425,7 +425,18 @@ async fn suspect_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let uri = format!("/v1/recalls/notices/{}/lift", entered["id"].as_str().expect("an id"));
     let report = json!({ "code": scan("S00000") });
     server.call("POST", "/v1/alerts", Some(token), &report.to_string()).await;
+    let lines = |lots| json!([{ "medicine": GTIN, "text": lots }]);
+    let letter = json!({ "issuer": "Example Pharma", "lines": lines("N3, N4") });
+    let open = server.call("POST", "/v1/recalls/letters", Some(token), &letter.to_string()).await.json();
+    let change = |route: &'static str, body| TestRequest {
+        uri: route.replace("{id}", open["id"].as_str().expect("an id")),
+        ..json_request(route, "", body)
+    };
     vec![
+        json_request("/v1/recalls/letters", "", letter),
+        change("/v1/recalls/letters/{id}/amend", json!({ "lines": lines("N5"), "severity": 1 })),
+        change("/v1/recalls/letters/{id}/close", json!({ "reason": "Collected" })),
+        change("/v1/recalls/letters/{id}/lift", json!({ "reason": "Wrong lot" })),
         json_request("/v1/alerts", "", report),
         json_request("/v1/recalls/notices", "", notice("N2")),
         TestRequest { uri, ..json_request("/v1/recalls/notices/{id}/lift", "", json!({ "reason": "Wrong lot" })) },
@@ -554,7 +565,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
             || matches!(call.route, "/v1/medicines/link" | "/v1/lots/distinct" | "/v1/dispensings/return")
             || matches!(call.route, "/v1/settings" | "/v1/stock/prices" | "/v1/stock/costs" | "/v1/stock/controlled")
-            || call.route.starts_with("/v1/prescription")
+            || ["/v1/prescription", "/v1/recalls/letters"].iter().any(|start| call.route.starts_with(start))
             || call.route.starts_with("/v1/stock/holds")
             || call.route.starts_with("/v1/import/mappings")
             || call.route.starts_with("/epcis/queries");

@@ -115,8 +115,11 @@ async fn a_notice_may_come_before_the_goods_and_is_entered_once() {
     assert!(is_blocked(HOSPITAL, "B1") && !is_blocked(HOSPITAL, "B2") && !is_blocked(OTHER_HOSPITAL, "B1"));
     let mut again = notice(OUTSIDE, Some("B1"));
     assert_eq!(chain.ok(HOSPITAL, NOTICES, &again).await["id"], entered["id"]);
+    again["severity"] = json!(1);
+    let raised = chain.ok(HOSPITAL, NOTICES, &again).await;
+    assert_eq!([&raised["id"], &raised["severity"]], [&entered["id"], &json!(1)]);
     for (field, value, code) in [
-        ("severity", json!(1), "node.notice.exists"),
+        ("severity", json!(3), "node.notice.exists"),
         ("issuer", json!("a\u{1b}[2J"), "request.character"),
         ("issuer", json!("x".repeat(201)), "request.parameter"),
     ] {

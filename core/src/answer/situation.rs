@@ -113,7 +113,10 @@ impl<'a> Situation<'a> {
 
     /// Returns true if the recall is known to cover the item, rather than possibly.
     pub(super) fn is_covered_by(&self, recall: &KnownRecall) -> bool {
-        recall.lot.as_ref().is_none_or(|recalled| self.lot().is_some_and(|lot| lot.eq_ignore_ascii_case(recalled)))
+        recall
+            .lot
+            .as_ref()
+            .is_none_or(|recalled| self.lot().is_some_and(|lot| crate::coverage::is_same_lot(lot, recalled)))
     }
 
     pub(super) fn outcome(&self, purpose: Purpose) -> Outcome {

@@ -335,7 +335,7 @@ fn agreement(reading: &ScanInterpretation, facts: &LedgerDataForScan) -> Printed
     }
     let all = |is_same: bool| if is_same { MatchOutcome::Match } else { MatchOutcome::Mismatch };
     let is_same = |known: &str, printed: &str| {
-        known == printed || (facts.has_recorded_lot && known.eq_ignore_ascii_case(printed))
+        known == printed || (facts.has_recorded_lot && crate::coverage::is_same_lot(known, printed))
     };
     let has_number = |printed: &str| facts.lots.iter().all(|leaf| is_same(leaf.lot.as_str(), printed));
     PrintedDataComparison {

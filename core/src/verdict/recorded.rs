@@ -66,7 +66,7 @@ pub(super) fn is_disputed(facts: &LedgerDataForScan) -> bool {
 /// Iterates over the entries for the lot on the ledger or, without one, for the printed lot.
 fn listed<'a>(reading: &'a ScanInterpretation, facts: &'a LedgerDataForScan) -> impl Iterator<Item = StateCode> {
     let lot = facts.lots.first().map(|leaf| &leaf.lot).or(reading.lot.as_ref());
-    let is_same = move |listed: &Lot| lot.is_some_and(|lot| lot.as_str().eq_ignore_ascii_case(listed.as_str()));
+    let is_same = move |listed: &Lot| lot.is_some_and(|lot| lot.is_same(listed));
     entries(facts).filter(move |(_, listed)| is_same(listed)).map(|(state, _)| *state)
 }
 

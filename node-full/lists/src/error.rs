@@ -151,6 +151,7 @@ codes! {
     Text = "list.text",
     Wide = "list.wide",
     Write = "list.write",
+    RecallTable = "list.recall-table",
 }
 
 impl ListError {

@@ -16,6 +16,7 @@
 #![forbid(unsafe_code)]
 
 mod assign;
+mod batch_text;
 mod budget;
 mod catalogue;
 mod cell;
@@ -42,6 +43,7 @@ mod options;
 mod package;
 mod packing;
 mod quantity;
+mod recall_table;
 mod row;
 mod sample;
 mod scan;
@@ -60,6 +62,7 @@ mod workbook;
 mod write;
 mod xls;
 
+pub use batch_text::{BatchPart, BatchText, read_batch_text};
 pub use catalogue::{CatalogueField, CatalogueOptions, CatalogueRow, ParsedCatalogue, ndc_base_gtin, read_catalogue};
 pub use codes::{codes, gtin};
 #[doc(hidden)]
@@ -78,6 +81,7 @@ pub use mapping::{ColumnChoice, ColumnMapping, ListColumn, MappedList};
 pub use options::ListReadOptions;
 pub use packing::{ListedCase, MAX_CASE_CONTENTS, printed_code};
 pub use quantity::MAX_QUANTITY;
+pub use recall_table::{RecallRow, read_recall_table};
 pub use stock::ListedQuantity;
 pub use uploaded::{UploadedCode, uploaded_codes};
 pub use value::{product_code, product_text};

@@ -19,6 +19,7 @@ mod months;
 mod office;
 mod oversized;
 mod packing;
+mod recall_letters;
 mod shuffled;
 mod spellings;
 mod stock_sheets;

@@ -137,6 +137,9 @@ pub const CORRECT_LOT: Permission = Permission::staff(&[Pharmacist, Qa, Regulato
 /// Permission to enter a recall notice.
 pub const ENTER_NOTICE: Permission = Permission::staff(&[Pharmacist, Qa]).members(CARE_PROVIDERS);
 
+/// Permission to work on recall letters. Each kind of letter needs its own permission too.
+pub const HANDLE_LETTERS: Permission = Permission::staff(&[Pharmacist, Qa, Regulator]);
+
 /// Permission to list purchase orders.
 pub const READ_ORDERS: Permission = Permission::staff(&[Pharmacist, GoodsIn, Auditor, Machine]);
 

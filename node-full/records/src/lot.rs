@@ -13,7 +13,11 @@ use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
 };
-use medproof_core::{header::UnixMillis, identity::MemberId};
+use medproof_core::{
+    coverage::{LotKey, is_same_lot},
+    header::UnixMillis,
+    identity::MemberId,
+};
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -237,7 +241,7 @@ impl FhirResource {
 
     /// Returns true if the resource states this lot number.
     pub(crate) fn has_lot(&self, lot: &str) -> bool {
-        self.elements().any(|element| is_lot(&element.path) && same(&element.value, lot))
+        self.elements().any(|element| is_lot(&element.path) && is_same_lot(&element.value, lot))
     }
 
     /// Returns true if the resource refers to the lot. A resource without a pack code, such as a vaccine given by name
@@ -258,12 +262,8 @@ pub(crate) fn is_lot(path: &str) -> bool {
     matches!(path, "lotNumber" | "batch.lotNumber") || path.ends_with("].batch.lotNumber")
 }
 
-fn lot_tag(lot: &str) -> RecordTag {
-    RecordTag::Lot(normalize_lot(lot).to_ascii_uppercase())
-}
-
-fn same(one: &str, other: &str) -> bool {
-    normalize_lot(one).eq_ignore_ascii_case(&normalize_lot(other))
+pub(crate) fn lot_tag(lot: &str) -> RecordTag {
+    RecordTag::Lot(LotKey::new(lot))
 }
 
 /// Returns a record's lot number as the ledger would have it: without spaces, and with ASCII for the full-width characters

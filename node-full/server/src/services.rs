@@ -14,7 +14,7 @@ use medproof_pharmacy::{
     automation::{contracts, contracts::service::alerts::ContractAlerts},
     domain::{
         medicines::service::goods_events::GoodsEvents,
-        restrictions::{enforcement, restricted::RestrictedLots},
+        restrictions::{enforcement, notices, restricted::RestrictedLots},
         stock::{
             counted as bulk,
             inventory::service::{book, holds::HoldNotes, opened::OpenedPackList},
@@ -85,11 +85,14 @@ impl Services {
     #[expect(deprecated, reason = "the field keeps its released name")]
     pub fn new(node: Arc<Node>) -> Result<Self> {
         let rows: Arc<dyn RowStore> = Arc::<Ledger>::clone(node.ledger());
+        let audit = Arc::new(AuditLog::open(Arc::clone(&rows))?);
+        notices::migrate(&node)?;
+        suspects::service::migrate(&node)?;
         Ok(Self {
             events: replication::events(&node),
             accounts: AccountStore::new(Arc::clone(&rows)).with_failure_quota(node.config().api.limits.report),
             openid: OpenIdClient::new(node.config().login.clone()),
-            audit: Arc::new(AuditLog::open(Arc::clone(&rows))?),
+            audit,
             captures: Arc::new(CaptureService::new(Arc::clone(&node), Arc::clone(&rows))),
             house: Inventory::new(Arc::clone(&rows)),
             outbox: Outbox::new(Arc::clone(&node), Arc::clone(&rows)),

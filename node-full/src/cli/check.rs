@@ -221,8 +221,15 @@ fn local_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
     };
     let reasons = verdicts.iter().filter_map(|answer| answer.verdict.get("reasons")?.as_array()).flatten();
     let is_reason = |code: &Code| reasons.clone().any(|reason| reason == code.as_str());
-    if let Some(code) =
-        [Code::NodeNoticeRecalled, Code::NodeStockSimilarLot, Code::NodeStockHeld].into_iter().find(is_reason)
+    if let Some(code) = [
+        Code::NodeNoticeRecalled,
+        Code::NodeStockSuspect,
+        Code::NodeStockSimilarLot,
+        Code::NodeStockSimilarMedicine,
+        Code::NodeStockHeld,
+    ]
+    .into_iter()
+    .find(is_reason)
     {
         return Ok(Some(code));
     }

@@ -9,6 +9,7 @@ use super::{
     output::{CommandOutput, OutputMessage, Printer, Result},
     patient_bundle,
     patient_edit::{self, BedArgs, EditPatientArgs, MergePatientsArgs},
+    recall_patients,
     run_file::RunningNodeInfo,
     table::table,
 };
@@ -25,10 +26,7 @@ use medproof_pharmacy::domain::medicines::types::quantity::BaseUnit;
 use medproof_server::fhir::types::{Invitation, RemovedRecords};
 use serde::Deserialize;
 use serde_json::{Value, json, value::RawValue};
-use std::{
-    collections::BTreeMap,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
 /// Manage patients and their records, which never leave the hospital.
 #[derive(Debug, Subcommand)]
@@ -370,30 +368,25 @@ fn search_all(node: &NodeClient, kind: &str, query: &[(&str, &str)]) -> Result<V
 
 /// Lists the patients affected by a recall and what each received.
 fn with_lot(context: &CommandContext, node: &NodeClient, product: &str, lot: &str) -> Result<CommandOutput> {
-    let mut records =
-        search_all(node, "MedicationDispense", &[("medication.code", product), ("medication.lot-number", lot)])?;
-    records.extend(search_all(node, "Immunization", &[("vaccine-code", product), ("lot-number", lot)])?);
-    let mut given: BTreeMap<String, Vec<Value>> = BTreeMap::new();
-    for record in records {
-        let patient = [text(&record, "/subject/reference"), text(&record, "/patient/reference")].concat();
-        given.entry(patient).or_default().push(record);
-    }
+    let list = recall_patients::load(node, &[("product", product), ("lot", lot)])?;
     let (mut rows, mut patients) = (Vec::new(), Vec::new());
-    for (patient, records) in given {
-        let patient = node.get(&format!("/fhir/{patient}"), &[])?;
-        rows.extend(records.iter().map(|record| {
-            let [id, name, birth_date, _, number] = patient_cells(&patient);
-            let [record, day, _, quantity, status] = record_cells(record, context.output.language());
+    for found in &list.recipients {
+        rows.extend(found.doses.iter().map(|dose| {
+            let [id, name, birth_date, _, number] = patient_cells(&found.patient);
+            let [record, day, _, quantity, status] = record_cells(&dose.record, context.output.language());
+            let status = dose.doubt.map_or(status, |doubt| recall_patients::word(&context.output, doubt));
             [id, name, birth_date, number, day, quantity, status, record]
         }));
-        patients.push(json!({ "patient": patient, "records": records }));
+        let records: Vec<_> = found.doses.iter().map(|dose| &dose.record).collect();
+        patients.push(json!({ "patient": found.patient, "records": records, "is_possible": found.is_possible }));
     }
     if patients.is_empty() && ["unknown-lot", "unknown-product"].iter().any(|name| context.warnings.contains(name)) {
         // "0 patients" would reassure somebody who has mistyped the code or the lot.
         let line = context.output.phrase("note.lot-not-found", &[("product", &product), ("lot", &lot)]);
         return Ok(CommandOutput::lines(vec![line], json!({ "patients": patients })));
     }
-    let lines = table(&context.output, "columns.lot-patients", rows);
+    let mut lines = table(&context.output, "columns.lot-patients", rows);
+    lines.extend(recall_patients::without_patient(&context.output, list.totals.unwrap_or_default().without_patient));
     let message = OutputMessage::new("cli.patient.with-lot").with("count", patients.len()).with("lot", lot);
     Ok(CommandOutput { lines, ..CommandOutput::message(message, json!({ "patients": patients })) })
 }

@@ -7,6 +7,7 @@ use super::{
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
+    recall_letter::LetterCommand,
     recall_notice::NoticeCommand,
     recall_progress,
     table::table,
@@ -39,6 +40,9 @@ pub(crate) enum RecallCommand {
         #[arg(long)]
         no_answer: bool,
     },
+    /// Enter and follow recall letters with many medicines and batches.
+    #[command(subcommand)]
+    Letter(LetterCommand),
     /// Enter, list and lift recall notices for your own stock.
     #[command(subcommand)]
     Notice(NoticeCommand),
@@ -147,6 +151,7 @@ impl RecallCommand {
                     node.post("/v1/lots/distinct", &[], &BatchReference { product, lot })?,
                 ))
             }
+            Self::Letter(letter) => letter.perform(context, &node),
             Self::Notice(notice) => notice.perform(context, &node),
             Self::Add { measure, target, severity, depth, reason, cause, role, confirmation } => {
                 let output = &context.output;
@@ -170,7 +175,8 @@ impl RecallCommand {
                     sender.post("/v1/recalls", role.as_deref().map(|role| ("as", role)).as_slice(), &request)?;
                 let restriction: RecordedRestriction = typed(&receipt)?;
                 let mut lines = output.recorded(done, &[("target", &label)], receipt.clone())?.lines;
-                let affected = target.impact(&node)?;
+                let lot = target.lot.filter(|_| !context.warnings.contains("several-batches"));
+                let affected = RecallTargetArgs { lot, ..target }.impact(&node)?;
                 if restriction.cause_recorded == Some(false) {
                     lines.push(output.title(&OutputMessage::new("cli.cause-missing")));
                 }

@@ -84,7 +84,10 @@ fn changed(context: &CommandContext, node: &NodeClient, done: &str, response: Va
     let label = DisplayNameResolver::new(context).lot(&notice.product, notice.lot.as_deref());
     let mut lines = vec![output.phrase(done, &[("target", &label), ("id", &notice.id)])];
     lines.extend(is_pending.then(|| output.phrase("note.notice-pending", &[])));
-    if is_known && notice.lifted.is_none() && !output.is_json() {
+    if ["several-batches", "possibly-recalled"].iter().any(|name| context.warnings.contains(name)) {
+        let letter = node.get(&format!("/v1/recalls/letters/{}", notice.id), &[])?;
+        lines.extend(super::recall_letter_views::details(output, letter)?.lines);
+    } else if is_known && notice.lifted.is_none() && !output.is_json() {
         let target = RecallTargetArgs { product: notice.product, lot: notice.lot };
         lines.push(String::new());
         lines.extend(recall_progress::show(context, node, &target)?.lines);

@@ -6,17 +6,15 @@ use super::{
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
     recall::RecallTargetArgs,
-    stock_views,
+    recall_patients, stock_views,
     table::{local_time_ms, table},
 };
-use jiff::Timestamp;
 use medproof_pharmacy::workflows::recalls::types::{
     progress::Collection,
     reports::{ReportedRecall, ReportedRecalls},
 };
 use medproof_records::recall_topic;
 use medproof_server::recalls::types::progress::{RecallCounts, RecallProgress};
-use serde_json::json;
 
 /// Prints the progress of a recall, with one row for each holder and one for stock without serials.
 pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallTargetArgs) -> Result<CommandOutput> {
@@ -33,12 +31,17 @@ pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallT
         notes.extend(holder.patients.and_then(|patients| patients.unknown).map(|count| {
             output.phrase("note.recall-patient-unknown", &[("name", &labels.member(holder.member)), ("count", &count)])
         }));
+        let unnamed = holder.patients.and_then(|it| recall_patients::without_patient(output, it.without_patient?));
+        notes.extend(unnamed.map(|note| format!("{}: {note}", labels.member(holder.member))));
         if !holder.lost_dispensings.is_empty() {
             let lost = holder.lost_dispensings.into_iter();
             let lost = lost.map(|pack| [local_time_ms(pack.time_ms), pack.product, pack.lot, pack.serial]);
             notes.extend(table(output, "columns.lost-dispensings", lost));
         }
-        let patients = holder.patients.map(|patients| format!("{}/{}", patients.reached, patients.affected));
+        let patients = holder.patients.map(|patients| {
+            let more = patients.unknown.or(patients.without_patient).map_or("", |_| "+?");
+            format!("{}/{}{more}", patients.reached, patients.affected)
+        });
         let patients = patients.unwrap_or_else(|| output.phrase("word.not-reported", &[]));
         rows.push(cells(labels.member(holder.member), holder.packs, patients));
         let without_serials = holder.without_serials.filter(|counts| *counts != RecallCounts::default());
@@ -76,16 +79,8 @@ pub(super) fn record_call(
     is_reached: bool,
 ) -> Result<CommandOutput> {
     let RecallProgress { product, lot, .. } = typed(&target.get(node, PATH)?)?;
-    let call = json!({
-        "resourceType": "Communication",
-        "status": if is_reached { "completed" } else { "not-done" },
-        "subject": { "reference": format!("Patient/{patient}") },
-        "topic": { "text": recall_topic(&product, lot.as_deref()) },
-        "sent": format!("{:.3}", Timestamp::now()),
-    });
-    node.post_document("/fhir/Communication", &[], call.to_string().as_bytes())?;
-    let done = if is_reached { "done.patient-reached" } else { "done.patient-not-reached" };
-    context.output.note(&context.output.phrase(done, &[("patient", &patient)]));
+    let topics = [recall_topic(&product, lot.as_deref())];
+    context.output.note(&recall_patients::record_call(context, node, (patient, &topics), is_reached)?);
     show(context, node, target)
 }
 

@@ -71,7 +71,7 @@ fn lines(
         [
             name(output, line.names),
             line.product,
-            line.lot,
+            line.printed_lot.unwrap_or(line.lot),
             line.expiry,
             locations.of(line.ward),
             on_hand,

@@ -1,10 +1,13 @@
 //! Tests that every kind of stock follows the same rules.
 
+mod boxes;
 mod controlled;
 mod corrections;
 mod counter;
 mod guarantees;
 mod holds;
+mod letter_model;
+mod letters;
 mod medicines;
 mod model;
 mod prescription_suite;

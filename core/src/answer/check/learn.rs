@@ -21,7 +21,9 @@ pub(super) fn recalls_for<'a>(client: &'a Client, entry: &'a Entry) -> impl Iter
         let may_cover_lot = || match (&recall.lot, entry.lot()) {
             // The register's own spelling is exact. A current verdict applies its rules for letter case.
             (Some(recalled), Some(lot)) if entry.is_current() && entry.facts.ledger_lot().is_some() => recalled == lot,
-            (Some(recalled), Some(lot)) => recalled.eq_ignore_ascii_case(lot) || entry.facts.may_name_lot(recalled),
+            (Some(recalled), Some(lot)) => {
+                crate::coverage::is_same_lot(recalled, lot) || entry.facts.may_name_lot(recalled)
+            }
             _ => true,
         };
         (entry.products().contains(&recall.product) && may_cover_lot()) || pack.as_ref() == Some(&recall.product)

@@ -1,4 +1,5 @@
 //! Search terms for names, shared by the medicine search and the patient search.
 
 pub mod initials;
+pub mod medicine_keys;
 pub mod spelling;

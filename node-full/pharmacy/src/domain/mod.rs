@@ -5,6 +5,7 @@ pub mod alerts;
 pub mod catalogue;
 pub(crate) mod contract_checks;
 pub mod controlled;
+pub(crate) mod doses;
 pub mod leaflets;
 pub mod medicines;
 pub mod members;

@@ -3,6 +3,7 @@
 
 use medproof_basics::{code::Code, error::Result};
 use medproof_core::{
+    coverage::LotKey,
     identity::{PackId, ProductCode, Sscc},
     prove::{judge_own, scan_keys},
     scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse},
@@ -118,7 +119,12 @@ fn select_reading(
     if settled.verdict.reasons.contains(&codes::TYPED) {
         return Err(Problem::new(Code::IdentifierTyped));
     }
-    settled.reading.filter(|_| is_one).ok_or_else(|| Problem::new(Code::IdentifierScanAmbiguous))
+    let chosen = settled.reading.filter(|_| is_one).ok_or_else(|| Problem::new(Code::IdentifierScanAmbiguous))?;
+    // A recorded batch fits in any case, so prefer the case that was typed.
+    let values = |it: &ScanInterpretation| (it.target.clone(), it.lot.as_ref().map(LotKey::from), it.expiry);
+    let typed =
+        readings.iter().zip(&verdicts).find(|(reading, verdict)| fits(verdict) && values(reading) == values(&chosen));
+    Ok(typed.map_or(chosen, |(reading, _)| reading.clone()))
 }
 
 /// Returns the verdict that a client would reach for this parsed scan by verifying a proof.

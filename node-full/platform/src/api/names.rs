@@ -26,8 +26,13 @@ fn invalid_product(text: &str) -> Problem {
     }
 }
 
-/// Parses a lot number.
+/// Parses a lot number as it is printed, and returns its GS1 form.
 pub fn lot(text: &str) -> Result<Lot, Problem> {
+    medproof_core::coverage::gs1_lot(text).or_else(|_| issued_lot(text))
+}
+
+/// Parses the number of a lot that a member issues. It goes into barcodes, so it must have GS1's characters.
+pub fn issued_lot(text: &str) -> Result<Lot, Problem> {
     Lot::new(text).map_err(|error| invalid::opaque_text("lot", text, error))
 }
 

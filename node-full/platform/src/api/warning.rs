@@ -51,6 +51,10 @@ pub enum Warning {
     UnknownWard,
     /// The record says that a patient got stock that is recalled, on hold or expired. An alert has the reason.
     UnusableStock,
+    /// The text may be one batch, or a range or list. The recall covers both meanings.
+    SeveralBatches,
+    /// A recall may cover other stock too, such as another pack size. It is blocked until a pharmacist decides the task.
+    PossiblyRecalled,
 }
 
 impl Warning {

@@ -13,7 +13,12 @@ use medproof_basics::{
 impl RecordTransaction<'_> {
     /// Returns true if the index covers all resources.
     pub(crate) fn is_indexed(&self) -> Result<bool> {
-        Ok(BACKFILLED.contains(self.tx, &NAME.into())? && !CURSOR.contains(self.tx, &())?)
+        Ok(self.is_begun()? && !CURSOR.contains(self.tx, &())?)
+    }
+
+    /// Returns true if the pages are those of this release. An earlier release replaces them when it runs again.
+    fn is_begun(&self) -> Result<bool> {
+        Ok(BACKFILLED.contains(self.tx, &NAME.into())? && !BACKFILLED.contains(self.tx, &EARLIER_NAME.into())?)
     }
 
     /// Returns true if there are no resources, and no pages of an earlier index.
@@ -23,7 +28,8 @@ impl RecordTransaction<'_> {
 
     /// Does the next step of building the index, if there is one. Returns true once the index is complete.
     pub(crate) fn build_index(&self) -> Result<bool> {
-        if !BACKFILLED.contains(self.tx, &NAME.into())? {
+        if !self.is_begun()? {
+            self.discard_index()?;
             if !SealedSet(self).clear_some()? {
                 return Ok(false);
             }
@@ -45,7 +51,7 @@ impl RecordTransaction<'_> {
 
     /// Makes the next request build the index again.
     pub(crate) fn discard_index(&self) -> Result {
-        BACKFILLED.remove(self.tx, &NAME.into())
+        [NAME, EARLIER_NAME].into_iter().try_for_each(|name| BACKFILLED.remove(self.tx, &name.into()))
     }
 
     /// Returns the epoch of the index's root, or 0 without one.
@@ -61,7 +67,8 @@ impl RecordTransaction<'_> {
 
 /// The name of the backfill. Change it whenever resources get other terms, for example from new pinyin data, because
 /// entries are removed by computing them again.
-const NAME: &str = "record-index-1";
+const NAME: &str = "record-index-2";
+const EARLIER_NAME: &str = "record-index-1";
 
 /// The last indexed resource, while the index is being built.
 const CURSOR: Table<(), Option<ResourceId>> = Table::new("record-index-cursor");

@@ -15,15 +15,17 @@ use crate::{
     tables::RecordTransaction,
 };
 use medproof_basics::{error::Result, keyring::to_hex};
-use medproof_core::{hash::sha256, identity::MemberId};
+use medproof_core::{coverage::LotKey, hash::sha256, identity::MemberId};
 use sealed_set::{Changes, SealedSet};
 use std::collections::BTreeSet;
 
 /// A property by which the node finds records. Clients cannot search by it.
 #[derive(Clone, Debug)]
 pub(crate) enum RecordTag {
-    /// The record states this lot number, in upper case and without spaces.
-    Lot(String),
+    /// The record states this lot number.
+    Lot(LotKey),
+    /// The record's medicine has this search key and this lot number, which may be empty.
+    Medicine(String, LotKey),
     /// The record references this standalone medication.
     Medication(ResourceId),
     /// The record is a call to its patient.
@@ -76,6 +78,33 @@ impl RecordTransaction<'_> {
     ) -> Result<Vec<ResourceId>> {
         let from = after.map(|id| [id.to_bytes(), vec![0]].concat()).unwrap_or_default();
         self.ids_under(&tag.prefix(member), &from, limit)
+    }
+
+    /// Returns the records and medications with a search key whose lot number `is_wanted`. Skips over the other lots.
+    pub(crate) fn of_medicine(
+        &self,
+        member: MemberId,
+        key: &str,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Result<Vec<ResourceId>> {
+        let prefix = medicine_prefix(member, key);
+        let mut ids = Vec::new();
+        let mut wanted = None;
+        let mut next = Some(Vec::new());
+        while let Some(from) = next.take() {
+            SealedSet(self).scan(&prefix, &from, &mut |key| {
+                let (term, id) = decode(key)?;
+                let lot = term.get(prefix.len() - TERM_OFFSET..).unwrap_or_default();
+                if wanted.as_deref() == Some(lot) || is_wanted(&String::from_utf8_lossy(lot)) {
+                    wanted = Some(lot.to_vec());
+                    ids.push(id);
+                } else {
+                    next = Some([lot, &[TERM_END; MAX_TERM_BYTES]].concat());
+                }
+                Ok(next.is_none())
+            })?;
+        }
+        Ok(ids)
     }
 
     /// Returns one patient's records with a tag.
@@ -145,7 +174,11 @@ impl RecordTag {
     /// Returns the start of the tag's keys, up to the ID. The numbers are above those of [`SearchParameter`].
     fn prefix(&self, member: MemberId) -> Vec<u8> {
         let mut prefix = match self {
-            Self::Lot(lot) => term_prefix(member, 128, true, lot),
+            Self::Lot(lot) => term_prefix(member, 128, true, lot.as_str()),
+            Self::Medicine(key, lot) => {
+                let lot = lot.as_str().bytes().take(MAX_TERM_BYTES);
+                medicine_prefix(member, key).into_iter().chain(lot).collect()
+            }
             Self::Medication(id) => term_prefix(member, 129, true, &id.to_string()),
             Self::Call => term_prefix(member, 130, true, ""),
         };
@@ -154,12 +187,15 @@ impl RecordTag {
     }
 }
 
+fn medicine_prefix(member: MemberId, key: &str) -> Vec<u8> {
+    [term_prefix(member, 131, true, key), vec![0]].concat()
+}
+
 fn all_keys(member: MemberId, id: ResourceId, resource: &FhirResource) -> Vec<Vec<u8>> {
     let mut keys = term_keys(member, id, resource.search_terms());
-    if id.is_record() {
-        let call = (resource.kind() == FhirResourceType::Communication).then_some(RecordTag::Call);
-        keys.extend(resource.lot_tags().chain(call).map(|tag| [tag.prefix(member), id.to_bytes()].concat()));
-    }
+    let call = (resource.kind() == FhirResourceType::Communication).then_some(RecordTag::Call);
+    let tags = resource.lot_tags().chain(call).chain(resource.medicine_tags());
+    keys.extend(tags.map(|tag| [tag.prefix(member), id.to_bytes()].concat()));
     keys
 }
 

@@ -20,7 +20,7 @@ use medproof_pharmacy::{
         types::{BatchReference, LiftNoticeRequest},
         usability,
     },
-    workflows::recalls::{service, types::reports::BatchReferences},
+    workflows::recalls::service,
 };
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
@@ -34,9 +34,8 @@ pub(crate) async fn restrict(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (request, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-    let warning = service::unseen::record(app.submitter(), &call, &request).await?;
-    let done = service::apply(app.submitter(), &call, &request).await?;
-    Ok(warnings::attach(response::with_status(StatusCode::CREATED, &done), warning))
+    let (done, found) = service::single::restrict(app.submitter(), &call, request).await?;
+    Ok(warnings::attach(response::with_status(StatusCode::CREATED, &done), found))
 }
 
 /// Lists the restrictions in force.
@@ -90,7 +89,10 @@ pub(crate) async fn enter_notice(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(StatusCode::CREATED, &notices::enter(app.submitter(), context.caller()?, &request).await?))
+    let caller = context.caller()?;
+    let done = notices::enter(app.submitter(), caller, &request).await?;
+    let found = block_in_place(|| service::letters::warnings(&app.node, caller.member, &done.notice.id))?;
+    Ok(warnings::attach(response::with_status(StatusCode::CREATED, &done), found))
 }
 
 /// Lifts a recall notice.
@@ -137,6 +139,8 @@ pub(crate) async fn findings(
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let (BatchReferences { batches }, member) = (request::json(&context, &bytes)?, context.caller()?.member);
-    Ok(response::json(&block_in_place(|| service::patients::findings(&app.node, member, &batches))?))
+    let request = request::json(&context, &bytes)?;
+    Ok(response::json(&block_in_place(|| {
+        service::patients::answer(&app.node, &app.records, context.caller()?, &request)
+    })?))
 }

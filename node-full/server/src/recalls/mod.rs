@@ -1,6 +1,7 @@
 //! Recalls and other restrictions on lots and products.
 
 pub(crate) mod handlers;
+mod letters;
 pub(crate) mod routes;
 
 /// Recalls and other restrictions on lots and products.

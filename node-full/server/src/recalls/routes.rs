@@ -3,21 +3,24 @@
 use crate::{
     access::StaffRole::{Auditor, GoodsIn, Machine, Nurse, Patient, Pharmacist, Qa, Records, Regulator},
     http::{handler::on, route::Route},
-    recalls::handlers,
+    recalls::{handlers, letters},
 };
 use medproof_ledger::backup_health::BackupScope;
 use medproof_pharmacy::{
+    domain::restrictions::letters::types::{LetterAmendment, NewRecallLetter, RecallLetter},
     domain::restrictions::types::{
         BatchReference, LiftNoticeRequest, NewStockNotice, StockNoticeList, StockNoticeResult,
     },
     workflows::recalls::types::{
         NewRestriction, RecallImpact, RecordedRestriction, RestrictionList,
+        letters::{LetterDetails, LetterList, LetterPreview, LetterTable},
         progress::RecallProgress,
-        reports::{BatchReferences, HospitalFindings, ReportedRecalls},
+        recipients::RecipientList,
+        reports::{FindingsRequest, HospitalFindings, ReportedRecalls},
     },
 };
 use medproof_platform::{
-    permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE, LINK_CODES, REGULATE},
+    permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE, HANDLE_LETTERS, LINK_CODES, REGULATE, WRITE_RECORDS},
     submit::types::LedgerReceipt,
 };
 use medproof_rules::body::number;
@@ -41,6 +44,52 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns the progress of a recall for each holder")
         .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])
         .returns::<RecallProgress>(),
+    Route::get("/v1/recalls/letters", |method| on(method, letters::list))
+        .summary("Lists the member's recall letters, newest first")
+        .staff(ALL_STAFF)
+        .returns::<LetterList>(),
+    Route::post("/v1/recalls/letters", |method| on(method, letters::enter))
+        .summary("Enters a recall letter with many medicines and batches")
+        .allow(HANDLE_LETTERS)
+        .await_backup(BackupScope::Changes)
+        .body::<NewRecallLetter>()
+        .returns::<RecallLetter>(),
+    Route::post("/v1/recalls/preview", |method| on(method, letters::preview))
+        .summary("Shows how a recall letter is read and what it matches, and records nothing")
+        .allow(HANDLE_LETTERS)
+        .read_only()
+        .body::<NewRecallLetter>()
+        .returns::<LetterPreview>(),
+    Route::post("/v1/recalls/table", |method| on(method, letters::read_table))
+        .summary("Reads the lines of a recall letter from a workbook or a text table")
+        .allow(HANDLE_LETTERS)
+        .read_only()
+        .accepts(&["application/octet-stream"])
+        .returns::<LetterTable>(),
+    Route::get("/v1/recalls/letters/{id}", |method| on(method, letters::show))
+        .summary("Returns a recall letter with its stock and its numbers of patients")
+        .staff(ALL_STAFF)
+        .returns::<LetterDetails>(),
+    Route::post("/v1/recalls/letters/{id}/amend", |method| on(method, letters::amend))
+        .summary("Extends a recall letter, raises its class, or decides about a similar product")
+        .allow(HANDLE_LETTERS)
+        .await_backup(BackupScope::Changes)
+        .body::<LetterAmendment>()
+        .returns::<RecallLetter>(),
+    Route::post("/v1/recalls/letters/{id}/close", |method| on(method, letters::close))
+        .summary("Finishes the work on a recall letter, and keeps its goods blocked")
+        .allow(HANDLE_LETTERS)
+        .body::<LiftNoticeRequest>()
+        .returns::<RecallLetter>(),
+    Route::post("/v1/recalls/letters/{id}/lift", |method| on(method, letters::lift))
+        .summary("Lifts a recall letter and releases its goods")
+        .staff(&[Qa, Regulator])
+        .body::<LiftNoticeRequest>()
+        .returns::<RecallLetter>(),
+    Route::get("/v1/recalls/recipients", |method| on(method, letters::recipients))
+        .summary("Lists the patients of a recall letter, a batch, a product or a temperature alert")
+        .allow(WRITE_RECORDS)
+        .returns::<RecipientList>(),
     Route::get("/v1/recalls/notices", |method| on(method, handlers::list_notices))
         .summary("Lists the member's own recall notices, newest first")
         .staff(ALL_STAFF)
@@ -75,6 +124,6 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns the hospital's own recalls and expiry dates for a patient's batches")
         .staff(&[Patient, Nurse, Pharmacist, Records, Machine])
         .read_only()
-        .body::<BatchReferences>()
+        .body::<FindingsRequest>()
         .returns::<HospitalFindings>(),
 ];

@@ -1,7 +1,10 @@
 //! Finds likely typing errors in searches and patients. FHIR allows such requests, so the node only warns.
 
 use medproof_basics::{clock::format_day, error::Result, identifiers::named_products};
-use medproof_core::identity::{Day, MemberId, ProductCode};
+use medproof_core::{
+    coverage::is_same_lot,
+    identity::{Day, MemberId, ProductCode},
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_pharmacy::workflows::dispensing::service::{lost, reported};
 use medproof_platform::api::{problem::Problem, warning::Warning};
@@ -11,6 +14,16 @@ use medproof_records::{FhirSearch, PatientRecordStore, StoredResource};
 /// nothing.
 pub fn of_search(node: &Node, search: &FhirSearch) -> Result<Option<Warning>> {
     let (Some(code), Some(lot)) = (search.code(), search.lot()) else { return Ok(None) };
+    of_unknown(node, code, lot)
+}
+
+/// Returns the warnings of both [`of_search`] and [`of_lost_patients`], for a list of recipients.
+pub fn of_batch(node: &Node, member: MemberId, code: &str, lot: Option<&str>) -> Result<Vec<Warning>> {
+    let unknown = lot.map(|lot| of_unknown(node, code, lot)).transpose()?.flatten();
+    Ok(unknown.into_iter().chain(of_lost(node, member, code, lot)?).collect())
+}
+
+fn of_unknown(node: &Node, code: &str, lot: &str) -> Result<Option<Warning>> {
     let view = node.view();
     let (index, mut warning) = (LedgerIndex::new(&view), Warning::UnknownProduct);
     let named = products_in(code);
@@ -23,7 +36,7 @@ pub fn of_search(node: &Node, search: &FhirSearch) -> Result<Option<Warning>> {
     }
     for named in named {
         let Some((product, _)) = index.product(&named)? else { continue };
-        if index.lots(&product)?.iter().any(|known| known.lot.as_str().eq_ignore_ascii_case(lot.trim())) {
+        if index.lots(&product)?.iter().any(|known| is_same_lot(known.lot.as_str(), lot)) {
             return Ok(None);
         }
         warning = Warning::UnknownLot;
@@ -33,9 +46,13 @@ pub fn of_search(node: &Node, search: &FhirSearch) -> Result<Option<Warning>> {
 
 /// Warns if a search by medicine cannot find all patients, because a recovery lost some.
 pub fn of_lost_patients(node: &Node, member: MemberId, search: &FhirSearch) -> Result<Option<Warning>> {
+    search.code().map_or(Ok(None), |code| of_lost(node, member, code, search.lot()))
+}
+
+fn of_lost(node: &Node, member: MemberId, code: &str, lot: Option<&str>) -> Result<Option<Warning>> {
     let view = node.view();
-    for product in search.code().map(products_in).unwrap_or_default() {
-        if !lost::list(&LedgerIndex::new(&view), member, &product, search.lot())?.is_empty() {
+    for product in products_in(code) {
+        if !lost::list(&LedgerIndex::new(&view), member, &product, lot)?.is_empty() {
             return Ok(Some(Warning::PatientUnknown));
         }
     }

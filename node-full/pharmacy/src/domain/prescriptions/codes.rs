@@ -35,7 +35,7 @@ pub fn set(node: &Node, member: MemberId, new: &CodeMapping) -> Result<CodeMappi
     Ok(mapping)
 }
 
-pub(super) fn find(
+pub(crate) fn find(
     rows: &impl Readable,
     member: MemberId,
     system: &str,

@@ -1,14 +1,15 @@
 //! Applies [`Usability`] to events on packs and cases, for the restrictions that the ledger's rules cannot see.
 
 use super::{
+    boxes,
     notices::covering,
     spoiled,
-    usability::{Purpose, Restriction, Usability},
+    usability::{Purpose, RecalledSerials, Restriction, Usability},
 };
 use medproof_basics::error::{NodeError, Result};
 use medproof_core::{
     event::EventKind,
-    identity::{Lot, MemberId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode},
 };
 use medproof_ledger::{
     index::LedgerIndex,
@@ -17,7 +18,7 @@ use medproof_ledger::{
 };
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::{Act, number};
-use std::collections::HashMap;
+use std::collections::{HashMap, hash_map::Entry};
 
 /// The checks for one kind of event. It caches each batch's restrictions, because an event can name 10,000 packs.
 pub(crate) struct EventCheck<'a> {
@@ -26,6 +27,7 @@ pub(crate) struct EventCheck<'a> {
     member: MemberId,
     kind: EventKind,
     batches: HashMap<(ProductCode, Lot), Vec<Restriction>>,
+    serials: HashMap<ProductCode, RecalledSerials>,
 }
 
 /// Fails if `member` has a recall notice in force for the lot or its product. `product` may be any code of the product,
@@ -55,7 +57,14 @@ pub fn check_act(node: &Node, index: &LedgerIndex<'_>, member: MemberId, act: &A
 
 impl<'a> EventCheck<'a> {
     pub(crate) fn new(node: &'a Node, index: LedgerIndex<'a>, member: MemberId, kind: EventKind) -> Self {
-        Self { index, usability: Usability::new(node, index, member), member, kind, batches: HashMap::new() }
+        Self {
+            index,
+            usability: Usability::new(node, index, member),
+            member,
+            kind,
+            batches: HashMap::new(),
+            serials: HashMap::new(),
+        }
     }
 
     /// Returns the reason why the event must not name the item. Returning and destroying always stay possible.
@@ -71,18 +80,42 @@ impl<'a> EventCheck<'a> {
                 {
                     return Ok(Some(Restriction::Hold));
                 }
+                if let Some(found) = self.of_box(pack)? {
+                    return Ok(Some(found));
+                }
                 let Some(leaf) = self.index.lot_of(pack)? else { return Ok(None) };
                 return self.of_batch(&pack.product, &leaf.lot, true);
             }
         };
         let mut found = Vec::new();
+        let mut has_recalled_serials = false;
         for (product, lot, _) in self.index.contents(unit)? {
+            has_recalled_serials |= !self.serials_of(&product)?.is_empty();
             found.push(self.of_batch(&product, &lot, false)?);
+        }
+        if has_recalled_serials {
+            for pack in self.index.packs_in(unit)? {
+                found.extend(self.of_box(&pack)?.map(Some));
+            }
         }
         // A unit cannot be opened in transit, so refusing a mixed one would also block its other goods. Its recalled packs
         // stay in quarantine.
         let is_mixed_arrival = self.kind == number::RECEIVE && found.contains(&None);
         Ok(found.into_iter().flatten().next().filter(|_| !is_mixed_arrival))
+    }
+
+    fn of_box(&mut self, pack: &PackId) -> Result<Option<Restriction>> {
+        if self.purpose() == Some(Purpose::HandOut) && boxes::is_suspect(&self.index, self.member, pack)? {
+            return Ok(Some(Restriction::Hold));
+        }
+        Ok(self.serials_of(&pack.product)?.find(&pack.serial).cloned())
+    }
+
+    fn serials_of(&mut self, product: &ProductCode) -> Result<&RecalledSerials> {
+        Ok(match self.serials.entry(product.clone()) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(new) => new.insert(self.usability.recalled_serials(product)?),
+        })
     }
 
     /// Returns the first restriction that forbids the event. The rules check a loose pack's own lot and product, and

@@ -1,26 +1,27 @@
-//! Keeps the ledger in line with the recalls that only a member knows of: its notices, and recalls under a code that it has
+//! Keeps the ledger in line with the recalls that only a member knows of: its letters, and recalls under a code that it has
 //! linked. Their packs stay in quarantine, and their batches stay published, until the recall ends.
 //!
 //! The work is derived from the ledger's state, so it resumes after a crash and also finds packs that arrive later.
 
 use super::{
     holds::{self, Hold},
+    letters::{
+        medicines::MedicineFinder,
+        orders, store,
+        types::{LetterKind, LetterStatus, RecallLetter},
+    },
     lookalikes::{self, LookalikeSearch},
     notices,
     publication::{self, Batch},
     restricted::{self, RestrictedLots},
-    types::StockNotice,
-    usability::Usability,
+    usability::{Restriction, Usability},
 };
 use crate::domain::medicines::service::links;
 use medproof_basics::{
     db::{Scope, Table},
     error::Result,
 };
-use medproof_core::{
-    identity::{Lot, MemberId, PackId, ProductCode},
-    leaf::{State, StateCode},
-};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::{
     index::{LedgerIndex, StockEntry, StockStatus},
     node::Node,
@@ -33,7 +34,7 @@ use medproof_platform::{
 };
 use medproof_rules::body::{RecallReason, Severity, number};
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     time::{Duration, Instant},
 };
 use tokio::{task::block_in_place, time::timeout};
@@ -79,16 +80,55 @@ pub(super) async fn attempt<E: Into<Problem>>(work: impl Future<Output = std::re
     })
 }
 
-/// Enforces one notice. Returns true once the ledger is in line.
-pub(super) async fn enforce_notice(submitter: Submitter<'_>, member: MemberId, notice: &StockNotice) -> Result<bool> {
-    if let Some(batch) = lookalikes::of_notice(notice) {
-        block_in_place(|| lookalikes::store(submitter.node, member, &batch))?;
+/// Enforces one letter, as far as a request may wait for that. Returns true once the ledger is in line.
+pub(crate) async fn enforce_letter(submitter: Submitter<'_>, member: MemberId, letter: &RecallLetter) -> bool {
+    let Submitter { node, .. } = submitter;
+    attempt(async {
+        block_in_place(|| lookalikes::of_letter(letter).iter().try_for_each(|it| lookalikes::store(node, member, it)))?;
+        let mut is_done = enforce_packs_and_orders(submitter, member, letter).await?;
+        for (batch, details) in block_in_place(|| noticed(node, member, std::slice::from_ref(letter)))? {
+            is_done &= enforce(submitter, &batch, details).await?;
+        }
+        Ok::<_, Problem>(is_done)
+    })
+    .await
+}
+
+/// Quarantines the packs that a letter recalls by their serials, and publishes the letter of an issuer or regulator.
+async fn enforce_packs_and_orders(
+    submitter: Submitter<'_>,
+    member: MemberId,
+    letter: &RecallLetter,
+) -> std::result::Result<bool, Problem> {
+    let Submitter { node, .. } = submitter;
+    if letter.kind != LetterKind::Notice {
+        orders::publish(submitter, member, &letter.id).await?;
     }
+    if letter.lines.iter().all(|line| line.serials().next().is_none()) {
+        return Ok(true);
+    }
+    let _guard = node.db().mutex(NoticeRelease::PENDING.name(), &member).lock_owned().await;
     let mut is_done = true;
-    for (batch, details) in block_in_place(|| noticed(submitter.node, member, std::slice::from_ref(notice)))? {
-        is_done &= enforce(submitter, &batch, details).await?;
+    for packs in block_in_place(|| recalled_packs(node, member, &letter.id))?.chunks(holds::BATCH_SIZE) {
+        is_done &= holds::quarantine(submitter, member, packs, Hold::Notice).await?;
     }
     Ok(is_done)
+}
+
+/// Lists the packs on the ledger that a letter recalls by their serials, unless it has been lifted meanwhile.
+fn recalled_packs(node: &Node, member: MemberId, id: &str) -> Result<Vec<PackId>> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let letter = store::require(&view, member, id)?;
+    let mut packs = BTreeSet::new();
+    for line in letter.lines.iter().filter(|_| letter.status != LetterStatus::Lifted) {
+        for product in MedicineFinder::new(index, member).named(line)? {
+            for serial in line.serials() {
+                packs.extend(index.canonical_pack(&PackId { product: product.clone(), serial })?);
+            }
+        }
+    }
+    Ok(Vec::from_iter(packs))
 }
 
 /// Releases the packs of the member's lifted notices. Returns true once none is left.
@@ -114,7 +154,9 @@ impl Job for NoticeRelease<'_> {
         let node = self.0.node;
         let is_pack_recalled = |index: &LedgerIndex<'_>, pack: &PackId| {
             let Some(leaf) = index.lot_of(pack)? else { return Ok(false) };
-            is_recalled(node, index, &(*member, pack.product.clone(), leaf.lot))
+            let serials = Usability::new(node, *index, *member).recalled_serials(&pack.product)?;
+            Ok(serials.find(&pack.serial).is_some_and(Restriction::is_recall)
+                || is_recalled(node, index, &(*member, pack.product.clone(), leaf.lot))?)
         };
         let is_done = holds::release(self.0, *member, is_pack_recalled).await?;
         for batch in publication::published(node, *member)? {
@@ -129,7 +171,8 @@ impl Job for NoticeRelease<'_> {
 async fn enforce_all(submitter: Submitter<'_>, member: MemberId, checked: &mut CheckedStock) -> Result {
     let node = submitter.node;
     let mut recalls = block_in_place(|| recalled_under_links(node, member))?;
-    recalls.extend(block_in_place(|| noticed(node, member, &notices::in_force(&node.view(), member)?))?);
+    let letters = block_in_place(|| store::in_force(&node.view(), member))?;
+    recalls.extend(block_in_place(|| noticed(node, member, &letters))?);
     let mut has_ended = false;
     for batch in publication::published(node, member)?.iter().filter(|batch| !recalls.contains_key(batch)) {
         has_ended |= !is_recalled(node, &LedgerIndex::new(&node.view()), batch)?;
@@ -149,6 +192,11 @@ async fn enforce_all(submitter: Submitter<'_>, member: MemberId, checked: &mut C
                 Ok(true) => drop(checked.insert(batch, stock)),
                 unfinished => result = result.and(unfinished.map(drop)),
             }
+        }
+    }
+    for letter in &letters {
+        if let Err(problem) = enforce_packs_and_orders(submitter, member, letter).await {
+            tracing::error!(code = problem.code(), "the ledger lags behind a recall letter");
         }
     }
     result
@@ -180,14 +228,12 @@ fn is_recalled(node: &Node, index: &LedgerIndex<'_>, (member, product, lot): &Ba
     Ok(restrictions.iter().any(|restriction| restriction.is_recall() && !restriction.is_direct()))
 }
 
-fn noticed(node: &Node, member: MemberId, notices: &[StockNotice]) -> Result<Recalls> {
+fn noticed(node: &Node, member: MemberId, letters: &[RecallLetter]) -> Result<Recalls> {
     let view = node.view();
     let mut recalls = Recalls::new();
-    for notice in notices {
-        let severity = Severity::from_number(notice.severity).unwrap_or(Severity::NotStated);
-        let reason = RecallReason::from_number(notice.cause).unwrap_or(RecallReason::NotStated);
-        for (product, lots) in notices::scope(&LedgerIndex::new(&view), member, notice)? {
-            recalls.extend(lots.into_iter().map(|lot| ((member, product.clone(), lot), (severity, reason))));
+    for letter in letters.iter().filter(|letter| letter.kind == LetterKind::Notice) {
+        for (product, lots) in publication::covered(&LedgerIndex::new(&view), member, &letter.lines)? {
+            recalls.extend(lots.into_iter().map(|lot| ((member, product.clone(), lot), letter.class_and_cause())));
         }
     }
     Ok(recalls)
@@ -217,10 +263,12 @@ fn recalled_under_links(node: &Node, member: MemberId) -> Result<Recalls> {
 /// Lists a product's recalled or withdrawn lots. `None` stands for the whole product.
 fn recalled_lots(rows: &Projected, product: &ProductCode) -> Result<Vec<Option<Lot>>> {
     let index = rows.index();
-    let is_recall = |state: StateCode| matches!(state.known(), Some(State::Recalled | State::Withdrawn));
-    let mut lots = Vec::from_iter(index.product(product)?.filter(|(_, leaf)| is_recall(leaf.state)).map(|_| None));
+    let mut lots =
+        Vec::from_iter(index.product(product)?.filter(|(_, leaf)| restricted::is_recalled(leaf.state)).map(|_| None));
     for lot in restricted::of_product(rows, product)? {
-        lots.extend(index.lot(product, &lot)?.filter(|leaf| is_recall(leaf.state)).map(|leaf| Some(leaf.lot)));
+        lots.extend(
+            index.lot(product, &lot)?.filter(|leaf| restricted::is_recalled(leaf.state)).map(|leaf| Some(leaf.lot)),
+        );
     }
     Ok(lots)
 }

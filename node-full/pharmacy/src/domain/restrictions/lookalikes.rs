@@ -3,12 +3,11 @@
 //! Finding them searches all medicines, which is too slow for each dispensing. So they are stored when a recall appears.
 
 use super::{
-    notices,
+    letters::{store as letters, types::RecallLetter},
     restricted::{self, RestrictedLots},
-    types::StockNotice,
 };
 use crate::domain::medicines::service::{links, own};
-use medproof_basics::{db::Table, error::Result, identifiers::parse_product};
+use medproof_basics::{db::Table, error::Result};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     log::LeafIndex,
@@ -82,15 +81,21 @@ pub(crate) fn questions(index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec
     Ok(pairs)
 }
 
-/// Lists the restricted lots on the ledger and the member's notices. `rows` must include [`RestrictedLots`].
+/// Lists the restricted lots on the ledger and the member's letters. `rows` must include [`RestrictedLots`].
 pub(crate) fn restricted_batches(rows: &Projected, member: MemberId) -> Result<BTreeSet<RestrictedBatch>> {
     let on_ledger = restricted::all(rows)?.into_iter().map(|(product, lot)| (product, Some(lot)));
-    Ok(on_ledger.chain(notices::in_force(rows, member)?.iter().filter_map(of_notice)).collect())
+    Ok(on_ledger.chain(letters::in_force(rows, member)?.iter().flat_map(of_letter)).collect())
 }
 
-/// Returns the batch that a notice names.
-pub(super) fn of_notice(notice: &StockNotice) -> Option<RestrictedBatch> {
-    Some((parse_product(&notice.product)?, notice.lot.as_deref().and_then(|lot| Lot::new(lot).ok())))
+/// Lists the batches that a letter names. A wider rule stands for the whole medicine.
+pub(super) fn of_letter(letter: &RecallLetter) -> Vec<RestrictedBatch> {
+    let mut batches = Vec::new();
+    for line in &letter.lines {
+        let mut lots: Vec<_> = line.batches().map(Some).collect();
+        lots.extend((lots.len() < line.rules.len()).then_some(None));
+        batches.extend(line.codes().flat_map(|product| lots.iter().map(move |lot| (product.clone(), lot.clone()))));
+    }
+    batches
 }
 
 /// A member, a code, and the restricted medicine that it looks like.

@@ -1,11 +1,14 @@
-//! The reasons why stock must not be used: recalls, a member's own recall notices, holds and expiry.
+//! The reasons why stock must not be used: recalls, a member's own recall letters, holds and expiry.
 
 pub mod blocking;
+pub(crate) mod boxes;
 pub mod enforcement;
 pub mod holds;
+pub mod letters;
 pub(crate) mod lookalikes;
+pub(crate) mod matching;
 pub mod notices;
-mod publication;
+pub(crate) mod publication;
 pub mod restricted;
 pub(crate) mod spoiled;
 pub mod stock_holds;

@@ -1,44 +1,42 @@
-//! Recall notices that a hospital enters for its own stock.
+//! Recall notices of one product and one batch. Each is a [letter](super::letters) of one line.
 
-use super::{enforcement, enforcement::NoticeRelease, publication, types::Publication};
-use crate::domain::{
-    medicines::service::links,
-    restrictions::types::{NewStockNotice, NoticeLifting, StockNotice, StockNoticeList, StockNoticeResult},
+use super::{
+    enforcement,
+    letters::{
+        self,
+        medicines::MedicineFinder,
+        reading::read_unattended,
+        store,
+        types::{LetterChange, LetterChangeKind, LetterKind, LetterStatus, LineRule, NewRecallLetter, RecallLetter},
+    },
+    matching::{Hit, Matcher},
+    publication,
+    types::{NewStockNotice, NoticeLifting, Publication, StockNotice, StockNoticeList, StockNoticeResult},
 };
 use medproof_basics::{
     caller::Caller,
     code::Code,
     db::{Json, Readable, Table, Transaction},
     error,
-    error::NodeError,
-    identifiers::parse_product,
-    keyring::{random, to_hex},
-    text::check_name,
 };
 use medproof_core::identity::{Lot, MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::{
-    api::{
-        invalid, names,
-        names::{parameter, product_text},
-        problem::Problem,
-    },
-    job::Job,
-    submit::Submitter,
-};
-use medproof_rules::body::{RecallReason, Severity};
+use medproof_platform::{api::problem::Problem, submit::Submitter};
+use medproof_rules::body::RecallDepth;
 use tokio::task::block_in_place;
 
-/// Stores a notice, quarantines the member's packs and publishes it. Entering the same notice again returns the first.
+/// Stores a notice, quarantines the member's packs and publishes it. Entering the same notice again returns the first,
+/// and may raise its class.
 pub async fn enter(
     submitter: Submitter<'_>,
     caller: &Caller,
     new: &NewStockNotice,
 ) -> Result<StockNoticeResult, Problem> {
-    let notice = block_in_place(|| draft(submitter.node, caller, new))?;
-    let notice = submitter.node.db().write(caller.member, |tx| store(tx, caller.member, notice))?;
-    let is_done = enforcement::attempt(enforcement::enforce_notice(submitter, caller.member, &notice)).await;
-    result(submitter.node, caller.member, notice, is_done)
+    let Submitter { node, .. } = submitter;
+    let letter = block_in_place(|| draft(node, caller, new))?;
+    let letter = node.db().write(caller.member, |tx| save_once(tx, node, caller, letter))?;
+    let is_done = enforcement::enforce_letter(submitter, caller.member, &letter).await;
+    result(node, caller.member, &letter, is_done)
 }
 
 /// Lifts a notice and releases the packs that were quarantined for it.
@@ -48,77 +46,33 @@ pub async fn lift(
     id: &str,
     reason: &str,
 ) -> Result<StockNoticeResult, Problem> {
-    let (reason, time_ms) = (text("reason", reason)?, submitter.node.clock().now().0);
-    let lifting = NoticeLifting { reason, by: caller.subject.clone(), time_ms };
-    let notice = submitter.node.db().write(caller.member, |tx| store_lifting(tx, caller.member, id, lifting))?;
-    let is_done = enforcement::attempt(enforcement::release(submitter, caller.member)).await;
-    result(submitter.node, caller.member, notice, is_done)
+    // The caller has seen one batch, and must not release the others unawares.
+    let letter = store::require(&submitter.node.view(), caller.member, id)?;
+    if as_notices(&letter).len() != 1 {
+        return Err(medproof_platform::api::invalid::parameter("id").because("invalid.letter-not-notice"));
+    }
+    let (letter, is_done) = letters::lift(submitter, caller, id, reason).await?;
+    result(submitter.node, caller.member, &letter, is_done)
 }
 
 /// Returns one page of the member's notices, newest first, including the lifted ones.
 pub fn list(node: &Node, member: MemberId, before: Option<&str>) -> error::Result<StockNoticeList> {
-    let rows = &node.view();
-    let cursor = before.map(|id| (member, id.to_owned()));
-    let page = NOTICES.under(rows, &member).descending().after(cursor.as_ref()).limit(PAGE_SIZE + 1).values();
-    let mut notices = page.collect::<error::Result<Vec<_>>>()?;
-    let has_more = notices.len() > PAGE_SIZE;
-    notices.truncate(PAGE_SIZE);
-    for notice in &mut notices {
-        notice.publication = publication_of(node, member, notice)?;
+    let view = node.view();
+    let mut notices = Vec::<StockNotice>::new();
+    for letter in store::newest(&view, member, before, false) {
+        if notices.len() >= PAGE_SIZE {
+            return Ok(StockNoticeList { next: notices.last().map(|notice| notice.id.clone()), notices });
+        }
+        let letter = letter?;
+        let publication = publication::of_notice(node, member, &letter)?;
+        notices.extend(as_notices(&letter).into_iter().map(|notice| StockNotice { publication, ..notice }));
     }
-    let next = notices.last().filter(|_| has_more).map(|notice| notice.id.clone());
-    Ok(StockNoticeList { notices, next })
+    Ok(StockNoticeList { notices, next: None })
 }
 
 /// Returns the member's notices in force.
 pub fn in_force(rows: &impl Readable, member: MemberId) -> error::Result<Vec<StockNotice>> {
-    IN_FORCE.under(rows, &member).values().map(|id| NOTICES.require(rows, &(member, id?))).collect()
-}
-
-/// Returns true if the member has any notice in force.
-pub(crate) fn has_any(rows: &impl Readable, member: MemberId) -> error::Result<bool> {
-    Ok(IN_FORCE.under(rows, &member).first()?.is_some())
-}
-
-/// Returns the notice with this ID.
-pub(crate) fn find(node: &Node, member: MemberId, id: &str) -> error::Result<StockNotice> {
-    let notice = NOTICES.require(&node.view(), &(member, id.to_owned()))?;
-    Ok(StockNotice { publication: publication_of(node, member, &notice)?, ..notice })
-}
-
-/// Returns the ID of a notice in force for a lot or for its whole medicine. `product` may be any code of the medicine.
-pub(crate) fn covering(
-    index: &LedgerIndex<'_>,
-    member: MemberId,
-    (product, lot): (&ProductCode, Option<&Lot>),
-) -> error::Result<Option<String>> {
-    let notices = of_products(index, member, &links::products(index, member, product)?)?;
-    let covers = |number: &str| number.is_empty() || lot.is_some_and(|lot| lot.as_str().eq_ignore_ascii_case(number));
-    Ok(notices.into_iter().find(|(number, _)| covers(number)).map(|(_, id)| id))
-}
-
-/// Lists the batch number and the ID of each notice in force for these products. A notice for a whole product has an
-/// empty number, and comes last.
-pub(super) fn of_products(
-    index: &LedgerIndex<'_>,
-    member: MemberId,
-    products: &[ProductCode],
-) -> error::Result<Vec<(String, String)>> {
-    let mut found = Vec::new();
-    if !has_any(index.view(), member)? {
-        return Ok(found);
-    }
-    for product in products {
-        // A notice may name a code that became an alias after the notice was entered.
-        for code in index.aliases(product)?.into_iter().chain([product.clone()]) {
-            for row in IN_FORCE.under(index.view(), &(member, code)) {
-                let ((_, _, number), id) = row?;
-                found.push((number, id));
-            }
-        }
-    }
-    found.sort_by_key(|(number, _)| number.is_empty());
-    Ok(found)
+    Ok(store::in_force(rows, member)?.iter().flat_map(as_notices).collect())
 }
 
 /// Returns the products on the ledger that a notice covers under the member's links, each with the covered lots.
@@ -127,138 +81,145 @@ pub fn scope(
     member: MemberId,
     notice: &StockNotice,
 ) -> error::Result<Vec<(ProductCode, Vec<Lot>)>> {
-    let (product, lot) = target(notice)?;
-    let mut scope = Vec::new();
-    for product in links::products(index, member, &product)? {
-        if index.product(&product)?.is_some() {
-            scope.push((product.clone(), matching_lots(index, &product, lot.as_ref())?));
-        }
-    }
-    Ok(scope)
+    publication::covered(index, member, &store::require(index.view(), member, &notice.id)?.lines)
 }
 
-/// Returns the state on the ledger of the batches that a notice covers.
-fn publication_of(node: &Node, member: MemberId, notice: &StockNotice) -> error::Result<Publication> {
-    if notice.lifted.is_some() {
-        return Ok(Publication::Unpublished);
-    }
+/// Copies the notices of earlier releases to letters. Their rows stay as they are.
+pub fn migrate(node: &Node) -> error::Result {
     let view = node.view();
-    let index = LedgerIndex::new(&view);
-    publication::state(node, &index, member, &scope(&index, member, notice)?)
+    for row in EARLIER_NOTICES.all(&view) {
+        let ((member, id), notice) = row?;
+        if store::find(&view, member, &id)?.is_some() {
+            continue;
+        }
+        let finder = MedicineFinder::new(LedgerIndex::new(&view), member);
+        let line =
+            read_unattended(&finder, &notice.product, notice.lot.as_deref()).map_err(|_| EARLIER_NOTICES.damaged())?;
+        let StockNotice { severity, cause, issuer, reference, entered_by, time_ms, lifted, .. } = notice;
+        let change = |NoticeLifting { reason, by, time_ms }| LetterChange {
+            kind: LetterChangeKind::Lifted,
+            detail: reason,
+            by,
+            time_ms,
+        };
+        let letter = RecallLetter {
+            id,
+            status: if lifted.is_some() { LetterStatus::Lifted } else { LetterStatus::Open },
+            issuer,
+            reference,
+            severity,
+            cause,
+            depth: RecallDepth::Patients as u8,
+            entered_by,
+            time_ms,
+            lines: vec![line],
+            changes: Vec::from_iter(lifted.map(change)),
+            ..RecallLetter::default()
+        };
+        node.db().write(member, |tx| store::save(tx, member, &letter))?;
+    }
+    Ok(())
 }
 
-/// Returns the lots of a product that equal `lot` apart from case, or all lots for `None`. Lot numbers on paper are
-/// often typed in the wrong case.
+/// Returns the ID of a letter that covers a lot or its whole medicine. `product` may be any code of the medicine.
+pub(crate) fn covering(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    (product, lot): (&ProductCode, Option<&Lot>),
+) -> error::Result<Option<String>> {
+    let matcher = Matcher::new(*index, member);
+    Ok(matcher.hits(&matcher.goods(product, lot)?)?.into_iter().find(Hit::is_certain).map(|hit| hit.letter))
+}
+
+/// Returns a product's spellings of `lot` on the ledger, or all of its lots for `None`.
 pub(crate) fn matching_lots(
     index: &LedgerIndex<'_>,
     product: &ProductCode,
     lot: Option<&Lot>,
 ) -> error::Result<Vec<Lot>> {
-    let lots = index.lot_numbers_of(product)?.into_iter();
-    Ok(lots.filter(|known| lot.is_none_or(|lot| lot.as_str().eq_ignore_ascii_case(known.as_str()))).collect())
+    Ok(index.lot_numbers_of(product)?.into_iter().filter(|known| lot.is_none_or(|lot| lot.is_same(known))).collect())
 }
 
 /// Validates a request, and spells its product and lot as the ledger does.
-fn draft(node: &Node, caller: &Caller, new: &NewStockNotice) -> Result<StockNotice, Problem> {
-    let (product, lot) = (names::product(new.product.trim())?, new.lot.as_deref().map(str::trim).map(names::lot));
+fn draft(node: &Node, caller: &Caller, new: &NewStockNotice) -> Result<RecallLetter, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    let product = index.product(&product)?.map_or(product, |(canonical, _)| canonical);
-    let mut lot = lot.transpose()?;
-    if lot.is_some()
-        && let [known] = matching_lots(&index, &product, lot.as_ref())?.as_slice()
+    let mut line = read_unattended(&MedicineFinder::new(index, caller.member), &new.product, new.lot.as_deref())?;
+    let batch = line.codes().next().zip(Lot::new(&line.text).ok());
+    if let Some((product, lot)) = batch
+        && let [known] = matching_lots(&index, &product, Some(&lot))?.as_slice()
     {
-        lot = Some(known.clone());
+        line.text = known.as_str().into();
     }
-    Severity::from_number(new.severity).ok_or_else(|| parameter("severity"))?;
-    RecallReason::from_number(new.cause).ok_or_else(|| parameter("cause"))?;
-    let (time_ms, suffix) = (node.clock().now().0, random()?);
-    Ok(StockNotice {
-        id: format!("{time_ms:012x}-{}", to_hex(suffix.get(..4).unwrap_or_default())),
-        product: product_text(&product),
-        lot: lot.map(|lot| lot.as_str().to_owned()),
-        severity: new.severity,
-        cause: new.cause,
-        issuer: text("issuer", &new.issuer)?,
-        reference: new.reference.as_deref().map(|reference| text("reference", reference)).transpose()?,
-        entered_by: caller.subject.clone(),
-        time_ms,
-        lifted: None,
-        publication: Publication::Unpublished,
-    })
+    let NewStockNotice { severity, cause, issuer, reference, .. } = new.clone();
+    let kind = Some(LetterKind::Notice);
+    let head = NewRecallLetter { kind, issuer, reference, severity, cause, ..NewRecallLetter::default() };
+    let letter = RecallLetter { lines: vec![line], ..letters::draft(node, caller, &head)? };
+    letters::require_issuer(&letter).map(|()| letter)
 }
 
-fn store(tx: &Transaction<'_>, member: MemberId, notice: StockNotice) -> Result<StockNotice, Problem> {
-    let (product, lot) = target(&notice)?;
-    let target = target_key(member, &product, lot.as_ref());
-    if let Some(id) = IN_FORCE.get(tx, &target)? {
-        let known = NOTICES.require(tx, &(member, id))?;
-        let is_same = (known.severity, known.cause, &known.issuer, &known.reference)
-            == (notice.severity, notice.cause, &notice.issuer, &notice.reference);
-        return if is_same { Ok(known) } else { Err(Problem::new(Code::NodeNoticeExists).extra("notice", known.id)) };
-    }
-    if IN_FORCE.under(tx, &member).total()? >= MAX_IN_FORCE {
-        return Err(parameter("product").because("invalid.notice-count").with("max", MAX_IN_FORCE));
-    }
-    IN_FORCE.insert(tx, &target, &notice.id)?;
-    NOTICES.insert(tx, &(member, notice.id.clone()), &notice)?;
-    Ok(notice)
-}
-
-fn store_lifting(
+fn save_once(
     tx: &Transaction<'_>,
-    member: MemberId,
-    id: &str,
-    lifting: NoticeLifting,
-) -> error::Result<StockNotice> {
-    let key = (member, id.to_owned());
-    let mut notice = NOTICES.get(tx, &key)?.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
-    if notice.lifted.is_none() {
-        notice.lifted = Some(lifting);
-        let (product, lot) = target(&notice)?;
-        NOTICES.insert(tx, &key, &notice)?;
-        IN_FORCE.remove(tx, &target_key(member, &product, lot.as_ref()))?;
-        NoticeRelease::PENDING.insert(tx, &member, &notice.id)?;
+    node: &Node,
+    caller: &Caller,
+    mut letter: RecallLetter,
+) -> Result<RecallLetter, Problem> {
+    let line = letter.lines.first().cloned().unwrap_or_default();
+    let in_force = store::lines_with(tx, caller.member, line.products.concat())?;
+    if let Some(entry) =
+        in_force.iter().find(|entry| entry.kind == LetterKind::Notice && entry.line.rules == line.rules)
+        && let mut known = store::require(tx, caller.member, &entry.letter)?
+        && as_notices(&known).len() == 1
+    {
+        let is_same =
+            (known.cause, &known.issuer, &known.reference) == (letter.cause, &letter.issuer, &letter.reference);
+        if !is_same || known.raise(node, caller, letter.severity).is_err() {
+            return Err(Problem::new(Code::NodeNoticeExists).extra("notice", known.id));
+        }
+        letter = known;
     }
-    Ok(notice)
+    store::save(tx, caller.member, &letter)?;
+    Ok(letter)
 }
 
-fn result(node: &Node, member: MemberId, mut notice: StockNotice, is_done: bool) -> Result<StockNoticeResult, Problem> {
+/// Lists a hospital's letter with one entry for each product and rule. A line from one batch field stays one entry.
+fn as_notices(letter: &RecallLetter) -> Vec<StockNotice> {
+    let lifting = letter.changes.iter().find(|change| change.kind == LetterChangeKind::Lifted).cloned();
+    let lifted = lifting.map(|LetterChange { detail, by, time_ms, .. }| NoticeLifting { reason: detail, by, time_ms });
+    let mut notices = Vec::new();
+    for line in letter.lines.iter().filter(|_| letter.kind == LetterKind::Notice) {
+        let lots: Vec<_> = if line.is_unconfirmed {
+            vec![Some(line.text.clone())]
+        } else {
+            line.rules.iter().map(|rule| (*rule != LineRule::All).then(|| rule.to_string())).collect()
+        };
+        for (product, lot) in line.products.iter().flat_map(|product| lots.iter().map(move |lot| (product, lot))) {
+            notices.push(StockNotice {
+                id: letter.id.clone(),
+                product: product.clone(),
+                lot: lot.clone(),
+                severity: letter.severity,
+                cause: letter.cause,
+                issuer: letter.issuer.clone(),
+                reference: letter.reference.clone(),
+                entered_by: letter.entered_by.clone(),
+                time_ms: letter.time_ms,
+                lifted: lifted.clone(),
+                publication: Publication::Unpublished,
+            });
+        }
+    }
+    notices
+}
+
+fn result(node: &Node, member: MemberId, letter: &RecallLetter, is_done: bool) -> Result<StockNoticeResult, Problem> {
+    let mut notice = as_notices(letter).pop().ok_or_else(|| Problem::new(Code::RequestNotFound))?;
     let is_known = scope(&LedgerIndex::new(&node.view()), member, &notice)?.iter().any(|(_, lots)| !lots.is_empty());
-    notice.publication = publication_of(node, member, &notice)?;
+    notice.publication = publication::of_notice(node, member, letter)?;
     Ok(StockNoticeResult { notice, is_known, is_pending: !is_done })
 }
 
-fn text(name: &str, text: &str) -> Result<String, Problem> {
-    let text = text.trim();
-    check_name(name, text)?;
-    match text.chars().count() {
-        0 => Err(invalid::missing(name)),
-        1..=MAX_TEXT_CHARS => Ok(text.to_owned()),
-        _ => Err(parameter(name).because("invalid.notice-text").with("max", MAX_TEXT_CHARS)),
-    }
-}
+/// The notices that earlier releases stored, by member and ID.
+const EARLIER_NOTICES: Table<(MemberId, String), Json<StockNotice>> = Table::new("notice");
 
-fn target(notice: &StockNotice) -> error::Result<(ProductCode, Option<Lot>)> {
-    let lot = notice.lot.as_deref().map(Lot::new).transpose().map_err(|_| damaged())?;
-    Ok((parse_product(&notice.product).ok_or_else(damaged)?, lot))
-}
-
-fn target_key(member: MemberId, product: &ProductCode, lot: Option<&Lot>) -> (MemberId, ProductCode, String) {
-    let lot = lot.map(|lot| lot.as_str().to_ascii_uppercase()).unwrap_or_default();
-    (member, product.clone(), lot)
-}
-
-fn damaged() -> NodeError {
-    NOTICES.damaged()
-}
-
-/// Notices by member and ID. IDs sort by time.
-const NOTICES: Table<(MemberId, String), Json<StockNotice>> = Table::new("notice");
-
-/// The IDs of the notices in force, by product and lot in upper case. The lot is empty for a whole product.
-const IN_FORCE: Table<(MemberId, ProductCode, String), String> = Table::new("notice-in-force");
-
-const MAX_IN_FORCE: usize = 2_000;
-const MAX_TEXT_CHARS: usize = 200;
 const PAGE_SIZE: usize = 200;

@@ -1,6 +1,14 @@
 //! Makes a member's recall provable: it reports the batch, and marks the packs that it has dispensed.
 
-use super::{holds, types::Publication};
+use super::{
+    holds,
+    letters::{
+        medicines::MedicineFinder,
+        types::{LetterKind, LetterLine, LetterStatus, RecallLetter},
+    },
+    matching::Matcher,
+    types::Publication,
+};
 use medproof_basics::{db::Table, error::Result};
 use medproof_core::{
     hash::Digest,
@@ -61,8 +69,36 @@ pub(super) fn published(node: &Node, member: MemberId) -> Result<Vec<Batch>> {
     PUBLISHED.under(&node.view(), &member).keys().collect()
 }
 
+/// Lists the products on the ledger that the lines are about under the member's links, each with the covered lots.
+pub(crate) fn covered(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    lines: &[LetterLine],
+) -> Result<Vec<(ProductCode, Vec<Lot>)>> {
+    let mut covered = Vec::new();
+    for line in lines {
+        for product in MedicineFinder::new(*index, member).named(line)? {
+            if index.product(&product)?.is_some() {
+                let lots = Matcher::new(*index, member).covered_lots(&product, &line.scopes())?;
+                covered.push((product, lots));
+            }
+        }
+    }
+    Ok(covered)
+}
+
+/// Returns the state on the ledger of the known batches in a hospital's letter.
+pub(crate) fn of_notice(node: &Node, member: MemberId, letter: &RecallLetter) -> Result<Publication> {
+    if letter.status == LetterStatus::Lifted || letter.kind != LetterKind::Notice {
+        return Ok(Publication::Unpublished);
+    }
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    state(node, &index, member, &covered(&index, member, &letter.lines)?)
+}
+
 /// Returns how far the ledger shows the member's recall of these lots.
-pub(super) fn state(
+fn state(
     node: &Node,
     index: &LedgerIndex<'_>,
     member: MemberId,

@@ -6,7 +6,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     identity::{Lot, ProductCode},
-    leaf::{Leaf, State},
+    leaf::{Leaf, State, StateCode},
     log::LeafIndex,
 };
 use medproof_ledger::index::LedgerIndex;
@@ -50,6 +50,11 @@ pub(super) fn all(rows: &Projected) -> Result<Vec<(ProductCode, Lot)>> {
 /// Returns true for the states in which a lot or product must not be used.
 pub(crate) const fn is_restricted(state: Option<State>) -> bool {
     matches!(state, Some(State::Recalled | State::Withdrawn | State::Quarantined | State::Locked))
+}
+
+/// Returns true for a recall or a withdrawal.
+pub(crate) fn is_recalled(state: StateCode) -> bool {
+    matches!(state.known(), Some(State::Recalled | State::Withdrawn))
 }
 
 const LOTS: Table<(ProductCode, Lot), ()> = Table::new("restricted-lot");

@@ -11,6 +11,7 @@ use medproof_basics::{
     keyring::to_hex,
 };
 use medproof_core::{
+    coverage::is_same_lot,
     hash::sha256,
     header::UnixMillis,
     identity::{Lot, MemberId, PackId, ProductCode},
@@ -32,6 +33,9 @@ pub struct StoredHold {
     /// The product code and the serial of the counted box that was scanned for it.
     #[serde(default)]
     pub(crate) pack: Option<(String, String)>,
+    /// The product code and the serial of the box that a patient has brought back.
+    #[serde(default)]
+    pub(crate) returned_box: Option<(String, String)>,
     /// The IDs of the holds whose units are among this one's.
     #[serde(default)]
     pub(crate) includes: Vec<String>,
@@ -82,6 +86,7 @@ impl StoredHold {
             lot: None,
             part: None,
             pack: None,
+            returned_box: None,
             includes: Vec::new(),
             covered_all: false,
             reason,
@@ -172,7 +177,7 @@ pub(super) fn covers_batch(
     for product in products {
         for hold in HOLDS.under(rows, &(member, product.clone())).values() {
             let StoredHold { lot: held, part, .. } = hold?;
-            if part.is_none() && held.is_none_or(|held| held.eq_ignore_ascii_case(lot.as_str())) {
+            if part.is_none() && held.is_none_or(|held| is_same_lot(&held, lot.as_str())) {
                 return Ok(true);
             }
         }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 pub struct NewStockNotice {
     /// The product's code.
     pub product: String,
-    /// The lot, in any case; without it, the whole product.
+    /// The lot, in any case; without it, the whole product. A text that may be a range or list blocks both meanings.
     pub lot: Option<String>,
     /// The recall class: 1 is the most serious, 3 the least, 0 means unspecified.
     #[serde(default)]
@@ -91,7 +91,7 @@ pub struct StockNoticeResult {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct StockNoticeList {
-    /// The notices on this page, at most 200.
+    /// The notices on this page. A letter has one for each product and rule, and a page ends with the letter that reaches 200.
     pub notices: Vec<StockNotice>,
     /// The `before` value for the next page; null if there is none.
     pub next: Option<String>,

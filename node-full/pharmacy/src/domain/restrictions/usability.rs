@@ -1,24 +1,32 @@
 //! Decides whether a member may use a batch. Every route that receives, moves, hands out or reports stock asks here.
 //!
-//! A restriction applies under every code of the medicine, and to batch numbers in any case. A number that differs from a
-//! restricted one only in hyphens is unusable until a person has decided. So is a batch whose number is recalled under
-//! a code that looks like the same medicine.
+//! A restriction applies under every code of the medicine. Goods that it possibly covers are unusable until a person has
+//! decided: a similar batch number, another pack size, or a code that looks like the same medicine.
 
-use super::{lookalikes, notices, stock_holds, types::UnusableReason};
+use super::{
+    boxes,
+    letters::types::LineRule,
+    lookalikes,
+    matching::{self, Goods, Hit, Matcher},
+    restricted::is_recalled,
+    stock_holds,
+    types::UnusableReason,
+};
 use crate::domain::medicines::service::{links, own};
 use medproof_basics::{
     code::Code,
-    db::Table,
     error::{NodeError, Result},
     messages::{self, Language},
 };
 use medproof_core::{
-    identity::{Day, Lot, MemberId, ProductCode},
+    coverage::{Coverage, LotKey, RecallScope, gs1_lot},
+    identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
     leaf::{Leaf, MemberState, RecordedProduct, State, StateCode},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
 use medproof_rules::{RefusedObjectKind, Rule};
+use std::collections::HashMap;
 
 /// The checks of one member's stock against one state of the ledger.
 #[derive(Clone, Copy)]
@@ -49,11 +57,11 @@ pub enum Restriction {
         /// False if it was found under a linked code or another spelling, which the rules do not see.
         is_direct: bool,
     },
-    /// The member's recall notice with this ID covers it.
+    /// The member's recall letter with this ID covers it.
     Notice(String),
-    /// The batch with this similar number is restricted.
+    /// A restriction of this similar batch, or this rule of a letter, possibly covers it.
     SimilarLot(String),
-    /// The batch is recalled under a code that may be the same medicine.
+    /// The batch is recalled under a code, name or approval number that may be the same medicine.
     SimilarMedicine,
     /// The member has put the whole batch or medicine on hold.
     Hold,
@@ -62,6 +70,20 @@ pub enum Restriction {
         /// False if only the local day or the member's own date makes it so.
         is_direct: bool,
     },
+}
+
+/// The restrictions of single packs, by their serials in upper case.
+#[derive(Default)]
+pub(crate) struct RecalledSerials(HashMap<String, Restriction>);
+
+impl RecalledSerials {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn find(&self, serial: &Serial) -> Option<&Restriction> {
+        self.0.get(&serial.as_str().to_ascii_uppercase())
+    }
 }
 
 impl<'a> Usability<'a> {
@@ -81,55 +103,91 @@ impl<'a> Usability<'a> {
 
     /// Lists every reason why the batch must not be used.
     pub fn restrictions(&self, product: &ProductCode, lot: &Lot) -> Result<Vec<Restriction>> {
-        let mut found = self.under_known_codes(product, lot)?;
-        for other in lookalikes::undecided(&self.index, self.member, product)? {
-            if self.under_known_codes(&other, lot)?.iter().any(Restriction::is_recall) {
-                found.push(Restriction::SimilarMedicine);
-                break;
-            }
-        }
-        Ok(found)
-    }
-
-    fn under_known_codes(&self, product: &ProductCode, lot: &Lot) -> Result<Vec<Restriction>> {
-        let mut found = Vec::new();
-        let products = links::products(&self.index, self.member, product)?;
-        for (position, product) in products.iter().enumerate() {
-            for (number, state) in self.restricted_lots(product, lot)? {
-                let is_direct = position == 0 && number == *lot;
-                found.extend(match compare(lot, number.as_str()) {
-                    Likeness::Same => Some(Restriction::Ledger { state, level: RefusedObjectKind::Lot, is_direct }),
-                    Likeness::Similar => self.undecided(&products, lot, number.as_str())?,
-                    Likeness::Different => None,
-                });
-            }
-            found.extend(self.product_state(product, position == 0)?);
-        }
-        for (number, id) in notices::of_products(&self.index, self.member, &products)? {
-            found.extend(match compare(lot, &number) {
-                _ if number.is_empty() => Some(Restriction::Notice(id)),
-                Likeness::Same => Some(Restriction::Notice(id)),
-                Likeness::Similar => self.undecided(&products, lot, &number)?,
-                Likeness::Different => None,
-            });
-        }
-        if stock_holds::covers_batch(self.index.view(), self.member, &products, lot)? {
-            found.push(Restriction::Hold);
-        }
-        found.extend(self.expired(&products, lot)?);
-        Ok(found)
+        self.restrictions_of_record(product, Some(lot))
     }
 
     /// Like [`Self::restrictions`], for a patient's record. Without a batch, only those of the whole medicine apply.
     pub fn restrictions_of_record(&self, product: &ProductCode, lot: Option<&Lot>) -> Result<Vec<Restriction>> {
-        if let Some(lot) = lot {
-            return self.restrictions(product, lot);
+        self.restrictions_of(&self.matcher().goods(product, lot)?)
+    }
+
+    /// Lists every reason why the goods must not be used. The certain ones come first.
+    pub(crate) fn restrictions_of(&self, goods: &Goods) -> Result<Vec<Restriction>> {
+        let mut found = self.under_known_codes(goods)?;
+        let product = goods.products.first().filter(|_| goods.lot.is_some());
+        for other in product.map(|it| lookalikes::undecided(&self.index, self.member, it)).transpose()?.iter().flatten()
+        {
+            let products = links::products(&self.index, self.member, other)?;
+            if self.under_known_codes(&Goods { products, ..goods.clone() })?.iter().any(Restriction::is_recall) {
+                found.push(Restriction::SimilarMedicine);
+            }
         }
+        let has_recall = found.iter().any(Restriction::is_recall);
+        found.retain(|restriction| !(has_recall && restriction.is_question()));
+        found.sort_by_key(Restriction::is_question);
+        found.dedup();
+        Ok(found)
+    }
+
+    /// Fails if this very box is a suspect, or recalled by its serial.
+    pub(crate) fn require_box(&self, pack: &PackId) -> std::result::Result<(), Problem> {
+        if boxes::is_suspect(&self.index, self.member, pack)? {
+            return Err(Problem::new(Code::NodeStockSuspect));
+        }
+        self.recalled_serials(&pack.product)?.find(&pack.serial).map_or(Ok(()), |found| Err(found.problem()))
+    }
+
+    /// Reads the recalled serials of a medicine once, for checking many packs.
+    pub(crate) fn recalled_serials(&self, product: &ProductCode) -> Result<RecalledSerials> {
+        let mut serials = RecalledSerials::default();
+        for (entry, is_named) in self.matcher().lines(&self.matcher().goods(product, None)?)? {
+            let restriction = if is_named { Restriction::Notice(entry.letter) } else { Restriction::SimilarMedicine };
+            for serial in entry.line.serials() {
+                serials.0.entry(serial.as_str().to_ascii_uppercase()).or_insert_with(|| restriction.clone());
+            }
+        }
+        Ok(serials)
+    }
+
+    /// Fails if a recalled box may be among the counted ones, so that staff must scan each box.
+    pub(crate) fn require_no_recalled_box(&self, product: &ProductCode, lot: &Lot) -> std::result::Result<(), Problem> {
+        let hits = self.serial_hits(&self.matcher().goods(product, Some(lot))?.units(None))?;
+        hits.first()
+            .map_or(Ok(()), |hit| Err(Problem::new(Code::NodeStockScanNeeded).extra("notice", hit.letter.as_str())))
+    }
+
+    pub(crate) const fn matcher(&self) -> Matcher<'a> {
+        Matcher::new(self.index, self.member)
+    }
+
+    fn serial_hits(&self, goods: &Goods) -> Result<Vec<Hit>> {
+        Ok(self.matcher().hits(goods)?.into_iter().filter(|hit| matches!(hit.rule, LineRule::Serial { .. })).collect())
+    }
+
+    fn under_known_codes(&self, goods: &Goods) -> Result<Vec<Restriction>> {
         let mut found = Vec::new();
-        for (position, product) in links::products(&self.index, self.member, product)?.iter().enumerate() {
+        for (position, product) in goods.products.iter().enumerate() {
+            for (number, state) in
+                goods.lot.as_ref().map(|lot| self.restricted_lots(product, lot)).transpose()?.unwrap_or_default()
+            {
+                let is_direct = position == 0 && goods.lot.as_ref() == Some(&number);
+                found.extend(match self.matcher().coverage(goods, &RecallScope::Lot((&number).into()))? {
+                    Coverage::Covered => Some(Restriction::Ledger { state, level: RefusedObjectKind::Lot, is_direct }),
+                    Coverage::Possibly => Some(Restriction::SimilarLot(number.as_str().into())),
+                    Coverage::NotCovered => None,
+                });
+            }
             found.extend(self.product_state(product, position == 0)?);
         }
-        found.extend(notices::covering(&self.index, self.member, (product, None))?.map(Restriction::Notice));
+        let hits = self.matcher().hits(goods)?.into_iter();
+        found.extend(
+            hits.filter(|hit| goods.lot.is_some() || hit.coverage == Coverage::Covered).map(Restriction::of_hit),
+        );
+        if let Some(lot) = &goods.lot {
+            let is_held = stock_holds::covers_batch(self.index.view(), self.member, &goods.products, lot)?;
+            found.extend(is_held.then_some(Restriction::Hold));
+            found.extend(self.expired(&goods.products, lot)?);
+        }
         Ok(found)
     }
 
@@ -153,22 +211,20 @@ impl<'a> Usability<'a> {
         }
     }
 
-    /// Lists the restricted lots of a product that may match `lot`, without reading its other lots.
+    /// Lists the restricted lots of a product that may match `lot`. Its other lots are rarely read.
     fn restricted_lots(&self, product: &ProductCode, lot: &Lot) -> Result<Vec<(Lot, StateCode)>> {
-        let text = lot.as_str();
-        let spellings =
-            [text.to_ascii_uppercase(), text.to_ascii_lowercase(), text.to_ascii_uppercase().replace('-', "")];
         let mut numbers = vec![lot.clone()];
         let others: Vec<Lot> = match self.index.stored_leaf(&self.index.paths().product(product))? {
             Some(Leaf::RecordedProduct(leaf)) if leaf.restricted.len() >= RecordedProduct::MAX_RESTRICTED => {
                 self.index.lot_numbers_of(product)?
             }
             Some(Leaf::RecordedProduct(leaf)) => leaf.restricted.into_iter().map(|(_, number)| number).collect(),
-            Some(_) => Vec::new(),
+            Some(_) if self.matcher().is_registered(product, lot)? => Vec::new(),
+            Some(_) => self.index.lot_numbers_of(product)?,
             None => return Ok(Vec::new()),
         };
-        for number in others.into_iter().chain(spellings.iter().filter_map(|text| Lot::new(text).ok())) {
-            if compare(lot, number.as_str()) != Likeness::Different && !numbers.contains(&number) {
+        for number in others.into_iter().chain(own::spellings(lot)) {
+            if LotKey::from(&number).coverage(&lot.into()) != Coverage::NotCovered && !numbers.contains(&number) {
                 numbers.push(number);
             }
         }
@@ -178,12 +234,6 @@ impl<'a> Usability<'a> {
             restricted.extend(leaf.filter(|leaf| !is_active(leaf.state)).map(|leaf| (leaf.lot, leaf.state)));
         }
         Ok(restricted)
-    }
-
-    fn undecided(&self, products: &[ProductCode], lot: &Lot, similar: &str) -> Result<Option<Restriction>> {
-        let Some(product) = products.first() else { return Ok(None) };
-        let key = (self.member, product.clone(), lot.clone(), similar.to_ascii_uppercase());
-        Ok((!DISTINCT_LOTS.contains(self.index.view(), &key)?).then(|| Restriction::SimilarLot(similar.to_owned())))
     }
 
     fn expired(&self, products: &[ProductCode], lot: &Lot) -> Result<Option<Restriction>> {
@@ -197,10 +247,11 @@ impl<'a> Usability<'a> {
 
 /// Reads the batch number in a patient's record. Another system may write it in ways that the ledger never has.
 pub fn lot_in_record(text: &str) -> Option<Lot> {
-    Lot::new(&medproof_records::normalize_lot(text)).ok()
+    gs1_lot(text.trim()).ok()
 }
 
-/// Stores that a batch is none of the restricted ones whose numbers are now similar to its own.
+/// Stores that a batch is outside the restrictions that now possibly cover it. Without any, stores that its counted
+/// stock has none of the recalled boxes.
 pub fn declare_distinct(
     node: &Node,
     member: MemberId,
@@ -210,17 +261,34 @@ pub fn declare_distinct(
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let product = links::canonical(&index, product)?;
-    let restrictions = Usability::new(node, index, member).restrictions(&product, lot)?;
-    node.db().write(member, |tx| {
-        for restriction in restrictions {
-            let Restriction::SimilarLot(similar) = restriction else { continue };
-            DISTINCT_LOTS.insert(tx, &(member, product.clone(), lot.clone(), similar.to_ascii_uppercase()), &())?;
-        }
-        Ok(())
-    })
+    let usability = Usability::new(node, index, member);
+    let goods = usability.matcher().goods(&product, Some(lot))?.units(None);
+    let serials: Vec<_> = usability.serial_hits(&goods)?.iter().map(|hit| hit.rule.to_string()).collect();
+    let mut rules = Vec::new();
+    for restriction in usability.restrictions(&product, lot)? {
+        let Restriction::SimilarLot(rule) = restriction else { continue };
+        rules.push(rule.to_ascii_uppercase());
+    }
+    let mut rules = if rules.is_empty() { serials } else { rules }.into_iter();
+    Ok(node.db().write(member, |tx| {
+        rules.try_for_each(|rule| matching::rule_out(tx, (member, product.clone(), lot.clone()), rule))
+    })?)
 }
 
 impl Restriction {
+    pub(crate) fn of_hit(hit: Hit) -> Self {
+        match hit.coverage {
+            _ if !hit.is_named => Self::SimilarMedicine,
+            Coverage::Covered => Self::Notice(hit.letter),
+            _ => Self::SimilarLot(hit.rule.to_string()),
+        }
+    }
+
+    /// Returns true if it lasts only until a pharmacist decides.
+    pub(crate) const fn is_question(&self) -> bool {
+        matches!(self, Self::SimilarLot(_) | Self::SimilarMedicine)
+    }
+
     /// Returns true if the rules themselves refuse a pack of the batch for this reason.
     pub const fn is_direct(&self) -> bool {
         matches!(self, Self::Ledger { is_direct: true, .. } | Self::Expired { is_direct: true })
@@ -234,7 +302,7 @@ impl Restriction {
     /// Returns true for a recall or withdrawal, whether on the ledger or by a notice.
     pub fn is_recall(&self) -> bool {
         match self {
-            Self::Ledger { state, .. } => matches!(state.known(), Some(State::Recalled | State::Withdrawn)),
+            Self::Ledger { state, .. } => is_recalled(*state),
             other => matches!(other, Self::Notice(_)),
         }
     }
@@ -273,33 +341,6 @@ impl Restriction {
     }
 }
 
-/// The relation of two batch numbers.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Likeness {
-    Same,
-    Similar,
-    Different,
-}
-
-/// Returns true if two batch numbers differ in hyphens, and in nothing else but case.
-pub(crate) fn is_similar(lot: &Lot, other: &Lot) -> bool {
-    compare(lot, other.as_str()) == Likeness::Similar
-}
-
-fn compare(lot: &Lot, other: &str) -> Likeness {
-    let bare = |text: &str| text.replace('-', "");
-    if lot.as_str().eq_ignore_ascii_case(other) {
-        Likeness::Same
-    } else if bare(lot.as_str()).eq_ignore_ascii_case(&bare(other)) {
-        Likeness::Similar
-    } else {
-        Likeness::Different
-    }
-}
-
 fn is_active(state: StateCode) -> bool {
     state == State::Active.into()
 }
-
-/// The batches that a person has told apart from a restricted one, whose number is the last part, in upper case.
-const DISTINCT_LOTS: Table<(MemberId, ProductCode, Lot, String), ()> = Table::new("lot-distinct");

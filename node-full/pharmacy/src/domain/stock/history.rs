@@ -12,7 +12,7 @@ pub(crate) fn has_had(
     product: &ProductCode,
     lot: Option<&Lot>,
 ) -> Result<bool> {
-    let is_batch = |other: &Lot| lot.is_none_or(|lot| lot.as_str().eq_ignore_ascii_case(other.as_str()));
+    let is_batch = |other: &Lot| lot.is_none_or(|lot| lot.is_same(other));
     Ok(journal::received_lots(index.view(), member, product)?.iter().any(is_batch)
         || index.stock(Some(product), None)?.iter().any(|row| row.member == member && is_batch(&row.lot)))
 }

@@ -102,6 +102,9 @@ pub struct BatchSummary {
     pub info: Option<MedicineInfo>,
     /// The batch number.
     pub lot: String,
+    /// The batch number as printed, if it has characters that `lot` cannot have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub printed_lot: Option<String>,
     /// The expiry date, `YYYY-MM-DD`. Empty for a batch that was recalled before anybody received it.
     pub expiry: String,
     /// Whether the expiry date has passed.

@@ -30,6 +30,7 @@ use crate::domain::{
     trade::service::orders::{self, index::Orders},
 };
 use medproof_core::{
+    coverage::LotKey,
     hash::Digest,
     header::UnixMillis,
     identity::{MemberId, ProductCode},
@@ -309,5 +310,5 @@ pub(super) const fn position(row: &CardRow) -> Position {
 pub(super) type Post<'a> = dyn FnMut(&BatchKey, Option<&PriceHistory>, Posting<'_>) -> Result<(), Problem> + 'a;
 
 fn batch_key(key: &StockKey, contents: PackContents) -> BatchKey {
-    (key.lot.as_str().to_ascii_uppercase(), contents.size())
+    (LotKey::from(&key.lot).as_str().into(), contents.size())
 }

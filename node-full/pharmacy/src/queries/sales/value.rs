@@ -11,7 +11,10 @@ use crate::domain::{
     stock::inventory::service::balance::{BalanceQuery, Period, name_with_strength},
 };
 use medproof_basics::{clock::format_day, identifiers::product_text};
-use medproof_core::identity::{Day, Lot, MemberId, ProductCode};
+use medproof_core::{
+    coverage::is_same_lot,
+    identity::{Day, Lot, MemberId, ProductCode},
+};
 use medproof_ledger::node::Node;
 use medproof_platform::api::problem::Problem;
 use std::collections::BTreeMap;
@@ -68,7 +71,7 @@ pub fn lacks_cost(node: &Node, member: MemberId, product: &ProductCode, lot: Opt
     let books = Books::open(node, member, Period::new(node, Some(Day(0)), None)?, Some(product))?;
     let Some(medicine) = books.medicines.keys().next() else { return Ok(false) };
     let mut figures = figures(&books, &mut MedicineHistory::until_opening(&books, medicine)?)?;
-    figures.retain(|(number, _), _| lot.is_none_or(|lot| lot.as_str().eq_ignore_ascii_case(number)));
+    figures.retain(|(number, _), _| lot.is_none_or(|lot| is_same_lot(lot.as_str(), number)));
     Ok(figures
         .values()
         .any(|row| [row.purchases, row.sales, row.losses, row.closing].iter().any(|sum| sum.missing > 0)))

@@ -17,6 +17,7 @@ use medproof_basics::{
     },
 };
 use medproof_core::{
+    coverage::LotKey,
     identity::{Lot, PackId, ProductCode, Serial, Sscc},
     leaf::Leaf,
 };
@@ -76,8 +77,9 @@ fn first<T>(name: &str, mut matches: Vec<T>, truncated: &mut Vec<String>) -> Vec
 
 /// Returns the lots whose number contains `code`, shortest first, so that an exact match leads.
 fn batches<'a>(lots: &'a [(ProductCode, Lot)], code: &str) -> Vec<&'a (ProductCode, Lot)> {
-    let code = code.to_ascii_uppercase();
-    let mut found: Vec<_> = lots.iter().filter(|(_, lot)| lot.as_str().to_ascii_uppercase().contains(&code)).collect();
+    let wanted = LotKey::new(code);
+    let mut found: Vec<_> =
+        lots.iter().filter(|(_, lot)| LotKey::from(lot).as_str().contains(wanted.as_str())).collect();
     found.sort_by_key(|(_, lot)| lot.as_str().len());
     found
 }

@@ -20,6 +20,7 @@ use crate::domain::{
 };
 use medproof_basics::identifiers::product_text;
 use medproof_core::{
+    coverage::LotKey,
     identity::{Lot, MemberId},
     log::LeafIndex,
 };
@@ -43,7 +44,7 @@ pub fn read(
     page: Page,
 ) -> Result<StockCard, Problem> {
     let book = StockBook::open(node, member)?;
-    let is_listed = |other: &Lot| lot.is_none_or(|lot| lot.as_str().eq_ignore_ascii_case(other.as_str()));
+    let is_listed = |other: &Lot| lot.is_none_or(|lot| lot.is_same(other));
     let (mut rows, mut balances, mut units) = (Vec::new(), BTreeMap::<_, i64>::new(), Vec::<PackContents>::new());
     for code in links::products(&book.index(), member, &canonical(&book.index(), product)?)? {
         for (key, _, on_hand) in book.amounts(Some(&code))?.into_iter().filter(|(key, ..)| is_listed(&key.lot)) {
@@ -97,7 +98,7 @@ pub fn read(
 
 /// Identifies a batch at a location across the codes of its medicine. Stock in another pack size stays apart.
 fn line(key: &StockKey, contents: PackContents) -> (String, Location, u64) {
-    (key.lot.as_str().to_ascii_uppercase(), key.location, contents.size())
+    (LotKey::from(&key.lot).as_str().into(), key.location, contents.size())
 }
 
 /// The person and the papers behind a movement.

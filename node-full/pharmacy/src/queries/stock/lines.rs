@@ -16,7 +16,10 @@ use crate::domain::{
     },
 };
 use medproof_basics::{clock::format_day, identifiers::product_text, messages::Language};
-use medproof_core::identity::{Lot, MemberId, ProductCode};
+use medproof_core::{
+    coverage::LotKey,
+    identity::{Lot, MemberId, ProductCode},
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{page::Page, problem::Problem};
 use medproof_rules::body::SiteId;
@@ -34,8 +37,8 @@ struct Line {
     counted: u64,
 }
 
-/// A medicine, a batch number in upper case, a location and a pack size.
-type LineKey = (ProductCode, String, Location, u64);
+/// A medicine, a batch, a location and a pack size.
+type LineKey = (ProductCode, LotKey, Location, u64);
 
 /// Returns a page of the member's lines, of all medicines or of one under any of its codes.
 pub fn list(
@@ -79,8 +82,7 @@ fn collect(
     for (key, _, units) in amounts {
         let contents = book.contents(&key)?;
         let medicine = links::main_code(&index, member, &key.product)?;
-        let lines =
-            groups.entry((medicine, key.lot.as_str().to_ascii_uppercase(), key.location, contents.size())).or_default();
+        let lines = groups.entry((medicine, LotKey::from(&key.lot), key.location, contents.size())).or_default();
         let batch = (key.product.clone(), key.lot.clone());
         if lines.is_empty() || !key.is_serialised {
             lines.push(Line {
@@ -129,6 +131,7 @@ fn describe(
         names: info.as_ref().map(BilingualNames::from),
         strength: info.map(|info| info.strength).unwrap_or_default(),
         lot: lot.as_str().to_owned(),
+        printed_lot: own::printed_lot(index.view(), &(member, product.clone(), lot.clone()))?,
         expiry: format_day(Batch::find(&index, product, lot)?.expiry(&index, member)?),
         ward: location.ward(),
         on_hand: line.contents.quantity(line.on_hand),

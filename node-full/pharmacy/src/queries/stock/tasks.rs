@@ -9,8 +9,9 @@ use crate::{
         },
         restrictions::{
             lookalikes,
+            matching::Matcher,
             restricted::RestrictedLots,
-            usability::{Restriction, Usability, is_similar},
+            usability::{Restriction, Usability},
         },
         stock::{has_had, inventory::service::book::StockBook},
         trade::service::orders,
@@ -35,7 +36,7 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
     }
     // Patients may have got all of a batch that a recall could mean, so those questions outlast the stock.
     let recalls = Projected::read(node, &[&RestrictedLots])?;
-    for (product, lot) in similar_to_restricted(&recalls, member)? {
+    for (product, lot) in similar_to_restricted(node, &recalls, member)? {
         stock.entry(product).or_default().insert(lot);
     }
     let mut recalled_as = BTreeMap::new();
@@ -66,6 +67,11 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
                 add(TaskKind::SimilarLot, Some(lot), Some(similar));
             }
         }
+        for (letter, lot) in possible_letters(Matcher::new(index, member), product, lots)? {
+            if !recalled_as.contains_key(product) {
+                add(TaskKind::PossibleRecall, Some(lot), Some(letter));
+            }
+        }
         let is_recorded = own::product_recorder(&index, product)?.is_some();
         let is_own = !is_recorded && index.product(product)?.is_some_and(|(_, leaf)| leaf.issuer == member);
         if let Some(other) = recalled_as.get(product) {
@@ -87,20 +93,42 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
     let overdue =
         |number| StockTask { kind: TaskKind::OverdueOrder, product: None, names: None, lot: None, other: Some(number) };
     tasks.extend(orders::overdue(node, member)?.into_iter().map(overdue));
-    tasks.sort_by_key(|task| task.kind);
+    tasks.sort_by_key(|task| (task.kind != TaskKind::PossibleRecall, task.kind));
     Ok(StockTasks { tasks })
 }
 
-/// Lists the batches that the member has or had, and whose numbers are similar to a restricted one.
-fn similar_to_restricted(rows: &Projected, member: MemberId) -> Result<Vec<(ProductCode, Lot)>, Problem> {
+/// Returns the letters that may be about a product, each with a batch that it would cover.
+fn possible_letters<'a>(
+    matcher: Matcher<'_>,
+    product: &ProductCode,
+    lots: &'a BTreeSet<Lot>,
+) -> Result<BTreeMap<String, &'a Lot>, Problem> {
+    let mut letters = BTreeMap::new();
+    for lot in lots {
+        let hits = matcher.hits(&matcher.goods(product, Some(lot))?.units(None))?;
+        letters.extend(hits.into_iter().filter(|hit| !hit.is_named).map(|hit| (hit.letter, lot)));
+    }
+    Ok(letters)
+}
+
+/// Lists the batches that the member has or had of the medicines with a restriction, if a question about them is open.
+fn similar_to_restricted(node: &Node, rows: &Projected, member: MemberId) -> Result<Vec<(ProductCode, Lot)>, Problem> {
     let index = rows.index();
+    let mut products = BTreeSet::new();
+    for (product, _) in lookalikes::restricted_batches(rows, member)? {
+        if !products.contains(&product) {
+            products.extend(links::products(&index, member, &product)?);
+        }
+    }
     let mut batches = Vec::new();
-    for (product, restricted) in lookalikes::restricted_batches(rows, member)? {
-        let Some(restricted) = restricted else { continue };
-        for code in links::products(&index, member, &product)? {
-            for lot in index.lot_numbers_of(&code)?.into_iter().filter(|lot| is_similar(lot, &restricted)) {
-                batches.extend(has_had(&index, member, &code, Some(&lot))?.then(|| (code.clone(), lot)));
-            }
+    for code in products {
+        if !has_had(&index, member, &code, None)? {
+            continue;
+        }
+        for lot in index.lot_numbers_of(&code)? {
+            let is_open =
+                Usability::new(node, index, member).restrictions(&code, &lot)?.iter().any(Restriction::is_question);
+            batches.extend((is_open && has_had(&index, member, &code, Some(&lot))?).then(|| (code.clone(), lot)));
         }
     }
     Ok(batches)

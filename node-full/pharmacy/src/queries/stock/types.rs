@@ -32,6 +32,9 @@ pub struct StockLineView {
     pub strength: String,
     /// The batch number.
     pub lot: String,
+    /// The batch number as printed, if it has characters that `lot` cannot have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub printed_lot: Option<String>,
     /// The expiry date that applies to the member, `YYYY-MM-DD`.
     pub expiry: String,
     /// The ward's site number, or null for the store.
@@ -107,7 +110,7 @@ pub struct StockTask {
     pub names: Option<BilingualNames>,
     /// The batch number.
     pub lot: Option<String>,
-    /// The other code, the similar batch number, the manufacturer's name or the order's number.
+    /// The other code, the similar batch number, the manufacturer's name, the order's number or the letter's ID.
     pub other: Option<String>,
 }
 
@@ -127,6 +130,8 @@ pub enum TaskKind {
     OverdueOrder,
     /// Packs cannot be split, because their size is unknown: `POST /v1/medicines/change`.
     UnknownPackSize,
+    /// A recall letter may be about this product too: `POST /v1/recalls/letters/{id}/amend`.
+    PossibleRecall,
 }
 
 /// The moves between a member's locations in a period.

@@ -369,6 +369,8 @@ impl From<NodeError> for PlanError {
                 | Code::NodeNoticeRecalled
                 | Code::NodeStockHeld
                 | Code::NodeStockSimilarLot
+                | Code::NodeStockSimilarMedicine
+                | Code::NodeStockSuspect
         );
         if is_about_event { Self::Refused(error) } else { Self::Internal(error) }
     }

@@ -16,7 +16,7 @@ pub(super) fn query_words(query: &str) -> Vec<String> {
 }
 
 /// Parses a word that is only a mass, and returns it in nanograms.
-pub(super) fn parse(word: &str) -> Option<u64> {
+pub(crate) fn parse(word: &str) -> Option<u64> {
     let (number, name) = word.split_at(word.find(|letter| !is_numeric(letter))?);
     nanograms(number, unit(name)?)
 }

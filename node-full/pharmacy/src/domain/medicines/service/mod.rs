@@ -3,7 +3,7 @@
 pub mod corrections;
 pub mod goods_events;
 pub mod links;
-mod mass;
+pub(crate) mod mass;
 pub mod own;
 pub mod ownership;
 mod pack_size;
@@ -15,6 +15,7 @@ use crate::domain::medicines::types::{
     Medicine, MedicineInfo, MedicineLot, MedicineSearchResults, NewMedicine, NewProductAlias, Product,
     RegisteredMedicine, TemperatureLimits,
 };
+use medproof_basics::search::medicine_keys;
 use medproof_basics::{clock, code::Code, error::NodeError, role::Role, text::check_name};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
@@ -199,7 +200,11 @@ fn find(index: &LedgerIndex<'_>, words: &[String], lot: Option<&Lot>) -> Result<
         Ok::<_, NodeError>(found)
     };
     let search = SearchIndex::of(index)?;
-    let found = with_lot(search.exact(words))?;
+    let mut found = with_lot(search.exact(words))?;
+    if found.is_empty() {
+        let keys = medicine_keys::of_number(&words.concat());
+        found = with_lot(keys.iter().flat_map(|key| search.with_number(key)).collect())?;
+    }
     let similar = if found.is_empty() { with_lot(search.similar(words))? } else { Vec::new() };
     Ok(if similar.is_empty() { (found, false) } else { (similar, true) })
 }

@@ -89,11 +89,8 @@ pub(crate) fn fix_pack_size(tx: &Transaction<'_>, batch: &BatchKey, size: NonZer
 /// A date that the member has entered under a linked code, or for the number in upper or lower case, counts too.
 pub fn expiry(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode, leaf: &leaf::Lot) -> Result<Day> {
     let mut earliest = expiry_under_code(index, member, product, leaf)?;
-    let number = leaf.lot.as_str();
-    let spellings = BTreeSet::from([number.to_owned(), number.to_ascii_uppercase(), number.to_ascii_lowercase()]);
     for code in links::products(index, member, product)? {
-        let lots = spellings.iter().filter_map(|text| Lot::new(text).ok());
-        for lot in lots.filter(|lot| (&code, lot) != (product, &leaf.lot)) {
+        for lot in spellings(&leaf.lot).filter(|lot| (&code, lot) != (product, &leaf.lot)) {
             let Some(other) = index.lot(&code, &lot)? else { continue };
             if batch_recorder(index, &code, &lot)?.is_none_or(|recorder| recorder == member)
                 || EXPIRY_DATES.contains(index.view(), &(member, code.clone(), lot))?
@@ -103,6 +100,22 @@ pub fn expiry(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode, 
         }
     }
     Ok(earliest)
+}
+
+/// Lists the usual spellings of a batch number, so that finding its leaves does not read all lots of the product.
+pub(crate) fn spellings(lot: &Lot) -> impl Iterator<Item = Lot> + use<> {
+    let number = lot.as_str();
+    let texts = BTreeSet::from([number.to_owned(), number.to_ascii_uppercase(), number.to_ascii_lowercase()]);
+    texts.into_iter().filter_map(|text| Lot::new(&text).ok())
+}
+
+/// Returns a batch's number as it is printed, if the ledger has another form.
+pub(crate) fn printed_lot(rows: &impl Readable, batch: &BatchKey) -> Result<Option<String>> {
+    PRINTED_LOTS.get(rows, batch)
+}
+
+pub(crate) fn set_printed_lot(tx: &Transaction<'_>, batch: &BatchKey, printed: &str) -> Result {
+    PRINTED_LOTS.insert(tx, batch, &printed.to_owned())
 }
 
 /// Like [`expiry`], as `YYYY-MM-DD`. Empty if the batch is not on the ledger.
@@ -141,6 +154,16 @@ pub(crate) fn printed_expiry(
         OwnExpiry::Same => leaf.expiry,
         OwnExpiry::Stated(own) | OwnExpiry::Kept(own) => own,
     })
+}
+
+/// Lists the dates that the ledger had for a batch before its corrections.
+pub(crate) fn corrected_dates(index: &LedgerIndex<'_>, product: &ProductCode, lot: &Lot) -> Result<Vec<Day>> {
+    let mut dates = Vec::new();
+    for position in index.of_kind(number::LOT_CORRECT)? {
+        let Act::LotCorrect(fields) = act_of(&event_at(index, position)?)? else { continue };
+        dates.extend((fields.product == *product && fields.lot == *lot).then_some(fields.previous));
+    }
+    Ok(dates)
 }
 
 /// Stores the expiry date that the member has read from its packs, or chosen for them.
@@ -212,6 +235,7 @@ fn own_expiry(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode, 
 }
 
 const DETAILS: Table<(MemberId, ProductCode), Json<MedicineInfo>> = Table::new("own-medicine");
+const PRINTED_LOTS: Table<BatchKey, String> = Table::new("own-printed-lot");
 /// The number of base units in a counted pack.
 const PACK_SIZES: Table<BatchKey, u16> = Table::new("own-pack-size");
 /// Expiry dates, each with the log size at the time when it was stated.

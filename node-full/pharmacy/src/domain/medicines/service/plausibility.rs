@@ -1,6 +1,6 @@
 //! Finds likely typing errors in a batch's number and expiry date.
 
-use medproof_core::identity::Day;
+use medproof_core::{coverage::is_same_lot, identity::Day};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{names, warning::Warning};
 
@@ -14,7 +14,7 @@ pub fn lot_warnings(node: &Node, product: &str, lot: &str, expiry: &str) -> Vec<
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let lots = names::product(product).ok().and_then(|code| index.lots(&index.product(&code).ok()??.0).ok());
-    let is_similar = |known: &str| known != lot && known.eq_ignore_ascii_case(lot);
+    let is_similar = |known: &str| known != lot && is_same_lot(known, lot);
     let has_similar = lots.unwrap_or_default().iter().any(|known| is_similar(known.lot.as_str()));
     let is_far = names::day(expiry).is_ok_and(|expiry| is_distant(node, expiry));
     [is_far.then_some(Warning::DistantExpiry), has_similar.then_some(Warning::SimilarLot)]

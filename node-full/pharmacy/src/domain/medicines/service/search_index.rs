@@ -5,6 +5,7 @@
 //! other products.
 
 use super::mass;
+use medproof_basics::search::medicine_keys;
 use medproof_basics::{
     error::NodeError,
     search::{
@@ -36,6 +37,7 @@ struct SearchEntry {
     /// The lower-case texts, one per line.
     text: String,
     masses: BTreeSet<u64>,
+    numbers: Vec<String>,
 }
 
 impl SearchIndex {
@@ -74,6 +76,11 @@ impl SearchIndex {
     /// Returns the products whose names, pinyin, strength, codes, holder or ATC code contain all lower-case `words`.
     pub(super) fn exact(&self, words: &[String]) -> Vec<&ProductCode> {
         self.matching(words, |_| true, |text, word| text.contains(word))
+    }
+
+    /// Returns the products whose NDC or approval number has this key.
+    pub(super) fn with_number(&self, key: &String) -> Vec<&ProductCode> {
+        self.entries.iter().filter(|entry| entry.numbers.contains(key)).map(|entry| &entry.product).collect()
     }
 
     /// Like [`Self::exact`], but allows typos.
@@ -118,7 +125,8 @@ impl SearchEntry {
         texts.extend(aliases.iter().map(|alias| alias.code().to_lowercase()));
         let with_masses = [&info.strength, &info.name_zh, &info.name_en];
         let masses = with_masses.into_iter().flat_map(|text| mass::find_all(&text.to_lowercase())).collect();
-        Self { product, info, aliases, text: texts.join("\n"), masses }
+        let numbers = [medicine_keys::of_code(&product), medicine_keys::of_number(&info.approval_number)].concat();
+        Self { product, info, aliases, text: texts.join("\n"), masses, numbers }
     }
 }
 

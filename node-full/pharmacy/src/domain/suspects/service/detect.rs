@@ -1,5 +1,6 @@
 //! Decides whether a pack that somebody has in hand is suspect.
 
+use crate::domain::stock::counted::service::returned_boxes;
 use crate::domain::{pack_history::HistoryReader, scanned::printed_data_mismatch, suspects::types::SuspectReason};
 use medproof_basics::error::Result;
 use medproof_core::{
@@ -64,7 +65,7 @@ impl Sighting {
         let mismatch = match known {
             // A hospital typed the batch of a recorded pack, so only another number is evidence against the pack.
             Some(known) if known.issuer == NO_ISSUER => {
-                lot.filter(|lot| !lot.as_str().eq_ignore_ascii_case(known.lot.as_str())).map(|_| Rule::LotMismatch)
+                lot.filter(|lot| !lot.is_same(&known.lot)).map(|_| Rule::LotMismatch)
             }
             Some(known) if lot.is_some_and(|lot| *lot != known.lot) => Some(Rule::LotMismatch),
             Some(known) if expiry.is_some_and(|expiry| expiry != known.expiry) => Some(Rule::ExpiryMismatch),
@@ -99,6 +100,7 @@ impl Inspector<'_> {
                 found(SuspectReason::DispensedTwice, DISPENSED, true)
             }
             (_, Some(rule)) => found(SuspectReason::Mislabelled, rule, false),
+            _ if returned_boxes::available(&self.index, self.member, &pack, None)?.is_some() => None,
             (Some(State::Dispensed), _) if !self.is_double_scan(&pack)? => {
                 found(SuspectReason::DispensedTwice, DISPENSED, false)
             }

@@ -11,12 +11,14 @@ mod incoming;
 mod raise;
 
 use self::follow_up::{FollowUp, Step};
+use crate::domain::restrictions::boxes;
 use crate::domain::{
     scanned,
     scanned::ItemIdentifier,
     suspects::types::{AlertDetails, FollowUpState, NewSuspicion, SuspectPack, SuspectReason, SuspectStatus},
 };
 pub use detect::{Inspector, Sighting};
+use medproof_basics::alert::storage as alert;
 use medproof_basics::{
     alert::{Alert, AlertOutcomeKind},
     caller::Caller,
@@ -134,6 +136,9 @@ pub async fn report(
     }
     let (pack, alert) = block_in_place(|| store_report(submitter.node, caller, new))?;
     if new.quarantine {
+        let Submitter { node, .. } = submitter;
+        node.db()
+            .write(alert::SCOPE, |tx| block_packs(node, tx, (caller.member, &alert), Some(node.view().log_size().0)))?;
         take_now(submitter, vec![Step::quarantine(caller.member, &pack)]).await;
     }
     Ok(alert)
@@ -163,7 +168,31 @@ fn store_report(node: &Node, caller: &Caller, new: &NewSuspicion) -> std::result
 /// Stores what follows from an alert's new outcome.
 pub(crate) fn note_outcome(node: &Node, tx: &Transaction<'_>, member: MemberId, alert: &Alert) -> Result {
     steps(node, member, alert)?.iter().try_for_each(|step| step.queue(tx, &alert.id))?;
-    if raise::is_open(alert) { Ok(()) } else { incoming::close(tx, alert) }
+    if raise::is_open(alert) {
+        return Ok(());
+    }
+    block_packs(node, tx, (member, alert), is_confirmed(alert).then(|| node.view().log_size().0))?;
+    incoming::close(tx, alert)
+}
+
+/// Blocks the boxes of the suspicions that were confirmed under an earlier release.
+pub fn migrate(node: &Node) -> Result {
+    node.db().backfill("box-suspect", || {
+        for member in node.author().members() {
+            let filter = alert::AlertFilter { member, cause: None, only_open: false, before: None };
+            for found in alert::newest(&node.view(), filter, usize::MAX)?.iter().filter(|found| is_confirmed(found)) {
+                node.db().write(alert::SCOPE, |tx| block_packs(node, tx, (member, found), Some(0)))?;
+            }
+        }
+        Ok(())
+    })
+}
+
+/// Blocks or unblocks an alert's suspects in the member's own books, because the ledger may not have them.
+fn block_packs(node: &Node, tx: &Transaction<'_>, (member, alert): (MemberId, &Alert), since: Option<u64>) -> Result {
+    let is_suspicion = ["suspects", "code"].iter().any(|name| alert.details.get(name).is_some());
+    let mut packs = packs_of(node, alert)?.into_iter().filter(|_| is_suspicion);
+    packs.try_for_each(|(pack, _)| boxes::set_suspect(tx, (member, &pack), &alert.id, since))
 }
 
 /// Tries at once to report and quarantine the packs of a confirmed alert. The background task retries what fails.

@@ -37,6 +37,7 @@ impl Viewer<'_> {
             product: product_text(product),
             info: own::info(&index, self.member(), product)?.as_ref().map(MedicineInfo::from),
             lot: lot.as_str().to_owned(),
+            printed_lot: own::printed_lot(index.view(), &(self.member(), product.clone(), lot.clone()))?,
             expiry: if expiry == own::UNKNOWN_EXPIRY { String::new() } else { format_day(expiry) },
             is_expired: expiry < self.submitter.node.earliest_valid_expiry(),
             restrictions: restrictions.iter().map(|restriction| restriction.code().as_str().to_owned()).collect(),

@@ -129,10 +129,10 @@ fn plan(
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let typed = names::lot(request.lot.trim())?;
-    if scanned::read(&index, &request.code)?.1.lot.is_some_and(|printed| printed != typed) {
+    if scanned::read(&index, &request.code)?.1.lot.is_some_and(|printed| !printed.is_same(&typed)) {
         return Err(invalid::parameter("lot").because("invalid.scan-and-lot"));
     }
-    if check(node, call, pack)?.as_str().eq_ignore_ascii_case(typed.as_str()) {
+    if check(node, call, pack)?.is_same(&typed) {
         return Err(invalid::value("lot", typed.as_str(), "invalid.same-batch"));
     }
     let typed_expiry = request.expiry.as_deref().map(names::day).transpose()?;

@@ -6,6 +6,10 @@
 //! ```
 
 use super::{Handout, admission::Goods, record::Given, returns, sync};
+use crate::domain::{
+    restrictions::{boxes, usability::Usability},
+    stock::counted::service::returned_boxes,
+};
 use crate::{
     domain::{
         medicines::{
@@ -74,6 +78,10 @@ pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>
     };
     let (view, site) = (node.view(), handout.location()?);
     let contents = named.batch.stock(&view, &LedgerIndex::new(&view), call.caller.member, site)?.contents;
+    if Dispensing::find(&view, call.caller.member, &call.id)?.is_none() {
+        let usability = Usability::new(node, LedgerIndex::new(&view), call.caller.member);
+        usability.require_no_recalled_box(&named.batch.product, &named.batch.lot)?;
+    }
     let released = Amount::packs(request.amount.map_or(1, |packs| packs.get().into()));
     let amount = match request.quantity.map(|quantity| Amount::requested(quantity, contents)).transpose()? {
         // Count base units, as the record of a pack with a serial does.
@@ -102,6 +110,9 @@ pub(super) fn book(
         )
     };
     let dispensing = journal::dispense(node, booking(call), demand, link)?;
+    if let Some(pack) = counted_box {
+        node.db().write(member, |tx| boxes::remember(tx, member, pack, &batch.lot))?;
+    }
     let record = update_record(node, records, &dispensing)?;
     let view = node.view();
     let is_part_held = batch.stock(&view, &LedgerIndex::new(&view), member, demand.site)?.held > 0;
@@ -158,7 +169,9 @@ pub(super) fn reverse(
     let (entry, batch) = dispensing.entry_and_batch(node)?;
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    if !code.is_empty() {
+    let is_its_box = returned_boxes::box_of(&view, member, id)?
+        .is_some_and(|pack| super::scanned_pack(&index, code).ok() == Some(pack));
+    if !code.is_empty() && !is_its_box {
         let scanned = match scan::unrecorded_pack(&index, code)? {
             Some((pack, _)) => pack.product,
             None => find(node, member, BatchName { lot: Some(&entry.lot), ..name })?.ok_or_else(unknown)?.batch.product,
@@ -217,10 +230,11 @@ fn update_record(
     let index = LedgerIndex::new(&view);
     let contents = own::batch_contents(&view, &index, &batch.key(member))?;
     let unit = if dispensing.is_in_units || contents.size() == 1 { contents.unit } else { BaseUnit::Pack };
+    let pack = returned_boxes::box_of(&view, member, &Digest(dispensing.id))?;
     let given = Given {
         member,
         product: &batch.product,
-        pack: None,
+        pack: pack.as_ref(),
         lot: &batch.lot,
         time: UnixMillis(entry.time_ms),
         amount: (dispensing.amount, unit),

@@ -13,7 +13,7 @@ use crate::{
         medicines::{service::own, types::quantity::PackContents},
         restrictions::{
             stock_holds,
-            usability::{Purpose, Restriction},
+            usability::{Purpose, Restriction, Usability},
         },
         stock::counted::{
             service::{
@@ -96,6 +96,7 @@ pub(super) async fn dispense(
     let (node, member) = (handout.node, handout.call.caller.member);
     let scanned = scan::unrecorded_pack(&LedgerIndex::new(&node.view()), &handout.request.code)?;
     let Some((pack, _)) = scanned else { return Ok(None) };
+    Usability::new(node, LedgerIndex::new(&node.view()), member).require_box(&pack)?;
     let key = (member, pack);
     if !Identification::PENDING.contains(&node.view(), &key)? {
         let found = block_in_place(|| {

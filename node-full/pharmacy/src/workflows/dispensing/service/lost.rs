@@ -16,6 +16,7 @@ use medproof_basics::{
     identifiers::product_text,
 };
 use medproof_core::{
+    coverage::is_same_lot,
     hash::Digest,
     header::UnixMillis,
     identity::{MemberId, PackId, ProductCode},
@@ -55,7 +56,7 @@ pub fn list(
             let (_, _, pack, request) = key?;
             // The batch is read now, because staff can correct it.
             let Some(leaf) = index.lot_of(&pack)? else { continue };
-            let is_other_lot = lot.is_some_and(|lot| !leaf.lot.as_str().eq_ignore_ascii_case(lot.trim()));
+            let is_other_lot = lot.is_some_and(|lot| !is_same_lot(leaf.lot.as_str(), lot));
             if is_other_lot || RequestActor::find(index.view(), member, &request)?.is_some() {
                 continue;
             }

@@ -15,6 +15,7 @@ pub mod counted_box;
 pub mod lost;
 mod record;
 pub mod reported;
+mod returned_box;
 pub mod returns;
 pub mod sync;
 mod undo;
@@ -39,7 +40,7 @@ use crate::{
     },
 };
 use medproof_basics::{caller::Caller, code::Code, keyring::to_hex};
-use medproof_core::{event::EventKind, hash::Digest, identity::PackId};
+use medproof_core::{coverage::is_same_lot, event::EventKind, hash::Digest, identity::PackId};
 use medproof_ledger::{
     index::LedgerIndex,
     items::ItemReference,
@@ -102,8 +103,7 @@ impl Handout<'_> {
     /// Like [`Self::amount_from`], for a pack with a serial. Refuses a typed batch number that is not the pack's.
     fn amount_from_pack(&self, index: &LedgerIndex<'_>, pack: &PackId) -> Result<Option<NonZeroU16>, Problem> {
         let Some(leaf) = index.lot_of(pack)? else { return Ok(self.request.amount) };
-        if let Some(typed) = self.request.lot.as_deref().filter(|typed| !typed.eq_ignore_ascii_case(leaf.lot.as_str()))
-        {
+        if let Some(typed) = self.request.lot.as_deref().filter(|typed| !is_same_lot(typed, leaf.lot.as_str())) {
             return Err(Problem::new(Rule::LotMismatch).with("lot_ledger", leaf.lot.as_str()).with("lot_pack", typed));
         }
         if self.request.quantity.is_none() {
@@ -161,6 +161,9 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
         return Ok(done);
     }
     let pack = scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?;
+    if let Some(done) = returned_box::dispense(handout, &pack).await? {
+        return Ok(done);
+    }
     let amount = handout.amount_from_pack(&LedgerIndex::new(&node.view()), &pack)?;
     let (amount, goods) = handout.goods_from_pack(&pack, amount)?;
     let key = DispensingKey::new(call.caller.member, &call.id, &LedgerIndex::new(&node.view()).paths().pack(&pack));

@@ -1,26 +1,20 @@
 //! Checks dispensings and vaccinations that another system reports. They are past facts, so they are stored in any case.
 
 use crate::domain::{
-    medicines::service::own,
+    doses::Dose,
+    medicines::service::{find_by_text, own},
     restrictions::{
-        stock_holds,
-        usability::{Restriction, Usability, lot_in_record},
+        boxes, stock_holds,
+        usability::{Restriction, Usability},
     },
-    scanned,
     stock::counted::service::scan,
 };
-use medproof_basics::{
-    alert::Alert,
-    clock::format_day,
-    code::Code,
-    error::NodeError,
-    identifiers::{named_products, product_text},
-};
+use medproof_basics::{alert::Alert, clock::format_day, code::Code, error::NodeError, identifiers::product_text};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     leaf::{Leaf, State},
 };
-use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
 use medproof_records::GivenBatch;
 use medproof_rules::{RefusedObjectKind, Rule};
@@ -30,10 +24,18 @@ use serde_json::json;
 pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    let lot = lot_in_record(&given.lot);
-    for product in given.codes.iter().flat_map(|code| named_products(code)) {
-        let Some(code) = reason(node, index, member, (&product, lot.as_ref()), given)? else { continue };
-        let details = json!({ "item": { "product": product_text(&product), "lot": lot.as_ref().map(Lot::as_str) }, "refusal": code.as_str() });
+    let dose = Dose::read(&index, member, given)?;
+    let lot = &dose.goods.lot;
+    let mut products = dose.products.clone();
+    // A record without a known code counts as the medicines of its name that have its batch.
+    for (key, lot) in dose.keys.iter().filter(|_| dose.products.is_empty()).filter_map(|key| Some((key, lot.as_ref()?))) {
+        for product in find_by_text(&index, key.rsplit(' ').next().unwrap_or_default())?.0 {
+            products.extend(index.lot(&product, lot)?.map(|_| product));
+        }
+    }
+    for product in &products {
+        let Some(code) = reason(node, index, member, (product, &dose), given)? else { continue };
+        let details = json!({ "item": { "product": product_text(product), "lot": lot.as_ref().map(Lot::as_str) }, "refusal": code.as_str() });
         let alert =
             Alert::new("stock", Code::NodeStockUnusableGiven.as_str(), node.clock().now(), details)?.for_member(member);
         node.db().write(medproof_basics::alert::storage::SCOPE, |tx| alert.save_unless_duplicate(tx))?;
@@ -46,22 +48,27 @@ fn reason(
     node: &Node,
     index: LedgerIndex<'_>,
     member: MemberId,
-    (product, lot): (&ProductCode, Option<&Lot>),
+    (product, dose): (&ProductCode, &Dose),
     given: &GivenBatch,
 ) -> Result<Option<Code>, Problem> {
+    let lot = dose.goods.lot.as_ref();
     let leaf = lot.map(|lot| index.lot(product, lot)).transpose()?.flatten();
     let expiry = leaf.map(|leaf| own::expiry(&index, member, product, &leaf)).transpose()?;
     // An old record of a batch that has expired since is no finding.
     let was_in_date =
         expiry.zip(given.date.as_deref()).is_some_and(|(expiry, date)| date <= format_day(expiry).as_str());
     let applies = |found: &Restriction| !(was_in_date && matches!(found, Restriction::Expired { .. }));
-    if let Some(found) =
-        Usability::new(node, index, member).restrictions_of_record(product, lot)?.into_iter().find(applies)
+    if let Some(found) = Usability::new(node, index, member)
+        .restrictions_of(&dose.as_goods(&index, member, product)?)?
+        .into_iter()
+        .find(applies)
     {
         return Ok(Some(found.code()));
     }
-    for identifier in &given.identifiers {
-        let Ok(ItemReference::Pack(pack)) = scanned::subject(&index, identifier) else { continue };
+    for pack in dose.pack.iter().cloned() {
+        if boxes::is_suspect(&index, member, &pack)? {
+            return Ok(Some(Code::NodeStockSuspect));
+        }
         if stock_holds::on_box(&index, member, &pack)?.is_some() {
             return Ok(Some(Code::NodeStockHeld));
         }

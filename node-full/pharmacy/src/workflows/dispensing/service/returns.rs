@@ -8,7 +8,10 @@ use crate::{
     domain::{
         medicines::service::own,
         pack_history::{HistoryReader, LOOSE_RETURNS},
-        restrictions::types::HoldReason,
+        restrictions::{
+            stock_holds::{StoredHold, box_name},
+            types::HoldReason,
+        },
         stock::counted::{
             service::{
                 batch::{Amount, Batch, signed},
@@ -120,7 +123,12 @@ fn append(
     let factor = if dispensing.full == 1 { journal.stock(&batch, site)?.contents.size() } else { 1 };
     let units = u64::from(amount) * factor;
     journal.append(EntryKind::PatientReturn, &batch, site, signed(units), journal::details(id))?;
-    journal.hold(&batch, site, units, journal.new_hold(HoldReason::PatientReturn)?)?;
+    journal.hold(
+        &batch,
+        site,
+        units,
+        StoredHold { returned_box: Some(box_name(pack)), ..journal.new_hold(HoldReason::PatientReturn)? },
+    )?;
     LOOSE_RETURNS.insert(journal.tx, &key, &(earlier + amount, journal.booking.request))?;
     Ok(RECORDS_DUE.insert(journal.tx, &(member, pack.clone(), *id, earlier + amount), &())?)
 }

@@ -48,8 +48,11 @@ pub async fn receive_counted(
         let contents = Batch::find(&index, &line.product, &line.lot)?.stock(&view, &index, member, line.site)?.contents;
         line.amount.units(contents).map_err(|problem| problem.extra("item", item))?;
         let count = |count: u64| u32::try_from(count).ok().and_then(NonZeroU32::new);
+        let sample = line.scanned_box.as_ref().filter(|pack| pack.product == line.product);
         lines.push(DeliveryLine {
             code: product_text(&line.product),
+            serial: sample.map(|pack| pack.serial.as_str().to_owned()),
+            without_serials: sample.is_some(),
             lot: Some(line.lot.as_str().to_owned()),
             expiry: line.expiry.map(format_day),
             quantity: count(line.amount.packs),

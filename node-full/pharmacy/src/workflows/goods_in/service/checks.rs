@@ -5,6 +5,7 @@ use crate::{
     workflows::goods_in::types::MedicineDetails,
 };
 use medproof_core::{
+    coverage::LotKey,
     identity::{Lot, ProductCode},
     info::ProductInfo,
 };
@@ -14,7 +15,7 @@ use std::collections::BTreeMap;
 
 /// The batch numbers on the ledger and in the delivery, by product and by their spelling in upper case.
 #[derive(Default)]
-pub(super) struct LotSpellings(BTreeMap<ProductCode, BTreeMap<String, Vec<Lot>>>);
+pub(super) struct LotSpellings(BTreeMap<ProductCode, BTreeMap<LotKey, Vec<Lot>>>);
 
 impl LotSpellings {
     /// Adds `lot`, and returns the product's other batch numbers that differ from it only in case.
@@ -27,9 +28,9 @@ impl LotSpellings {
         let on_ledger = if self.0.contains_key(product) { Vec::new() } else { index.lots(product)? };
         let of_product = self.0.entry(product.clone()).or_default();
         for leaf in on_ledger {
-            of_product.entry(leaf.lot.as_str().to_ascii_uppercase()).or_default().push(leaf.lot);
+            of_product.entry(LotKey::from(&leaf.lot)).or_default().push(leaf.lot);
         }
-        let spellings = of_product.entry(lot.as_str().to_ascii_uppercase()).or_default();
+        let spellings = of_product.entry(lot.into()).or_default();
         if !spellings.contains(lot) {
             spellings.push(lot.clone());
         }

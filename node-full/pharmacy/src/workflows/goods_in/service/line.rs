@@ -28,6 +28,8 @@ pub(super) struct Goods {
     pub(super) lot: Option<Lot>,
     pub(super) expiry: Option<Day>,
     pub(super) case: Option<Sscc>,
+    /// The box that was scanned for a counted quantity.
+    pub(super) sample: Option<PackId>,
 }
 
 impl Goods {
@@ -46,7 +48,13 @@ pub(super) fn parse_line(index: &LedgerIndex<'_>, line: &DeliveryLine) -> Result
         (Err(_), Ok(product)) => (ScanTarget::Product(vec![product]), None, None),
         (Err(problem), Err(_)) => return Err(problem),
     };
-    let target = with_typed_serial(target, line)?;
+    let (target, sample) = match with_typed_serial(target, line)? {
+        ScanTarget::Pack(packs) if line.without_serials => {
+            let sample = scanned::known_pack(index, &packs)?;
+            (ScanTarget::Product(packs.into_iter().map(|pack| pack.product).collect()), Some(sample))
+        }
+        target => (target, None),
+    };
     let is_counted = matches!(target, ScanTarget::Lot { .. } | ScanTarget::Product(_));
     if !is_counted && (line.quantity.is_some_and(|quantity| quantity.get() != 1) || line.loose_units.is_some()) {
         return Err(parameter("quantity").because("invalid.serial-quantity"));
@@ -63,25 +71,24 @@ pub(super) fn parse_line(index: &LedgerIndex<'_>, line: &DeliveryLine) -> Result
         _ => return Err(parameter("code")),
     };
     let typed_lot = line.lot.as_deref().map(|text| names::lot(text.trim())).transpose()?;
+    let typed_lot = typed_lot.filter(|typed| !lot.as_ref().is_some_and(|scanned| scanned.is_same(typed)));
     let typed_expiry = line.expiry.as_deref().map(|text| names::day(text.trim())).transpose()?;
     Ok(ParsedLine::Goods(Goods {
         product,
         serial,
+        sample,
         lot: agreed("lot", lot, typed_lot, |lot| lot.as_str().to_owned())?,
         expiry: agreed("expiry", expiry, typed_expiry, |day| format_day(*day))?,
         case: line.case.as_deref().map(|text| names::sscc(text.trim())).transpose()?,
     }))
 }
 
-/// Adds the line's serial to a product code, or drops the serial of a box that stands for a counted quantity.
+/// Adds the line's serial to a product code.
 fn with_typed_serial(target: ScanTarget, line: &DeliveryLine) -> Result<ScanTarget, Problem> {
     let serial = line.serial.as_deref().map(|text| Serial::new(text.trim()).map_err(|_| parameter("serial")));
     Ok(match (target, serial.transpose()?) {
-        (ScanTarget::Pack(packs), None) if line.without_serials => {
-            ScanTarget::Product(packs.into_iter().map(|pack| pack.product).collect())
-        }
         (target, None) => target,
-        (ScanTarget::Lot { products, .. } | ScanTarget::Product(products), Some(serial)) if !line.without_serials => {
+        (ScanTarget::Lot { products, .. } | ScanTarget::Product(products), Some(serial)) => {
             ScanTarget::Pack(products.into_iter().map(|product| PackId { product, serial: serial.clone() }).collect())
         }
         (_, Some(_)) => return Err(parameter("serial")),

@@ -20,6 +20,7 @@ pub mod execution;
 mod line;
 mod own_facts;
 mod plan;
+mod recalls;
 mod receipt_lines;
 pub mod receipts;
 mod record;

@@ -1,9 +1,10 @@
 //! Stores what a delivery says about the member's own medicines and batches, and disputes what others recorded.
 
 use crate::domain::medicines::service::{links, own};
+use crate::domain::restrictions::boxes;
 use medproof_basics::{db::Transaction, identifiers::product_text};
 use medproof_core::{
-    identity::{Day, Lot, MemberId, ProductCode},
+    identity::{Day, Lot, MemberId, PackId, ProductCode},
     info::ProductInfo,
 };
 use medproof_ledger::index::LedgerIndex;
@@ -23,6 +24,9 @@ pub(super) struct OwnFacts {
     /// The expiry dates of all outside batches.
     pub(super) seen_dates: BTreeMap<(ProductCode, Lot), Day>,
     pub(super) pack_sizes: BTreeMap<(ProductCode, Lot), NonZeroU16>,
+    pub(super) printed_lots: BTreeMap<(ProductCode, Lot), String>,
+    /// The batches of the boxes that were scanned for counted quantities.
+    pub(super) boxes: BTreeMap<PackId, Lot>,
     /// Pairs of codes, and whether they are one medicine.
     pub(super) links: Vec<(ProductCode, ProductCode, bool)>,
     /// The dates and details that contradict another hospital's.
@@ -42,6 +46,8 @@ impl OwnFacts {
         self.details.iter().try_for_each(|(product, info)| own::set_info(tx, member, product, Some(info)))?;
         self.dates.iter().try_for_each(|(batch, day)| own::set_expiry(tx, index, &key(batch), *day))?;
         self.seen_dates.iter().try_for_each(|(batch, day)| own::pin_expiry(tx, index, &key(batch), *day))?;
+        self.printed_lots.iter().try_for_each(|(batch, text)| own::set_printed_lot(tx, &key(batch), text))?;
+        self.boxes.iter().try_for_each(|(pack, lot)| boxes::remember(tx, member, pack, lot))?;
         for (batch, size) in &self.pack_sizes {
             let fixed = own::fix_pack_size(tx, &key(batch), *size)?;
             if fixed != *size {

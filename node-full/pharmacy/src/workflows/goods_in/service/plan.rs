@@ -5,7 +5,9 @@ use super::{
     checks::LotSpellings,
     line::{Goods, ParsedLine, parse_line},
     own_facts::OwnFacts,
+    recalls::RecallCache,
 };
+use crate::domain::stock::counted::service::batch::Batch;
 use crate::{
     domain::{
         medicines::service::MAX_TEXT_BYTES,
@@ -96,6 +98,7 @@ impl Plan {
             spellings: LotSpellings::default(),
             compared: HashSet::new(),
             receivable: HashSet::new(),
+            recalls: RecallCache::default(),
         };
         for (line, parsed) in delivery.lines.iter().zip(&parsed) {
             if let Ok(ParsedLine::Goods(goods)) = parsed {
@@ -174,6 +177,7 @@ pub(super) struct Planner<'a> {
     pub(super) spellings: LotSpellings,
     /// The products whose codes have been compared with known medicines.
     pub(super) compared: HashSet<ProductCode>,
+    pub(super) recalls: RecallCache,
     /// The batches that passed [`Self::require_receivable`].
     receivable: HashSet<(ProductCode, Lot)>,
 }
@@ -247,6 +251,7 @@ impl Planner<'_> {
         let goods = planned.goods.insert(goods);
         (planned.medicine, planned.warning) = (self.known_medicine(&goods.product)?, None);
         let registered = goods.pack().map(|pack| self.registered_pack(pack, goods)).transpose()?.flatten();
+        self.recognise_box(goods)?;
         let same_as = self.same_as(&goods.product)?;
         let dated = self.complete_expiry(goods, same_as.as_ref());
         if let Some(lot) = &goods.lot {
@@ -291,12 +296,7 @@ impl Planner<'_> {
             None if goods.serial.is_some() => ReceiptAction::Record,
             None => self.require_countable(goods, lot).map(|()| ReceiptAction::Count)?,
         };
-        if let Some(case) = goods.case {
-            if matches!(action, ReceiptAction::Receive | ReceiptAction::Count) {
-                return Err(parameter("case").because("invalid.case-contents"));
-            }
-            self.require_free_case(case)?;
-        }
+        goods.case.map_or(Ok(()), |case| self.require_packable(case, action))?;
         if action == ReceiptAction::Count {
             self.require_amount(
                 (&goods.product, lot),
@@ -309,6 +309,7 @@ impl Planner<'_> {
             self.require_plausible(&goods.product, lot, expiry)?;
             self.require_identified((&goods.product, lot), medicine, same_as)?;
         }
+        planned.warning = self.compare_with_letters(goods, line, medicine)?.or(planned.warning);
         self.add_batch((&goods.product, lot), medicine, expiry, action)?;
         Ok(action)
     }
@@ -339,7 +340,7 @@ impl Planner<'_> {
         let lot = self.index.item(&path)?.and_then(|row| row.lot);
         let is_same = |(printed, known): (&Lot, &Lot)| {
             printed == known
-                || (printed.as_str().eq_ignore_ascii_case(known.as_str())
+                || (printed.is_same(known)
                     && self.index.is_recorded(&self.index.paths().lot(&goods.product, known)).unwrap_or(false))
         };
         if goods.lot.is_some() && !goods.lot.as_ref().zip(lot.as_ref()).is_some_and(is_same) {
@@ -410,9 +411,18 @@ impl Planner<'_> {
         if self.index.lot(&goods.product, lot)?.is_none() {
             return Err(self.unregistered(goods, Rule::LotAbsent)?);
         }
-        let has_serials =
-            self.source != Source::Stock && !self.index.stock(Some(&goods.product), Some(lot))?.is_empty();
+        // Earlier releases let the stock call count such a batch, and it may go on with those.
+        let is_counted = self.source == Source::Stock
+            && Batch::find(&self.index, &goods.product, lot)?.was_received(self.index.view(), self.member)?;
+        let has_serials = !is_counted && !self.index.stock(Some(&goods.product), Some(lot))?.is_empty();
         if has_serials { Err(parameter("code").because("invalid.scan-serials")) } else { Ok(()) }
+    }
+
+    fn require_packable(&self, case: Sscc, action: ReceiptAction) -> Result<(), Problem> {
+        if matches!(action, ReceiptAction::Receive | ReceiptAction::Count) {
+            return Err(parameter("case").because("invalid.case-contents"));
+        }
+        self.require_free_case(case)
     }
 
     /// Checks that the member can pack outside goods into the case.

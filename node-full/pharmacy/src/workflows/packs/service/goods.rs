@@ -32,7 +32,8 @@ pub async fn release_lot(
     request: NewLot,
 ) -> Result<LedgerReceipt, Problem> {
     let NewLot { product, lot, expiry } = request;
-    let lot = LotRelease { product: names::product(&product)?, lot: names::lot(&lot)?, expiry: names::day(&expiry)? };
+    let lot =
+        LotRelease { product: names::product(&product)?, lot: names::issued_lot(&lot)?, expiry: names::day(&expiry)? };
     let product = LedgerIndex::new(&submitter.node.view()).product(&lot.product)?;
     let is_ownerless = product.is_some_and(|(_, leaf)| leaf.issuer == NO_ISSUER);
     submit_once(submitter, call, || Ok(Act::LotRelease(lot))).await.map_err(|problem| match problem.known() {
@@ -60,7 +61,7 @@ pub async fn register_packs(
     let product = names::product(&product)?;
     let quantity =
         quantity.map_or_else(|| units_of_product(&LedgerIndex::new(&submitter.node.view()), &product), Ok)?;
-    let packs = PackRegister { product, lot: names::lot(&lot)?, quantity, serials };
+    let packs = PackRegister { product, lot: names::issued_lot(&lot)?, quantity, serials };
     submit_once(submitter, call, || Ok(Act::PackRegister(packs))).await
 }
 

@@ -2,11 +2,12 @@
 //! so.
 
 use super::undoable::undoable;
+use crate::domain::stock::counted::service::{batch::Batch, returned_boxes};
 use crate::{
     domain::{
         medicines::service::own,
         restrictions::{
-            notices, stock_holds,
+            boxes, stock_holds,
             usability::{Restriction, Usability},
         },
         scanned,
@@ -16,6 +17,7 @@ use crate::{
     workflows::packs::types::{NodeVerdict, VerdictList},
 };
 use medproof_basics::{code::Code, identifiers::parse_product};
+use medproof_core::scan::ScanTarget;
 use medproof_core::{
     anchor::Anchor,
     encoding::Message,
@@ -195,38 +197,72 @@ fn own_findings(
     let (view, mut fields) = (node.view(), Map::new());
     let index = LedgerIndex::new(&view);
     let Some(reading) = &settled.reading else { return Ok(fields) };
-    let lot = settled.verdict.axes.lot_ledger.as_ref().or(reading.lot.as_ref()).and_then(|lot| Lot::new(lot).ok());
+    let usability = Usability::new(node, index, member);
+    let scanned = ScannedBox::read(&index, member, scan, purpose)?;
+    let stated = settled.verdict.axes.lot_ledger.as_ref().or(reading.lot.as_ref()).and_then(|lot| Lot::new(lot).ok());
+    let lot = stated.or_else(|| scanned.as_ref()?.lot.clone());
     let mut found = Vec::new();
-    if let Some((pack, _)) = scan::unrecorded_pack(&index, scan)? {
-        found.extend(stock_holds::on_box(&index, member, &pack)?.map(|_| Restriction::Hold));
-        let batches = scan::batches_of_box(&index, member, &pack, lot.as_ref())?;
-        let lots: Vec<_> = batches
-            .iter()
-            .map(|batch| json!({ "product": product_text(&batch.product), "lot": batch.lot.as_str() }))
-            .collect();
+    let mut reasons = Vec::new();
+    if let Some(ScannedBox { pack, returned, .. }) = &scanned {
+        reasons.extend(boxes::is_suspect(&index, member, pack)?.then_some(Code::NodeStockSuspect.as_str()));
+        found.extend(usability.recalled_serials(&pack.product)?.find(&pack.serial).cloned());
+        if index.canonical_pack(pack)?.is_none() {
+            found.extend(stock_holds::on_box(&index, member, pack)?.map(|_| Restriction::Hold));
+        }
+        let batches = scan::batches_of_box(&index, member, pack, lot.as_ref())?;
+        let describe = |batch: &Batch| json!({ "product": product_text(&batch.product), "lot": batch.lot.as_str() });
+        let lots: Vec<_> = batches.iter().chain(returned).map(describe).collect();
         fields.extend((!lots.is_empty()).then(|| ("counted_lots".to_owned(), json!(lots))));
     }
     for product in reading.products.iter().filter_map(|product| parse_product(product)) {
-        match &lot {
-            Some(lot) => found.extend(Usability::new(node, index, member).restrictions(&product, lot)?),
-            None => found.extend(notices::covering(&index, member, (&product, None))?.map(Restriction::Notice)),
-        }
+        found.extend(usability.restrictions_of_record(&product, lot.as_ref())?);
     }
-    found.retain(|restriction| !restriction.is_direct());
-    if found.is_empty() {
+    let is_returned = found.is_empty() && scanned.is_some_and(|scanned| scanned.returned.is_some());
+    let is_in_verdict = settled.verdict.overall == "do-not-use" || settled.verdict.axes.lot_ledger.is_some();
+    found.retain(|restriction| !(restriction.is_direct() && is_in_verdict));
+    let is_suspect = !reasons.is_empty();
+    if found.is_empty() && !is_suspect && !is_returned {
         return Ok(fields);
     }
-    let proved = settled.verdict.reasons.iter().copied().filter(|reason| *reason != codes::ACTIVE);
-    let reasons: Vec<_> = found.iter().map(|restriction| restriction.code().as_str()).chain(proved).collect();
+    let is_outdated = |reason: &str| reason == codes::ACTIVE || (is_returned && reason.starts_with("state.dispensed"));
+    let proved = settled.verdict.reasons.iter().copied().filter(|reason| !is_outdated(reason));
+    reasons.extend(found.iter().map(|restriction| restriction.code().as_str()).chain(proved));
     let notice = found.iter().find_map(|found| if let Restriction::Notice(id) = found { Some(id) } else { None });
     let overall = match settled.verdict.overall {
-        _ if purpose != "receiver" || found.iter().any(Restriction::prevents_receipt) => "do-not-use",
+        _ if is_returned && !is_suspect => "warn",
+        _ if is_suspect || purpose != "receiver" || found.iter().any(Restriction::prevents_receipt) => "do-not-use",
         "ok" => "warn",
         proved => proved,
     };
     fields.extend([("overall".to_owned(), json!(overall)), ("reasons".to_owned(), json!(reasons))]);
     fields.extend(notice.map(|id| ("recall_notice".to_owned(), json!(id))));
     Ok(fields)
+}
+
+/// A scanned pack, with what the member's books say about it.
+struct ScannedBox {
+    pack: PackId,
+    /// The batch that it was scanned with before.
+    lot: Option<Lot>,
+    /// Its counted stock, if it came back from a patient and may be dispensed again.
+    returned: Option<Batch>,
+}
+
+impl ScannedBox {
+    fn read(index: &LedgerIndex<'_>, member: MemberId, scan: &str, purpose: &str) -> Result<Option<Self>, Problem> {
+        let Ok(reading) = scanned::read_new(index, scan) else { return Ok(None) };
+        let ScanTarget::Pack(packs) = &reading.target else { return Ok(None) };
+        let pack = scanned::known_pack(index, packs)?;
+        let returned = match returned_boxes::available(index, member, &pack, None)? {
+            Some((batch, _))
+                if purpose == "dispenser" && scanned::printed_data_mismatch(index, &reading)?.is_none() =>
+            {
+                Some(batch)
+            }
+            _ => None,
+        };
+        Ok(Some(Self { lot: boxes::batch(index, member, &pack)?, pack, returned }))
+    }
 }
 
 /// Returns the member's own expiry date for a pack, if it is earlier than the ledger's.

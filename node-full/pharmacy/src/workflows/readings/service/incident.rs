@@ -11,7 +11,7 @@ use medproof_basics::{
     db::{Json, Table},
     identifiers::product_text,
 };
-use medproof_core::identity::MemberId;
+use medproof_core::{coverage::LotKey, identity::MemberId};
 use medproof_ledger::{index::LedgerIndex, items::CanonicalItem, node::Node};
 use medproof_platform::api::problem::Problem;
 use serde::{Deserialize, Serialize};
@@ -87,7 +87,7 @@ pub(super) fn report(
 fn exposed_batches(index: &LedgerIndex<'_>, plan: &Plan, scans: &[String]) -> Result<Vec<ExposedBatch>, Problem> {
     let member = plan.assessor.member;
     let key = |product, lot: &str| {
-        Ok::<_, Problem>((links::products(index, member, product)?.into_iter().min(), lot.to_ascii_uppercase()))
+        Ok::<_, Problem>((links::products(index, member, product)?.into_iter().min(), LotKey::new(lot)))
     };
     let named = named::batches(index, member, scans)?;
     let whole =

@@ -34,7 +34,7 @@ use medproof_ledger::{
 };
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::{Capacity, TemperatureRangeOverTime};
-pub use patients::patients;
+pub use patients::{patients, recipients};
 pub use plan::preview;
 pub use series::{location_series, series};
 

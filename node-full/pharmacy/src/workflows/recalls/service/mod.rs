@@ -3,19 +3,28 @@
 pub mod alerts;
 mod collection;
 pub(crate) mod journeys;
+pub mod letters;
 pub mod patients;
 pub mod progress;
+pub mod recipients;
 pub mod reports;
+pub(crate) mod selection;
+pub mod single;
 pub mod unseen;
 
 use crate::{
     domain::{
-        medicines::types::BilingualNames,
+        medicines::{service::links, types::BilingualNames},
         restrictions::{
-            notices,
+            letters::{
+                orders::with_cause,
+                store,
+                types::{LetterKind, LineRule},
+            },
+            notices, publication,
             restricted::{self, is_restricted},
         },
-        stock::inventory::service::stock,
+        stock::{counted::service::balances, inventory::service::stock},
     },
     workflows::recalls::types::{
         NewRestriction, RecallImpact, RecordedRestriction, RestrictedLot, RestrictedProduct, RestrictionAction,
@@ -27,7 +36,10 @@ use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     leaf::{Leaf, State, StateCode},
 };
-use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_ledger::{
+    index::{LedgerIndex, StockEntry, StockStatus},
+    node::Node,
+};
 use medproof_platform::{
     api::{
         names,
@@ -41,8 +53,7 @@ use medproof_platform::{
 use medproof_rules::{
     Rule,
     body::{
-        Act, HoldReason, LotHold, LotRecallReason, LotRestriction, ProductLift, ProductRecallReason,
-        ProductRestriction, RecallDepth, RecallReason, Severity,
+        Act, HoldReason, LotHold, LotRestriction, ProductLift, ProductRestriction, RecallDepth, RecallReason, Severity,
     },
 };
 use std::collections::HashSet;
@@ -120,14 +131,30 @@ pub fn in_force(node: &Node, member: MemberId) -> Result<RestrictionList, Proble
 }
 
 /// Lists who holds packs of a product or lot. The regulator and the issuer see all stock, others only their own.
+/// Stock without serials is known only for the caller.
 pub fn impact(node: &Node, caller: &Caller, product: &ProductCode, lot: Option<&Lot>) -> Result<RecallImpact, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let (product, leaf) = index.product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
     let sees_all = role::is_regulator(node, caller)? || leaf.issuer == caller.member;
-    let stock = index.stock(Some(&product), lot)?;
-    let seen = stock.iter().filter(|row| sees_all || row.member == caller.member);
-    let stock = seen.map(stock::to_stock_row).collect();
+    let mut stock = Vec::<StockEntry>::new();
+    for code in links::products(&index, caller.member, &product)? {
+        let is_visible = |row: &StockEntry| row.member == caller.member || (sees_all && code == product);
+        for lot in notices::matching_lots(&index, &code, lot)? {
+            let mut rows: Vec<_> = index.stock(Some(&code), Some(&lot))?.into_iter().filter(is_visible).collect();
+            let packs = balances(node, caller.member, Some(&code), Some(&lot))?.iter().map(|it| it.quantity).sum();
+            let standing = StockStatus::Held;
+            match rows.iter_mut().find(|row| (row.member, row.standing) == (caller.member, standing)) {
+                Some(row) => row.packs += packs,
+                None if packs > 0 => {
+                    rows.push(StockEntry { product: code.clone(), lot, member: caller.member, standing, packs })
+                }
+                None => {}
+            }
+            stock.extend(rows);
+        }
+    }
+    let stock = stock.iter().map(stock::to_stock_row).collect();
     Ok(RecallImpact { product: product_text(&product), sees_all, stock })
 }
 
@@ -138,9 +165,11 @@ fn noticed(
     member: MemberId,
 ) -> error::Result<HashSet<(ProductCode, Option<Lot>)>> {
     let mut noticed = HashSet::new();
-    for notice in notices::in_force(&node.view(), member)? {
-        for (product, lots) in notices::scope(index, member, &notice)? {
-            let lots = if notice.lot.is_some() { lots.into_iter().map(Some).collect() } else { vec![None] };
+    let letters = store::in_force(&node.view(), member)?;
+    for line in letters.iter().filter(|letter| letter.kind == LetterKind::Notice).flat_map(|letter| &letter.lines) {
+        for (product, lots) in publication::covered(index, member, std::slice::from_ref(line))? {
+            let lots =
+                if line.rules.contains(&LineRule::All) { vec![None] } else { lots.into_iter().map(Some).collect() };
             noticed.extend(lots.into_iter().map(|lot| (product.clone(), lot)));
         }
     }
@@ -152,19 +181,6 @@ fn act(node: &Node, request: &NewRestriction) -> Result<(Act, Option<bool>), Pro
     let (act, cause) = (request.act()?, request.cause()?);
     let (act, is_recorded) = with_cause(node, act, cause)?;
     Ok((act, Some(is_recorded).filter(|_| cause != RecallReason::NotStated)))
-}
-
-/// Adds the cause to a recall, and returns whether the chain's rules version supports causes. If it does not, the
-/// recall goes ahead without the cause.
-fn with_cause(node: &Node, act: Act, reason: RecallReason) -> error::Result<(Act, bool)> {
-    let supports_causes = node.ledger().rules_version(&node.view())? >= CAUSES_SINCE;
-    let act = match act {
-        act if !supports_causes || reason == RecallReason::NotStated => act,
-        Act::LotRecall(measure) => Act::LotRecallReason(LotRecallReason { measure, reason }),
-        Act::ProductRecall(measure) => Act::ProductRecallReason(ProductRecallReason { measure, reason }),
-        act => act,
-    };
-    Ok((act, supports_causes))
 }
 
 impl NewRestriction {
@@ -224,6 +240,3 @@ impl NewRestriction {
         HoldReason::from_number(self.reason).ok_or_else(|| parameter("reason"))
     }
 }
-
-/// The rules version that introduced recalls with a cause (the events `product-recall-reason` and `lot-recall-reason`).
-const CAUSES_SINCE: u32 = 2;

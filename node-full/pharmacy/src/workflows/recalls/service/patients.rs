@@ -2,19 +2,25 @@
 
 use crate::{
     domain::{
-        medicines::service::{links, own},
+        doses::Dose,
+        medicines::service::own,
         restrictions::{
-            notices,
+            letters::{medicines::MedicineFinder, store},
+            publication,
             types::BatchReference,
-            usability::{Restriction, Usability, lot_in_record},
+            usability::{Restriction, Usability},
         },
     },
-    workflows::recalls::types::reports::{HospitalFinding, HospitalFindings},
+    workflows::recalls::types::reports::{FindingsRequest, HospitalFinding, HospitalFindings},
 };
-use medproof_basics::clock::format_day;
-use medproof_core::identity::MemberId;
+use medproof_basics::{caller::Caller, clock::format_day, code::Code};
+use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::api::{invalid, names, problem::Problem};
+use medproof_platform::{
+    api::{invalid, problem::Problem},
+    permission::READ_RECORDS,
+};
+use medproof_records::{AccessContext, GivenBatch, PatientRecordStore};
 
 /// Returns the member's recall and its own expiry date for each batch.
 pub fn findings(node: &Node, member: MemberId, batches: &[BatchReference]) -> Result<HospitalFindings, Problem> {
@@ -22,28 +28,80 @@ pub fn findings(node: &Node, member: MemberId, batches: &[BatchReference]) -> Re
         return Err(invalid::parameter("batches"));
     }
     let view = node.view();
-    let index = LedgerIndex::new(&view);
-    let finding = |batch: &BatchReference| -> Result<HospitalFinding, Problem> {
-        // Another system may have written a record whose code the ledger cannot have.
-        let Ok(product) = names::product(&batch.product) else {
-            return Ok(HospitalFinding::default());
-        };
-        let product = links::canonical(&index, &product)?;
-        let lot = lot_in_record(&batch.lot);
-        let restrictions = Usability::new(node, index, member).restrictions_of_record(&product, lot.as_ref())?;
-        let id =
-            restrictions.iter().find_map(|found| if let Restriction::Notice(id) = found { Some(id) } else { None });
-        let notice = id.map(|id| notices::find(node, member, id)).transpose()?;
-        let leaf = lot.map(|lot| index.lot(&product, &lot)).transpose()?.flatten();
-        let expiry = leaf.map(|leaf| Ok::<_, Problem>((own::expiry(&index, member, &product, &leaf)?, leaf.expiry)));
-        Ok(HospitalFinding {
-            is_recalled: restrictions.iter().any(Restriction::is_recall),
-            cause: notice.as_ref().map_or(0, |notice| notice.cause),
-            publication: notice.map(|notice| notice.publication),
-            expiry: expiry.transpose()?.filter(|(own, ledger)| own < ledger).map(|(own, _)| format_day(own)),
-        })
+    let finder = MedicineFinder::new(LedgerIndex::new(&view), member);
+    let of_batch = |batch: &BatchReference| {
+        let mut given = GivenBatch::default();
+        given.codes = vec![batch.product.clone()];
+        given.lot.clone_from(&batch.lot);
+        of_dose(node, &finder, &given)
     };
-    Ok(HospitalFindings { findings: batches.iter().map(finding).collect::<Result<_, _>>()? })
+    Ok(HospitalFindings { findings: batches.iter().map(of_batch).collect::<Result<_, _>>()? })
+}
+
+/// Like [`findings`], also for records that the caller may read.
+pub fn answer(
+    node: &Node,
+    records: &PatientRecordStore,
+    caller: &Caller,
+    request: &FindingsRequest,
+) -> Result<HospitalFindings, Problem> {
+    if request.records.len() > MAX_BATCHES {
+        return Err(invalid::parameter("records"));
+    }
+    let mut found = findings(node, caller.member, &request.batches)?;
+    let view = node.view();
+    let finder = MedicineFinder::new(LedgerIndex::new(&view), caller.member);
+    for id in &request.records {
+        READ_RECORDS.check(caller, &node.roles(caller.member)?).map_err(Problem::new)?;
+        let id = id.parse()?;
+        if !records.is_visible(AccessContext { caller, now: node.clock().now() }, id)? {
+            return Err(Problem::new(Code::RequestNotFound));
+        }
+        let given = records.given_in(caller.member, id)?.map(|(given, _)| given).unwrap_or_default();
+        found.findings.push(of_dose(node, &finder, &given)?);
+    }
+    Ok(found)
+}
+
+/// Combines the findings for each product that a dose may be.
+fn of_dose(node: &Node, finder: &MedicineFinder<'_>, given: &GivenBatch) -> Result<HospitalFinding, Problem> {
+    let dose = Dose::read(&finder.index, finder.member, given)?;
+    let is_by_name = dose.products.is_empty();
+    let products = if is_by_name { finder.with_keys(&dose.keys)? } else { dose.products.clone() };
+    let all = products.iter().map(|product| of_product(node, finder, &dose, product)).collect::<Result<Vec<_>, _>>()?;
+    if is_by_name || (dose.is_mapped && all.len() > 1 && !all.iter().all(|found| found.is_recalled)) {
+        let is_possibly_recalled = all.iter().any(|found| found.is_recalled || found.is_possibly_recalled);
+        return Ok(HospitalFinding { is_possibly_recalled, ..HospitalFinding::default() });
+    }
+    Ok(all.into_iter().max_by_key(|found| (found.is_recalled, found.is_possibly_recalled)).unwrap_or_default())
+}
+
+fn of_product(
+    node: &Node,
+    finder: &MedicineFinder<'_>,
+    dose: &Dose,
+    product: &ProductCode,
+) -> Result<HospitalFinding, Problem> {
+    let MedicineFinder { index, member, .. } = *finder;
+    let usability = Usability::new(node, index, member);
+    let goods = dose.as_goods(&index, member, product)?;
+    let restrictions = usability.restrictions_of(&goods)?;
+    let hit = usability.matcher().hits(&goods)?.into_iter().next();
+    let letter = hit
+        .as_ref()
+        .filter(|hit| hit.is_certain())
+        .map(|hit| store::require(index.view(), member, &hit.letter))
+        .transpose()?;
+    let leaf = goods.lot.map(|lot| index.lot(product, &lot)).transpose()?.flatten();
+    let expiry = leaf.map(|leaf| Ok::<_, Problem>((own::expiry(&index, member, product, &leaf)?, leaf.expiry)));
+    let is_recalled = restrictions.iter().any(Restriction::is_recall);
+    Ok(HospitalFinding {
+        is_recalled,
+        is_possibly_recalled: !is_recalled && (hit.is_some() || restrictions.iter().any(Restriction::is_question)),
+        cause: letter.as_ref().map_or(0, |letter| letter.cause),
+        publication: letter.map(|letter| publication::of_notice(node, member, &letter)).transpose()?,
+        expiry: expiry.transpose()?.filter(|(own, ledger)| own < ledger).map(|(own, _)| format_day(own)),
+    })
 }
 
 const MAX_BATCHES: usize = 200;

@@ -3,11 +3,13 @@
 use super::{
     collection,
     journeys::{Journey, Journeys},
+    recipients::RecipientSearch,
+    selection::Selection,
 };
 use crate::{
     domain::{
         medicines::service::{links, own},
-        restrictions::notices,
+        restrictions::{letters::medicines::MedicineFinder, notices},
         stock::counted::{service::totals::totals, types::EntryKind},
     },
     workflows::{
@@ -62,7 +64,10 @@ pub fn progress(
     let mut patients =
         count_patients(node, records, &index, (product, lot), |member| sees_all || member == caller.member)?;
     let without_serials = count_without_serials(node, caller.member, &scope)?;
-    for (member, _) in patients.iter().filter(|(_, patients)| patients.affected > 0 || patients.unknown.is_some()) {
+    for (member, _) in patients
+        .iter()
+        .filter(|(_, patients)| patients.affected > 0 || patients.unknown.or(patients.without_patient).is_some())
+    {
         packs.entry(*member).or_default();
     }
     if !sees_all || without_serials != RecallCounts::default() {
@@ -175,7 +180,7 @@ fn count_patients(
     index: &LedgerIndex<'_>,
     (product, lot): (&ProductCode, Option<&Lot>),
     is_visible: impl Fn(MemberId) -> bool,
-) -> Result<BTreeMap<MemberId, PatientProgress>> {
+) -> std::result::Result<BTreeMap<MemberId, PatientProgress>, Problem> {
     let mut members = node.author().members();
     members.retain(|member| {
         let roles = node.roles(*member).unwrap_or_default();
@@ -183,20 +188,18 @@ fn count_patients(
     });
     // Each member has its own links, and a record may name a batch that the ledger lacks.
     let progress = |member| {
-        let mut lots = Vec::from_iter(lot.cloned());
-        for code in links::products(index, member, product)?.iter().filter(|_| lot.is_none()) {
-            lots.extend(index.lot_numbers_of(code)?);
+        let finder = &MedicineFinder::new(*index, member);
+        let totals = RecipientSearch {
+            node,
+            records,
+            finder,
+            selections: &[Selection::of_batch(finder, std::slice::from_ref(product), lot)?],
         }
-        let lots: Vec<_> = lots.iter().map(Lot::as_str).collect();
-        let counts = records.count_contacts(
-            &[member].into(),
-            &links::record_codes(index, member, &product_text(product))?,
-            &lots,
-        )?;
-        let found = counts.get(&member).copied().unwrap_or_default();
-        let unknown =
-            Some(lost::list(index, member, product, lot.map(Lot::as_str))?.len() as u64).filter(|count| *count > 0);
-        Ok((member, PatientProgress { affected: found.affected, reached: found.reached, unknown }))
+        .totals()?;
+        let lost = lost::list(index, member, product, lot.map(Lot::as_str))?.len() as u64;
+        let [unknown, without_patient] =
+            [lost, totals.without_patient.saturating_sub(lost)].map(|count| (count > 0).then_some(count));
+        Ok((member, PatientProgress { affected: totals.patients, reached: totals.reached, unknown, without_patient }))
     };
     members.into_iter().map(progress).collect()
 }

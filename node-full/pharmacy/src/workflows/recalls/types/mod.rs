@@ -1,6 +1,8 @@
 //! Recalls and other restrictions on lots and products.
 
+pub mod letters;
 pub mod progress;
+pub mod recipients;
 pub mod reports;
 
 use crate::domain::{medicines::types::BilingualNames, stock::inventory::types::stock::StockRow};

@@ -75,11 +75,14 @@ pub struct Collection {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct PatientProgress {
-    /// The patients who received the medicine.
+    /// The patients who received the medicine, or may have: a record can lack the batch or have a similar one.
     pub affected: u64,
     /// The affected patients whom staff have reached.
     pub reached: u64,
     /// The dispensings whose patient is unknown after a recovery, if any. They are not part of `affected`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown: Option<u64>,
+    /// The dispensings that were booked without a patient, if any. They are not part of `affected` or `unknown`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub without_patient: Option<u64>,
 }

@@ -45,11 +45,25 @@ pub struct BatchReferences {
     pub batches: Vec<BatchReference>,
 }
 
+/// The batches and records that a patient asks about, at most 200 of each.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "BatchReferences")]
+#[non_exhaustive]
+pub struct FindingsRequest {
+    /// Batches.
+    #[serde(default)]
+    pub batches: Vec<BatchReference>,
+    /// The IDs of dispensings and vaccinations. The node also understands their serials and the hospital's own codes.
+    #[serde(default)]
+    pub records: Vec<String>,
+}
+
 /// The hospital's own knowledge of some batches. It is not proved.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct HospitalFindings {
-    /// One entry for each batch.
+    /// One entry for each batch, and then for each record.
     pub findings: Vec<HospitalFinding>,
 }
 
@@ -59,6 +73,9 @@ pub struct HospitalFindings {
 pub struct HospitalFinding {
     /// Whether it is recalled: by the hospital's notice, or under any of its codes.
     pub is_recalled: bool,
+    /// Whether a recall may cover it, for example because its batch is unknown or similar.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_possibly_recalled: bool,
     /// The cause in the notice, numbered as for a recall; 0 means unspecified.
     pub cause: u8,
     /// The notice's state on the ledger, if there is a notice.

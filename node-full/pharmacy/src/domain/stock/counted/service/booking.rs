@@ -8,11 +8,14 @@ use super::{
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
-    restrictions::usability::Purpose,
+    restrictions::{
+        boxes,
+        usability::{Purpose, Usability},
+    },
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
 use medproof_basics::{code::Code, text::check_name};
-use medproof_core::identity::{Day, Lot, MemberId, ProductCode};
+use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::SiteId;
@@ -44,11 +47,13 @@ pub struct BookedLine {
     pub(crate) expiry: Option<Day>,
     /// The ID of the hold that the units are under.
     pub(crate) hold: Option<String>,
+    /// The box that was scanned to name the batch.
+    pub(crate) scanned_box: Option<PackId>,
 }
 
 impl From<StockLine> for BookedLine {
     fn from(StockLine { product, lot, site, quantity, expiry }: StockLine) -> Self {
-        Self { product, lot, site, amount: Amount::packs(quantity), expiry, hold: None }
+        Self { product, lot, site, amount: Amount::packs(quantity), expiry, hold: None, scanned_box: None }
     }
 }
 
@@ -123,6 +128,8 @@ pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[impl Lin
         if to != location::store(node) {
             location::require_known(node, journal.tx, booking.member, to)?;
             batch.require_usable(node, booking.member, Purpose::HandOut, line.expiry)?;
+            let usability = Usability::new(node, journal.index, booking.member);
+            line.scanned_box.iter().try_for_each(|pack| usability.require_box(pack))?;
             line.hold.as_ref().map_or(Ok(()), |_| Err(Problem::new(Code::NodeStockHeld)))?;
         }
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
@@ -261,6 +268,9 @@ fn append_lines(
     for (item, line) in lines.iter().cloned().map(Into::<BookedLine>::into).enumerate() {
         let batch = Batch::find(&journal.index, &line.product, &line.lot);
         batch.and_then(|batch| book(journal, &batch, &line)).map_err(|problem| problem.extra("item", item))?;
+        line.scanned_box
+            .iter()
+            .try_for_each(|pack| boxes::remember(journal.tx, journal.booking.member, pack, &line.lot))?;
     }
     Ok(())
 }

@@ -179,7 +179,14 @@ pub(crate) fn reverse(
         let (units, invented) = dispensing.take_back(reversal, contents)?;
         writer.append(kind, &batch, site, signed(units), details(id))?;
         if matches!(reversal, Reversal::OnHold(_)) {
-            writer.hold(&batch, site, units, writer.new_hold(HoldReason::PatientReturn)?)?;
+            let returned_box =
+                super::returned_boxes::box_of(writer.tx, booking.member, id)?.as_ref().map(stock_holds::box_name);
+            writer.hold(
+                &batch,
+                site,
+                units,
+                stock_holds::StoredHold { returned_box, ..writer.new_hold(HoldReason::PatientReturn)? },
+            )?;
         } else {
             if invented > 0 {
                 // The dispensing was no evidence that the lacking units existed, so its adjustment goes first.

@@ -9,6 +9,7 @@ use super::{
 use crate::domain::{
     medicines::service::{corrections::canonical, own},
     restrictions::{
+        boxes,
         stock_holds::{self, StoredHold},
         types::HoldReason,
     },
@@ -94,6 +95,7 @@ pub(crate) fn release_where(
             if hold.reason != HoldReason::PatientReturn && !caller.staff.contains(&StaffRole::Qa) {
                 return Err(Problem::new(Code::AccessStaffRole));
             }
+            super::returned_boxes::release(tx, &LedgerIndex::new(&node.view()), (member, product), hold)?;
             note("stock-release", product, hold.lot.as_deref());
             hold.clone().release(tx, (member, product), (&caller.subject, reason.as_deref()), node.clock().now())?;
         }
@@ -140,7 +142,7 @@ fn place_line(
     let member = journal.booking.member;
     // The code of one box means that box.
     let scanned = line.code.as_deref().map(|code| scan::unrecorded_pack(&journal.index, code)).transpose()?.flatten();
-    let pack = scanned.map(|(pack, _)| stock_holds::box_name(&pack));
+    let pack = scanned.as_ref().map(|(pack, _)| stock_holds::box_name(pack));
     let packs = line.quantity.or_else(|| (pack.is_some() && line.loose_units.is_none()).then_some(1));
     let amount = Amount { packs: packs.unwrap_or(0), loose: line.loose_units.unwrap_or(0).into() };
     let is_whole = line.location.is_none() && packs.is_none() && line.loose_units.is_none();
@@ -152,6 +154,7 @@ fn place_line(
     let name = BatchName { code: line.code.as_deref(), product: line.product.as_deref(), lot: line.lot.as_deref() };
     let site = location(node, member, line.location.as_deref())?;
     let batch = name.find_counted(&journal.index, member, site)?.batch;
+    scanned.iter().try_for_each(|(pack, _)| boxes::remember(journal.tx, member, pack, &batch.lot))?;
     let stock = journal.stock(&batch, site)?;
     if is_whole {
         StoredHold { lot: Some(batch.lot.as_str().to_owned()), ..new_hold()? }.save(

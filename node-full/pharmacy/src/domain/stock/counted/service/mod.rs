@@ -16,6 +16,7 @@ pub mod journal;
 pub(crate) mod location;
 pub mod overview;
 pub mod requests;
+pub(crate) mod returned_boxes;
 pub(crate) mod scan;
 pub(crate) mod totals;
 mod verify;

@@ -82,10 +82,12 @@ pub(crate) fn resolve(
         let named = line.name().find_counted(&index, origin.member, site)?;
         let amount = Amount { packs: line.quantity, loose: line.loose_units.unwrap_or(0).into() };
         let scanned = line.name().code.map(|code| scan::unrecorded_pack(&index, code)).transpose()?.flatten();
-        let on_box = scanned.map(|(pack, _)| stock_holds::on_box(&index, origin.member, &pack)).transpose()?.flatten();
+        let scanned_box = scanned.map(|(pack, _)| pack);
+        let on_box =
+            scanned_box.as_ref().map(|pack| stock_holds::on_box(&index, origin.member, pack)).transpose()?.flatten();
         let hold = line.hold.clone().or(on_box.map(|hold| hold.id));
         let Batch { product, lot, .. } = named.batch;
-        Ok(BookedLine { product, lot, site, amount, expiry: named.printed_expiry, hold })
+        Ok(BookedLine { product, lot, site, amount, expiry: named.printed_expiry, hold, scanned_box })
     };
     lines.iter().enumerate().map(|(item, line)| stock_line(line).map_err(|error| error.extra("item", item))).collect()
 }

@@ -1,6 +1,7 @@
 //! Finds the batch that a request names, by a scan without a serial or by typed codes.
 
 use super::{batch::Batch, journal::BALANCES};
+use crate::domain::restrictions::boxes;
 use crate::domain::{
     medicines::service::{links, own},
     scanned,
@@ -30,7 +31,7 @@ pub(crate) struct CountedBox {
 
 impl BatchName<'_> {
     /// Finds the counted batch of a box whose scan has an unrecorded serial. Prefers a batch with stock at `site`. Asks
-    /// for the batch number if the scan has none.
+    /// for the batch number if the scan has none, and the box was never scanned with one.
     pub(crate) fn find_box(
         self,
         index: &LedgerIndex<'_>,
@@ -41,10 +42,13 @@ impl BatchName<'_> {
             return Ok(None);
         };
         let typed = self.lot.map(names::lot).transpose()?;
-        if reading.lot.as_ref().zip(typed.as_ref()).is_some_and(|(printed, typed)| printed != typed) {
+        if reading.lot.as_ref().zip(typed.as_ref()).is_some_and(|(printed, typed)| !printed.is_same(typed)) {
             return Err(invalid::parameter("lot").because("invalid.scan-and-lot"));
         }
-        let lot = reading.lot.or(typed);
+        let lot = match (reading.lot.or(typed), boxes::batch(index, member, &pack)?) {
+            (Some(stated), Some(known)) if !stated.is_same(&known) => return Err(boxes::other_batch(&known, &stated)),
+            (stated, known) => stated.or(known),
+        };
         let mut batches = batches_of_box(index, member, &pack, lot.as_ref())?;
         if lot.is_none() && !batches.is_empty() {
             let lots: Vec<_> = batches.iter().map(|batch| batch.lot.as_str()).collect();
@@ -129,7 +133,7 @@ fn batch_of(
     products: &[ProductCode],
     typed_lot: Option<&Lot>,
 ) -> Result<Batch, Problem> {
-    if reading.lot.as_ref().zip(typed_lot).is_some_and(|(printed, typed)| printed != typed) {
+    if reading.lot.as_ref().zip(typed_lot).is_some_and(|(printed, typed)| !printed.is_same(typed)) {
         return Err(invalid::parameter("lot").because("invalid.scan-and-lot"));
     }
     let lot = reading.lot.as_ref().or(typed_lot).ok_or_else(no_lot)?;
@@ -164,7 +168,7 @@ pub(crate) fn in_stock(
         for key in BALANCES.under(index.view(), &(member, product.clone())).keys() {
             let (_, _, number, _) = key?;
             let is_new = batches.last().is_none_or(|last| (&last.product, &last.lot) != (&product, &number));
-            if is_new && lot.is_none_or(|lot| lot.as_str().eq_ignore_ascii_case(number.as_str())) {
+            if is_new && lot.is_none_or(|lot| lot.is_same(&number)) {
                 batches.push(Batch::find(index, &product, &number)?);
             }
         }

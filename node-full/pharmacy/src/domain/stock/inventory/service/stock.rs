@@ -23,7 +23,8 @@ pub(super) fn of_member(index: &LedgerIndex<'_>, member: MemberId, stock: Vec<St
             return Ok(to_stock_row(&stock));
         };
         let expiry = format_day(own::expiry(index, member, &stock.product, &lot)?);
-        let state = state_name(lot.state).to_owned();
+        let of_product = index.product(&stock.product)?.map_or(lot.state, |(_, leaf)| leaf.state);
+        let state = state_name(lot.state.max(of_product)).to_owned();
         Ok(StockRow { expiry: Some(expiry), state: Some(state), ..to_stock_row(&stock) })
     };
     rows.map(with_lot).collect()

@@ -1,0 +1,73 @@
+//! Remembers what a member has learned about single boxes, whether or not the ledger has them.
+
+use crate::domain::pack_history::LOOSE_RETURNS;
+use medproof_basics::{
+    db::{Table, Transaction},
+    error::Result,
+};
+use medproof_core::{
+    identity::{Lot, MemberId, PackId, Serial},
+    leaf::{Leaf, State},
+};
+use medproof_ledger::index::LedgerIndex;
+use medproof_platform::api::problem::Problem;
+use medproof_rules::{Rule, body::number};
+
+/// Stores the batch that staff have scanned a counted box with.
+pub(crate) fn remember(tx: &Transaction<'_>, member: MemberId, pack: &PackId, lot: &Lot) -> Result {
+    BATCHES.insert(tx, &(member, pack.clone()), lot)
+}
+
+/// Returns a box's batch on the ledger, or else the one that it was scanned with.
+pub(crate) fn batch(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Option<Lot>> {
+    recorded_batch(index, pack)?.map_or_else(|| BATCHES.get(index.view(), &(member, pack.clone())), |lot| Ok(Some(lot)))
+}
+
+/// Returns the batch of a pack that is on the ledger, unless its record was taken back as a mistake.
+pub(super) fn recorded_batch(index: &LedgerIndex<'_>, pack: &PackId) -> Result<Option<Lot>> {
+    match index.leaf(&index.paths().pack(pack))? {
+        Some(Leaf::Pack(leaf)) if !leaf.is_taken_back() => Ok(index.lot_of(pack)?.map(|leaf| leaf.lot)),
+        _ => Ok(None),
+    }
+}
+
+/// Builds the refusal of a box that was scanned with another batch before.
+pub(crate) fn other_batch(known: &Lot, stated: &Lot) -> Problem {
+    let problem = Problem::new(Rule::LotMismatch).with("lot_ledger", known.as_str()).with("lot_pack", stated.as_str());
+    problem.because("invalid.box-batch").advise("advice.box-batch")
+}
+
+/// Blocks a box for an alert, from the log position `since`. `None` ends that.
+pub(crate) fn set_suspect(
+    tx: &Transaction<'_>,
+    (member, pack): (MemberId, &PackId),
+    alert: &str,
+    since: Option<u64>,
+) -> Result {
+    SUSPECTS.set(tx, &(member, in_upper_case(pack), alert.to_owned()), since.as_ref())
+}
+
+/// Returns true for a suspect box that the ledger would let pass. Releasing its quarantine there clears it.
+pub(crate) fn is_suspect(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
+    let marks = SUSPECTS.under(index.view(), &(member, in_upper_case(pack))).values().collect::<Result<Vec<_>>>()?;
+    let Some(since) = marks.into_iter().max() else { return Ok(false) };
+    let path = index.paths().pack(pack);
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(true) };
+    let is_usable = match leaf.state.known() {
+        Some(State::Dispensed) => LOOSE_RETURNS.under(index.view(), pack).first()?.is_some(),
+        state => matches!(state, Some(State::Active | State::PartlyDispensed)),
+    };
+    let is_released =
+        index.custody(&path)?.iter().any(|(at, step)| at.0 >= since && step.entry().kind == number::RELEASE);
+    Ok(!is_released && (leaf.is_taken_back() || leaf.is_returned_outside() || is_usable))
+}
+
+/// Staff type the serial of a suspect box from a letter, in any case.
+fn in_upper_case(pack: &PackId) -> PackId {
+    let serial = Serial::new(&pack.serial.as_str().to_ascii_uppercase()).unwrap_or_else(|_| pack.serial.clone());
+    PackId { product: pack.product.clone(), serial }
+}
+
+const BATCHES: Table<(MemberId, PackId), Lot> = Table::new("box-batch");
+/// The log size at which each alert blocked a box.
+const SUSPECTS: Table<(MemberId, PackId, String), u64> = Table::new("box-suspect");

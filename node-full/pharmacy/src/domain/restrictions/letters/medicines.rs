@@ -1,0 +1,206 @@
+//! Finds the products that a line is about, or may be about.
+
+use super::types::{LetterLine, NewLetterLine};
+use crate::domain::medicines::service::{links, mass, own};
+use medproof_basics::{
+    error::Result,
+    identifiers::{named_products, product_text},
+    search::medicine_keys,
+};
+use medproof_core::{coverage::LotKey,
+    identity::{MemberId, ProductCode},
+    info::ProductInfo,
+};
+use medproof_ledger::index::LedgerIndex;
+use medproof_platform::api::{invalid, names, problem::Problem};
+use std::{
+    cell::OnceCell,
+    collections::{BTreeSet, HashMap},
+};
+
+/// The products on the ledger by their keys. They are read once, on first use.
+pub(crate) struct MedicineFinder<'a> {
+    pub(crate) index: LedgerIndex<'a>,
+    pub(crate) member: MemberId,
+    by_key: OnceCell<Result<HashMap<String, Vec<ProductCode>>>>,
+    by_batch: OnceCell<Result<HashMap<LotKey, Vec<ProductCode>>>>,
+}
+
+impl<'a> MedicineFinder<'a> {
+    pub(crate) const fn new(index: LedgerIndex<'a>, member: MemberId) -> Self {
+        Self { index, member, by_key: OnceCell::new(), by_batch: OnceCell::new() }
+    }
+
+    /// Reads the medicine of a new line. The result has no rules yet.
+    pub(in crate::domain::restrictions) fn identify(
+        &self,
+        new: &NewLetterLine,
+    ) -> std::result::Result<LetterLine, Problem> {
+        let stated = [("medicine", &new.medicine), ("number", &new.number), ("maker", &new.maker)];
+        let stated = stated.iter().filter_map(|(name, text)| super::optional_text(name, text).transpose());
+        let medicine = stated.collect::<std::result::Result<Vec<_>, _>>()?.join(", ");
+        let excluded = self.parse_codes(&new.excluded)?;
+        let mut products = self.parse_codes(&new.products)?;
+        let mut keys = BTreeSet::new();
+        let is_chosen = !products.is_empty();
+        for text in [new.medicine.trim(), new.number.trim()] {
+            let codes = codes_in(text)?;
+            keys.extend(medicine_keys::of_number(text).into_iter().filter(|_| codes.is_empty()));
+            products.extend(self.parse_codes(&codes)?.into_iter().filter(|_| !is_chosen));
+        }
+        if !is_chosen {
+            products.extend(self.with_keys(&keys)?);
+        }
+        if products.is_empty() || !(is_chosen || self.is_any_known(&products)?) {
+            keys.extend(medicine_keys::of_name(&new.medicine).into_iter().filter(|_| !is_number(&new.medicine)));
+            products.extend(self.by_name(new)?);
+        }
+        products.retain(|product| !excluded.contains(product));
+        // A licence covers every pack size.
+        for product in &products {
+            keys.extend(self.info(product)?.iter().flat_map(|info| medicine_keys::of_number(&info.approval_number)));
+        }
+        if products.is_empty() && keys.is_empty() {
+            return Err(invalid::parameter("medicine").because("invalid.letter-medicine"));
+        }
+        let [products, excluded] = [products, excluded].map(|codes| codes.iter().map(product_text).collect());
+        Ok(LetterLine { medicine, products, excluded, keys: Vec::from_iter(keys), ..LetterLine::default() })
+    }
+
+    /// Lists the line's products under all of the member's codes.
+    pub(crate) fn named(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
+        let linked = line.codes().map(|code| links::products(&self.index, self.member, &code));
+        Ok(linked.collect::<Result<Vec<_>>>()?.into_iter().flatten().collect())
+    }
+
+    /// Lists the other products that the line may mean, and about which nobody has decided.
+    pub(crate) fn possible(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
+        let mut found = BTreeSet::new();
+        for product in self.with_keys(&line.keys)? {
+            let linked = links::products(&self.index, self.member, &product)?;
+            if !is_decided(&self.index, self.member, line, &linked)? {
+                found.extend(linked);
+            }
+        }
+        Ok(found)
+    }
+
+    /// Returns the keys of the names and NDCs of these products.
+    pub(crate) fn name_keys(&self, products: &BTreeSet<ProductCode>) -> Result<BTreeSet<String>> {
+        let details = products.iter().map(|product| self.info(product)).collect::<Result<Vec<_>>>()?;
+        Ok(details.iter().flatten().flat_map(name_keys).chain(products.iter().flat_map(medicine_keys::of_code)).collect())
+    }
+
+    pub(crate) fn with_keys<'k>(&self, keys: impl IntoIterator<Item = &'k String>) -> Result<BTreeSet<ProductCode>> {
+        let mut found = BTreeSet::new();
+        for key in keys {
+            let by_key = self.by_key.get_or_init(|| self.read_keys()).as_ref().map_err(Clone::clone)?;
+            found.extend(by_key.get(key).into_iter().flatten().cloned());
+        }
+        Ok(found)
+    }
+
+    /// Lists the products that have one of the line's batches, in case its medicine is misspelt.
+    pub(crate) fn with_batches(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
+        let read = || {
+            let mut by_batch = HashMap::<_, Vec<_>>::new();
+            for (product, lot) in self.index.lot_numbers()? {
+                by_batch.entry(LotKey::from(&lot)).or_default().push(product);
+            }
+            Ok(by_batch)
+        };
+        let by_batch = self.by_batch.get_or_init(read).as_ref().map_err(Clone::clone)?;
+        Ok(line.batches().filter_map(|lot| by_batch.get(&(&lot).into())).flatten().cloned().collect())
+    }
+
+    pub(crate) fn info(&self, product: &ProductCode) -> Result<Option<ProductInfo>> {
+        own::info(&self.index, self.member, product)
+    }
+
+    pub(super) fn parse_codes(&self, codes: &[String]) -> std::result::Result<BTreeSet<ProductCode>, Problem> {
+        if codes.len() > MAX_PRODUCTS {
+            return Err(invalid::parameter("products").because("invalid.stock-lines").with("max", MAX_PRODUCTS));
+        }
+        codes.iter().map(|code| Ok(links::canonical(&self.index, &names::product(code.trim())?)?)).collect()
+    }
+
+    fn is_any_known(&self, products: &BTreeSet<ProductCode>) -> Result<bool> {
+        products.iter().try_fold(false, |is_known, product| Ok(is_known || self.info(product)?.is_some()))
+    }
+
+    /// Returns the products with exactly the stated name, strength and maker, if they differ only in pack size.
+    fn by_name(&self, new: &NewLetterLine) -> Result<Vec<ProductCode>> {
+        let stated = links::fold(&new.medicine);
+        let mut found = Vec::<(ProductCode, ProductInfo)>::new();
+        for product in self.with_keys(&medicine_keys::of_name(&new.medicine))? {
+            let Some(info) = self.info(&product)? else { continue };
+            let strength = links::fold(&info.strength);
+            let is_strength = |rest: &str| {
+                ["", &strength].contains(&rest)
+                    || mass::parse(rest).is_some_and(|it| mass::parse(&strength) == Some(it))
+            };
+            let mut names = [&info.name_zh, &info.name_en].into_iter().filter(|name| !name.is_empty());
+            if names.any(|name| stated.strip_prefix(&links::fold(name)).is_some_and(is_strength))
+                && links::fold(&info.holder).contains(&links::fold(&new.maker))
+                && new.number.trim().is_empty()
+            {
+                found.push((product, info.clone()));
+            }
+        }
+        let is_one =
+            found.is_sorted_by(|(_, one), (_, next)| one.holder == next.holder && links::is_same_strength(one, next));
+        Ok(found.into_iter().filter(|_| is_one).map(|(product, _)| product).collect())
+    }
+
+    fn read_keys(&self) -> Result<HashMap<String, Vec<ProductCode>>> {
+        let mut by_key = HashMap::<_, Vec<_>>::new();
+        for (product, info) in self.index.products()? {
+            let own =
+                if own::has_info(self.index.view(), self.member, &product)? { self.info(&product)? } else { None };
+            for key in keys_of(&product, Some(own.as_ref().unwrap_or(&info))) {
+                by_key.entry(key).or_default().push(product.clone());
+            }
+        }
+        Ok(by_key)
+    }
+}
+
+/// Returns the keys by which a line without its code may mean a product.
+pub(crate) fn keys_of(product: &ProductCode, info: Option<&ProductInfo>) -> BTreeSet<String> {
+    let of_details =
+        info.into_iter().flat_map(|info| name_keys(info).chain(medicine_keys::of_number(&info.approval_number)));
+    of_details.chain(medicine_keys::of_code(product)).collect()
+}
+
+/// Returns true if the line names or rules out one of a medicine's `codes`, or staff have told it from the line's medicine.
+pub(crate) fn is_decided(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    line: &LetterLine,
+    codes: &[ProductCode],
+) -> Result<bool> {
+    let mut is_decided = codes.iter().any(|code| line.excluded.contains(&product_text(code)));
+    for (named, code) in line.codes().flat_map(|named| codes.iter().map(move |code| (named.clone(), code))) {
+        is_decided = is_decided || links::is_decided(index, member, &named, code)?;
+    }
+    Ok(is_decided)
+}
+
+fn name_keys(info: &ProductInfo) -> impl Iterator<Item = String> {
+    [&info.name_zh, &info.name_en].into_iter().flat_map(|name| medicine_keys::of_name(name))
+}
+
+fn is_number(text: &str) -> bool {
+    !medicine_keys::of_number(text).is_empty() && text.ends_with(|c: char| c.is_numeric() || "号號".contains(c))
+}
+
+/// Reads a product code or a scan. Refuses a mistyped GTIN, which would otherwise pass as an unknown approval number.
+fn codes_in(text: &str) -> std::result::Result<Vec<String>, Problem> {
+    if (12..=14).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit()) {
+        names::product(text)?;
+    }
+    let is_ndc = text.contains('-') && text.len() <= "12345-0678-90".len();
+    Ok(named_products(text).iter().filter(|_| !is_ndc).map(product_text).collect())
+}
+
+const MAX_PRODUCTS: usize = 100;

@@ -1,0 +1,93 @@
+//! Converts the stored rules of a line to and from the matcher's scopes.
+
+use super::types::{LetterLine, LineRule};
+use medproof_basics::{clock::format_day, identifiers::parse_product};
+use medproof_core::{
+    coverage::{LotKey, LotRange, RecallScope},
+    identity::{Day, Lot, ProductCode, Serial},
+};
+use medproof_platform::api::names;
+use std::fmt;
+
+impl LetterLine {
+    pub(crate) fn scopes(&self) -> Vec<RecallScope> {
+        self.rules.iter().map(LineRule::scope).collect()
+    }
+
+    /// Lists the batches that the line names one by one.
+    pub(crate) fn batches(&self) -> impl Iterator<Item = Lot> {
+        self.rules.iter().filter_map(|rule| if let LineRule::Batch { lot } = rule { Lot::new(lot).ok() } else { None })
+    }
+
+    pub(crate) fn serials(&self) -> impl Iterator<Item = Serial> {
+        self.rules.iter().filter_map(|rule| match rule {
+            LineRule::Serial { serial, .. } => Serial::new(serial).ok(),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn codes(&self) -> impl Iterator<Item = ProductCode> {
+        self.products.iter().filter_map(|code| parse_product(code))
+    }
+}
+
+impl LineRule {
+    /// Returns the scope. A damaged rule covers everything.
+    pub(crate) fn scope(&self) -> RecallScope {
+        let day =
+            |text: &Option<String>, default| text.as_ref().and_then(|day| names::day(day).ok()).unwrap_or(default);
+        match self {
+            Self::Batch { lot } => RecallScope::Lot(LotKey::new(lot)),
+            Self::Range { first, last } => {
+                LotRange::new(LotKey::new(first), LotKey::new(last)).map_or(RecallScope::All, RecallScope::Range)
+            }
+            Self::Prefix { text } => RecallScope::Prefix(LotKey::new(text)),
+            Self::Suffix { text } => RecallScope::Suffix(LotKey::new(text)),
+            Self::Expiry { from, until } => RecallScope::Expiry(day(from, FIRST_DAY)..=day(until, LAST_DAY)),
+            Self::Serial { serial, lot } => Serial::new(serial)
+                .map_or(RecallScope::All, |serial| RecallScope::Serial(serial, lot.as_deref().map(LotKey::new))),
+            Self::All => RecallScope::All,
+        }
+    }
+}
+
+impl From<&RecallScope> for LineRule {
+    fn from(scope: &RecallScope) -> Self {
+        let text = |lot: &LotKey| lot.as_str().to_owned();
+        let limit = |day: &Day| (![FIRST_DAY, LAST_DAY].contains(day)).then(|| format_day(*day));
+        match scope {
+            RecallScope::Lot(lot) => Self::Batch { lot: text(lot) },
+            RecallScope::Range(range) => {
+                let [first, last] = range.ends().map(text);
+                Self::Range { first, last }
+            }
+            RecallScope::Prefix(start) => Self::Prefix { text: text(start) },
+            RecallScope::Suffix(end) => Self::Suffix { text: text(end) },
+            RecallScope::Expiry(days) => Self::Expiry { from: limit(days.start()), until: limit(days.end()) },
+            RecallScope::Serial(serial, lot) => {
+                Self::Serial { serial: serial.as_str().into(), lot: lot.as_ref().map(text) }
+            }
+            _ => Self::All,
+        }
+    }
+}
+
+/// Writes a rule without words or spaces. Decisions and calls to patients store this form.
+impl fmt::Display for LineRule {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Batch { lot } => write!(out, "{lot}"),
+            Self::Range { first, last } => write!(out, "{first}~{last}"),
+            Self::Prefix { text } => write!(out, "{text}*"),
+            Self::Suffix { text } => write!(out, "*{text}"),
+            Self::Expiry { from, until } => {
+                write!(out, "EXP:{}~{}", from.as_deref().unwrap_or_default(), until.as_deref().unwrap_or_default())
+            }
+            Self::Serial { serial, .. } => write!(out, "SN:{serial}"),
+            Self::All => write!(out, "*"),
+        }
+    }
+}
+
+const FIRST_DAY: Day = Day(0);
+const LAST_DAY: Day = Day(u32::MAX);

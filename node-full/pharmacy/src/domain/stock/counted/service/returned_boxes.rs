@@ -1,0 +1,72 @@
+//! Boxes that a patient has brought back and a pharmacist has released.
+//!
+//! The ledger keeps such a pack as dispensed, and its units are counted stock. Its code names that stock for as many units
+//! as were released, so a copy of the code is still caught.
+
+use super::{batch::Batch, dispensing::Dispensing};
+use crate::domain::{medicines::service::own, restrictions::stock_holds::StoredHold};
+use medproof_basics::{
+    db::{Readable, Table, Transaction},
+    error::Result,
+    identifiers::parse_product,
+};
+use medproof_core::{
+    hash::Digest,
+    identity::{Lot, MemberId, PackId, ProductCode, Serial},
+    leaf::{Leaf, State},
+};
+use medproof_ledger::index::LedgerIndex;
+
+/// Notes the units of a hold that is being released, if they came back in a box.
+pub(super) fn release(
+    tx: &Transaction<'_>,
+    index: &LedgerIndex<'_>,
+    (member, product): (MemberId, &ProductCode),
+    hold: &StoredHold,
+) -> Result {
+    let pack = hold.returned_box.as_ref().and_then(|(product, serial)| {
+        Some(PackId { product: parse_product(product)?, serial: Serial::new(serial).ok()? })
+    });
+    let (Some(pack), Some(part), Some(Ok(lot))) = (pack, hold.part, hold.lot.as_deref().map(Lot::new)) else {
+        return Ok(());
+    };
+    let units = part.units(own::batch_contents(tx, index, &(member, product.clone(), lot.clone()))?.size());
+    let key = (member, pack);
+    let earlier = RELEASED.get(tx, &key)?.map_or(0, |(.., units)| units);
+    RELEASED.insert(tx, &key, &(product.clone(), lot, earlier + units))
+}
+
+/// Returns the batch of a released box and its remaining units, if it has any apart from those of `request`.
+pub(crate) fn available(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    pack: &PackId,
+    request: Option<&Digest>,
+) -> Result<Option<(Batch, u64)>> {
+    let key = (member, pack.clone());
+    let Some((product, lot, mut units)) = RELEASED.get(index.view(), &key)? else { return Ok(None) };
+    let contents = own::batch_contents(index.view(), index, &(member, product.clone(), lot.clone()))?;
+    for row in DISPENSINGS.under(index.view(), &key).keys() {
+        let (.., id) = row?;
+        let given = Dispensing::find(index.view(), member, &id)?.filter(|it| !it.is_mistake && request != Some(&id));
+        units = units.saturating_sub(given.map_or(0, |given| u64::from(given.amount) * given.factor(contents)));
+    }
+    let is_empty = matches!(index.leaf(&index.paths().pack(pack))?, Some(Leaf::Pack(leaf)) if leaf.state == State::Dispensed.into());
+    Ok(Batch::find(index, &product, &lot).ok().filter(|_| is_empty && units > 0).map(|batch| (batch, units)))
+}
+
+/// Notes that a request dispenses from the box. It counts once the dispensing is booked.
+pub(crate) fn reserve(tx: &Transaction<'_>, member: MemberId, pack: &PackId, request: Digest) -> Result {
+    BOXES.insert(tx, &(member, request), pack)?;
+    DISPENSINGS.insert(tx, &(member, pack.clone(), request), &())
+}
+
+/// Returns the box that a counted dispensing was taken from.
+pub(crate) fn box_of(rows: &impl Readable, member: MemberId, dispensing: &Digest) -> Result<Option<PackId>> {
+    BOXES.get(rows, &(member, *dispensing))
+}
+
+/// The counted batch of each box, and all units that have been released in it.
+const RELEASED: Table<(MemberId, PackId), (ProductCode, Lot, u64)> = Table::new("returned-box");
+const DISPENSINGS: Table<(MemberId, PackId, Digest), ()> = Table::new("returned-box-dispensing");
+const BOXES: Table<(MemberId, Digest), PackId> = Table::new("returned-box-request");

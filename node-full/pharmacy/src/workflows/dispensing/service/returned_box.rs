@@ -1,0 +1,52 @@
+//! Dispenses a box that a patient has brought back and a pharmacist has released.
+
+use super::{Handout, counted};
+use crate::{
+    domain::{
+        restrictions::{boxes, usability::Usability},
+        scanned,
+        stock::counted::service::{batch::Amount, dispensing::Demand, returned_boxes, scan::NamedBatch},
+    },
+    workflows::dispensing::types::DispensingRecord,
+};
+use medproof_core::identity::PackId;
+use medproof_ledger::index::LedgerIndex;
+use medproof_platform::api::{names, problem::Problem};
+use medproof_rules::Rule;
+use tokio::task::block_in_place;
+
+/// Returns `None` if the pack is no such box.
+pub(super) async fn dispense(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>, Problem> {
+    let Handout { node, call, .. } = handout;
+    let member = call.caller.member;
+    if returned_boxes::available(&LedgerIndex::new(&node.view()), member, pack, Some(&call.id))?.is_none() {
+        return Ok(None);
+    }
+    let _guard = node.db().mutex("returned-box", pack).lock_owned().await;
+    block_in_place(|| book(handout, pack))
+}
+
+fn book(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>, Problem> {
+    let Handout { node, call, request, .. } = handout;
+    let member = call.caller.member;
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let is_genuine = scanned::printed_data_mismatch(&index, &scanned::read(&index, &request.code)?.1)?.is_none();
+    let found = returned_boxes::available(&index, member, pack, Some(&call.id))?;
+    let Some((batch, left)) = found.filter(|_| is_genuine) else { return Ok(None) };
+    if let Some(typed) = request.lot.as_deref().map(names::lot).transpose()?.filter(|typed| !typed.is_same(&batch.lot))
+    {
+        return Err(boxes::other_batch(&batch.lot, &typed));
+    }
+    Usability::new(node, index, member).require_box(pack)?;
+    let site = handout.location()?;
+    let contents = batch.stock(&view, &index, member, site)?.contents;
+    let units = handout.amount_from(contents)?.map_or(left, |units| units.get().into());
+    if units > left {
+        return Err(Problem::new(Rule::QuantityOver));
+    }
+    node.db().write(member, |tx| returned_boxes::reserve(tx, member, pack, call.id))?;
+    let amount = if contents.size() > 1 { Amount { packs: 0, loose: units } } else { Amount::packs(units) };
+    let named = NamedBatch { batch, printed_expiry: None };
+    counted::book(handout, Demand { named: &named, site, amount, allows_shortfall: false }, Some(pack)).map(Some)
+}

@@ -1,0 +1,149 @@
+//! The goods that one recall, one line of a letter or one temperature alert is about.
+
+use crate::{
+    domain::{
+        doses::Dose,
+        medicines::service::links,
+        restrictions::{
+            letters::{
+                medicines::MedicineFinder,
+                store, types::{LetterLine, LineRule, RecallLetter},
+            },
+            lookalikes,
+            matching::{Goods, Matcher},
+        },
+    },
+    workflows::recalls::types::recipients::Doubt,
+};
+use medproof_basics::{identifiers::product_text, search::medicine_keys};
+use medproof_core::{
+    coverage::{Coverage, RecallScope},
+    identity::{Lot, PackId, ProductCode},
+};
+use medproof_platform::api::problem::Problem;
+use std::collections::BTreeSet;
+
+/// One medicine, and the scopes that select its goods.
+pub(crate) struct Selection<'a> {
+    /// The codes of the medicine.
+    pub(super) named: BTreeSet<ProductCode>,
+    /// The codes that may be the same medicine.
+    pub(super) possible: BTreeSet<ProductCode>,
+    /// The keys of its names, for records without a known code.
+    pub(super) keys: BTreeSet<String>,
+    pub(super) scopes: Vec<RecallScope>,
+    /// A further condition on the pack and the time of a dose.
+    pub(crate) filter: Option<DoseFilter<'a>>,
+    /// The topic of calls, unless they are about a recall.
+    pub(crate) topic: Option<String>,
+    /// The time before which calls were about an earlier recall, in Unix ms.
+    pub(super) news_ms: u64,
+}
+
+type DoseFilter<'a> = Box<dyn Fn(Option<&PackId>, &str) -> Result<bool, Problem> + 'a>;
+
+/// The way in which a selection includes some goods.
+pub(super) struct Inclusion {
+    pub(super) product: Option<ProductCode>,
+    pub(super) doubt: Option<Doubt>,
+    /// The batch or rule that a call must be about.
+    pub(super) subject: String,
+}
+
+impl Selection<'_> {
+    pub(super) fn of_line(finder: &MedicineFinder<'_>, line: &LetterLine) -> Result<Self, Problem> {
+        let named = finder.named(line)?;
+        let mut possible = finder.possible(line)?;
+        for (code, other) in lookalikes::questions(&finder.index, finder.member)? {
+            if named.contains(&other) {
+                possible.extend(links::products(&finder.index, finder.member, &code)?);
+            }
+        }
+        let mut keys = finder.name_keys(&named)?;
+        keys.extend(line.keys.iter().cloned());
+        Ok(Self { possible: &possible - &named, named, keys, scopes: line.scopes(), filter: None, topic: None, news_ms: 0 })
+    }
+
+    /// Selects one batch, or all of a product.
+    pub(crate) fn of_batch(
+        finder: &MedicineFinder<'_>,
+        codes: &[ProductCode],
+        lot: Option<&Lot>,
+    ) -> Result<Self, Problem> {
+        let rules = vec![lot.map_or(LineRule::All, |lot| LineRule::Batch { lot: lot.as_str().into() })];
+        let line = LetterLine { products: codes.iter().map(product_text).collect(), rules, ..LetterLine::default() };
+        let mut selection = Self::of_line(finder, &line)?;
+        let matcher = Matcher::new(finder.index, finder.member);
+        for code in codes {
+            for hit in matcher.hits(&matcher.goods(code, lot)?)?.iter().filter(|hit| hit.is_certain()) {
+                selection.news_ms = selection.news_ms.max(store::require(finder.index.view(), finder.member, &hit.letter)?.news_ms());
+            }
+        }
+        Ok(selection)
+    }
+
+    pub(super) fn of_letter(finder: &MedicineFinder<'_>, letter: &RecallLetter) -> Result<Vec<Self>, Problem> {
+        letter.lines.iter().map(|line| Ok(Self { news_ms: letter.news_ms(), ..Self::of_line(finder, line)? })).collect()
+    }
+
+    pub(super) fn products(&self) -> impl Iterator<Item = &ProductCode> {
+        self.named.iter().chain(&self.possible)
+    }
+
+    pub(super) fn has_serials(&self) -> bool {
+        self.scopes.iter().any(|scope| matches!(scope, RecallScope::Serial(..)))
+    }
+
+    pub(super) fn passes(&self, pack: Option<&PackId>, time: &str) -> Result<bool, Problem> {
+        self.filter.as_ref().map_or(Ok(true), |filter| filter(pack, time))
+    }
+
+    /// Matches goods of one of [`Self::products`].
+    pub(super) fn include(&self, matcher: Matcher<'_>, goods: &Goods) -> Result<Option<Inclusion>, Problem> {
+        let Some((coverage, scope)) = matcher.best(goods, &self.scopes)? else { return Ok(None) };
+        let product = goods.products.first();
+        let doubt = match scope {
+            _ if !product.is_some_and(|product| self.named.contains(product)) => Some(Doubt::Medicine),
+            _ if coverage == Coverage::Covered => None,
+            RecallScope::Serial(..) => Some(Doubt::NoSerial),
+            _ if goods.label.lot.is_none() => Some(Doubt::NoBatch),
+            RecallScope::Expiry(_) => Some(Doubt::Expiry),
+            _ => Some(Doubt::SimilarBatch),
+        };
+        let own = goods.label.lot.as_ref().filter(|_| coverage == Coverage::Covered && !self.has_serials());
+        let subject = own.map_or_else(|| LineRule::from(scope).to_string(), |lot| lot.as_str().into());
+        Ok(Some(Inclusion { product: product.cloned(), doubt, subject }))
+    }
+
+    /// Matches a dose. One whose code says nothing is possibly affected if its name or its exact batch number fits.
+    pub(super) fn include_dose(&self, finder: &MedicineFinder<'_>, dose: &Dose) -> Result<Option<Inclusion>, Problem> {
+        let matcher = Matcher::new(finder.index, finder.member);
+        let as_goods = |product| dose.as_goods(&finder.index, finder.member, product);
+        let doubtful = |found| Inclusion { doubt: Some(Doubt::Medicine), ..found };
+        for product in self.products().filter(|product| dose.products.contains(product)) {
+            let Some(found) = self.include(matcher, &as_goods(product)?)? else { continue };
+            return Ok(Some(if dose.is_mapped && !dose.products.is_subset(&self.named) {
+                doubtful(found)
+            } else {
+                found
+            }));
+        }
+        let mut keys = dose.keys.clone();
+        for product in &dose.products {
+            if finder.info(product)?.is_some() || self.named.contains(product) {
+                return Ok(None);
+            }
+            keys.extend(medicine_keys::of_code(product));
+        }
+        let goods = self.products().next().map_or_else(|| Ok(dose.goods.clone()), as_goods)?;
+        let mut is_likely = keys.iter().any(|key| self.keys.contains(key));
+        let has_no_identity = !is_likely && dose.products.is_empty() && finder.with_keys(&dose.keys)?.is_empty();
+        if let Some(lot) = goods.lot.as_ref().filter(|_| has_no_identity) {
+            is_likely |= self.scopes.contains(&RecallScope::Lot(lot.into()));
+            for product in &self.named {
+                is_likely |= finder.index.lot(product, lot)?.is_some();
+            }
+        }
+        Ok(self.include(matcher, &goods)?.filter(|_| is_likely).map(doubtful))
+    }
+}

@@ -1,0 +1,185 @@
+//! Finds the dispensings and vaccinations of a medicine, whichever batch they state.
+
+use crate::{
+    AccessAction, AccessContext, FhirResource, FhirResourceType, PatientRecordStore, ResourceId, StoredResource,
+    coding::product_in,
+    index::RecordTag,
+    lot::{is_lot, lot_tag},
+    tables::RecordTransaction,
+};
+use medproof_basics::{error::Result, search::medicine_keys};
+use medproof_core::{coverage::LotKey, header::UnixMillis, identity::MemberId};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The medicine that a record says a patient got.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct GivenBatch {
+    /// The product codes, as a GTIN or as `scheme:code`.
+    pub codes: Vec<String>,
+    /// The batch number. Empty if the record has none.
+    pub lot: String,
+    /// The identifiers of the medicine, such as a pack's code.
+    pub identifiers: Vec<String>,
+    /// The day on which it was given, `YYYY-MM-DD`.
+    pub date: Option<String>,
+    /// The time at which it was given, as the record states it.
+    pub time: String,
+    /// The system and code of each coding that is not printed on packs.
+    pub other_codes: Vec<(String, String)>,
+    /// The medicine's names.
+    pub names: Vec<String>,
+    /// The expiry date, as the record states it.
+    pub expiry: Option<String>,
+}
+
+impl GivenBatch {
+    /// Returns the keys of the medicine's names and NDCs.
+    pub fn medicine_keys(&self) -> Vec<String> {
+        let names = self.names.iter().flat_map(|name| medicine_keys::of_name(name));
+        names.chain(self.other_codes.iter().flat_map(medicine_keys::of_coding)).collect()
+    }
+}
+
+/// The candidates of a search, by patient. A merged duplicate counts as the patient that was kept.
+pub type RecordsByPatient = BTreeMap<ResourceId, BTreeSet<ResourceId>>;
+
+/// Returns the search key of a medicine's code, in any code system.
+pub fn code_key(code: &str) -> String {
+    format!("code {}", code.trim().trim_start_matches('0').to_ascii_uppercase())
+}
+
+impl PatientRecordStore {
+    /// Finds the records that state one of `lots`, and those with one of `keys` whose batch number `is_wanted`. A key is a
+    /// [`code_key`] or the key of a name. Reads only the index.
+    pub fn find_given(
+        &self,
+        member: MemberId,
+        (keys, lots): (&BTreeSet<String>, &BTreeSet<String>),
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Result<RecordsByPatient> {
+        self.snapshot(|storage| {
+            let mut ids = Vec::new();
+            for key in keys {
+                ids.extend(storage.of_medicine(member, key, is_wanted)?);
+            }
+            for lot in lots {
+                ids.extend(storage.tagged(member, &lot_tag(lot), None, usize::MAX)?);
+            }
+            let mut found = RecordsByPatient::new();
+            while let Some(id) = ids.pop() {
+                if id.is_record() {
+                    found.entry(storage.kept(member, id.patient())?).or_default().insert(id);
+                } else {
+                    ids.extend(storage.tagged(member, &RecordTag::Medication(id), None, usize::MAX)?);
+                }
+            }
+            Ok(found)
+        })
+    }
+
+    /// Returns the batch that a dispensing or vaccination of `member` names, itself or in its standalone medication.
+    pub fn given_batch(&self, member: MemberId, record: &FhirResource) -> Result<Option<GivenBatch>> {
+        if !record.is_dose() {
+            return Ok(None);
+        }
+        self.snapshot(|storage| storage.given_batch(member, record)).map(Some)
+    }
+
+    /// Like [`Self::given_batch`], by the record's ID, and with the time at which it was first stored. This is for the
+    /// node's own checks, so it leaves no entry in the access log.
+    pub fn given_in(&self, member: MemberId, id: ResourceId) -> Result<Option<(GivenBatch, UnixMillis)>> {
+        self.snapshot(|storage| {
+            let Some(meta) = storage.metadata(id)?.filter(|meta| meta.member == member) else { return Ok(None) };
+            let record = storage.version(id, &meta, meta.version)?.0.resource;
+            record.is_dose().then(|| Ok((storage.given_batch(member, &record)?, meta.since))).transpose()
+        })
+    }
+
+    /// Returns true if the resource exists and the caller may read it.
+    pub fn is_visible(&self, context: AccessContext<'_>, id: ResourceId) -> Result<bool> {
+        self.snapshot(|storage| {
+            Ok(storage.metadata(id)?.is_some_and(|meta| storage.visible_metadata(context, meta.kind, id).is_ok()))
+        })
+    }
+
+    /// Reads resources of any kind, and logs each access. Leaves out those that have been erased.
+    pub fn read_all(&self, context: AccessContext<'_>, ids: &[ResourceId]) -> Result<Vec<StoredResource>> {
+        self.transaction(|storage| {
+            let mut found = Vec::new();
+            for &id in ids {
+                let Some(meta) = storage.metadata(id)? else { continue };
+                let meta = storage.visible_metadata(context, meta.kind, id)?;
+                found.push(storage.under_kept_patient(meta.member, storage.version(id, &meta, meta.version)?.0)?);
+                storage.log_access(context, &[(id, &meta)], AccessAction::Read)?;
+            }
+            Ok(found)
+        })
+    }
+}
+
+impl RecordTransaction<'_> {
+    fn given_batch(&self, member: MemberId, record: &FhirResource) -> Result<GivenBatch> {
+        let mut given = record.stated_batch();
+        if let Some(id) = record.medicine()
+            && let Some(meta) = self.metadata(id)?.filter(|meta| meta.member == member)
+        {
+            given = self.version(id, &meta, meta.version)?.0.resource.stated_batch();
+        }
+        let time = record.value("whenHandedOver").or_else(|| record.value("occurrenceDateTime"));
+        let date = time.map(|time| time.chars().take("YYYY-MM-DD".len()).collect());
+        Ok(GivenBatch { date, time: time.unwrap_or_default().into(), ..given })
+    }
+}
+
+impl FhirResource {
+    /// Returns the tags by which [`PatientRecordStore::find_given`] finds a record or a standalone medication.
+    pub(crate) fn medicine_tags(&self) -> Vec<RecordTag> {
+        if !self.is_dose() && self.kind() != FhirResourceType::Medication {
+            return Vec::new();
+        }
+        let given = self.stated_batch();
+        let mut keys: BTreeSet<_> =
+            given.codes.iter().map(|code| code_key(code.rsplit(':').next().unwrap_or_default())).collect();
+        let texts = given.identifiers.iter().chain(given.other_codes.iter().map(|(_, code)| code));
+        if keys.is_empty() {
+            keys.extend(texts.filter_map(|text| product_of_pack(text)).map(code_key));
+            keys.extend(given.other_codes.iter().map(|(_, code)| code_key(code)));
+            keys.extend(given.medicine_keys());
+        }
+        keys.into_iter().map(|key| RecordTag::Medicine(key, LotKey::new(&given.lot))).collect()
+    }
+
+    fn is_dose(&self) -> bool {
+        matches!(self.kind(), FhirResourceType::MedicationDispense | FhirResourceType::Immunization) && self.was_given()
+    }
+
+    fn stated_batch(&self) -> GivenBatch {
+        let values = |is_wanted: fn(&str) -> bool| {
+            self.elements().filter(move |element| is_wanted(&element.path)).map(|element| element.value.clone())
+        };
+        let others = self.medicine_codings().filter(|(system, code)| product_in(system, code).is_none());
+        GivenBatch {
+            codes: self.medicine_codings().filter_map(|(system, code)| product_in(system, code)).collect(),
+            other_codes: others.map(|(system, code)| (system.into(), code.into())).collect(),
+            lot: Vec::from_iter(values(is_lot).collect::<BTreeSet<_>>()).join(","),
+            identifiers: values(|path| path.contains("identifier[") && path.ends_with("].value")).collect(),
+            names: values(is_name).collect(),
+            expiry: values(|path| path.ends_with("expirationDate")).next(),
+            ..GivenBatch::default()
+        }
+    }
+}
+
+/// Returns the product code in a pack's GS1 code or trace code. Stored tags must not change with the scan parser.
+fn product_of_pack(code: &str) -> Option<&str> {
+    let gtin = ["(01)", "01"].iter().find_map(|start| code.strip_prefix(start)?.get(..14));
+    gtin.or_else(|| code.get(..7).filter(|_| code.len() == 20 && code.starts_with('8')))
+}
+
+fn is_name(path: &str) -> bool {
+    let path = path.strip_prefix("contained[").and_then(|rest| rest.split_once("].")).map_or(path, |(_, rest)| rest);
+    let concept = path.split('.').next().unwrap_or_default();
+    ["code", "vaccineCode", "medicationCodeableConcept", "medicationReference"].contains(&concept)
+        && (path.ends_with(".text") || path.ends_with(".display"))
+}

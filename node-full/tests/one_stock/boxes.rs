@@ -1,0 +1,81 @@
+//! A box keeps its batch, its suspicion and its release, whether or not the ledger has it.
+
+use super::{HOSPITAL, Staff, gtin, pack_code, region, tablets, trace_code};
+use medproof_tests::calendar;
+use serde_json::{Value, json};
+
+fn code(serial: u32) -> String {
+    trace_code(1, serial).1
+}
+
+/// Counts five boxes by scanning one.
+fn counted(serial: u32, lot: &str) -> Value {
+    let medicine = tablets("Examplol");
+    json!({ "code": code(serial), "without_serials": true, "quantity": 5, "lot": lot, "expiry": calendar::expiry_date(), "medicine": medicine })
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_keeps_the_batch_that_it_was_scanned_with() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let patient = staff.patient().await;
+    staff.receive(json!([counted(1, "A"), counted(2, "B")])).await;
+    staff.post("/v1/stock/return", json!({ "lines": [{ "code": code(3), "lot": "A", "quantity": 1 }] })).await;
+    staff.notice(&trace_code(1, 0).0, "A").await;
+    for serial in [1, 3] {
+        let as_other = json!({ "patient": patient, "code": code(serial), "lot": "B" });
+        assert_eq!(staff.refusal("/v1/dispensings", as_other).await, "agreement.lot-mismatch");
+        assert_eq!(staff.verdict(&code(serial), "dispenser").await["overall"], "do-not-use");
+        let again = json!({ "lines": [counted(serial, "B")], "confirmed": true });
+        assert_eq!(staff.refusal("/v1/goods-in", again).await, "node.notice.recalled");
+    }
+    staff.post("/v1/dispensings", json!({ "patient": patient, "code": code(2) })).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_suspect_or_recalled_box_is_refused_among_counted_ones() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let patient = staff.patient().await;
+    let product = trace_code(1, 0).0;
+    staff.receive(json!([counted(1, "A"), counted(2, "B")])).await;
+    let handout = |serial| json!({ "patient": patient, "code": code(serial), "lot": "A" });
+    for (serial, outcome) in [(3, "confirmed"), (4, "technical")] {
+        let alert = staff.post("/v1/alerts", json!({ "code": code(serial), "quarantine": serial == 4 })).await;
+        staff.post(&format!("/v1/alerts/{}", alert["id"].as_str().unwrap()), json!({ "outcome": outcome })).await;
+    }
+    staff.letter(json!({ "medicine": product, "scope": "serials", "text": code(5), "lot": "A" })).await;
+    for (serial, refusal) in [(3, "node.stock.suspect"), (5, "node.notice.recalled")] {
+        assert_eq!(staff.refusal("/v1/dispensings", handout(serial)).await, refusal);
+        assert_eq!(staff.refusal("/v1/goods-in", json!({ "lines": [counted(serial, "A")] })).await, refusal);
+        assert_eq!(staff.verdict(&code(serial), "dispenser").await["reasons"][0], refusal);
+    }
+    staff.post("/v1/dispensings", handout(4)).await;
+    assert_eq!(staff.try_batch(&product, "A").await, "node.stock.scan-needed");
+    assert_eq!(staff.try_batch(&product, "B").await, "ok");
+    staff.post("/v1/lots/distinct", json!({ "product": product, "lot": "A" })).await;
+    assert_eq!(staff.try_batch(&product, "A").await, "ok");
+    staff.refusal("/v1/dispensings", handout(5)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_returned_box_is_scanned_once_for_each_release() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let code = pack_code(&gtin(1), "A", "S1");
+    staff
+        .receive(
+            json!([{ "code": code, "medicine": tablets("Examplol") }, { "code": gtin(1), "lot": "A", "quantity": 5 }]),
+        )
+        .await;
+    for _ in 0..3 {
+        let handout = json!({ "patient": staff.patient().await, "code": code });
+        assert_ne!(staff.verdict(&code, "dispenser").await["overall"], "do-not-use");
+        let given = staff.post("/v1/dispensings", handout.clone()).await;
+        assert_eq!(staff.balanced_units(&gtin(1)).await, 50);
+        staff.post("/v1/dispensings/return", json!({ "dispensing": given["id"], "code": code })).await;
+        staff.refusal("/v1/dispensings", handout).await;
+        let hold = &staff.get("/v1/stock/quarantine").await["holds"][0]["id"];
+        staff.post(&format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()), json!({ "reason": "Sealed" })).await;
+    }
+}
