@@ -11,13 +11,16 @@ static DEADLINE: OnceLock<Instant> = OnceLock::new();
 /// The number of running calls of [`uninterrupted`].
 static PROTECTED: AtomicUsize = AtomicUsize::new(0);
 
-/// Kills every process that this one has started, directly or not, from `deadline` on.
+/// Sets the time after which no stage or installation starts.
+pub(crate) fn set(deadline: Instant) {
+    DEADLINE.get_or_init(|| deadline);
+}
+
+/// Kills every process that this one has started, directly or not, from the deadline on, if there is one.
 ///
 /// A process group would be simpler, but nextest and Chromium start groups of their own.
-pub(crate) fn enforce(deadline: Instant) {
-    if DEADLINE.set(deadline).is_err() {
-        return;
-    }
+pub(crate) fn enforce() {
+    let Some(&deadline) = DEADLINE.get() else { return };
     thread::spawn(move || {
         thread::sleep(deadline.saturating_duration_since(Instant::now()));
         while kill_descendants().inspect_err(|cause| eprintln!("cannot stop the running tests: {cause}")).is_ok() {

@@ -106,11 +106,12 @@ fn run_first(run: &mut TestRun, options: &TestOptions<'_>) -> Result {
 /// Runs the other stages until the time is up, while later ones build in the background.
 fn run_rest(run: &mut TestRun, options: &TestOptions<'_>) -> Result {
     let stages = options.stages(|tier| tier > Tier::Required);
+    if let Some(limit) = options.time_limit {
+        deadline::set(run.started + limit);
+    }
     provide_tools(run, &stages)?;
     let batches = run.cache.plan(&stages, |suite| options.includes(suite), options.use_cache)?;
-    if let Some(limit) = options.time_limit {
-        deadline::enforce(run.started + limit);
-    }
+    deadline::enforce();
     with_background(|| run_each(run, &batches), || run_prebuilds(&batches)).map(drop)
 }
 
