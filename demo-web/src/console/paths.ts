@@ -18,6 +18,11 @@ export const paths = {
     `/recalls/${encode(product)}${lot ? `/${encode(lot)}` : ""}`,
   newRecall: (product: string, lot?: string | null): string =>
     `/recalls/new?product=${encode(product)}${lot ? `&lot=${encode(lot)}` : ""}`,
+  letters: "/recalls?tab=letters",
+  letter: (id: string): string => `/recalls/letters/${encode(id)}`,
+  /** The dialog for a recall letter, with its first line filled in. */
+  newLetter: (product: string, lot?: string | null): string =>
+    `/recalls?product=${encode(product)}${lot ? `&lot=${encode(lot)}` : ""}`,
   stockCard: (product: string, lot?: string | null): string =>
     `/stock/card?product=${encode(product)}${lot ? `&lot=${encode(lot)}` : ""}`,
   /** The form that puts a batch on hold, or without `lot` the whole medicine. */

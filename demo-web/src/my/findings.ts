@@ -1,21 +1,21 @@
 // The hospital's own recall notices and expiry dates. They are not proved, so they never improve an answer.
 
 import type { Assessment, HospitalRecord } from "@medproof/verify/answer";
-import { batchKey, type Finding } from "../shared/hospital/batches.js";
+import type { FindingsById } from "../shared/hospital/batches.js";
 import { dayCount } from "../shared/hospital/days.js";
 import type { Entry } from "../shared/hospital/fhir.js";
 import { isoDate } from "../shared/iso_date.js";
 import { whenOf } from "./records.js";
 
-/** The findings by `batchKey`. If the hospital did not answer, they are those of its earlier answers in this visit. */
+/** The findings about the records. If the hospital did not answer, they are those of its earlier answers in this visit. */
 export interface Findings {
-  batches: ReadonlyMap<string, Finding>;
+  records: FindingsById;
   isCurrent: boolean;
 }
 
 /** Returns what the hospital says about a dispensing, in the form that the verifier takes. */
 export function hospitalRecord(entry: Entry, findings: Findings, checked: Assessment | undefined): HospitalRecord {
-  const finding = findings.batches.get(batchKey(entry));
+  const finding = findings.records.get(entry.id);
   // A finding without a publication repeats the register's recall. Once that is proved, it is not the hospital's word.
   const isProved = !finding?.publication && checked?.tone === "bad" && checked.recall !== null;
   return {

@@ -1,9 +1,9 @@
 import type { Assessment } from "@medproof/verify/answer";
 import { listLines } from "../shared/answer/list_lines.js";
-import { toneShape } from "../shared/answer/panel.js";
+import { type PanelContent, toneShape } from "../shared/answer/panel.js";
 import { element, shape } from "../shared/dom.js";
 import { button, pairs } from "../shared/fields.js";
-import { lotOf, productOf } from "../shared/hospital/batches.js";
+import { type Finding, lotOf, productOf } from "../shared/hospital/batches.js";
 import { dayOf } from "../shared/hospital/days.js";
 import { type Entry, whatIn } from "../shared/hospital/fhir.js";
 import { quantityIn } from "../shared/hospital/units.js";
@@ -28,11 +28,19 @@ export function medicineItem(app: App, judged: Judged): HTMLElement {
     element("div", { class: "actions" }, more));
 }
 
-/** Adds what only this page knows: that a record has no code to check, or that a notice is not published yet. */
-export function withNotes({ text }: App, { entry, answer, isPublished }: Judged): Assessment {
+/** Adds what only this page knows: a possible recall, a record without a code to check, or an unpublished notice. */
+export function withNotes({ text }: App, { entry, answer, isPublished, isPossiblyRecalled }: Judged): Assessment {
+  if (isPossiblyRecalled) return { ...withPossibleRecall(text, answer, text.possiblyRecalled), ...(answer.tone !== "bad" && { question: null, next: null }) };
   if (codeToCheck(entry) !== null || answer.tone !== "cannot-tell") return { ...answer, lines: [...answer.lines, ...(isPublished ? [] : [text.noticeUnpublished])] };
   const isAsked = productOf(entry) !== undefined && lotOf(entry) !== "" && answer.replies.hospital?.unreachable === false;
   return { ...answer, headline: text.noPack, lines: [...answer.lines, ...(isAsked ? [text.noBatchRecall] : [])], next: null };
+}
+
+/** Makes an answer a warning to ask the pharmacy. A red answer stays red, and a calm one loses its reassurance. */
+export function withPossibleRecall<Content extends PanelContent>(text: App["text"], content: Content, headline: string): Content {
+  const { tone, lines } = content;
+  if (tone === "bad") return { ...content, lines: [...lines, headline] };
+  return { ...content, tone: "warn", headline, lines: [text.askPharmacy, ...(tone === "warn" ? [content.headline, ...lines] : [])] };
 }
 
 export function vaccineItem(app: App, entry: Entry): HTMLElement {
@@ -40,11 +48,14 @@ export function vaccineItem(app: App, entry: Entry): HTMLElement {
   return element("li", {}, element("h3", {}, nameIn(app, entry)), element("p", {}, given(app, entry)), pairs([text.lot, lotIn(entry)]));
 }
 
-/** Builds the warning about a vaccination whose batch was recalled. */
-export function recalledVaccine(app: App, entry: Entry): HTMLElement {
+/** Builds the warning about a vaccination whose batch was recalled, or may have been. */
+export function recalledVaccine(app: App, entry: Entry, finding: Finding | undefined): HTMLElement | false {
+  if (!finding?.is_recalled && !finding?.is_possibly_recalled) return false;
   const { text } = app;
+  const tone = finding.is_recalled ? "bad" : "warn";
+  const title = finding.is_recalled ? text.vaccineRecalled : text.vaccinePossiblyRecalled;
   const lines = [`${nameIn(app, entry)} · ${given(app, entry)}`, text.vaccineRecalledNext];
-  return element("div", { class: "head bad tile" }, shape("bad"), element("div", {}, element("h2", {}, text.vaccineRecalled), ...lines.map((line) => element("p", {}, line))));
+  return element("div", { class: `head ${tone} tile` }, shape(tone), element("div", {}, element("h2", {}, title), ...lines.map((line) => element("p", {}, line))));
 }
 
 /** What a record calls what was given. */

@@ -1,6 +1,6 @@
 import type { Assessment, Assessor, Overview } from "@medproof/verify/answer";
 import type { Answer } from "@medproof/verify/flow";
-import { batchKey, lotOf, productOf } from "../shared/hospital/batches.js";
+import { lotOf, productOf } from "../shared/hospital/batches.js";
 import type { Entry } from "../shared/hospital/fhir.js";
 import { elementString } from "../shared/element_string.js";
 import type { App } from "./app.js";
@@ -14,6 +14,8 @@ export interface Judged {
   evidence: Answer | null;
   /** False if the hospital has a recall notice that is not in the register yet. */
   isPublished: boolean;
+  /** True if the hospital cannot tell whether a recall covers it. */
+  isPossiblyRecalled: boolean;
 }
 
 /** The answers about a list of records. `all` is in the order of the records. */
@@ -37,9 +39,9 @@ export async function judge({ mine, language, catalogue }: App, entries: Entry[]
   const all = entries.flatMap((entry, index) => {
     const answer = overview.answers[index];
     const original = checked.get(codes[index] ?? "");
-    const finding = findings.batches.get(batchKey(entry));
+    const finding = findings.records.get(entry.id);
     const isPublished = !(finding?.is_recalled && finding.publication === "unpublished");
-    return answer ? { entry, answer, evidence: original ? assessor.evidence(original) : null, isPublished } : [];
+    return answer ? { entry, answer, evidence: original ? assessor.evidence(original) : null, isPublished, isPossiblyRecalled: finding?.is_possibly_recalled === true } : [];
   });
   return { assessor, overview, all, findings };
 }

@@ -13,7 +13,7 @@ export class Mine {
   #records: Promise<Records> | undefined;
   /** Packs that could not be checked: they are asked about first. */
   #missed: string[] = [];
-  #findings: Findings["batches"] = new Map();
+  #findings: Findings["records"] = new Map();
 
   constructor(node: Calls, patient: string) {
     [this.#node, this.patient] = [node, patient];
@@ -37,15 +37,15 @@ export class Mine {
     return packs;
   }
 
-  /** Asks the hospital about the batches of `entries`. If it does not answer, its earlier warnings stay. */
+  /** Asks the hospital about `entries`. If it does not answer, its earlier warnings stay. */
   async findings(entries: Entry[]): Promise<Findings> {
     try {
-      const batches = await loadFindings(entries, (request) => this.#node.ask("/v1/my/batches", request));
-      this.#findings = new Map([...this.#findings, ...batches]);
-      return { batches, isCurrent: true };
+      const records = await loadFindings(entries, (request) => this.#node.ask("/v1/my/batches", request));
+      this.#findings = new Map([...this.#findings, ...records]);
+      return { records, isCurrent: true };
     } catch (cause) {
       if (isEnd(cause)) throw cause;
-      return { batches: this.#findings, isCurrent: false };
+      return { records: this.#findings, isCurrent: false };
     }
   }
 

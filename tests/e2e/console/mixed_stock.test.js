@@ -8,6 +8,7 @@ import { assertAbsent, expect } from "../expect.js";
 import { asked, checked } from "../staff.js";
 import { checkScreen, choose, click, fill, goTo, loaded, openConsole, row, scan, shows, staffToken } from "./driver.js";
 import { startEmpty } from "./empty_node.js";
+import { checkPaper } from "./printing.js";
 
 const BARCODE = "06901234000030";
 const VACCINE = checked("0690123400004");
@@ -307,4 +308,10 @@ test("a refrigerator's log asks about its probes, holds what was in it, and list
   await loaded(page);
   await assertAbsent(row(page, "Elsewhere"));
   await checkScreen(page, "temperature-alert");
+  await click(page, "Reached");
+  await shows(page, /Reached on \d/);
+  await page.reload();
+  await click(page, "List the patients");
+  await click(page, "Print");
+  await checkPaper(page, "temperature", ["Temperature excursion", /Frozen.*Reached on/]);
 });

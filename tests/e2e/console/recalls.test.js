@@ -59,8 +59,8 @@ const buttons = (page, name) =>
 
 test("the issuer recalls its batch with a class and a cause, after seeing the effect", async (t) => {
   const page = await openConsole(t, browser, node, issuer, { path: "/recalls" });
-  await click(page, "New recall");
-  await heading(page, "New recall");
+  await click(page, "Single hold or recall");
+  await heading(page, "Single hold or recall");
   await scan(page, node.demo.outcomes.ok.scan);
   await shows(page, "You cannot take a further measure here");
   await scan(page, packs[0]);
@@ -143,7 +143,7 @@ test("a pharmacist quarantines and returns the recalled packs, and no others", a
   await shows(page, "2 done");
   assert.equal((await ownProgress()).packs.returned, 2);
   await goTo(page, `${path}?tab=patients`);
-  await shows(page, "1 pack was dispensed without a patient's record");
+  await shows(page, "1 dispensing names no patient");
 });
 
 test("a nurse finds the patients and records the calls", async (t) => {
@@ -154,14 +154,14 @@ test("a nurse finds the patients and records the calls", async (t) => {
   await page.route("**/fhir/Communication", (route) => route.abort(), { times: 1 });
   await click(page, "Reached");
   await shows(page, "The node did not answer");
-  await shows(page, "Still to reach: 1");
+  await shows(page, "Still to reach: at least 1");
   await click(page, "No answer");
   await shows(page, /No answer on \d/);
   await click(page, "Reached");
-  await shows(page, "Still to reach: 0");
+  await shows(page, "The listed patients are reached, but the list is incomplete");
   await page.reload();
   await shows(page, /Reached on \d/);
-  assert.deepEqual((await ownProgress()).patients, { affected: 1, reached: 1 });
+  assert.deepEqual((await ownProgress()).patients, { affected: 1, reached: 1, without_patient: 1 });
 });
 
 test("a recall lists the dispensings that lost their patient", async (t) => {
@@ -188,7 +188,7 @@ test("the regulator follows the recall across holders, and lifts it in two steps
   const total = figures.reduce((sum, figure) => sum + Number(figure), 0);
   assert.equal(total, packs.length, "a returned pack counts once");
   assert.doesNotMatch(await page.getByRole("img", { name: /Flow diagram/ }).textContent(), /Returned/);
-  await row(page, "1 / 1").waitFor();
+  await row(page, "1 / 1 Patient list incomplete").waitFor();
   await loaded(page);
   assert.equal(await buttons(page, /Collect stock|Return stock/), 0);
   await checkScreen(page, "recall-regulator");
@@ -205,26 +205,26 @@ test("the regulator follows the recall across holders, and lifts it in two steps
 });
 
 test("a hospital enters a notice for its own stock, and quality assurance lifts it", async (t) => {
-  const page = await openConsole(t, browser, node, "pharmacist", { path: `/recalls/new?product=1%3A${gtin}&lot=R9` });
-  await shows(page, "The ledger has no such medicine or batch");
-  await fill(page, { Batch: "R8" });
-  await page.getByText("The ledger has no such medicine or batch").waitFor({ state: "hidden" });
-  await page.getByRole("radio", { name: /^Enter a recall notice/ }).check();
-  await assertAbsent(page.getByRole("radio", { name: /^Recall/ }));
-  await page.getByRole("radio", { name: /^Class II ·/ }).check();
-  await fill(page, { "Issued by": "Example Pharma", "Notice number": "EP-7" });
-  await click(page, "Review");
-  await click(page, "Enter a recall notice");
+  const page = await openConsole(t, browser, node, "pharmacist", { path: `/recalls?product=1%3A${gtin}&lot=R9` });
+  await shows(page, "Not received so far");
+  await fill(page, { "Batches, as printed": "R8" });
+  await page.getByText("Not received so far").waitFor({ state: "hidden" });
+  await choose(page, "Recall class", "Class II ·");
+  await fill(page, { "Issued by": "Example Pharma", "Letter number": "EP-7" });
+  await assertAbsent(page.getByRole("radio", { name: "A recall that we issue", checked: true }));
+  await click(page, "Record and block");
   await heading(page, "Class II recall: Ibuprofen 200 mg, batch R8");
-  await shows(page, "From Example Pharma");
   await loaded(page);
   assert.equal(await buttons(page, /Lift/), 0);
-  const qa = await openConsole(t, browser, node, "qa", { path: "/recalls?tab=notices" });
+  await click(page, "Collection and progress");
+  await shows(page, "From Example Pharma");
+  const qa = await openConsole(t, browser, node, "qa", { path: "/recalls?tab=letters" });
   await row(qa, "EP-7").getByText("In force").waitFor();
   await checkScreen(qa, "recall-notices");
-  await click(qa, "Lift");
+  await row(qa, "EP-7").getByRole("link").click();
+  await click(qa, "Lift the letter");
   await fill(qa, { Reason: "The letter was withdrawn" });
-  await click(qa, "Lift the notice");
+  await click(qa, "Lift the letter");
   await row(qa, "The letter was withdrawn").waitFor();
   assert.equal(await stateOf("R8"), undefined);
 });
@@ -292,6 +292,24 @@ test("the regulator recalls a batch that nobody has received", async (t) => {
   await heading(page, /^Class I recall: .*batch UNSEEN1/);
   await checkScreen(page, "recall-unseen");
   assert.equal(await stateOf("UNSEEN1"), "recalled");
+});
+
+test("the issuer's letter of many batches is one task at a hospital", async (t) => {
+  const product = await newMedicine(node, { digits: "0950400005403", token: issuer });
+  for (const lot of ["M101", "M102", "M103", "M104"]) await deliver(await newLot(node, product, lot, 1, issuer));
+  const page = await openConsole(t, browser, node, issuer, { path: "/recalls" });
+  await click(page, "Enter a recall letter");
+  await fill(page, { "Approval number or code": product, "Batches, as printed": "M101~M104" });
+  await choose(page, "Recall class", "Class III");
+  await choose(page, "Cause", "Contaminated");
+  await shows(page, "Packs with serials at other members");
+  await click(page, "Record and block");
+  await heading(page, "Class III recall: Ibuprofen 200 mg");
+  await shows(page, "Partly published");
+  assert.equal(await stateOf("M104"), "recalled");
+  const hospital = await openConsole(t, browser, node, "pharmacist");
+  await shows(hospital, "4 restricted batches need action");
+  await assertAbsent(hospital.getByRole("link", { name: /M10\d: collect/ }));
 });
 
 test("a recall whose progress does not load stays in the lists", async (t) => {

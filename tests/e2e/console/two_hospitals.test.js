@@ -90,7 +90,7 @@ test("a patient sees the hospital's expiry date and notice for all stock, and no
     .waitFor();
   await assertAbsent(page.locator("main .ok"));
 
-  const findings = [true, false].map((is_recalled) => ({
+  const findings = [true, true, false].map((is_recalled) => ({
     is_recalled,
     cause: 0,
     publication: "unpublished",

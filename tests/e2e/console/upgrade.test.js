@@ -83,6 +83,6 @@ test(
     );
     const { notices } = await asked(node, "/v1/recalls/notices", undefined, token);
     await goTo(page, `/recalls/${notices.find(({ lot }) => lot === "B2501").product}/B2501`);
-    await shows(page, "Public scans of this batch show a warning.");
+    await shows(page, "Public scans of these goods show a warning.");
   },
 );

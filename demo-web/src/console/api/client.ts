@@ -34,7 +34,8 @@ export const hasQuarantined = (response: Response): boolean => hasWarning(respon
 /** Returns true if the node warns that its backup does not have the recall or erasure yet. */
 export const isNotBackedUp = (response: Response): boolean => hasWarning(response, "not-backed-up");
 
-const hasWarning = ({ headers }: Response, warning: Schema<"RequestWarning">): boolean =>
+/** Returns true if a response has this warning. */
+export const hasWarning = ({ headers }: Response, warning: Schema<"RequestWarning">): boolean =>
   (headers.get("medproof-warning") ?? "").split(/,\s*/).includes(warning);
 
 /**

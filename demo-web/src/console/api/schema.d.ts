@@ -2940,6 +2940,92 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/recalls/letters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the member's recall letters, newest first */
+        get: operations["get_recalls_letters"];
+        put?: never;
+        /** Enters a recall letter with many medicines and batches */
+        post: operations["post_recalls_letters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/recalls/letters/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns a recall letter with its stock and its numbers of patients */
+        get: operations["get_recalls_letters_id"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/recalls/letters/{id}/amend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Extends a recall letter, raises its class, or decides about a similar product */
+        post: operations["post_recalls_letters_id_amend"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/recalls/letters/{id}/close": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Finishes the work on a recall letter, and keeps its goods blocked */
+        post: operations["post_recalls_letters_id_close"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/recalls/letters/{id}/lift": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Lifts a recall letter and releases its goods */
+        post: operations["post_recalls_letters_id_lift"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/recalls/notices": {
         parameters: {
             query?: never;
@@ -2975,6 +3061,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/recalls/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Shows how a recall letter is read and what it matches, and records nothing */
+        post: operations["post_recalls_preview"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/recalls/progress": {
         parameters: {
             query?: never;
@@ -2984,6 +3087,23 @@ export interface paths {
         };
         /** Returns the progress of a recall for each holder */
         get: operations["get_recalls_progress"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/recalls/recipients": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the patients of a recall letter, a batch, a product or a temperature alert */
+        get: operations["get_recalls_recipients"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3020,6 +3140,23 @@ export interface paths {
         put?: never;
         /** Dismisses hospitals' reports of a recall */
         post: operations["post_recalls_reports_dismiss"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/recalls/table": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Reads the lines of a recall letter from a workbook or a text table */
+        post: operations["post_recalls_table"];
         delete?: never;
         options?: never;
         head?: never;
@@ -4351,6 +4488,8 @@ export interface components {
             measures: components["schemas"]["Measure"][];
             /** @description The ID of that notice. */
             notice: string | null;
+            /** @description The batch number as printed, if it has characters that `lot` cannot have. */
+            printed_lot?: string | null;
             /** @description The product's canonical code. */
             product: string;
             /**
@@ -4413,6 +4552,8 @@ export interface components {
              *     read the stock.
              */
             packs: number | null;
+            /** @description The batch number as printed, if it has characters that `lot` cannot have. */
+            printed_lot?: string | null;
             /** @description The product's canonical code. */
             product: string;
             /**
@@ -4430,10 +4571,18 @@ export interface components {
             /** @description The product's code. */
             product: string;
         };
-        /** @description The batches that a patient asks about. */
+        /** @description The batches and records that a patient asks about, at most 200 of each. */
         BatchReferences: {
-            /** @description At most 200 batches. */
-            batches: components["schemas"]["BatchReference"][];
+            /**
+             * @description Batches.
+             * @default []
+             */
+            batches?: components["schemas"]["BatchReference"][];
+            /**
+             * @description The IDs of dispensings and vaccinations. The node also understands their serials and the hospital's own codes.
+             * @default []
+             */
+            records?: string[];
         };
         /** @description A batch with the details of its medicine. */
         BatchSummary: {
@@ -4452,6 +4601,8 @@ export interface components {
             lot: string;
             /** @description The ID of that notice. */
             notice: string | null;
+            /** @description The batch number as printed, if it has characters that `lot` cannot have. */
+            printed_lot?: string | null;
             /** @description The product's canonical code. */
             product: string;
             /**
@@ -5791,6 +5942,8 @@ export interface components {
             cause: number;
             /** @description The hospital's expiry date, `YYYY-MM-DD`, if it is earlier than the ledger's. */
             expiry: string | null;
+            /** @description Whether a recall may cover it, for example because its batch is unknown or similar. */
+            is_possibly_recalled?: boolean;
             /** @description Whether it is recalled: by the hospital's notice, or under any of its codes. */
             is_recalled: boolean;
             /** @description The notice's state on the ledger, if there is a notice. */
@@ -5798,7 +5951,7 @@ export interface components {
         };
         /** @description The hospital's own knowledge of some batches. It is not proved. */
         HospitalFindings: {
-            /** @description One entry for each batch. */
+            /** @description One entry for each batch, and then for each record. */
             findings: components["schemas"]["HospitalFinding"][];
         };
         /** @description The members and packs affected by a restriction. */
@@ -6387,6 +6540,153 @@ export interface components {
              */
             triggers: string[];
         };
+        /** @description Additions to a letter. They release nothing that it covers. */
+        LetterAmendment: {
+            /**
+             * @description Possibly covered products that it is not about.
+             * @default []
+             */
+            excluded?: string[];
+            /**
+             * @description Possibly covered products that the letter is about.
+             * @default []
+             */
+            included?: string[];
+            /**
+             * Format: uint
+             * @description The index of the line that `included` and `excluded` are for. Defaults to each line that may mean the product.
+             * @default null
+             */
+            line?: number | null;
+            /**
+             * @description Further lines.
+             * @default []
+             */
+            lines?: components["schemas"]["NewLetterLine"][];
+            /**
+             * Format: uint8
+             * @description A more serious class.
+             * @default null
+             */
+            severity?: number | null;
+        };
+        /** @description A change to a letter. */
+        LetterChange: {
+            /** @description The user. Empty if the node followed a lifting on the ledger. */
+            by: string;
+            /** @description The reason, the new class, the product code or the number of added lines. */
+            detail: string;
+            /** @description Its kind. */
+            kind: components["schemas"]["LetterChangeKind"];
+            /**
+             * Format: uint64
+             * @description Its time, in Unix ms.
+             */
+            time_ms: number;
+        };
+        /** @description The kind of a change to a letter. */
+        LetterChangeKind: "extended" | "raised" | "included" | "excluded" | "closed" | "lifted";
+        /** @description A letter with its current effect. */
+        LetterDetails: {
+            /** @description The letter. */
+            letter: components["schemas"]["RecallLetter"];
+            /** @description One entry for each line. */
+            matches: components["schemas"]["LineMatches"][];
+            /** @description The member's patients. Null for a member that has none. */
+            patients: components["schemas"]["RecipientTotals"] | null;
+            /** @description The part of it that the ledger shows. */
+            publication: components["schemas"]["LetterPublication"];
+        };
+        /** @description The effect of a letter. */
+        LetterKind: "notice" | "recall" | "withdrawal";
+        /** @description One medicine in a letter, as the node has read it. */
+        LetterLine: {
+            /** @description The codes that staff have ruled out. */
+            excluded: string[];
+            /** @description Whether the text came from a call that cannot ask, so that the rules are all of its possible meanings. */
+            is_unconfirmed: boolean;
+            /** @description The normalised names and numbers by which other codes may be this medicine. */
+            keys: string[];
+            /** @description The medicine as it was stated. */
+            medicine: string;
+            /** @description The codes that the line is about. Their linked codes count too. */
+            products: string[];
+            /** @description The rules. Goods are covered if they meet any. */
+            rules: components["schemas"]["LineRule"][];
+            /** @description The text as printed. */
+            text: string;
+        };
+        /** @description The reading of one line. */
+        LetterLinePreview: {
+            /** @description The line as it would be stored, without the open questions. */
+            line: components["schemas"]["LetterLine"];
+            /** @description The goods that it matches. */
+            matches: components["schemas"]["LineMatches"];
+            /** @description The unclear parts of its text, including those that are answered. */
+            questions: components["schemas"]["TextQuestion"][];
+            /** @description The parts of its text that were left out, such as expiry dates. */
+            remarks: string[];
+            /**
+             * Format: uint
+             * @description The number of batches that the text itself states.
+             */
+            stated_count: number | null;
+        };
+        /** @description Recall letters, newest first. */
+        LetterList: {
+            /** @description At most 100 letters. */
+            letters: components["schemas"]["LetterSummary"][];
+            /** @description The `before` value for the next page; null if there is none. */
+            next: string | null;
+        };
+        /** @description The effect that a letter would have. */
+        LetterPreview: {
+            /** @description True if every line has a rule and no question is open. */
+            is_ready: boolean;
+            /** @description One entry for each line. */
+            lines: components["schemas"]["LetterLinePreview"][];
+            /** @description The member's patients. Null for a member that has none. */
+            patients: components["schemas"]["RecipientTotals"] | null;
+        };
+        /** @description The part of a letter that other nodes and patients' devices can see. All of it applies on its own node. */
+        LetterPublication: "unpublished" | "partly-published" | "published" | "dismissed";
+        /** @description The status of a letter. */
+        LetterStatus: "open" | "closed" | "lifted";
+        /** @description A letter in a list. */
+        LetterSummary: {
+            /** @description Its ID. */
+            id: string;
+            /** @description The company or authority that issued it. */
+            issuer: string;
+            /** @description Its effect. */
+            kind: components["schemas"]["LetterKind"];
+            /**
+             * Format: uint
+             * @description The number of its lines.
+             */
+            lines: number;
+            /** @description The medicines of its first three lines. */
+            medicines: components["schemas"]["Names"][];
+            /** @description Its own number. */
+            reference: string | null;
+            /**
+             * Format: uint8
+             * @description The recall class.
+             */
+            severity: number;
+            /** @description Its status. */
+            status: components["schemas"]["LetterStatus"];
+            /**
+             * Format: uint64
+             * @description The time at which it was entered, in Unix ms.
+             */
+            time_ms: number;
+        };
+        /** @description The lines in a table. */
+        LetterTable: {
+            /** @description One line for each medicine. */
+            lines: components["schemas"]["NewLetterLine"][];
+        };
         /** @description A request to lift a recall notice. */
         LiftNoticeRequest: {
             /** @description The reason, at most 200 characters. */
@@ -6409,6 +6709,15 @@ export interface components {
              * @description The minimum temperature, in tenths of a degree Celsius.
              */
             min_decicelsius: number;
+        };
+        /** @description The goods that one line matches. */
+        LineMatches: {
+            /** @description The known batches that it covers or possibly covers. */
+            batches: components["schemas"]["MatchedBatch"][];
+            /** @description The products that it is about, may be about, or resembles. */
+            medicines: components["schemas"]["MatchedMedicine"][];
+            /** @description The named batches that nobody has received or released. They may be mistyped. */
+            unknown_batches: string[];
         };
         /** @description The result of checking one line. */
         LinePreview: {
@@ -6458,6 +6767,40 @@ export interface components {
              */
             warnings: components["schemas"]["RequestWarning"][];
         };
+        /** @description A rule of a line. Batch numbers are in GS1 form and upper case. */
+        LineRule: {
+            /** @constant */
+            kind: "batch";
+            lot: string;
+        } | {
+            first: string;
+            /** @constant */
+            kind: "range";
+            last: string;
+        } | {
+            /** @constant */
+            kind: "prefix";
+            text: string;
+        } | {
+            /** @constant */
+            kind: "suffix";
+            text: string;
+        } | {
+            from: string | null;
+            /** @constant */
+            kind: "expiry";
+            until: string | null;
+        } | {
+            /** @constant */
+            kind: "serial";
+            lot: string | null;
+            serial: string;
+        } | {
+            /** @constant */
+            kind: "all";
+        };
+        /** @description The way in which a line selects goods. */
+        LineScope: "batches" | "prefix" | "suffix" | "expiry" | "made-so-far" | "all" | "serials";
         /** @description The codes that a member treats as one medicine. */
         LinkedCodes: {
             /** @description The codes, starting with the requested one. */
@@ -6863,6 +7206,39 @@ export interface components {
             /** @description The product's code. Its linked codes count too. */
             product: string;
         };
+        /** @description A batch that a line covers or possibly covers. */
+        MatchedBatch: {
+            /** @description The reason why it is only possibly covered. */
+            doubt: components["schemas"]["RecallDoubt"] | null;
+            /** @description The expiry date, `YYYY-MM-DD`, if anybody has stated one. */
+            expiry: string | null;
+            /** @description Whether the ledger shows a recall of it, or the member's report. */
+            is_published: boolean;
+            /** @description The batch number. */
+            lot: string;
+            /** @description The member's own stock of the whole batch. */
+            on_hand: components["schemas"]["Quantity"];
+            /**
+             * Format: uint64
+             * @description The packs with serials that other members hold. Only for the issuer and a regulator.
+             */
+            packs_elsewhere: number | null;
+            /** @description The batch number as printed, if that differs. */
+            printed_lot: string | null;
+            /** @description The product's code. */
+            product: string;
+            /** @description The recalled serials that are known to be of this batch, if the line recalls only serials. */
+            serials: string[];
+        };
+        /** @description A product beside a line. */
+        MatchedMedicine: {
+            /** @description Its details, if it is on the ledger. */
+            info: components["schemas"]["MedicineInfo"] | null;
+            /** @description Its code. */
+            product: string;
+            /** @description Its relation to the line. */
+            relation: components["schemas"]["MedicineRelation"];
+        };
         /** @description The caller's identity, according to the token. */
         Me: {
             /**
@@ -7084,6 +7460,8 @@ export interface components {
             /** @description The name of its state. */
             state: string;
         };
+        /** @description The relation of a product to a line. */
+        MedicineRelation: "named" | "possible" | "offered" | "excluded";
         /** @description The results of a medicine search. */
         Medicines: {
             /** @description The medicines on this page. */
@@ -7467,6 +7845,72 @@ export interface components {
             /** @description The text: FHIR ePI as XML or JSON, SPL, or text with 【】 headings. At most 8 MB. */
             source: components["schemas"]["LeafletUpload"];
         };
+        /** @description One medicine in a letter, as the letter states it. */
+        NewLetterLine: {
+            /**
+             * @description The answers to the preview's questions, by their text.
+             * @default {}
+             */
+            answers: {
+                [key: string]: components["schemas"]["TextReading"];
+            };
+            /**
+             * @description The codes that look like the medicine, and that the line is not about.
+             * @default []
+             */
+            excluded: string[];
+            /**
+             * @description For `expiry`: the earliest recalled expiry date, `YYYY-MM-DD` or `YYYY-MM`.
+             * @default null
+             */
+            expiry_from: string | null;
+            /**
+             * @description For `expiry`: the latest recalled expiry date, `YYYY-MM-DD` or `YYYY-MM`.
+             * @default null
+             */
+            expiry_until: string | null;
+            /**
+             * @description For `serials`: their batch, if the letter names it.
+             * @default null
+             */
+            lot: string | null;
+            /**
+             * @description Its manufacturer.
+             * @default
+             */
+            maker: string;
+            /**
+             * @description The medicine's name, approval number, NDC or code.
+             * @default
+             */
+            medicine: string;
+            /**
+             * @description Its approval number, NDC or code, if `medicine` is its name.
+             * @default
+             */
+            number: string;
+            /**
+             * @description The codes that the line is about. Without any, the node looks them up.
+             * @default []
+             */
+            products: string[];
+            /**
+             * @description The way in which the line selects goods.
+             * @default batches
+             */
+            scope: components["schemas"]["LineScope"];
+            /**
+             * Format: uint8
+             * @description For `made-so-far`: the medicine's full shelf life.
+             * @default null
+             */
+            shelf_life_months: number | null;
+            /**
+             * @description The batches, prefixes, suffixes or serials, as printed.
+             * @default
+             */
+            text: string;
+        };
         /** @description A lot to release. */
         NewLot: {
             /** @description The expiry date, `YYYY-MM-DD`. */
@@ -7689,6 +8133,52 @@ export interface components {
             /** @description The product's code. */
             product: string;
         };
+        /** @description A recall letter to enter. */
+        NewRecallLetter: {
+            /**
+             * Format: uint8
+             * @description The cause, numbered as for a recall on the ledger; 0 means unspecified.
+             * @default 0
+             */
+            cause?: number;
+            /**
+             * @description Its date, `YYYY-MM-DD`. Defaults to today.
+             * @default null
+             */
+            date?: string | null;
+            /**
+             * Format: uint8
+             * @description The recall depth: 1 wholesalers, 2 dispensers, 3 patients. Defaults to 3.
+             * @default null
+             */
+            depth?: number | null;
+            /**
+             * @description The company or authority that issued it, at most 200 characters. A notice needs it.
+             * @default
+             */
+            issuer?: string;
+            /**
+             * @description Its effect. Defaults to `notice` for a hospital or pharmacy, and to `recall` for others.
+             * @default null
+             */
+            kind?: components["schemas"]["LetterKind"] | null;
+            /**
+             * @description At most 1,000 lines, with at most 10,000 batches, ranges and serials in all.
+             * @default []
+             */
+            lines?: components["schemas"]["NewLetterLine"][];
+            /**
+             * @description Its own number, at most 200 characters.
+             * @default null
+             */
+            reference?: string | null;
+            /**
+             * Format: uint8
+             * @description The recall class: 1 is the most serious, 3 the least, 0 means unspecified.
+             * @default 0
+             */
+            severity?: number;
+        };
         /** @description A request to set or remove a reorder level. */
         NewReorderLevel: {
             /**
@@ -7728,7 +8218,7 @@ export interface components {
             cause?: number;
             /** @description The company or authority that issued the notice, at most 200 characters. */
             issuer: string;
-            /** @description The lot, in any case; without it, the whole product. */
+            /** @description The lot, in any case; without it, the whole product. A text that may be a range or list blocks both meanings. */
             lot?: string | null;
             /** @description The product's code. */
             product: string;
@@ -8174,7 +8664,7 @@ export interface components {
         PatientProgress: {
             /**
              * Format: uint64
-             * @description The patients who received the medicine.
+             * @description The patients who received the medicine, or may have: a record can lack the batch or have a similar one.
              */
             affected: number;
             /**
@@ -8187,6 +8677,11 @@ export interface components {
              * @description The dispensings whose patient is unknown after a recovery, if any. They are not part of `affected`.
              */
             unknown?: number | null;
+            /**
+             * Format: uint64
+             * @description The dispensings that were booked without a patient, if any. They are not part of `affected` or `unknown`.
+             */
+            without_patient?: number | null;
         };
         /** @description Medicine that a patient brings back. It goes on hold until a pharmacist decides. */
         PatientReturn: {
@@ -8734,6 +9229,51 @@ export interface components {
              */
             returned: number;
         };
+        /** @description The reason why goods are only possibly covered. */
+        RecallDoubt: "medicine" | "no-batch" | "similar-batch" | "expiry" | "no-serial";
+        /** @description A recall letter. The node stores it in this form. */
+        RecallLetter: {
+            /**
+             * Format: uint8
+             * @description The cause, numbered as for a recall on the ledger.
+             */
+            cause: number;
+            /** @description Its later changes, oldest first. */
+            changes: components["schemas"]["LetterChange"][];
+            /** @description Its date, `YYYY-MM-DD`, if it was stated. */
+            date: string | null;
+            /**
+             * Format: uint8
+             * @description The recall depth.
+             */
+            depth: number;
+            /** @description The user who entered it. */
+            entered_by: string;
+            /** @description The ID that the node gave it. IDs sort by time. */
+            id: string;
+            /** @description Whether a regulator's staff entered it. */
+            is_by_regulator: boolean;
+            /** @description The company or authority that issued it. */
+            issuer: string;
+            /** @description Its effect. */
+            kind: components["schemas"]["LetterKind"];
+            /** @description Its lines. */
+            lines: components["schemas"]["LetterLine"][];
+            /** @description Its own number. */
+            reference: string | null;
+            /**
+             * Format: uint8
+             * @description The recall class: 1 is the most serious, 3 the least, 0 means unspecified.
+             */
+            severity: number;
+            /** @description Its status. */
+            status: components["schemas"]["LetterStatus"];
+            /**
+             * Format: uint64
+             * @description The time at which it was entered, in Unix ms.
+             */
+            time_ms: number;
+        };
         /** @description The progress of a recall, by holder. */
         RecallProgress: {
             /** @description The members that have or had the medicine, by member number. */
@@ -8803,6 +9343,75 @@ export interface components {
              * @description The time of receiving, in Unix ms.
              */
             time_ms: number;
+        };
+        /** @description A patient to contact. */
+        Recipient: {
+            /** @description The call that decides their status. They are reached once the last call about each dose has reached them. */
+            call: components["schemas"]["RecipientCall"] | null;
+            /** @description Their dispensings and vaccinations, oldest first. */
+            doses: components["schemas"]["RecipientDose"][];
+            /** @description True if no dose is certainly affected. */
+            is_possible: boolean;
+            /** @description The FHIR `Patient`. A merged duplicate counts as the patient that was kept. */
+            patient: unknown;
+            /** @description To record a call, write one FHIR `Communication` with each of these as its `topic.text`. */
+            topics: string[];
+        };
+        /** @description A call to a patient. */
+        RecipientCall: {
+            /** @description Whether it reached them. */
+            is_reached: boolean;
+            /** @description Its time. */
+            sent: string | null;
+        };
+        /** @description One dispensing or vaccination. */
+        RecipientDose: {
+            /** @description The reason why it is only possibly affected. */
+            doubt: components["schemas"]["RecallDoubt"] | null;
+            /** @description The batch number. Empty if it is not known. */
+            lot: string;
+            /** @description The medicine's names. */
+            names: components["schemas"]["Names"];
+            /** @description The code of the recalled product, if it has one. */
+            product: string | null;
+            /** @description The FHIR `MedicationDispense` or `Immunization`. */
+            record: unknown;
+            /** @description The pack's serial. */
+            serial: string | null;
+            /** @description The time at which it was given, as the record states it. */
+            time: string;
+        };
+        /** @description One page of patients, in the order of their IDs. */
+        RecipientList: {
+            /** @description The `after` value for the next page; null if there is none. */
+            next: string | null;
+            /** @description The patients. */
+            recipients: components["schemas"]["Recipient"][];
+            /** @description The numbers for all pages. Only the first page has them. */
+            totals: components["schemas"]["RecipientTotals"] | null;
+        };
+        /** @description The numbers of a list of patients. */
+        RecipientTotals: {
+            /**
+             * Format: uint64
+             * @description All patients on the list.
+             */
+            patients: number;
+            /**
+             * Format: uint64
+             * @description Those among them who are only possibly affected.
+             */
+            possible: number;
+            /**
+             * Format: uint64
+             * @description Those among them whom staff have reached.
+             */
+            reached: number;
+            /**
+             * Format: uint64
+             * @description The dispensings for which this node knows no patient.
+             */
+            without_patient: number;
         };
         /** @description An event that was recorded on the ledger. */
         Recorded: {
@@ -9018,7 +9627,7 @@ export interface components {
             reports: components["schemas"]["ReportedRecall"][];
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled";
         /** @description A quantity in a request. */
         RequestedQuantity: {
             /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
@@ -9351,6 +9960,8 @@ export interface components {
             names: components["schemas"]["Names"] | null;
             /** @description The quantity on hand. */
             on_hand: components["schemas"]["Quantity"];
+            /** @description The batch number as printed, if it has characters that `lot` cannot have. */
+            printed_lot?: string | null;
             /** @description The code under which the batch is booked. */
             product: string;
             /** @description The strength. */
@@ -9425,7 +10036,7 @@ export interface components {
         StockNoticeList: {
             /** @description The `before` value for the next page; null if there is none. */
             next: string | null;
-            /** @description The notices on this page, at most 200. */
+            /** @description The notices on this page. A letter has one for each product and rule, and a page ends with the letter that reaches 200. */
             notices: components["schemas"]["StockNotice"][];
         };
         /** @description The result of entering or lifting a recall notice. */
@@ -9508,13 +10119,13 @@ export interface components {
             lot: string | null;
             /** @description The product's names. */
             names: components["schemas"]["Names"] | null;
-            /** @description The other code, the similar batch number, the manufacturer's name or the order's number. */
+            /** @description The other code, the similar batch number, the manufacturer's name, the order's number or the letter's ID. */
             other: string | null;
             /** @description The product's code. */
             product: string | null;
         };
         /** @description The kind of a task, with the call that settles it. */
-        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size";
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall";
         /** @description The questions that wait for a pharmacist. */
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */
@@ -9980,6 +10591,19 @@ export interface components {
              */
             start_ms: number;
         };
+        /** @description A part of a line's text that a person must explain. `ignore` is always an answer. */
+        TextQuestion: {
+            /** @description The answer in the request. */
+            answer: components["schemas"]["TextReading"] | null;
+            /** @description Whether `one` is an answer. */
+            may_be_one: boolean;
+            /** @description The meaning of the answer `several`. Empty if that is no answer. */
+            several: components["schemas"]["LineRule"][];
+            /** @description The text. */
+            text: string;
+        };
+        /** @description The meaning of an unclear text. */
+        TextReading: "one" | "several" | "ignore";
         /** @description The history of a pack or unit. */
         Timeline: {
             /**
@@ -18493,6 +19117,247 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    get_recalls_letters: {
+        parameters: {
+            query?: {
+                /** @description Only letters older than the one with this ID. */
+                before?: string;
+                /** @description True leaves out the closed and the lifted letters. */
+                open?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LetterList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LetterList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_recalls_letters: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewRecallLetter"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallLetter"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallLetter"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_recalls_letters_id: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LetterDetails"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LetterDetails"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_recalls_letters_id_amend: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["LetterAmendment"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallLetter"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallLetter"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_recalls_letters_id_close: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["LiftNoticeRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallLetter"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallLetter"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_recalls_letters_id_lift: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["LiftNoticeRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallLetter"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallLetter"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     get_recalls_notices: {
         parameters: {
             query?: {
@@ -18612,6 +19477,41 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    post_recalls_preview: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewRecallLetter"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LetterPreview"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LetterPreview"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     get_recalls_progress: {
         parameters: {
             query: {
@@ -18642,6 +19542,49 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["RecallProgress"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_recalls_recipients: {
+        parameters: {
+            query?: {
+                /** @description The ID of a recall letter. */
+                letter?: string;
+                /** @description Instead: a product's code, the scan of a pack, an ATC code or the hospital's own code. */
+                product?: string;
+                /** @description With `product`: a batch number. */
+                lot?: string;
+                /** @description Instead: the ID of a temperature alert. */
+                alert?: string;
+                /** @description The previous page's `next`. */
+                after?: string;
+                /** @description The number of patients, at most 500. */
+                most?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecipientList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecipientList"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -18717,6 +19660,41 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_recalls_table: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LetterTable"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LetterTable"];
                 };
             };
             default: components["responses"]["Problem"];

@@ -20,11 +20,19 @@ export function Code({ children }: { children: string }): ReactNode {
   return <span className="code">{printable(children)}</span>;
 }
 
-/** A link to a batch's page. */
-export function BatchLink({ product, lot }: { product: string; lot: string }): ReactNode {
+/** A link to a batch's page. `printed` is its number on the box, if that differs. */
+export function BatchLink({
+  product,
+  lot,
+  printed,
+}: {
+  product: string;
+  lot: string;
+  printed?: string | null | undefined;
+}): ReactNode {
   return (
     <Link to={paths.batch(product, lot)}>
-      <Code>{lot}</Code>
+      <Code>{printed ?? lot}</Code>
     </Link>
   );
 }

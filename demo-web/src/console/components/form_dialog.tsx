@@ -16,6 +16,8 @@ interface FormDialogProps<Values> {
   cancelLabel?: string;
   /** Marks an action that cannot be undone. */
   isDangerous?: boolean;
+  /** Marks a form that is taller than the screen. Escape does not discard it, and it scrolls to a missing field. */
+  isLong?: boolean;
   /** False disables the submit button. */
   canSubmit?: boolean;
   initialValues?: Partial<Values>;
@@ -38,6 +40,7 @@ export function FormDialog<Values extends object>(props: FormDialogProps<Values>
     submitLabel,
     cancelLabel,
     isDangerous = false,
+    isLong = false,
     canSubmit = true,
     initialValues = {},
     width = 520,
@@ -87,6 +90,7 @@ export function FormDialog<Values extends object>(props: FormDialogProps<Values>
       open
       title={title}
       width={width}
+      keyboard={!isLong}
       footer={null}
       mask={{ closable: false }}
       onCancel={() => !submit.isPending && onClose()}
@@ -98,6 +102,7 @@ export function FormDialog<Values extends object>(props: FormDialogProps<Values>
         initialValues={initialValues}
         onValuesChange={change}
         onFinish={finish}
+        scrollToFirstError={isLong && { block: "center" }}
         clearOnDestroy
       >
         {children}

@@ -19,7 +19,7 @@ export function PrintButton({
   label,
   children,
   ...props
-}: { label?: string; children: ReactNode } & Pick<ButtonProps, "size" | "type">): ReactNode {
+}: { label?: string; children: ReactNode } & Pick<ButtonProps, "size" | "type" | "disabled">): ReactNode {
   const common = useMessages(COMMON);
   const [isOpen, setOpen] = useState(false);
   return (
@@ -67,7 +67,8 @@ export function PrintDialog({
 /** A column of a sheet. One without `text` stays empty, for handwriting. `whole` and `number` never wrap. */
 export interface SheetColumn<Row> {
   title: string;
-  text?: (row: Row) => string | null | undefined;
+  /** Returns the cell's text, or its lines. */
+  text?: (row: Row) => string | string[] | null | undefined;
   kind?: "number" | "whole";
 }
 
@@ -129,7 +130,9 @@ export function Sheet<Row>({
             <tr key={index}>
               {columns.map(({ title: key, text, kind = text ? "text" : "blank" }) => (
                 <td key={key} className={`sheet-${kind}`}>
-                  {printable(text?.(row) ?? "")}
+                  {[text?.(row) ?? ""].flat().map((line, at) => (
+                    <div key={at}>{printable(line)}</div>
+                  ))}
                 </td>
               ))}
             </tr>

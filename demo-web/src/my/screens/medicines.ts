@@ -1,12 +1,11 @@
 import { panel, proofLine } from "../../shared/answer/panel.js";
 import { element } from "../../shared/dom.js";
 import { button } from "../../shared/fields.js";
-import { batchKey } from "../../shared/hospital/batches.js";
 import { dayOf } from "../../shared/hospital/days.js";
 import { nameOf, type Patient } from "../../shared/hospital/fhir.js";
 import { filled } from "../../shared/language.js";
 import type { App, ScreenName, Shown } from "../app.js";
-import { medicineItem, recalledVaccine, vaccineItem } from "../items.js";
+import { medicineItem, recalledVaccine, vaccineItem, withPossibleRecall } from "../items.js";
 import { isUrgent, judge } from "../judged.js";
 import { updateSaved } from "../saving.js";
 import type { MyWords } from "../words/en.js";
@@ -19,8 +18,10 @@ export async function medicines(app: App): Promise<Shown> {
   const { overview, all, findings } = judgement;
   await updateSaved(judgement).catch(() => undefined);
   const urgent = overview.order.flatMap((index) => all[index] ?? []).filter(isUrgent);
-  const others = all.filter((one) => !isUrgent(one));
+  const doubtful = all.filter((one) => !isUrgent(one) && one.isPossiblyRecalled);
+  const others = all.filter((one) => !isUrgent(one) && !one.isPossiblyRecalled);
   const [oldestCheck = null] = overview.answers.flatMap(({ checkedAt }) => checkedAt ?? []).sort();
+  const summary = doubtful.length > 0 ? withPossibleRecall(text, overview, text.somePossiblyRecalled) : overview;
   const renew = () => {
     mine.renew();
     app.again();
@@ -31,14 +32,15 @@ export async function medicines(app: App): Promise<Shown> {
     content: [
       element("p", { id: "who" }, whose(app, patient)),
       element("p", { class: "hint" }, text.whoNot),
-...vaccines.filter((entry) => findings.batches.get(batchKey(entry))?.is_recalled).map((entry) => recalledVaccine(app, entry)),
+      ...vaccines.map((entry) => recalledVaccine(app, entry, findings.records.get(entry.id))),
       ...(all.length > 0 ? [
-        element("div", { id: "summary" }, panel(overview, proofLine(app, oldestCheck))),
+        element("div", { id: "summary" }, panel(summary, proofLine(app, oldestCheck))),
         element("div", { class: "options" }, button(text.checkAgain, "plain", renew, "renew")),
       ] : []),
       ...(urgent.length > 0 ? [element("h2", {}, text.medicinesUrgent), list("urgent", urgent.map((one) => medicineItem(app, one)))] : []),
+      ...(doubtful.length > 0 ? [element("h2", {}, text.medicinesDoubtful), list("doubtful", doubtful.map((one) => medicineItem(app, one)))] : []),
       all.some(({ answer }) => answer.item) && element("div", { class: "ways" }, button(text.addTitle, "main", () => app.go("add"), "way-add")),
-      element("h2", {}, urgent.length > 0 ? text.medicinesOthers : text.medicinesAll),
+      element("h2", {}, others.length < all.length ? text.medicinesOthers : text.medicinesAll),
       ...(others.length > 0 ? inParts(app, "given", others.map((one) => () => medicineItem(app, one))) : [element("p", {}, text.nothing)]),
       element("h2", {}, text.vaccines),
 !findings.isCurrent && vaccines.length > 0 && element("p", {}, text.noticesUnchecked),

@@ -2,15 +2,11 @@
 
 import type { Entry } from "./fhir.js";
 
-/** A batch. `lot` is empty if the record names only the medicine. */
-export interface Batch {
-  product: string;
-  lot: string;
-}
-
-/** The hospital's answer about a batch. It is not proved. */
+/** The hospital's answer about a record. It is not proved. */
 export interface Finding {
   is_recalled: boolean;
+  /** True if a recall may cover it, for example because its batch is unknown or similar. */
+  is_possibly_recalled?: boolean;
   cause: number;
   publication: "unpublished" | "published" | "dismissed" | null;
   /** The hospital's expiry date, if it is earlier than the ledger's. */
@@ -34,30 +30,26 @@ export function productOf({ contained, medicationCodeableConcept, vaccineCode }:
 /** Returns a record's batch number, or an empty string. */
 export const lotOf = ({ contained, lotNumber }: Entry): string => contained?.[0]?.batch?.lotNumber ?? lotNumber ?? "";
 
-/** Returns a key that is the same for all records of one batch. */
-export const batchKey = (entry: Entry): string => `${productOf(entry) ?? ""} ${lotOf(entry)}`;
+/** Findings by the ID of their record. */
+export type FindingsById = ReadonlyMap<Entry["id"], Finding>;
 
-/** Asks about the records' batches with `post`, which calls `POST /v1/my/batches`. The result is keyed by `batchKey`. */
+/** Asks about stored records with `post`, which calls `POST /v1/my/batches`. */
 export async function loadFindings(
   entries: Entry[],
-  post: (request: { batches: Batch[] }) => Promise<{ findings: Finding[] }>,
-): Promise<Map<string, Batch & Finding>> {
-  const batches = new Map(
-    entries.map((entry) => [batchKey(entry), { product: productOf(entry) ?? "", lot: lotOf(entry) }]),
-  );
-  const named = [...batches].filter(([, { product }]) => product);
-  const found = new Map<string, Batch & Finding>();
-  for (let start = 0; start < named.length; start += MAX_BATCHES) {
-    const part = named.slice(start, start + MAX_BATCHES);
-    const { findings } = await post({ batches: part.map(([, batch]) => batch) });
-    for (const [index, [key, batch]] of part.entries()) {
+  post: (request: { records: string[] }) => Promise<{ findings: Finding[] }>,
+): Promise<FindingsById> {
+  const found = new Map<string, Finding>();
+  for (let start = 0; start < entries.length; start += MAX_RECORDS) {
+    const records = entries.slice(start, start + MAX_RECORDS).map(({ id = "" }) => id);
+    const { findings } = await post({ records });
+    for (const [index, id] of records.entries()) {
       const finding = findings[index];
       if (typeof finding?.is_recalled !== "boolean") throw new TypeError("the response lacks a finding");
-      found.set(key, { ...finding, ...batch });
+      found.set(id, finding);
     }
   }
   return found;
 }
 
 const GTIN_LENGTH = 14;
-const MAX_BATCHES = 200;
+const MAX_RECORDS = 200;

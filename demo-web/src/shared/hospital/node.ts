@@ -14,6 +14,8 @@ export interface Told {
   prescriptions?: string[];
   /** The medicine that needs a second person. */
   product?: string;
+  /** The index of the request's line that was refused. */
+  item?: number;
   /** What became of each thing, where the call was about many. */
   items?: Answered[];
 }
@@ -102,10 +104,10 @@ const posted = (body: BodyInit, type: string) => ({ method: "POST", body, header
 
 /** A problem as RFC 9457 has it, or as FHIR has it. */
 export function toldIn(answer: unknown): Told {
-  const { type, title, detail, next, contract, issue, items, prescriptions, product, is_confirmable: isConfirmable } = (answer ?? {}) as Answered & { issue?: Issue[]; items?: Answered[]; prescriptions?: string[]; product?: string };
+  const { type, title, detail, next, contract, issue, item, items, prescriptions, product, is_confirmable: isConfirmable } = (answer ?? {}) as Answered & { issue?: Issue[]; item?: number; items?: Answered[]; prescriptions?: string[]; product?: string };
   const [first] = issue ?? [];
   if (first) return { code: first.details?.coding?.[0]?.code ?? "", title: first.details?.text ?? "", detail: first.diagnostics ?? "", next: "" };
-  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(contract !== undefined && { contract }), ...(items && { items }), ...(prescriptions && { prescriptions }), ...(product && { product }), ...(isConfirmable && { isConfirmable }) };
+  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(contract !== undefined && { contract }), ...(item !== undefined && { item }), ...(items && { items }), ...(prescriptions && { prescriptions }), ...(product && { product }), ...(isConfirmable && { isConfirmable }) };
 }
 
 interface Issue {

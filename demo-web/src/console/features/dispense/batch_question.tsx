@@ -75,9 +75,9 @@ function ShelfField({ shelves, onChange }: { shelves: Shelf[]; onChange: (index:
   const t = useMessages(MESSAGES);
   const language = useLanguage();
   const locationName = useLocationNames();
-  const options = shelves.map(({ lot, ward, units, contents, unusable: [reason] }, value) => {
+  const options = shelves.map(({ lot, printed_lot, ward, units, contents, unusable: [reason] }, value) => {
     const state = reason?.title ?? t("onHand", { quantity: formatUnits(units, contents, language) });
-    return { value, label: [printable(lot), locationName(ward), state].join(" · ") };
+    return { value, label: [printable(printed_lot ?? lot), locationName(ward), state].join(" · ") };
   });
   return (
     <Form.Item

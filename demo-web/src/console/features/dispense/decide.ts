@@ -72,7 +72,8 @@ export async function decideBatch(line: Line, { isRepeat, ward }: BatchContext):
   if (check?.reading?.level === "unit") return refused({ refusal: "caseCode" });
   // The ledger knows neither a counted box nor a code that only this hospital has linked.
   if (check && !["ok", "warn", "unknown"].includes(check.overall)) return refused({ verdict: check });
-  const lot = check?.reading?.lot;
+  // The ledger knows the batch of a box that a patient has returned, even if its code states none.
+  const lot = check?.reading?.lot ?? (isCountedBox(line) ? check?.axes.lot_ledger : null);
   const stock = await loadShelves(medicine?.product ?? check?.reading?.products[0] ?? "", lot);
   const isUsedUp = !stock.hasStock && medicine && !isCountedBox(line);
   const shelves = isUsedUp ? await loadEmptyShelves(medicine.product, lot, ward ?? null) : stock.shelves;

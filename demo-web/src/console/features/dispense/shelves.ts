@@ -5,7 +5,10 @@ import { loadMedicineDetails } from "../../api/queries.js";
 import { loadStockOf } from "../../api/stock.js";
 
 /** One batch at one location. */
-export interface Shelf extends Pick<Schema<"StockLine">, "product" | "lot" | "expiry" | "ward" | "unusable"> {
+export interface Shelf extends Pick<
+  Schema<"StockLine">,
+  "product" | "lot" | "printed_lot" | "expiry" | "ward" | "unusable"
+> {
   contents: Schema<"PackContents">;
   /** The base units on the books. */
   units: number;
@@ -41,6 +44,7 @@ export async function loadEmptyShelves(
   return batches.map((batch) => ({
     product,
     lot: batch.lot,
+    printed_lot: batch.printed_lot ?? null,
     expiry: batch.expiry,
     ward,
     contents,

@@ -183,7 +183,9 @@ export function warningsOf({ warnings = [], counted }: Dispensing, language: Lan
 export function adviceFor(reasons: readonly string[], language: Language): string | undefined {
   if (
     reasons.some((reason) =>
-      /^(agreement\.(?!expiry-differs)|identifier\.absent|state\.(dispensed|stolen|destroyed|exported))/.test(reason),
+      /^(agreement\.(?!expiry-differs)|identifier\.absent|state\.(dispensed|stolen|destroyed|exported)|node\.stock\.suspect)/.test(
+        reason,
+      ),
     )
   )
     return undefined;

@@ -50,7 +50,7 @@ export function BatchPage(): ReactNode {
     gcTime: 0,
   });
   const batch = query.isSuccess ? query.data : undefined;
-  const title = t("batchNumber", { lot: printable(lot) });
+  const title = t("batchNumber", { lot: printable(batch?.printed_lot ?? lot) });
   const actions = batch && (
     <>
       {batch.actions.includes("shorten-expiry") && (

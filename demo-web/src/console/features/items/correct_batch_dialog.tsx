@@ -18,7 +18,7 @@ export function CorrectBatchDialog({ item, code, name, onClose }: Omit<ItemDialo
       <Subject name={name} id={item.serial ?? ""} />
       <p>{t("correctBatchEffect", { lot: item.batch?.lot ?? "" })}</p>
       <Form.Item name="lot" label={t("printedBatch")} rules={[{ required: true, whitespace: true }]}>
-        <Input maxLength={20} autoComplete="off" />
+        <Input autoComplete="off" />
       </Form.Item>
       <Form.Item
         name="expiry"

@@ -143,7 +143,7 @@ export function GoodsLinks({ goods: { product, state, measures, actions }, lot }
       )}
       {user.may("post /v1/stock/holds") && <LinkButton to={paths.newHold(product, lot)}>{t("hold")}</LinkButton>}
       {(mayRecall || mayEnterNotice) && (
-        <LinkButton danger to={paths.newRecall(product, lot)}>
+        <LinkButton danger to={(mayRecall ? paths.newRecall : paths.newLetter)(product, lot)}>
           {t(mayRecall ? "recall" : "enterNotice")}
         </LinkButton>
       )}

@@ -165,7 +165,7 @@ function ItemFacts({ item }: { item: Item }): ReactNode {
       facts={[
         [t(item.sscc?.[1] === "2" ? "internalCase" : "sscc"), item.sscc && <Code>{item.sscc}</Code>],
         [common("serial"), item.serial && <Code>{item.serial}</Code>],
-        [common("batch"), batch && <BatchLink product={batch.product} lot={batch.lot} />],
+        [common("batch"), batch && <BatchLink product={batch.product} lot={batch.lot} printed={batch.printed_lot} />],
         [common("expiry"), batch?.expiry],
         [
           t("productCode"),

@@ -60,9 +60,13 @@ export async function lookUp(input: string, user: User, isScanned: boolean): Pro
     item,
     refusal,
     hasNotice: Boolean(verdict?.recall_notice ?? item?.batch?.notice),
-    restrictions:
-      item?.batch?.restrictions ??
-      (verdict?.counted_lots && verdict.overall === "do-not-use" ? verdict.reasons.slice(0, 1) : []),
+    restrictions: [
+      ...new Set([
+        ...(verdict?.reasons.filter((reason) => reason === "node.stock.suspect") ?? []),
+        ...(item?.batch?.restrictions ??
+          (verdict?.counted_lots && verdict.overall === "do-not-use" ? verdict.reasons.slice(0, 1) : [])),
+      ]),
+    ],
     countedLots: verdict?.counted_lots ?? [],
   };
 }

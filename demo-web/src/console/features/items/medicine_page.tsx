@@ -159,7 +159,10 @@ function Batches({ product }: { product: string }): ReactNode {
             hasFilter={false}
             tableProps={{ pagination }}
             columns={[
-              { title: common("batch"), render: ({ lot }) => <BatchLink product={product} lot={lot} /> },
+              {
+                title: common("batch"),
+                render: ({ lot, printed_lot }) => <BatchLink product={product} lot={lot} printed={printed_lot} />,
+              },
               { title: common("expiry"), render: ({ expiry }) => expiry },
               { title: common("status"), render: (batch) => <StateTags states={batchStates(batch)} /> },
             ]}

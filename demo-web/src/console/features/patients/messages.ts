@@ -80,6 +80,11 @@ export const MESSAGES = defineMessages({
     "This patient received a medicine that has been recalled or withdrawn",
     "该患者领用过已召回或已撤市的药品",
   ],
+  possiblyRecalled: ["Possibly recalled", "可能涉及召回"],
+  hasPossiblyRecalled: [
+    "A recall may cover a medicine that this patient received. Ask the pharmacy.",
+    "该患者使用的药品可能涉及召回，请向药剂科核实",
+  ],
   recallsUnknown: [
     "Recalls could not be loaded, so recalled medicines are not marked below.",
     "召回信息加载失败，下方记录未标注召回情况。",

@@ -2,11 +2,10 @@ import { DownOutlined } from "@ant-design/icons";
 import { useQuery } from "@tanstack/react-query";
 import { Alert, Button, Card, Descriptions, Dropdown, Flex, type MenuProps, Tabs } from "antd";
 import { type ReactNode, useEffect, useState } from "react";
-import { Link, useParams, useSearchParams } from "react-router";
+import { useParams, useSearchParams } from "react-router";
 import { resources } from "../../../shared/hospital/fhir.js";
 import { printable } from "../../../shared/printable.js";
 import { Refusal } from "../../api/client.js";
-import { useMedicineNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { LinkButton } from "../../components/display.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
@@ -37,8 +36,9 @@ import { MESSAGES } from "./messages.js";
 import { Paged, usePatientResources } from "./paging.js";
 import { EditPatientDialog } from "./patient_form.js";
 import { PatientTable, useDetailColumns } from "./patient_search.js";
+import { RecallNotices } from "./recall_notices.js";
 import { RecordTable } from "./record_table.js";
-import { type PatientRecord, type Recalls, useRecalls } from "./records.js";
+import { type PatientRecord, useRecalls } from "./records.js";
 
 /** A patient's page. Auditors may not read patients, so they get only the access log. */
 export function PatientPage(): ReactNode {
@@ -176,8 +176,9 @@ function Records({ patient }: { patient: Patient }): ReactNode {
     queryKey: ["patient-duplicates", patient.id],
     queryFn: async () => resources(await queryPatients({ link: `Patient/${patient.id}` })),
   });
-  const recallQuery = useRecalls([...(dispensings.data ?? []), ...(vaccinations.data ?? [])]);
-  const recalls: Recalls = recallQuery.data ?? new Map();
+  const doses = [...(dispensings.data ?? []), ...(vaccinations.data ?? [])];
+  const recallQuery = useRecalls(doses);
+  const recalls = recallQuery.data ?? new Map<string, never>();
   const tabs = [
     {
       key: "dispensings",
@@ -218,7 +219,7 @@ function Records({ patient }: { patient: Patient }): ReactNode {
     <>
       {patient.active === false && <Alert type="warning" showIcon title={t("inactiveNotice")} />}
       {recallQuery.isError && <Alert type="warning" showIcon title={t("recallsUnknown")} />}
-      <RecallNotice recalls={recalls} />
+      <RecallNotices records={doses} findings={recalls} />
       {!dispensings.isError && <ErrorAlert error={vaccinations.error ?? duplicates.error} />}
       <Card size="small">
         <Tabs
@@ -230,20 +231,4 @@ function Records({ patient }: { patient: Patient }): ReactNode {
       </Card>
     </>
   );
-}
-
-function RecallNotice({ recalls }: { recalls: Recalls }): ReactNode {
-  const t = useMessages(MESSAGES);
-  const affected = [...recalls.values()];
-  const medicineName = useMedicineNames(affected.map(({ product }) => product));
-  if (affected.length === 0) return null;
-  const links = affected.map(({ product, lot }) => (
-    <div key={`${product} ${lot}`}>
-      <Link to={paths.recall(product, lot)}>
-        {medicineName(product)}
-        {lot && ` · ${printable(lot)}`}
-      </Link>
-    </div>
-  ));
-  return <Alert type="error" showIcon title={t("hasRecalled")} description={links} />;
 }

@@ -1,7 +1,7 @@
 import { Button, Flex, Form, Input } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link } from "react-router";
-import { batchKey, lotOf, productOf } from "../../../shared/hospital/batches.js";
+import { type FindingsById, lotOf, productOf } from "../../../shared/hospital/batches.js";
 import { wasGiven, whatIn } from "../../../shared/hospital/fhir.js";
 import { quantityIn } from "../../../shared/hospital/units.js";
 import { printable } from "../../../shared/printable.js";
@@ -21,7 +21,7 @@ import { allowedReversals, type Reversal, ReversalDialog } from "../dispense/rev
 import { updateResource } from "./changes.js";
 import { DispensingLabel } from "./label.js";
 import { MESSAGES } from "./messages.js";
-import { overrideOf, packOf, type PatientRecord, type Recalls, timeOf } from "./records.js";
+import { overrideOf, packOf, type PatientRecord, recallMark, timeOf } from "./records.js";
 
 /** A patient's dispensings or vaccinations. */
 export function RecordTable({
@@ -30,7 +30,7 @@ export function RecordTable({
   isVaccines,
 }: {
   records: PatientRecord[];
-  recalls: Recalls;
+  recalls: FindingsById;
   isVaccines: boolean;
 }): ReactNode {
   const [t, common, reversal] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(REVERSAL_MESSAGES)];
@@ -54,7 +54,7 @@ export function RecordTable({
       lot: lotOf(record),
       pack: packOf(record),
       override: overrideOf(record),
-      isRecalled: wasGiven(record) && recalls.has(batchKey(record)),
+      mark: recallMark(record, recalls),
     };
   });
   const mayOpenPacks = user.may("post /v1/packs/verify");
@@ -103,12 +103,11 @@ export function RecordTable({
           },
           {
             title: common("status"),
-            value: ({ record, isRecalled }) =>
-              [t(statusOf(record)), isRecalled && t("recalled")].filter(Boolean).join(" "),
-            render: ({ record, isRecalled }) => (
+            value: ({ record, mark }) => [t(statusOf(record)), mark && t(mark)].filter(Boolean).join(" "),
+            render: ({ record, mark }) => (
               <Flex gap="small">
                 <StatusTag tone={record.status === "completed" ? "info" : "neutral"}>{t(statusOf(record))}</StatusTag>
-                {isRecalled && <StatusTag tone="error">{t("recalled")}</StatusTag>}
+                {mark && <StatusTag tone={mark === "recalled" ? "error" : "warning"}>{t(mark)}</StatusTag>}
               </Flex>
             ),
           },

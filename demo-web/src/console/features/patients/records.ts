@@ -1,7 +1,7 @@
 // A patient's dispensings and vaccinations, and the recalls that affect them.
 
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { type Batch, batchKey, loadFindings } from "../../../shared/hospital/batches.js";
+import { type FindingsById, loadFindings } from "../../../shared/hospital/batches.js";
 import { type Entry, wasGiven } from "../../../shared/hospital/fhir.js";
 import { api, body } from "../../api/client.js";
 import { formatTime } from "../../i18n/format.js";
@@ -15,17 +15,20 @@ export interface PatientRecord extends Entry {
   extension?: { url: string; valueCode?: string; valueReference?: { reference?: string } }[];
 }
 
-/** The recalled or withdrawn batches among a patient's records, by `batchKey`. */
-export type Recalls = ReadonlyMap<string, Batch>;
-
-/** Asks the node which of the batches that the patient received are recalled, under any of their codes. */
-export function useRecalls(records: PatientRecord[]): UseQueryResult<Recalls> {
+/** Asks the node which of the doses that the patient received are recalled, or may be. */
+export function useRecalls(records: PatientRecord[]): UseQueryResult<FindingsById> {
   const given = records.filter(wasGiven);
-  const load = async (): Promise<Recalls> => {
-    const findings = await loadFindings(given, (request) => body(api.POST("/v1/my/batches", { body: request })));
-    return new Map([...findings].filter(([, finding]) => finding.is_recalled));
-  };
-  return useQuery({ queryKey: ["patient-recalls", given.map(batchKey)], queryFn: load, gcTime: 0 });
+  return useQuery({
+    queryKey: ["patient-recalls", given.map(({ id }) => id)],
+    queryFn: () => loadFindings(given, (request) => body(api.POST("/v1/my/batches", { body: request }))),
+    gcTime: 0,
+  });
+}
+
+/** Returns the mark that a record gets for a recall, if any. */
+export function recallMark({ id }: PatientRecord, findings: FindingsById): "recalled" | "possiblyRecalled" | undefined {
+  const finding = findings.get(id);
+  return finding?.is_recalled ? "recalled" : finding?.is_possibly_recalled ? "possiblyRecalled" : undefined;
 }
 
 /** Returns the pack's code, or an empty string. */

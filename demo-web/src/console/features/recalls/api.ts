@@ -1,9 +1,10 @@
-// Recalls, withdrawals and holds of batches and whole medicines, and a hospital's own recall notices.
+// Recalls, withdrawals and holds of batches and whole medicines.
 
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { api, body, type Schema } from "../../api/client.js";
+import { api, body, Refusal, type Schema } from "../../api/client.js";
+import { hasLot, lotKey } from "../../api/stock.js";
 import { type User, useUser } from "../../auth/user.js";
-import { hasLot } from "../stock/lines.js";
+import { type Letter, type LetterDetails, letterLoader, loadLetter, stateOf } from "./letters/api.js";
 
 /** A batch of a medicine, or without `lot` all of its batches. */
 export interface Scope {
@@ -28,8 +29,8 @@ export interface Recall {
   medicine: Schema<"MedicineOverview">;
   batch: Schema<"BatchDetails"> | undefined;
   order: Order | undefined;
-  /** The member's own notice, if one is in force. */
-  notice: Schema<"StockNotice"> | undefined;
+  /** The member's own letter, if one covers it. */
+  letter: LetterDetails | undefined;
   /** The measures that the user may take now. */
   measures: Schema<"Measure">[];
 }
@@ -66,54 +67,49 @@ export const isRecalled = (state: string): boolean => state === "recalled" || st
 export const isRestricted = (state: string): boolean =>
   isRecalled(state) || state === "locked" || state === "quarantined";
 
+/** Returns true for the node's answer that the ledger has no such medicine or batch. */
+export const isAbsent = (error: unknown): boolean =>
+  error instanceof Refusal && ["rules.product.absent", "rules.lot.absent"].includes(error.told.code);
+
 /** Loads a batch or medicine with its restriction. */
-export async function loadRecall({ product, lot }: Scope): Promise<Recall> {
+export async function loadRecall({ product, lot }: Scope, load = loadLetter): Promise<Recall> {
   const [medicine, batch] = await Promise.all([
     body(api.GET("/v1/medicines/details", { params: { query: { product } } })),
     lot === undefined ? undefined : body(api.GET("/v1/lots/details", { params: { query: { product, lot } } })),
   ]);
-  const { notice: noticeId, measures, state } = batch ?? medicine;
-  const notice = noticeId ? (await loadNotices()).find(({ id }) => id === noticeId) : undefined;
-  const order = findOrder(medicine, batch, notice);
-  return {
-    scope: scopeOf(medicine.product, batch?.lot),
-    state: noticeId ? "recalled" : state,
-    medicine,
-    batch,
-    order,
-    notice,
-    measures,
-  };
+  const { notice, measures, state: onLedger } = batch ?? medicine;
+  const letter = notice ? await load(notice) : undefined;
+  const state = letter && onLedger !== "recalled" ? stateOf(letter.letter) : onLedger;
+  const order = findOrder(medicine, batch, state) ?? (letter && orderOf(letter.letter));
+  return { scope: scopeOf(medicine.product, batch?.lot), state, medicine, batch, order, letter, measures };
 }
 
-/** Finds the decision that caused the current state. A recall on the ledger comes before the member's own notice. */
-function findOrder(medicine: Recall["medicine"], batch: Recall["batch"], notice: Recall["notice"]): Order | undefined {
-  const state = notice ? "recalled" : (batch ?? medicine).state;
+/** Returns the decision in a letter. */
+export const orderOf = ({ severity, cause, issuer, time_ms }: Letter): Order => ({
+  severity,
+  cause,
+  reason: 0,
+  issuer: issuer ? { name_en: issuer, name_zh: issuer } : undefined,
+  timeMs: time_ms,
+});
+
+/** Finds the decision on the ledger that caused `state`. */
+function findOrder(medicine: Recall["medicine"], batch: Recall["batch"], state: string): Order | undefined {
   if (!isRestricted(state)) return undefined;
   const latest = [batch?.history, medicine.history].map((history) =>
     history?.findLast((event) => stateAfter(event) !== undefined),
   );
   const entry = latest.find((event) => event && stateAfter(event) === state);
-  if (entry) {
-    const reason = entry.reason ?? 0;
-    const [cause, holdReason] = isRecalled(state) ? [reason, 0] : [0, reason];
-    return {
-      severity: entry.severity ?? 0,
-      cause,
-      reason: holdReason,
-      issuer: entry.member ?? undefined,
-      timeMs: entry.time_ms,
-    };
-  }
-  return (
-    notice && {
-      severity: notice.severity,
-      cause: notice.cause,
-      reason: 0,
-      issuer: { name_en: notice.issuer, name_zh: notice.issuer },
-      timeMs: notice.time_ms,
-    }
-  );
+  if (!entry) return undefined;
+  const reason = entry.reason ?? 0;
+  const [cause, holdReason] = isRecalled(state) ? [reason, 0] : [0, reason];
+  return {
+    severity: entry.severity ?? 0,
+    cause,
+    reason: holdReason,
+    issuer: entry.member ?? undefined,
+    timeMs: entry.time_ms,
+  };
 }
 
 const stateAfter = ({ kind }: Schema<"HistoryEntry">): string | undefined =>
@@ -124,7 +120,7 @@ export function useRecall(scope: Scope): UseQueryResult<Recall> {
   return useQuery({
     queryKey: ["recall", scope],
     queryFn: () => loadRecall(scope),
-    refetchInterval: ({ state }) => state.data?.notice?.publication === "unpublished" && PUBLICATION_REFRESH_MS,
+    refetchInterval: ({ state }) => state.data?.letter?.publication === "unpublished" && PUBLICATION_REFRESH_MS,
   });
 }
 
@@ -141,6 +137,7 @@ export function useProgress(scope: Scope): UseQueryResult<Schema<"RecallProgress
 export async function loadRecallRows(
   user: User,
   isWanted: (progress: Schema<"RecallProgress">) => boolean = () => true,
+  load = letterLoader(),
 ): Promise<RecallRow[]> {
   const { products, lots } = await body(api.GET("/v1/recalls"));
   const listed = [...products.map((entry) => ({ ...entry, lot: undefined })), ...lots];
@@ -150,7 +147,7 @@ export async function loadRecallRows(
       const fail = (): undefined => void (row.isIncomplete = true);
       if (user.may(READ_PROGRESS)) row.progress = await loadProgress(row.scope).catch(fail);
       if (row.progress && !isWanted(row.progress)) return [];
-      row.recall = await loadRecall(row.scope).catch(fail);
+      row.recall = await loadRecall(row.scope, load).catch(fail);
       return [row];
     }),
   );
@@ -160,13 +157,7 @@ export async function loadRecallRows(
 }
 
 const rowKey = ({ recall, scope, state }: RecallRow): string =>
-  JSON.stringify([recall ? codesOf(recall).toSorted() : scope.product, scope.lot?.toUpperCase(), state, recall?.order]);
-
-/** Loads all of the member's recall notices, newest first. */
-export async function loadNotices(before?: string): Promise<Schema<"StockNotice">[]> {
-  const { notices, next } = await body(api.GET("/v1/recalls/notices", { params: { query: before ? { before } : {} } }));
-  return next ? [...notices, ...(await loadNotices(next))] : notices;
-}
+  JSON.stringify([recall ? codesOf(recall).toSorted() : scope.product, lotKey(scope.lot ?? ""), state, recall?.order]);
 
 /** Loads all batch numbers of a medicine. */
 export async function loadLots(product: string, offset = 0): Promise<string[]> {

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Alert, App } from "antd";
 import type { ReactNode } from "react";
-import { api, body, type Schema } from "../../api/client.js";
+import { api, body, hasWarning, type Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
@@ -11,6 +11,7 @@ import { paths } from "../../paths.js";
 import type { Scope } from "./api.js";
 import { sum } from "./counts.js";
 import { className, scopeName, useCauseNames } from "./labels.js";
+import { MESSAGES as LETTERS } from "./letters/messages.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
 
 export const CHOICE_LABELS = {
@@ -18,10 +19,9 @@ export const CHOICE_LABELS = {
   withdraw: "withdraw",
   lock: "hold",
   quarantine: "hold",
-  notice: "notice",
 } as const;
 
-/** A measure on the ledger, or a notice for the member's own stock. */
+/** A measure on the ledger. */
 export type Choice = keyof typeof CHOICE_LABELS;
 
 /** A measure that is filled in and not sent yet. */
@@ -32,8 +32,6 @@ export interface Draft {
   severity?: number;
   cause?: number;
   reason?: number;
-  issuer?: string;
-  reference?: string;
 }
 
 /** Shows the effect of a measure and sends it. `onDone` gets the address of the result. */
@@ -47,24 +45,18 @@ export function ConfirmMeasure({
   onClose: () => void;
 }): ReactNode {
   const [t, words] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES)];
+  const letters = useMessages(LETTERS);
   const { message } = App.useApp();
-  const { scope, isOnLedger, choice, severity = 0, cause = 0, reason = 0, issuer = "", reference } = draft;
+  const { scope, isOnLedger, choice, severity = 0, cause = 0, reason = 0 } = draft;
   const [nameOf, causeOf] = [useMedicineNames([scope.product]), useCauseNames()];
   const submit = async (): Promise<void> => {
-    if (choice === "notice") {
-      await body(
-        api.POST("/v1/recalls/notices", {
-          body: { ...scope, severity, cause, issuer, reference: reference?.trim() || null },
-        }),
-      );
-      void message.success(t("noticeEntered"));
-    } else {
-      const result = await body(
-        api.POST("/v1/recalls", { body: { ...scope, measure: choice, severity, cause, reason } }),
-      );
-      void (result.cause_recorded === false ? message.warning(t("causeLost")) : message.success(t("recorded")));
-    }
-    onDone(isOnLedger || choice !== "notice" ? paths.recall(scope.product, scope.lot) : "/recalls?tab=notices");
+    const { data, response } = await api.POST("/v1/recalls", {
+      body: { ...scope, measure: choice, severity, cause, reason },
+    });
+    void (data?.cause_recorded === false ? message.warning(t("causeLost")) : message.success(t("recorded")));
+    const warnings = WARNINGS.filter((warning) => hasWarning(response, warning));
+    for (const warning of warnings) void message.warning(letters(warning), WARNING_SECONDS);
+    onDone(warnings.includes("several-batches") ? paths.letters : paths.recall(scope.product, scope.lot));
   };
   const kind = CHOICE_LABELS[choice];
   return (
@@ -73,7 +65,7 @@ export function ConfirmMeasure({
         <strong>{scopeName(words, nameOf(scope.product), scope)}</strong>
       </p>
       <p>{[severity > 0 && className(words, severity), causeOf({ cause, reason })].filter(Boolean).join(" · ")}</p>
-      {isOnLedger ? choice !== "notice" && <Impact scope={scope} /> : <p>{t("notOnLedger")}</p>}
+      {isOnLedger ? <Impact scope={scope} /> : <p>{t("notOnLedger")}</p>}
       <Alert className="spaced" type="warning" showIcon title={t(`${kind === "withdraw" ? "recall" : kind}Effect`)} />
     </FormDialog>
   );
@@ -98,3 +90,6 @@ function Impact({ scope }: { scope: Scope }): ReactNode {
   };
   return <Loaded query={query}>{(impact) => <p>{describe(impact)}</p>}</Loaded>;
 }
+
+const WARNINGS = ["several-batches", "possibly-recalled"] as const;
+const WARNING_SECONDS = 15;

@@ -27,8 +27,8 @@ export interface Summary {
   unconfirmed: number;
   /** All packs to account for. */
   total: number;
-  /** Dispensed packs with serials. Only these can leave without a patient's record. */
-  dispensedSerials: number;
+  /** Packs dispensed by holders that do not report their patients to this node. */
+  unreported: number;
   /** Missing if no holder reports its patients to this node. */
   patients: Schema<"PatientProgress"> | undefined;
   unreached: number;
@@ -52,12 +52,13 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
     affected: sum(reports.map(({ affected }) => affected)),
     reached: sum(reports.map(({ reached }) => reached)),
     unknown: sum(reports.map(({ unknown }) => unknown ?? 0)),
+    without_patient: sum(reports.map(({ without_patient }) => without_patient ?? 0)),
   };
   const collections = holders.map(collectionOf);
   const open = sum(collections.map((part) => part.uncollected));
   const missing = sum(collections.map((part) => part.missing));
   const handled = sum(collections.map((part) => part.collected));
-  const collected = handled - (holders.length > 1 ? counts.returned : 0);
+  const collected = handled - (new Set(holders.map(({ member }) => member)).size > 1 ? counts.returned : 0);
   const unconfirmed = sum(holders.map(({ collection, packs }) => (collection ? 0 : packs.quarantined)));
   return {
     counts,
@@ -67,7 +68,7 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
     missing,
     unconfirmed,
     total: open + collected + missing + unconfirmed,
-    dispensedSerials: sum(holders.map(({ packs }) => packs.dispensed)),
+    unreported: addCounts(holders.filter((holder) => !holder.patients)).dispensed,
     patients: reports.length > 0 ? patients : undefined,
     unreached: patients.affected - patients.reached,
   };
@@ -80,9 +81,13 @@ function collectionOf(holder: Schema<"HolderProgress">): Schema<"RecallCollectio
 }
 
 /** Summarises one member's own stock and patients. */
-export const summariseOwn = ({ holders }: Schema<"RecallProgress">, member: number): Summary =>
+export const summariseOwn = ({ holders }: Pick<Schema<"RecallProgress">, "holders">, member: number): Summary =>
   summarise(holders.filter((holder) => holder.member === member));
 
 /** Returns true if any of the counts is not zero. */
 export const isAffected = ({ counts, patients }: Summary): boolean =>
   STAGES.some((stage) => counts[stage] > 0) || Boolean(patients?.affected);
+
+/** Returns true if somebody may have got the goods who is not among the counted patients. */
+export const hasUnlisted = ({ patients, unreported }: Summary): boolean =>
+  Boolean(unreported || patients?.unknown || patients?.without_patient);

@@ -4,23 +4,22 @@ import type { Feature } from "../../feature.js";
 import { READ_PATIENTS } from "../patients/api.js";
 import { DECIDE_REPORTS, READ_PROGRESS } from "./api.js";
 import { CollectRecalled, ReturnRecalled } from "./collect.js";
-import { loadRecallTodos, RecallBanner, RecallProgressCard } from "./dashboard.js";
+import { RecallBanner, RecallProgressCard } from "./dashboard.js";
+import { LetterPage } from "./letters/letter_page.js";
 import { MESSAGES } from "./messages.js";
 import { NewRecall } from "./new_recall.js";
 import { RecallList } from "./recall_list.js";
 import { RecallPage } from "./recall_page.js";
 import { loadReportTodos } from "./reports.js";
+import { loadRecallTodos } from "./todos.js";
 
 const handlesRecalls = (user: User): boolean => user.may("post /v1/packs/quarantine") || user.may("post /v1/recalls");
 
 export const feature: Feature = {
   pages: [
     { path: "/recalls", component: RecallList, requires: "get /v1/recalls" },
-    {
-      path: "/recalls/new",
-      component: NewRecall,
-      requires: (user) => user.may("post /v1/recalls") || user.may("post /v1/recalls/notices"),
-    },
+    { path: "/recalls/new", component: NewRecall, requires: "post /v1/recalls" },
+    { path: "/recalls/letters/:id", component: LetterPage, requires: "get /v1/recalls/letters/{id}" },
     { path: "/recalls/quarantine", component: CollectRecalled, requires: "post /v1/stock/holds" },
     { path: "/recalls/return", component: ReturnRecalled, requires: "post /v1/packs/return" },
     { path: "/recalls/:product/:lot?", component: RecallPage, requires: "get /v1/recalls" },

@@ -53,5 +53,21 @@ export function useCauseNames(): (order: { cause: number; reason?: number } | un
   };
 }
 
+/** Returns the recall classes with their meanings, for a form. */
+export function useClassOptions(): { value: number; label: string }[] {
+  const t = useMessages(MESSAGES);
+  const catalogue = useCatalogue();
+  return [1, 2, 3].map((value) => ({
+    value,
+    label: `${className(t, value)} · ${catalogue ? sentence(catalogue, `recall.severity.${value}`).title : ""}`,
+  }));
+}
+
+/** Returns the causes of a recall, for a form. */
+export function useCauseOptions(): { value: number; label: string }[] {
+  const causeOf = useCauseNames();
+  return [1, 2, 3, 4, 5, 6, 7, 8].map((cause) => ({ value: cause, label: causeOf({ cause }) }));
+}
+
 const CLASSES = ["class1", "class2", "class3"] as const;
 const REASONS = ["reason1", "reason2", "reason3", "reason4", "reason5", "reason6"] as const;

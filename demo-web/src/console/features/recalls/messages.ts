@@ -12,13 +12,13 @@ export const MESSAGES = defineMessages({
   signCalled: ["Called by", "通知人"],
   signChecked: ["Checked by", "复核人"],
   recalls: ["Recalls", "召回管理"],
-  newRecall: ["New recall", "发起召回"],
   enterNotice: ["Enter a recall notice", "登记召回通知"],
+  newRecall: ["Single hold or recall", "单项暂停或召回"],
+  tabLetters: ["Our recall letters", "本单位召回函"],
   tabOwn: ["Affecting us", "涉及本单位"],
   tabAll: ["All in force", "全部生效中"],
-  tabNotices: ["Our recall notices", "本单位登记的通知"],
-  noRecalls: ["No recall, withdrawal or hold is in force", "当前没有召回、撤市或暂停使用的药品"],
-  noOwnRecalls: ["No recall in force affects your stock or patients", "当前没有涉及本单位库存或患者的召回"],
+  noRecalls: ["No registered batch is recalled, withdrawn or on hold", "已登记的批次中没有召回、撤市或暂停使用的"],
+  noOwnRecalls: ["None of the batches that you received is recalled as a whole", "本单位收货的批次中没有整批召回的"],
   incomplete: [
     "Some details could not be loaded. Open each recall that is marked as not loaded.",
     "部分信息加载失败，请逐一打开标有“未加载”的召回查看。",
@@ -94,11 +94,6 @@ export const MESSAGES = defineMessages({
     "该药品已停用。请下架隔离并退回供应商，同时联系已用药患者。",
   ],
   stepsHold: ["Do not use these packs until the hold is lifted.", "解除暂停前，请勿使用该药品。"],
-  noticeInForce: ["Your organisation's recall notice is in force", "本单位登记的召回通知生效中"],
-  noticeDetail: [
-    "From {issuer}. Entered by {user} on {date}. It blocks only your own stock.",
-    "发布单位：{issuer}。由 {user} 于 {date} 登记，仅停用本单位库存。",
-  ],
   quarantinePacks: ["Collect stock", "下架隔离"],
   returnPacks: ["Return stock", "退货"],
   inRecall: ["In this recall", "是否涉及"],
@@ -125,9 +120,21 @@ export const MESSAGES = defineMessages({
   noAnswer: ["No answer", "未接通"],
   noPatients: ["No patient's record names this batch or medicine", "没有患者的用药记录涉及该药品"],
   stillToReach: ["Still to reach: {count}", "待联系：{count} 人"],
-  withoutRecord: [
-    "{count} pack was dispensed without a patient's record, so its recipient is not listed.|{count} packs were dispensed without a patient's record, so their recipients are not listed.",
-    "有 {count} 盒发药时未记入患者记录，无法列出用药人。",
+  atLeastToReach: ["Still to reach: at least {count}", "待联系：至少 {count} 人"],
+  othersToFind: ["The listed patients are reached, but the list is incomplete", "名单内患者已联系，仍有患者待查找"],
+  withoutPatient: [
+    "{count} dispensing names no patient. Find that patient in the prescriptions.|{count} dispensings name no patient. Find these patients in the prescriptions.",
+    "有 {count} 次发药未登记患者，请查阅处方查找。",
+  ],
+  listIncomplete: ["Patient list incomplete", "患者名单不全"],
+  givenGoods: ["Medicine, batch and quantity", "药品、批号及数量"],
+  onlyInRecords: [
+    "These goods were never received here. The list comes from the records of your other systems.",
+    "本系统没有该药品批次的收货记录，以下名单来自院内其他系统的用药记录。",
+  ],
+  seeLetters: [
+    "A recall letter may still cover some of these packs, or wait for a pharmacist's decision.",
+    "召回函仍可能涉及其中部分药品，或有待药师判定，请查阅召回函。",
   ],
   openRecall: ["Open recall", "查看召回"],
   packsOpen: ["{count} pack is not collected yet.|{count} packs are not collected yet.", "尚有 {count} 件未下架。"],
@@ -138,6 +145,11 @@ export const MESSAGES = defineMessages({
   moreRecalls: ["{count} more recall needs action|{count} more recalls need action", "另有 {count} 项召回待处理"],
   todoQuarantine: ["{name}: collect {count} pack|{name}: collect {count} packs", "{name}：{count} 件待下架"],
   todoCall: ["{name}: contact {count} patient|{name}: contact {count} patients", "{name}：{count} 名患者待联系"],
+  todoTrace: [
+    "{name}: find the patient of {count} dispensing|{name}: find the patients of {count} dispensings",
+    "{name}：{count} 次发药待查找患者",
+  ],
+  todoBatches: ["{name}: {count} restricted batches need action", "{name}：{count} 个停用批次待处理"],
   todoReturn: [
     "{name}: return or destroy {count} pack|{name}: return or destroy {count} packs",
     "{name}：{count} 件待退回或销毁",
@@ -178,6 +190,15 @@ export const MESSAGES = defineMessages({
   reportDismissed: ["The report is dismissed", "已驳回"],
 });
 
+/** The reasons why goods or patients are only possibly affected. */
+export const DOUBTS = defineMessages({
+  medicine: ["Possibly: medicine not certain", "可能涉及：品种待核实"],
+  "no-batch": ["Possibly: no batch recorded", "可能涉及：未记录批号"],
+  "similar-batch": ["Possibly: similar batch", "可能涉及：批号相近"],
+  expiry: ["Possibly: expiry date not certain", "可能涉及：有效期待核实"],
+  "no-serial": ["Possibly: no serial recorded", "可能涉及：未记录序列号"],
+});
+
 /** The texts of the forms that impose and lift restrictions. */
 export const FORM_MESSAGES = defineMessages({
   scanToFill: ["Scan a pack, or type a batch number or product code", "扫描药品，或输入批号、产品编码"],
@@ -196,7 +217,6 @@ export const FORM_MESSAGES = defineMessages({
     "无法采取进一步措施：该药品可能已被召回，且只有登记企业或监管部门可以发起。",
   ],
   notOnLedger: ["The ledger has no such medicine or batch. Check the spelling.", "账本中没有该药品或批号，请核对。"],
-  noticeAnyway: ["A recall notice also blocks goods that arrive later.", "召回通知对之后到货的药品同样生效。"],
   recall: ["Recall", "召回"],
   recallHint: [
     "The medicine is defective or unsafe, and packs must come back.",
@@ -206,12 +226,6 @@ export const FORM_MESSAGES = defineMessages({
   withdrawHint: ["It leaves the market for another reason.", "因其他原因退出市场。"],
   hold: ["Put on hold", "暂停使用"],
   holdHint: ["Nobody may dispense the batch while you investigate.", "调查期间，各单位不得发放该批次。"],
-  notice: ["Enter a recall notice", "登记召回通知"],
-  noticeHint: [
-    "You received a notice by letter. It blocks your own stock and warns others.",
-    "收到书面召回通知，停用本单位库存并提示其他单位。",
-  ],
-  reference: ["Notice number", "通知文号"],
   review: ["Review", "下一步"],
   impact: [
     "Holders affected: {holders}. Packs in stock: {held}. In transit: {transit}. Dispensed: {dispensed}.",
@@ -222,17 +236,11 @@ export const FORM_MESSAGES = defineMessages({
     "此后各单位均不能发放该药品，且只有监管部门可以解除。",
   ],
   holdEffect: ["No member can dispense these packs until the batch is released.", "放行前，各单位均不能发放该药品。"],
-  noticeEffect: [
-    "Nobody here can dispense this stock. Your patients, the regulator and other holders are warned. Only quality assurance can lift the notice.",
-    "本单位将停止发放该药品，并提示用药患者、监管部门和其他持有单位。只有质量管理员可以解除。",
-  ],
   recorded: ["Recorded on the ledger", "已记入账本"],
   causeLost: [
     "Recorded, but this ledger's rules cannot store the cause.",
     "已记入账本，但当前账本规则无法保存召回原因。",
   ],
-  noticeEntered: ["The notice is in force", "召回通知已生效"],
-  lift: ["Lift", "解除"],
   liftRecall: ["Lift the recall", "解除召回"],
   liftWithdrawal: ["Lift the withdrawal", "解除撤市"],
   unlock: ["Lift the hold", "解除暂停"],
@@ -246,16 +254,6 @@ export const FORM_MESSAGES = defineMessages({
     "Members can then dispense it again. Packs that they quarantined stay in quarantine until they release them.",
     "此后各单位可恢复发放；各单位自行隔离的药品须另行放行。",
   ],
-  liftNotice: ["Lift the notice", "解除通知"],
-  liftNoticeDetail: [
-    "The node releases the packs that it quarantined for this notice. Check Quarantine afterwards for any that remain.",
-    "因该通知隔离的药品将自动放行。之后请到“隔离管理”查看是否仍有未放行的药品。",
-  ],
-  noticeLifted: ["The notice is lifted", "召回通知已解除"],
-  noNotices: ["No recall notice has been entered", "尚未登记召回通知"],
-  entered: ["Entered on", "登记日期"],
-  inForce: ["In force", "生效中"],
-  lifted: ["Lifted", "已解除"],
   reason1: ["Quality concern", "质量问题"],
   reason2: ["Inspection", "监督检查"],
   reason3: ["Suspected falsification", "疑似仿冒"],
@@ -265,18 +263,5 @@ export const FORM_MESSAGES = defineMessages({
   recallAnyway: [
     "If its manufacturer is not a member, you can still recall it. Goods-in then refuses it everywhere.",
     "非成员企业的药品仍可召回，此后各单位收货时均会被拦截。",
-  ],
-  publication: ["Publication", "公布状态"],
-  unpublished: ["Not yet published", "尚未公布"],
-  unpublishedDetail: [
-    "Your stock is blocked, but a public scan may not show the notice yet. The node keeps trying.",
-    "本单位库存已停用，但公众扫码可能还看不到该通知，节点会自动重试。",
-  ],
-  published: ["Published", "已公布"],
-  publishedDetail: ["Public scans of this batch show a warning.", "公众扫描该批次药品时会看到提示。"],
-  dismissed: ["Dismissed by the regulator", "监管部门已驳回"],
-  dismissedDetail: [
-    "Others are no longer warned. It still applies to your stock and patients.",
-    "不再提示其他单位，对本单位库存和患者仍然有效。",
   ],
 });

@@ -1,21 +1,20 @@
-// The form that starts a recall, a withdrawal or a hold, or enters a recall notice.
+// The form that holds, recalls or withdraws one batch or medicine on the ledger.
 
-import { sentence } from "@medproof/verify/explain";
 import { useQuery } from "@tanstack/react-query";
-import { Alert, Button, Card, Flex, Form, Input, Radio, Select } from "antd";
+import { Alert, Button, Card, Flex, Form, Radio, Select } from "antd";
 import { type ReactNode, useState } from "react";
 import { Navigate, useSearchParams } from "react-router";
-import { useCatalogue } from "../../api/catalogue.js";
-import { Refusal } from "../../api/client.js";
 import { type User, useUser } from "../../auth/user.js";
+import { LinkButton } from "../../components/display.js";
 import { ErrorAlert } from "../../components/error_alert.js";
 import { LeaveGuard } from "../../components/leave_guard.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
-import { DECIDE_REPORTS, loadRecall, type Recall } from "./api.js";
+import { paths } from "../../paths.js";
+import { DECIDE_REPORTS, isAbsent, loadRecall, type Recall } from "./api.js";
 import { type Choice, CHOICE_LABELS, ConfirmMeasure, type Draft } from "./confirm_measure.js";
-import { className, useCauseNames } from "./labels.js";
+import { useCauseNames, useCauseOptions, useClassOptions } from "./labels.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
 import { chosenScope, initialScope, ScopeFields, type ScopeValues } from "./scope_fields.js";
 
@@ -44,8 +43,14 @@ export function NewRecall(): ReactNode {
     setDraft(scope && { ...filled, scope: target.data?.scope ?? scope, isOnLedger: target.data !== null });
   return (
     <Page
-      title={words(user.may("post /v1/recalls") ? "newRecall" : "enterNotice")}
+      title={words("newRecall")}
       parent={{ path: "/recalls", label: words("recalls") }}
+      actions={
+        scope &&
+        user.may("post /v1/recalls/notices") && (
+          <LinkButton to={paths.newLetter(scope.product, scope.lot)}>{words("enterNotice")}</LinkButton>
+        )
+      }
     >
       <Card style={{ maxWidth: 720 }}>
         <Form
@@ -69,9 +74,7 @@ export function NewRecall(): ReactNode {
                 type="warning"
                 showIcon
                 title={t("notOnLedger")}
-                description={
-                  choices.length > 0 ? t(choices.includes("recall") ? "recallAnyway" : "noticeAnyway") : undefined
-                }
+                description={choices.length > 0 ? t("recallAnyway") : undefined}
               />
             )}
             {target.isSuccess && target.data && choices.length === 0 && (
@@ -107,24 +110,23 @@ export function NewRecall(): ReactNode {
 }
 
 function nullIfAbsent(error: unknown): null {
-  if (error instanceof Refusal && ["rules.product.absent", "rules.lot.absent"].includes(error.told.code)) return null;
+  if (isAbsent(error)) return null;
   throw error;
 }
 
 function choicesFor(recall: Recall | null, user: User): Choice[] {
-  if (!recall) {
-    const unseen: Choice[] = user.may(DECIDE_REPORTS) ? ["recall", "withdraw"] : [];
-    return user.may("post /v1/recalls/notices") ? [...unseen, "notice"] : unseen;
-  }
-  const { measures, actions } = recall.batch ?? recall.medicine;
+  if (!recall) return user.may(DECIDE_REPORTS) ? ["recall", "withdraw"] : [];
+  const { measures } = recall;
   const hold = measures.includes("lock") ? "lock" : "quarantine";
-  const onLedger = (["recall", "withdraw", hold] as const).filter((measure) => measures.includes(measure));
-  return actions.includes("enter-notice") ? [...onLedger, "notice"] : onLedger;
+  return (["recall", "withdraw", hold] as const).filter((measure) => measures.includes(measure));
 }
 
 function MeasureFields({ choice }: { choice: Choice }): ReactNode {
-  const [t, words, common] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES), useMessages(COMMON)];
-  const [catalogue, causeOf] = [useCatalogue(), useCauseNames()];
+  const words = useMessages(MESSAGES);
+  const common = useMessages(COMMON);
+  const causeOf = useCauseNames();
+  const classes = useClassOptions();
+  const causes = useCauseOptions();
   if (choice === "lock" || choice === "quarantine") {
     const options = [1, 2, 3, 4].map((reason) => ({ value: reason, label: causeOf({ cause: 0, reason }) }));
     return (
@@ -133,31 +135,14 @@ function MeasureFields({ choice }: { choice: Choice }): ReactNode {
       </Form.Item>
     );
   }
-  const classes = [1, 2, 3].map((value) => ({
-    value,
-    label: `${className(words, value)} · ${catalogue ? sentence(catalogue, `recall.severity.${value}`).title : ""}`,
-  }));
-  const causes = [1, 2, 3, 4, 5, 6, 7, 8].map((cause) => ({ value: cause, label: causeOf({ cause }) }));
-  // A letter does not always state a class or a cause.
-  const rules = [{ required: choice !== "notice" }];
   return (
     <>
-      <Form.Item name="severity" label={words("class")} rules={rules}>
+      <Form.Item name="severity" label={words("class")} rules={REQUIRED}>
         <Radio.Group vertical aria-label={words("class")} options={classes} />
       </Form.Item>
       {choice !== "withdraw" && (
-        <Form.Item name="cause" label={words("cause")} rules={rules}>
+        <Form.Item name="cause" label={words("cause")} rules={REQUIRED}>
           <Select options={causes} />
-        </Form.Item>
-      )}
-      {choice === "notice" && (
-        <Form.Item name="issuer" label={words("issuer")} rules={[{ required: true, whitespace: true }]}>
-          <Input maxLength={200} />
-        </Form.Item>
-      )}
-      {choice === "notice" && (
-        <Form.Item name="reference" label={t("reference")}>
-          <Input maxLength={200} />
         </Form.Item>
       )}
     </>

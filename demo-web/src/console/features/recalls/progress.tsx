@@ -4,27 +4,30 @@ import type { ReactNode } from "react";
 import { Link } from "react-router";
 import type { Schema } from "../../api/client.js";
 import { useMemberNames } from "../../api/queries.js";
+import { hasLot } from "../../api/stock.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
+import { StatusTag } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
 import { quantityText } from "../../components/quantity.js";
 import { formatNumber } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { hasLot, linesQuery, type StockLine } from "../stock/lines.js";
+import { linesQuery, type StockLine } from "../stock/lines.js";
 import { useLocationNames } from "../stock/queries.js";
 import type { Recall } from "./api.js";
-import { distinctStages, isAffected, STAGES, summarise, summariseOwn, type Summary } from "./counts.js";
+import { distinctStages, hasUnlisted, isAffected, STAGES, summarise, summariseOwn, type Summary } from "./counts.js";
 import { FlowDiagram } from "./flow_diagram.js";
 import { MESSAGES } from "./messages.js";
 
 /** The share of packs that are collected, and of patients who are reached. */
 export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
   const t = useMessages(MESSAGES);
-  const { collected, missing, unconfirmed, patients, counts, dispensedSerials } = summary;
+  const { collected, missing, unconfirmed, patients, counts, unreported } = summary;
   const onRecord = patients?.affected ?? 0;
   const unknown = patients?.unknown ?? 0;
+  const withoutPatient = patients?.without_patient ?? 0;
   const bars = [
     { text: "collectedOf", done: collected, total: summary.total },
     { text: "reachedOf", done: patients?.reached ?? 0, total: patients?.affected ?? 0 },
@@ -33,7 +36,8 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
     missing > 0 && t("missingPacks", { count: missing }),
     unconfirmed > 0 && t("unconfirmed", { count: unconfirmed }),
     unknown > 0 && t("patientUnknown", { count: unknown }),
-    dispensedSerials > onRecord && t("untraced", { count: counts.dispensed, patients: onRecord }),
+    withoutPatient > 0 && t("withoutPatient", { count: withoutPatient }),
+    unreported > 0 && t("untraced", { count: counts.dispensed, patients: onRecord }),
   ].filter((text) => text !== false);
   return (
     <Flex gap="0 32px" wrap>
@@ -44,7 +48,13 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
           return (
             <div key={text} style={{ flex: "1 1 280px" }}>
               {label}
-              <Share label={label} done={done} total={total} />
+              {(text === "reachedOf" || done === total) && hasUnlisted(summary) ? (
+                <div>
+                  <StatusTag tone="warning">{t("listIncomplete")}</StatusTag>
+                </div>
+              ) : (
+                <Share label={label} done={done} total={total} />
+              )}
             </div>
           );
         })}
@@ -167,16 +177,24 @@ function AllHolders({ holders }: { holders: Schema<"HolderProgress">[] }): React
             {
               title: t("patientsReached"),
               align: "right",
-              render: ({ patients, counts }) =>
-                patients && (patients.affected > 0 || counts.dispensed === 0) ? (
-                  `${patients.reached} / ${patients.affected}`
-                ) : (
-                  <span className="secondary">{t("notReported")}</span>
-                ),
+              render: (row) => <ReachedPatients summary={row} />,
             },
           ]}
         />
       </Card>
+    </>
+  );
+}
+
+function ReachedPatients({ summary }: { summary: Summary }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const { patients, counts } = summary;
+  if (!patients || (patients.affected === 0 && counts.dispensed > 0))
+    return <span className="secondary">{t("notReported")}</span>;
+  return (
+    <>
+      {patients.reached} / {patients.affected}{" "}
+      {hasUnlisted(summary) && <StatusTag tone="warning">{t("listIncomplete")}</StatusTag>}
     </>
   );
 }

@@ -1,9 +1,9 @@
 import { useQuery } from "@tanstack/react-query";
-import { Alert, Tabs } from "antd";
+import { Alert, Flex, Tabs } from "antd";
 import type { ReactNode } from "react";
 import { Link, useSearchParams } from "react-router";
 import { localName } from "../../api/queries.js";
-import { type User, useUser } from "../../auth/user.js";
+import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { BatchLink, LinkButton, StatusTag } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
@@ -14,14 +14,16 @@ import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { loadRecallRows, READ_PROGRESS, type RecallRow } from "./api.js";
-import { isAffected, summarise, summariseOwn, type Summary } from "./counts.js";
+import { hasUnlisted, isAffected, summarise, summariseOwn, type Summary } from "./counts.js";
 import { kindName, KindTag, rowMedicine, useCauseNames } from "./labels.js";
+import { allowedKinds } from "./letters/api.js";
+import { LetterList, OpenLetters } from "./letters/letter_list.js";
+import { NewLetterButton } from "./letters/new_letter.js";
 import { MESSAGES } from "./messages.js";
-import { NoticeList } from "./notices.js";
 import { Share } from "./progress.js";
 import { ReportList } from "./reports.js";
 
-/** The restrictions in force, and the member's own notices. */
+/** The restrictions in force, and the member's own letters. */
 export function RecallList(): ReactNode {
   const t = useMessages(MESSAGES);
   const user = useUser();
@@ -31,22 +33,25 @@ export function RecallList(): ReactNode {
     ...(user.may(READ_PROGRESS) && user.member_roles.some((role) => role !== "regulator")
       ? [{ key: "own", label: t("tabOwn") }]
       : []),
-    ...(isCareProvider(user) ? [{ key: "notices", label: t("tabNotices") }] : []),
+    { key: "letters", label: t("tabLetters") },
     { key: "reports", label: t("tabReports") },
   ];
   const tab = tabs.find(({ key }) => key === params.get("tab"))?.key ?? "all";
-  const action = user.may("post /v1/recalls") ? "newRecall" : user.may("post /v1/recalls/notices") && "enterNotice";
-  const content =
-    tab === "notices" ? <NoticeList /> : tab === "reports" ? <ReportList /> : <InForce isOwn={tab === "own"} />;
+  const inForce = (
+    <Flex vertical gap="middle">
+      <OpenLetters />
+      <InForce isOwn={tab === "own"} />
+    </Flex>
+  );
+  const content = tab === "letters" ? <LetterList /> : tab === "reports" ? <ReportList /> : inForce;
   return (
     <Page
       title={t("recalls")}
       actions={
-        action && (
-          <LinkButton type="primary" to="/recalls/new">
-            {t(action)}
-          </LinkButton>
-        )
+        <>
+          {user.may("post /v1/recalls") && <LinkButton to="/recalls/new">{t("newRecall")}</LinkButton>}
+          {allowedKinds(user).length > 0 && <NewLetterButton />}
+        </>
       }
     >
       <Tabs
@@ -57,9 +62,6 @@ export function RecallList(): ReactNode {
     </Page>
   );
 }
-
-const isCareProvider = ({ member_roles: roles }: User): boolean =>
-  roles.includes("hospital") || roles.includes("pharmacy");
 
 function InForce({ isOwn }: { isOwn: boolean }): ReactNode {
   const t = useMessages(MESSAGES);
@@ -87,15 +89,20 @@ function RecallTable({ rows, isOwn }: { rows: RecallRow[]; isOwn: boolean }): Re
   const summaryOf = ({ progress }: RecallRow): Summary | undefined =>
     progress && (isOwn ? summariseOwn(progress, user.member) : summarise(progress.holders));
   const share = (row: RecallRow): ReactNode => {
-    const { collected = 0, open = 0, missing = 0, total = 0 } = summaryOf(row) ?? {};
+    const summary = summaryOf(row);
+    if (!summary) return null;
+    const { collected, open, missing, total, unreached } = summary;
+    const hasPatientsLeft = unreached > 0 || hasUnlisted(summary);
     return (
-      total > 0 && (
-        <>
+      <>
+        {total > 0 && !(collected === total && hasPatientsLeft) && (
           <Share label={t("progress")} done={collected} total={total} />
-          <div className="secondary">{t("toSecure", { count: open })}</div>
-          {missing > 0 && <StatusTag tone="warning">{t("missingPacks", { count: missing })}</StatusTag>}
-        </>
-      )
+        )}
+        {total > 0 && <div className="secondary">{t("toSecure", { count: open })}</div>}
+        {missing > 0 && <StatusTag tone="warning">{t("missingPacks", { count: missing })}</StatusTag>}
+        {unreached > 0 && <div className="secondary">{t("stillToReach", { count: unreached })}</div>}
+        {hasUnlisted(summary) && <StatusTag tone="warning">{t("listIncomplete")}</StatusTag>}
+      </>
     );
   };
   const issuer = ({ recall }: RecallRow): string | undefined =>
@@ -117,8 +124,12 @@ function RecallTable({ rows, isOwn }: { rows: RecallRow[]; isOwn: boolean }): Re
         {
           title: common("batch"),
           value: ({ scope }) => scope.lot,
-          render: ({ scope: { product, lot } }) =>
-            lot === undefined ? t("allBatches") : <BatchLink product={product} lot={lot} />,
+          render: ({ scope: { product, lot }, recall }) =>
+            lot === undefined ? (
+              t("allBatches")
+            ) : (
+              <BatchLink product={product} lot={lot} printed={recall?.batch?.printed_lot} />
+            ),
         },
         {
           title: t("kind"),

@@ -14,21 +14,33 @@ import { formatDate } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { READ_PATIENTS } from "../patients/api.js";
-import { isRecalled, isRestricted, READ_PROGRESS, type Recall, scopeOf, useProgress, useRecall } from "./api.js";
+import {
+  isAbsent,
+  isRecalled,
+  isRestricted,
+  READ_PROGRESS,
+  type Recall,
+  scopeOf,
+  useProgress,
+  useRecall,
+} from "./api.js";
+import { BatchPatients, UnreceivedBatchPage } from "./batch_patients.js";
 import { isAffected, summariseOwn } from "./counts.js";
 import { className, kindName, KindTag, recallName, useCauseNames } from "./labels.js";
+import { LetterNotice } from "./letters/letter_notice.js";
+import { MESSAGES as LETTERS } from "./letters/messages.js";
 import { LostDispensings } from "./lost_dispensings.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
-import { LIFT_NOTICE, LiftNoticeDialog, PublicationTag } from "./notices.js";
-import { PatientList } from "./patient_list.js";
 import { ProgressCards } from "./progress.js";
+import { mayListRecipients } from "./recipients.js";
 
 /** One recall: the decision, the progress, and the patients to contact. */
 export function RecallPage(): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
   const { product = "", lot } = useParams();
   const query = useRecall(scopeOf(product, lot));
+  const user = useUser();
+  if (isAbsent(query.error) && mayListRecipients(user)) return <UnreceivedBatchPage scope={scopeOf(product, lot)} />;
   const recall = query.isSuccess ? query.data : undefined;
   const title = recall
     ? t("title", { kind: kindName(t, recall.state, recall.order?.severity), name: recallName(recall, language) })
@@ -47,6 +59,7 @@ export function RecallPage(): ReactNode {
 function Content({ recall }: { recall: Recall }): ReactNode {
   const t = useMessages(MESSAGES);
   const user = useUser();
+  const language = useLanguage();
   const [params, setParams] = useSearchParams();
   const progress = useProgress(recall.scope);
   const own = progress.data && summariseOwn(progress.data, user.member);
@@ -60,8 +73,6 @@ function Content({ recall }: { recall: Recall }): ReactNode {
       )}
     </Flex>
   );
-  const hasPatients =
-    user.may(READ_PATIENTS) && user.member_roles.some((role) => role === "hospital" || role === "pharmacy");
   return (
     <>
       {hasSteps && (
@@ -71,8 +82,20 @@ function Content({ recall }: { recall: Recall }): ReactNode {
           title={t(isRecalled(recall.state) ? "stepsRecall" : "stepsHold")}
         />
       )}
+      {!isRestricted(recall.state) && (
+        <Alert
+          type="info"
+          showIcon
+          title={t("seeLetters")}
+          action={
+            <LinkButton size="small" to={paths.letters}>
+              {t("tabLetters")}
+            </LinkButton>
+          }
+        />
+      )}
       {progress.data && <LostDispensings progress={progress.data} />}
-      {!hasPatients ? (
+      {!mayListRecipients(user) ? (
         overview
       ) : (
         <Tabs
@@ -84,7 +107,13 @@ function Content({ recall }: { recall: Recall }): ReactNode {
             {
               key: "patients",
               label: t("patients"),
-              children: <PatientList recall={recall} dispensed={own?.dispensedSerials ?? 0} />,
+              children: (
+                <BatchPatients
+                  scope={recall.scope}
+                  name={recallName(recall, language)}
+                  hasLost={Boolean(own?.patients?.unknown)}
+                />
+              ),
             },
           ]}
         />
@@ -93,8 +122,10 @@ function Content({ recall }: { recall: Recall }): ReactNode {
   );
 }
 
-function Facts({ recall: { scope, state, medicine, batch, order, notice } }: { recall: Recall }): ReactNode {
-  const [t, form, common] = [useMessages(MESSAGES), useMessages(FORM_MESSAGES), useMessages(COMMON)];
+function Facts({ recall: { scope, state, medicine, batch, order, letter } }: { recall: Recall }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const letters = useMessages(LETTERS);
+  const common = useMessages(COMMON);
   const [language, causeOf] = [useLanguage(), useCauseNames()];
   const facts: [string, ReactNode][] = [
     [
@@ -103,46 +134,29 @@ function Facts({ recall: { scope, state, medicine, batch, order, notice } }: { r
         {medicineName(medicine, language)}
       </Link>,
     ],
-    [common("batch"), batch ? <BatchLink product={scope.product} lot={batch.lot} /> : t("allBatches")],
+    [
+      common("batch"),
+      batch ? <BatchLink product={scope.product} lot={batch.lot} printed={batch.printed_lot} /> : t("allBatches"),
+    ],
     [common("expiry"), batch?.expiry],
     [t("kind"), <KindTag key="kind" state={state} />],
     [t("class"), order && isRecalled(state) && className(t, order.severity)],
     [isRecalled(state) ? t("cause") : common("reason"), order && (causeOf(order) || t("notStated"))],
     [t("issuer"), order?.issuer && localName(order.issuer, language)],
     [t("issued"), order && formatDate(order.timeMs)],
-    [form("reference"), printable(notice?.reference ?? "")],
+    [letters("reference"), printable(letter?.letter.reference ?? "")],
   ];
   return (
     <Card size="small">
       <Descriptions
-        className={notice ? "spaced" : ""}
+        className={letter ? "spaced" : ""}
         size="small"
         layout="vertical"
         colon={false}
         column={{ xs: 2, sm: 2, md: 4, lg: 4, xl: 4, xxl: 4 }}
         items={facts.filter(([, value]) => Boolean(value)).map(([label, children]) => ({ label, children }))}
       />
-      {notice && (
-        <Alert
-          type="info"
-          showIcon
-          title={t("noticeInForce")}
-          description={
-            <>
-              <p>
-                {printable(
-                  t("noticeDetail", {
-                    issuer: notice.issuer,
-                    user: notice.entered_by,
-                    date: formatDate(notice.time_ms),
-                  }),
-                )}
-              </p>
-              <PublicationTag notice={notice} /> {form(`${notice.publication}Detail`)}
-            </>
-          }
-        />
-      )}
+      {letter && <LetterNotice details={letter} />}
     </Card>
   );
 }
@@ -150,8 +164,8 @@ function Facts({ recall: { scope, state, medicine, batch, order, notice } }: { r
 function Actions({ recall }: { recall: Recall }): ReactNode {
   const [t, form] = [useMessages(MESSAGES), useMessages(FORM_MESSAGES)];
   const user = useUser();
-  const [dialog, setDialog] = useState<Ending | "notice">();
-  const { scope, state, measures, notice } = recall;
+  const [dialog, setDialog] = useState<Ending>();
+  const { scope, state, measures } = recall;
   const progress = useProgress(scope).data;
   const hasWork = isRestricted(state) && (!progress || isAffected(summariseOwn(progress, user.member)));
   const query = new URLSearchParams({ ...scope }).toString();
@@ -168,7 +182,6 @@ function Actions({ recall }: { recall: Recall }): ReactNode {
           {form(endingLabel(ending, state))}
         </Button>
       ))}
-      {notice && user.may(LIFT_NOTICE) && <Button onClick={() => setDialog("notice")}>{form("liftNotice")}</Button>}
       {hasWork && user.may("post /v1/packs/return") && (
         <LinkButton to={`/recalls/return?${query}`}>{t("returnPacks")}</LinkButton>
       )}
@@ -177,9 +190,7 @@ function Actions({ recall }: { recall: Recall }): ReactNode {
           {t("quarantinePacks")}
         </LinkButton>
       )}
-      {dialog === "notice"
-        ? notice && <LiftNoticeDialog notice={notice} onClose={close} />
-        : dialog && <EndDialog recall={recall} ending={dialog} onClose={close} />}
+      {dialog && <EndDialog recall={recall} ending={dialog} onClose={close} />}
     </>
   );
 }

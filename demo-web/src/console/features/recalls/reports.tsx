@@ -49,19 +49,19 @@ export function ReportList(): ReactNode {
   const [dismissing, setDismissing] = useState<Report>();
   const actions = (report: Report): ReactNode => {
     const { product, lot, severity, cause } = report;
-    const form = `${paths.newRecall(product, lot)}&severity=${severity}&cause=${cause}`;
+    const reported = `severity=${severity}&cause=${cause}`;
     if (!user.may(DECIDE_REPORTS))
       return (
         !report.is_own &&
         user.may("post /v1/recalls/notices") && (
-          <LinkButton size="small" to={`${form}&choice=notice`}>
+          <LinkButton size="small" to={`${paths.newLetter(product, lot)}&${reported}`}>
             {t("enterNotice")}
           </LinkButton>
         )
       );
     return (
       <Flex gap="small" wrap>
-        <LinkButton size="small" to={`${form}&choice=recall`}>
+        <LinkButton size="small" to={`${paths.newRecall(product, lot)}&${reported}&choice=recall`}>
           {t("confirmReport")}
         </LinkButton>
         <Button size="small" onClick={() => setDismissing(report)}>

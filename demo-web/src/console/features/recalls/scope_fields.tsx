@@ -4,6 +4,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { AutoComplete, Flex, Form, Radio } from "antd";
 import type { ReactNode } from "react";
 import { api, body } from "../../api/client.js";
+import { lotKey } from "../../api/stock.js";
 import { ErrorAlert, InputError } from "../../components/error_alert.js";
 import { CodeInput, MedicineSelect } from "../../components/fields.js";
 import { COMMON } from "../../i18n/common.js";
@@ -79,7 +80,8 @@ export function ScopeFields(): ReactNode {
   );
 }
 
-async function readScope(input: string, t: Translate<keyof typeof FORM_MESSAGES>): Promise<Scope> {
+/** Finds the medicine and batch that a scan, a product code or a batch number names. */
+export async function readScope(input: string, t: Translate<keyof typeof FORM_MESSAGES>): Promise<Scope> {
   if (/^\d:\S+$/.test(input)) return { product: input };
   const [reading, another] = (await parseCode(await normaliseCode(input))).readings;
   const product = reading?.products[0];
@@ -93,7 +95,7 @@ async function readScope(input: string, t: Translate<keyof typeof FORM_MESSAGES>
 /** Finds the one batch whose number is `text`, in any case. */
 async function findBatch(text: string, t: Translate<keyof typeof FORM_MESSAGES>): Promise<Scope> {
   const { batches } = await body(api.POST("/v1/search", { body: { text: text.slice(0, MAX_SEARCH_LENGTH) } }));
-  const [batch, another] = batches.filter(({ lot }) => lot.toUpperCase() === text.normalize("NFKC").toUpperCase());
+  const [batch, another] = batches.filter(({ lot }) => lotKey(lot) === lotKey(text));
   if (!batch || another) throw new InputError(t(another ? "sharedBatch" : "unreadable"));
   return scopeOf(batch.product, batch.lot);
 }

@@ -1,11 +1,12 @@
 // Combines the node's preview and its comparison with the despatch advices into one finding for each line.
 
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useRef } from "react";
 import type { Answered } from "../../../shared/hospital/node.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { isObjection } from "../../api/override.js";
 import { loadMedicines } from "../../api/queries.js";
+import { useDebounced } from "../../components/debounce.js";
 import type { Tone } from "../../components/display.js";
 import { playSound } from "../../scanner/sounds.js";
 import { loadOrder, type Order, useOrder } from "../orders/api.js";
@@ -141,7 +142,7 @@ const PROBLEMS: [RegExp, Finding][] = [
   [/^request\.outside-case$/, "emptyCase"],
   [/^request\.order\./, "surplus"],
   [/^agreement\./, "mismatched"],
-  [/holder\.other|pack\.absent|dispensed|stolen/, "suspect"],
+  [/holder\.other|pack\.absent|dispensed|stolen|stock\.suspect/, "suspect"],
 ];
 
 /** The latest check of a draft. While `isCurrent` is false, it lacks the newest changes. */
@@ -158,7 +159,7 @@ export function useCheck(draft: Draft): LiveCheck {
   const { lines, medicines, sameAs, order: orderId } = draft;
   const order = useOrder(orderId);
   const input = JSON.stringify([lines, medicines, sameAs, orderId]);
-  const settled = useDebounced(input);
+  const settled = useDebounced(input, DEBOUNCE_MS);
   const query = useQuery({
     queryKey: ["delivery-check", input],
     queryFn: () => checkDelivery(draft, order.data),
@@ -176,15 +177,6 @@ export function useCheck(draft: Draft): LiveCheck {
     error,
     retry: () => void (order.isError ? order : query).refetch(),
   };
-}
-
-function useDebounced(value: string): string {
-  const [settled, setSettled] = useState(value);
-  useEffect(() => {
-    const timer = setTimeout(() => setSettled(value), DEBOUNCE_MS);
-    return () => clearTimeout(timer);
-  }, [value]);
-  return settled;
 }
 
 function useSounds(lines: readonly Line[], check: Check | undefined): void {

@@ -138,7 +138,7 @@ export function DetailsDialog({
               label={common("batch")}
               rules={[{ required: true, whitespace: true, message: t("lotRequired") }]}
             >
-              <Input maxLength={20} autoComplete="off" />
+              <Input autoComplete="off" />
             </Form.Item>
           </Col>
         )}

@@ -120,7 +120,11 @@ function FindingCell({ row: { finding, problem, difference, preview } }: { row: 
       {finding === "quarantine" && <div>{printable(preview?.quarantine ?? "")}</div>}
       {effect === "reject" && (
         <>
-          <div>{finding === "doubtful" ? t("hint.doubtful") : printable(problem?.title ?? "")}</div>
+          <div>
+            {finding === "doubtful"
+              ? t(problem?.type?.startsWith("node.stock.similar-") ? "hint.possibleRecall" : "hint.doubtful")
+              : printable(problem?.title ?? "")}
+          </div>
           <div className="secondary">{printable(detail ?? "")}</div>
         </>
       )}
@@ -141,4 +145,4 @@ const dayText = (day: number | null): string =>
   day === null ? "" : new Date(day * 86_400_000).toISOString().slice(0, 10);
 
 const PAGE_SIZE = 10;
-const WARNINGS = ["details-disputed", "details-not-saved", "open-order"] as const;
+const WARNINGS = ["possibly-recalled", "details-disputed", "details-not-saved", "open-order"] as const;

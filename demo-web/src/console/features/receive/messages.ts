@@ -86,9 +86,17 @@ export const MESSAGES = defineMessages({
     "If this is what the pack says, confirm it when you receive.",
     "如与实物一致，可在收货时勾选确认。",
   ],
+  "hint.possibleRecall": [
+    "A recall letter may cover it. If you confirm it when you receive, it stays blocked until a pharmacist decides.",
+    "可能涉及召回。如在收货时勾选确认，入库后先行停用，待药师判定。",
+  ],
   "hint.lookalike": [
     "It looks like a medicine that you have under another code.",
     "与已有药品的信息相同，但编码不同。",
+  ],
+  "warning.possibly-recalled": [
+    "A recall letter may cover these goods. They are blocked until a pharmacist decides.",
+    "该药品可能涉及召回，入库后先行停用，待药师判定。",
   ],
   "warning.details-disputed": [
     "Another hospital recorded other details. Yours apply to your stock, and the earlier expiry date counts. That hospital and the regulator get an alert.",

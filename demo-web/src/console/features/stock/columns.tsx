@@ -20,10 +20,12 @@ export function useBatchColumns(
 }
 
 /** Builds the column that links to a row's batch. */
-export const batchColumn = (common: Translate<"batch">): Column<Schema<"BatchReference">> => ({
+export const batchColumn = (
+  common: Translate<"batch">,
+): Column<Pick<Schema<"StockLine">, "product" | "lot" | "printed_lot">> => ({
   title: common("batch"),
-  value: ({ lot }) => lot,
-  render: ({ product, lot }) => <BatchLink product={product} lot={lot} />,
+  value: ({ lot, printed_lot }) => printed_lot ?? lot,
+  render: ({ product, lot, printed_lot }) => <BatchLink product={product} lot={lot} printed={printed_lot} />,
 });
 
 /** Builds a column of quantities, which sorts by base units. */

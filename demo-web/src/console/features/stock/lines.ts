@@ -5,6 +5,7 @@ import { daysTo } from "../../../shared/hospital/days.js";
 import { printable } from "../../../shared/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { localName, productCode } from "../../api/queries.js";
+import { lotKey } from "../../api/stock.js";
 import type { Language } from "../../i18n/language.js";
 import { loadAllPages } from "./queries.js";
 
@@ -41,11 +42,7 @@ export const VIEWS = {
 } satisfies Record<string, (line: StockLine) => boolean>;
 
 /** Returns a key that the lines of one batch share. */
-export const batchOf = ({ medicine, lot }: StockLine): string => `${medicine} ${lot.toUpperCase()}`;
-
-/** Returns true if a batch has this number in any case, or if there is no number. */
-export const hasLot = (batch: { lot: string }, lot: string | null | undefined): boolean =>
-  !lot || batch.lot.toUpperCase() === lot.toUpperCase();
+export const batchOf = ({ medicine, lot }: StockLine): string => `${medicine} ${lotKey(lot)}`;
 
 /** Counts the different batches among some lines. */
 export const countBatches = (lines: StockLine[]): number => new Set(lines.map(batchOf)).size;
@@ -65,6 +62,7 @@ const REASON_LABELS: Record<string, ReasonLabel> = {
   "rules.state.quarantined": "quarantined",
   "node.stock.held": "quarantined",
   "rules.state.locked": "blocked",
+  "node.stock.suspect": "blocked",
   "node.stock.similar-medicine": "similarMedicine",
   "node.stock.similar-lot": "similarBatch",
 };

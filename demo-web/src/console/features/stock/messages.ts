@@ -150,6 +150,16 @@ export const TASK_MESSAGES = defineMessages({
   andMore: ["{task} (and {count} more)", "{task}（另有 {count} 项）"],
   confirm: ["Confirm", "确认"],
   saved: ["Your answer is saved", "核实结果已保存"],
+  "possible-recall": ["Possibly recalled", "可能涉及召回"],
+  "possible-recall.task": [
+    "{name} ({code}): does a recall letter cover batch {lot} too?",
+    "{name}（{code}）：召回函是否也涉及批号 {lot}？",
+  ],
+  "possible-recall.advice": [
+    "It has the letter's name or approval number, and is blocked until you decide.",
+    "药品名称或批准文号与召回函相同，判定前暂停使用。",
+  ],
+  openLetter: ["Open the letter", "查看召回函"],
   "similar-lot": ["Similar batch", "批号相近"],
   "similar-lot.task": [
     "{name}: is batch {lot} the restricted batch {other}?",

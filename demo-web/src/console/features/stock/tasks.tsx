@@ -129,7 +129,7 @@ function TaskActions({ task }: { task: Task }): ReactNode {
     case "similar-lot":
       return (
         <>
-          {link("post /v1/recalls/notices", t("enterNotice"), paths.newRecall(product, task.lot))}
+          {link("post /v1/recalls/notices", t("enterNotice"), paths.newLetter(product, task.lot))}
           {user.may("post /v1/lots/distinct") && (
             <Decision
               answer="distinct"
@@ -140,6 +140,8 @@ function TaskActions({ task }: { task: Task }): ReactNode {
           )}
         </>
       );
+    case "possible-recall":
+      return link("get /v1/recalls/letters/{id}", t("openLetter"), paths.letter(other));
     case "owned-by-mistake":
       return link("post /v1/medicines/give-up", t("giveUp"), `${paths.medicine(product)}?action=give-up`);
     case "unknown-pack-size":
@@ -196,6 +198,7 @@ function MedicineFacts({ product }: { product: string }): ReactNode {
 }
 
 const SEVERITIES: Record<Task["kind"], Todo["severity"]> = {
+  "possible-recall": "error",
   "similar-lot": "error",
   duplicate: "warning",
   "owned-by-mistake": "warning",

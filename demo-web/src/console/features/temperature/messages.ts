@@ -125,6 +125,7 @@ export const MESSAGES = defineMessages({
   ofAllowed: ["{minutes} ({allowed} allowed)", "{minutes}（允许 {allowed}）"],
   finding: ["Finding", "结论"],
   patients: ["Patients who got some afterwards", "温度异常后的用药患者"],
+  patientSheet: ["Temperature excursion: patients to contact", "温度异常药品患者通知名单"],
   listPatients: ["List the patients", "查询患者"],
   patientsHint: [
     "The list has every dose that may have come from this stock. Dispensings that named no patient are not in it.",
@@ -134,7 +135,6 @@ export const MESSAGES = defineMessages({
     "Your role cannot see patients. Ask a pharmacist to open this alert.",
     "当前角色无权查看患者，请由药师打开本警报查询。",
   ],
-  noPatients: ["No patient's record names this stock in that time", "该时段内没有相关的患者用药记录"],
 });
 
 /** The findings for stock, and its places other than a location. */

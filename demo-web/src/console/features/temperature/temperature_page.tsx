@@ -4,6 +4,7 @@ import { type ReactNode, useState } from "react";
 import { Link, useSearchParams } from "react-router";
 import type { Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
+import { hasLot } from "../../api/stock.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { BatchLink, Code } from "../../components/display.js";
@@ -22,7 +23,6 @@ import { type Failure, type HeldItem, heldNumber, recordCode, useHeldItems } fro
 import { useHeldLocations } from "../quarantine/extent.js";
 import { ReleaseFailures } from "../quarantine/quarantine_list.js";
 import { ReleaseDialog } from "../quarantine/release_dialog.js";
-import { hasLot } from "../stock/lines.js";
 import { LocationSelect } from "../stock/movements/move.js";
 import { BatchSelect } from "./batch_select.js";
 import { Curve } from "./curve.js";

@@ -5,12 +5,13 @@ import { useMutation, type UseQueryResult } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
 import { useSearchParams } from "react-router";
 import type { Schema } from "../../../api/client.js";
+import { hasLot } from "../../../api/stock.js";
 import { queryClient } from "../../../api/queries.js";
 import { fromBaseUnits, type PacksAndUnits } from "../../../components/quantity.js";
 import { type ScanListHandle, type ScannedItem, useScanList } from "../../../components/scan_list.js";
 import { type Language, useLanguage } from "../../../i18n/language.js";
 import { playSound } from "../../../scanner/sounds.js";
-import { hasLot, linesQuery } from "../lines.js";
+import { linesQuery } from "../lines.js";
 import { medicineQuery } from "../queries.js";
 import { type HeldUnits, type Source, useSources } from "./sources.js";
 

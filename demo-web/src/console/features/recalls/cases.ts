@@ -1,0 +1,106 @@
+// The unfinished recalls as staff think of them: one for each letter, and one for each other restricted batch.
+
+import { queryOptions } from "@tanstack/react-query";
+import type { Schema } from "../../api/client.js";
+import type { User } from "../../auth/user.js";
+import type { Language } from "../../i18n/language.js";
+import { translator } from "../../i18n/messages.js";
+import { paths } from "../../paths.js";
+import { loadRecallRows, type Order, orderOf, READ_PROGRESS, type RecallRow, scopeOf } from "./api.js";
+import { summarise, summariseOwn, type Summary } from "./counts.js";
+import { rowMedicine, scopeName } from "./labels.js";
+import { coveredBatch, type LetterDetails, letterLoader, loadLetters, stateOf } from "./letters/api.js";
+import { letterName, summaryName } from "./letters/labels.js";
+import { MESSAGES } from "./messages.js";
+
+/** A recall with work left. */
+export interface RecallCase {
+  name: string;
+  path: string;
+  state: string;
+  order: Order | undefined;
+  isLetter: boolean;
+  /** The member's progress and that of all holders. Missing if the user may not see it, or if it did not load. */
+  progress: { own: Summary; all: Summary } | undefined;
+  /** The dispensings whose patients staff must still look for. Only a letter has them, because closing it ends the search. */
+  toTrace: number;
+}
+
+/** Builds the query for the unfinished recalls, the most serious first. */
+export const casesQuery = (user: User, language: Language) =>
+  queryOptions({ queryKey: ["recall-cases", language], queryFn: () => loadCases(user, language) });
+
+async function loadCases(user: User, language: Language): Promise<RecallCase[]> {
+  const load = letterLoader();
+  const summaries = await loadLetters({ open: "true" });
+  const loaded = await Promise.all(summaries.map(({ id }) => load(id).catch(() => undefined)));
+  const open = loaded.filter((details) => details !== undefined);
+  const isWanted = ({ holders, product, lot }: Schema<"RecallProgress">): boolean =>
+    isUnfinished(summarise(holders)) || open.some((details) => coveredBatch(details, scopeOf(product, lot)));
+  const letters = new Map(open.map((details) => [details, [] as RecallRow[]]));
+  const cases = summaries.filter((_, index) => !loaded[index]).map((summary) => unloadedCase(summary, language));
+  for (const row of await loadRecallRows(user, isWanted, load)) {
+    const details = open.find((other) => coveredBatch(other, row.scope)) ?? row.recall?.letter;
+    if (details) letters.set(details, [...(letters.get(details) ?? []), row]);
+    else cases.push(batchCase(row, user, language));
+  }
+  for (const [details, rows] of letters) cases.push(letterCase(details, rows, user, language));
+  const rank = ({ order }: RecallCase): number => order?.severity || 4;
+  return cases.toSorted((a, b) => rank(a) - rank(b) || (b.order?.timeMs ?? 0) - (a.order?.timeMs ?? 0));
+}
+
+const isUnfinished = ({ open, unreached, setAside, unconfirmed }: Summary): boolean =>
+  open + unreached + setAside + unconfirmed > 0;
+
+function batchCase(row: RecallRow, user: User, language: Language): RecallCase {
+  const { scope, state, recall, progress } = row;
+  return {
+    name: scopeName(translator(MESSAGES, language), rowMedicine(row, language), scope),
+    path: paths.recall(scope.product, scope.lot),
+    state,
+    order: recall?.order,
+    isLetter: false,
+    progress: progress && { own: summariseOwn(progress, user.member), all: summarise(progress.holders) },
+    toTrace: 0,
+  };
+}
+
+function letterCase(details: LetterDetails, rows: RecallRow[], user: User, language: Language): RecallCase {
+  const { letter, patients } = details;
+  // The progress of a whole medicine already has its batches.
+  const whole = new Set(rows.filter(({ scope }) => scope.lot === undefined).map(({ scope }) => scope.product));
+  const holders = rows
+    .filter(({ scope }) => scope.lot === undefined || !whole.has(scope.product))
+    .flatMap(({ progress }) => progress?.holders ?? []);
+  const isOpen = letter.status === "open";
+  // A patient may have got several of the batches, so their numbers cannot be added up.
+  const ofPatients = {
+    patients: patients
+      ? { affected: patients.patients, reached: patients.reached, without_patient: patients.without_patient }
+      : undefined,
+    unreached: patients && isOpen ? patients.patients - patients.reached : 0,
+  };
+  const own = { ...summariseOwn({ holders }, user.member), ...ofPatients };
+  return {
+    name: letterName(details, language),
+    path: paths.letter(letter.id),
+    state: stateOf(letter),
+    order: orderOf(letter),
+    isLetter: true,
+    progress:
+      user.may(READ_PROGRESS) && rows.every(({ progress }) => progress)
+        ? { own, all: { ...summarise(holders), ...((patients || rows.length > 1) && ofPatients) } }
+        : undefined,
+    toTrace: patients && isOpen ? patients.without_patient : 0,
+  };
+}
+
+const unloadedCase = (summary: Schema<"LetterSummary">, language: Language): RecallCase => ({
+  name: summaryName(summary, language),
+  path: paths.letter(summary.id),
+  state: stateOf(summary),
+  order: undefined,
+  isLetter: true,
+  progress: undefined,
+  toTrace: 0,
+});
