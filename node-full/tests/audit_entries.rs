@@ -41,7 +41,8 @@ async fn entries_name_medicines_but_neither_patients_nor_serials() {
     assert_eq!(post(&node, "/v1/dispensings", Some(&boris), request("S00000")).await.status, 201);
     assert_eq!(post(&node, "/v1/dispensings", Some(&boris), request("S00000")).await.status, 409);
     assert!(post(&node, "/fhir/Secret", Some(&anna), patient).await.status.is_client_error());
-    let lines = json!({ "lines": [{ "product": GTIN, "lot": "L1", "quantity": 7 }] });
+    node.release_lot(GTIN, "BAGS").await;
+    let lines = json!({ "lines": [{ "product": GTIN, "lot": "BAGS", "quantity": 7 }] });
     assert_eq!(post(&node, "/v1/stock/receive", Some(&anna), lines).await.status, 201);
     node.stop_consensus().await;
     assert_eq!(post(&node, "/v1/dispensings", Some(&boris), request("S00001")).await.status, 202);

@@ -107,7 +107,7 @@ impl Hospital {
         let progress = self.list(&format!("/v1/recalls/progress?product={}&lot=D0000", gtin(1)), "holders").await;
         let packs = ["on_hand", "quarantined", "returned", "destroyed", "dispensed"];
         assert_eq!(packs.map(|field| number(&progress[0]["packs"][field])), [26, 81, 50, 12, 81], "{progress:?}");
-        assert_eq!(progress[0]["patients"], json!({ "affected": 8, "reached": 5 }));
+        assert_eq!(progress[0]["patients"], json!({ "affected": 8, "reached": 5, "without_patient": 73 }));
     }
 
     async fn check_excursion(&self) {

@@ -201,7 +201,7 @@ async fn a_stocktake_is_booked_after_a_crash() {
 async fn counted_boxes(node: &TestNode) -> Value {
     let line = |lot| {
         let medicine = json!({ "name_en": "Examplol", "pack_size": "10 tablets" });
-        json!({ "code": TRACE_CODE, "without_serials": true, "quantity": 2, "lot": lot, "expiry": calendar::expiry_date(), "medicine": medicine })
+        json!({ "code": format!("3:{}", &TRACE_CODE[..7]), "quantity": 2, "lot": lot, "expiry": calendar::expiry_date(), "medicine": medicine })
     };
     post(node, ME, "/v1/goods-in", json!({ "lines": [line("A"), line("B")] })).await;
     let clerk = node.token_of(ME, &[StaffRole::Records], PurposeOfUse::Treat);

@@ -359,7 +359,8 @@ async fn events_levels_and_counted_stock_trigger_a_run() {
     eventually("the first run", async || market.get(HOSPITAL, "/v1/contracts/n1").await["runs"] != 0).await;
     market.set_level(11).await;
     proposes(&[12]).await;
-    let counted = json!({ "lines": [{ "product": GTIN, "lot": "L1", "quantity": 1 }] });
+    market.ok(MAKER, "/v1/lots", json!({ "product": GTIN, "lot": "BAGS", "expiry": calendar::expiry_date() })).await;
+    let counted = json!({ "lines": [{ "product": GTIN, "lot": "BAGS", "quantity": 1 }] });
     market.ok(HOSPITAL, "/v1/stock/receive", counted).await;
     proposes(&[]).await;
     market.ok(HOSPITAL, "/v1/packs/dispense", packs(0..3)).await;

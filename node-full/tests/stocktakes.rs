@@ -203,8 +203,8 @@ fn commands_count_approve_and_report() {
         let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(output.status.success() && words.contains(expected), "{line}: {text}");
     };
-    prints("pack register --product # --lot L1 A B", "");
     prints("stock receive --product # --lot L1 --quantity 10", "");
+    prints("pack register --product # --lot L1 A B", "");
     prints("stocktake start", "Stocktake 1, Store: counting");
     prints("stocktake count 1 (01)#(21)A (01)#(21)A", "Packs scanned: 1.");
     prints("stocktake count 1 --product # --lot L1 --quantity 8", "Batches counted: 1.");

@@ -1,9 +1,9 @@
 //! Names every public type of core once, so that a rename breaks the build.
 
 use medproof_core::{
-    anchor, answer, bucket, bundle, certificate, client, custody, disclosure, encoding, event, facts, fork, genesis,
-    handover, hash, header, identity, info, keys, leaf, leaflet, log, notice, plain, proof, prove, scan, state,
-    succession, validators, verdict,
+    anchor, answer, bucket, bundle, certificate, client, coverage, custody, disclosure, encoding, event, facts, fork,
+    genesis, handover, hash, header, identity, info, keys, leaf, leaflet, log, notice, plain, proof, prove, scan,
+    state, succession, validators, verdict,
 };
 use std::{
     collections::BTreeSet,
@@ -21,6 +21,11 @@ fn every_public_type_has_its_name() {
     values::<bundle::Bundle>();
     values::<certificate::Certificate>();
     values::<certificate::SignerSet>();
+    values::<coverage::Coverage>();
+    values::<coverage::ItemLabel>();
+    values::<coverage::LotKey>();
+    values::<coverage::LotRange>();
+    values::<coverage::RecallScope>();
     values::<custody::CustodyChain>();
     values::<custody::CustodyChainHead>();
     values::<custody::CustodyStep>();

@@ -65,7 +65,8 @@ fn detach_dates(text: &str) -> String {
         let mut result = pieces.next().unwrap_or_default().to_owned();
         for piece in pieces {
             let date = piece.split(|c| [')', ' '].contains(&c) || SEPARATORS.contains(&c)).next().unwrap_or_default();
-            let is_date = date.contains(['-', '/', '.', '年']) && date.contains("20") && crate::date::read(date).is_some();
+            let is_date =
+                date.contains(['-', '/', '.', '年']) && date.contains("20") && crate::date::read(date).is_some();
             let has_batch = result.trim_end_matches(' ').ends_with(|c: char| c.is_ascii_alphanumeric());
             result.extend([if is_date && has_batch { " exp " } else { mark }, piece]);
         }
@@ -117,7 +118,8 @@ impl BatchPart {
         if is_listed("all 全部 所有 全", text) {
             return clear(vec![RecallScope::All]);
         }
-        let bare = ["from ", "From ", "between ", "Between ", "从", "從", "自"].iter().find_map(|it| text.strip_prefix(it));
+        let bare =
+            ["from ", "From ", "between ", "Between ", "从", "從", "自"].iter().find_map(|it| text.strip_prefix(it));
         let ends = bare.unwrap_or(text).trim_end_matches('止');
         if let Some((first, last)) = ends.split_once('~').filter(|_| !has_prose(ends))
             && let Some(range) = range(first, last).or_else(|| short_range(first, last))
@@ -125,7 +127,8 @@ impl BatchPart {
             return clear(vec![range]);
         }
         let has_prose = has_prose(text);
-        let several = if has_prose || has_long_bracket(text) { numbers_in(text) } else { several(text).unwrap_or_default() };
+        let several =
+            if has_prose || has_long_bracket(text) { numbers_in(text) } else { several(text).unwrap_or_default() };
         let is_run_together = several.is_empty() && text.split(' ').filter(|word| has_digit(word)).count() > 1;
         let has_prose = has_prose || is_run_together || is_unfinished(text);
         Self { single: key(text).map(RecallScope::Lot), has_prose, ..clear(several) }

@@ -60,8 +60,7 @@ fn anything_else_is_a_question() {
 
 #[test]
 fn a_table_has_one_entry_for_each_medicine() {
-    let table =
-        "召回清单\t\t\t\n序号\t药品名称\t规格\t批号\n1\t示例片\t5mg\t00481\n\t\t\t00482\n2\t\t10mg\tA1、A2\n3\t同上\t同上\tA3\n";
+    let table = "召回清单\t\t\t\n序号\t药品名称\t规格\t批号\n1\t示例片\t5mg\t00481\n\t\t\t00482\n2\t\t10mg\tA1、A2\n3\t同上\t同上\tA3\n";
     let rows = read_recall_table(table.as_bytes()).unwrap();
     let rows: Vec<_> = rows.iter().map(|row| [row.name.as_str(), &row.batches]).collect();
     assert_eq!(rows, [["示例片 5mg", "00481\n00482"], ["示例片 10mg", "A1、A2\nA3"]]);

@@ -377,7 +377,8 @@ fn with_lot(context: &CommandContext, node: &NodeClient, product: &str, lot: &st
             let status = dose.doubt.map_or(status, |doubt| recall_patients::word(&context.output, doubt));
             [id, name, birth_date, number, day, quantity, status, record]
         }));
-        let records: Vec<_> = found.doses.iter().map(|dose| &dose.record).collect();
+        let mut records: Vec<_> = found.doses.iter().map(|dose| &dose.record).collect();
+        records.sort_by_key(|record| (text(record, "/resourceType") == "Immunization", text(record, "/id")));
         patients.push(json!({ "patient": found.patient, "records": records, "is_possible": found.is_possible }));
     }
     if patients.is_empty() && ["unknown-lot", "unknown-product"].iter().any(|name| context.warnings.contains(name)) {

@@ -250,7 +250,11 @@ impl LineArgs {
         new: &mut NewRecallLetter,
     ) -> Result<Option<CommandOutput>> {
         new.lines = match &self.table {
-            Some(file) => typed::<LetterTable>(&node.post_file("/v1/recalls/table", &[], &read_file(file)?)?)?.lines.into_iter().map(Into::into).collect(),
+            Some(file) => typed::<LetterTable>(&node.post_file("/v1/recalls/table", &[], &read_file(file)?)?)?
+                .lines
+                .into_iter()
+                .map(Into::into)
+                .collect(),
             None => vec![self.line()],
         };
         let answers =

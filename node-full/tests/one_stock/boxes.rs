@@ -19,6 +19,7 @@ async fn a_box_keeps_the_batch_that_it_was_scanned_with() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
     let patient = staff.patient().await;
+    staff.refusal("/v1/goods-in", json!({ "lines": [counted(1, "A"), counted(1, "B")] })).await;
     staff.receive(json!([counted(1, "A"), counted(2, "B")])).await;
     staff.post("/v1/stock/return", json!({ "lines": [{ "code": code(3), "lot": "A", "quantity": 1 }] })).await;
     staff.notice(&trace_code(1, 0).0, "A").await;

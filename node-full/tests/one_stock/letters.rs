@@ -209,7 +209,8 @@ async fn a_corrected_date_or_an_earlier_call_settles_nothing() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
     staff.receive(json!([counted(1, "A1", &tablets("Examplol"))])).await;
-    let path = staff.letter(json!({ "medicine": gtin(1), "scope": "expiry", "expiry_until": calendar::expiry_date() })).await;
+    let path =
+        staff.letter(json!({ "medicine": gtin(1), "scope": "expiry", "expiry_until": calendar::expiry_date() })).await;
     let patient = staff.patient().await;
     assert_eq!(warnings(&staff.report(&patient, json!({ "text": "Examplol 5 mg" }), "A1").await), "unusable-stock");
     staff.reach(&patient, &json!(format!("recall 1:{} A1", gtin(1)))).await;
@@ -231,7 +232,10 @@ async fn a_preview_reads_labelled_serials_and_offers_a_misspelt_medicine() {
     let text = "SN:102, (21)103 and 104.\n追溯码：81234 56000 00000 00025";
     let lines = json!([{ "medicine": "3:8123456", "scope": "serials", "text": text }, { "medicine": "Exemplol", "text": "a1" }]);
     let preview = staff.post("/v1/recalls/preview", letter(lines)).await;
-    assert_eq!(preview["lines"][0]["matches"]["unknown_batches"], json!(["SN:102", "SN:103", "SN:104", "SN:0000000000025"]));
+    assert_eq!(
+        preview["lines"][0]["matches"]["unknown_batches"],
+        json!(["SN:102", "SN:103", "SN:104", "SN:0000000000025"])
+    );
     assert_eq!(preview["lines"][1]["matches"]["medicines"][0]["relation"], "offered");
 }
 

@@ -50,7 +50,8 @@ fn a_recall_counts_only_the_dispensings_that_lost_their_patient() {
 
     let progress = format!("recall progress --product {} --lot L1", node.product());
     let own = node.json(&progress)["holders"][0].clone();
-    assert_eq!(own["patients"], json!({ "affected": 1, "reached": 0, "unknown": 1 }));
+    // This node also knows no patient for the other node's dispensing.
+    assert_eq!(own["patients"], json!({ "affected": 1, "reached": 0, "unknown": 1, "without_patient": 2 }));
     assert_eq!(own["lost_dispensings"][0]["serial"], serial(2));
     assert!(node.output(&progress).contains(&serial(2)));
     let search = |lot| node.json(&format!("patient with-lot {} {lot}", node.product()))["warnings"].clone();
@@ -58,7 +59,10 @@ fn a_recall_counts_only_the_dispensings_that_lost_their_patient() {
 
     // A hospital system repeats its request.
     dispense(2);
-    assert_eq!(node.json(&progress)["holders"][0]["patients"], json!({ "affected": 1, "reached": 0 }));
+    assert_eq!(
+        node.json(&progress)["holders"][0]["patients"],
+        json!({ "affected": 1, "reached": 0, "without_patient": 2 })
+    );
     assert_eq!(
         node.json(&format!("patient with-lot {} L1", node.product()))["patients"][0]["records"]
             .as_array()

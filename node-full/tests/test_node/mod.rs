@@ -187,13 +187,18 @@ impl TestNode {
     }
 
     pub(crate) async fn stock(&self, gtin: &str, count: usize) {
-        let this = self;
-        let product = ProductCode::from_gtin14(gtin).expect("a GTIN");
-        let lot = Lot::new("L1").expect("a lot");
-        let expiry = calendar::expiry_day();
-        this.submit(Act::LotRelease(LotRelease { product: product.clone(), lot: lot.clone(), expiry })).await;
+        let (product, lot) = self.release_lot(gtin, "L1").await;
         let serials = (0..count).map(|number| Serial::new(&format!("S{number:05}")).expect("a serial")).collect();
-        this.submit(Act::PackRegister(PackRegister { product, lot, quantity: NonZero::<u16>::MIN, serials })).await;
+        self.submit(Act::PackRegister(PackRegister { product, lot, quantity: NonZero::<u16>::MIN, serials })).await;
+    }
+
+    /// Releases a lot without a request, so that it leaves no audit entry.
+    pub(crate) async fn release_lot(&self, gtin: &str, lot: &str) -> (ProductCode, Lot) {
+        let product = ProductCode::from_gtin14(gtin).expect("a GTIN");
+        let lot = Lot::new(lot).expect("a lot");
+        let expiry = calendar::expiry_day();
+        self.submit(Act::LotRelease(LotRelease { product: product.clone(), lot: lot.clone(), expiry })).await;
+        (product, lot)
     }
 
     pub(crate) fn now_ms(&self) -> u64 {

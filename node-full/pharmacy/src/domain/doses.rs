@@ -10,9 +10,7 @@ use crate::domain::{
     },
     scanned,
 };
-use medproof_basics::{
-    identifiers::{named_products, parse_typed_product},
-};
+use medproof_basics::identifiers::{named_products, parse_typed_product};
 use medproof_core::{
     coverage::{ItemLabel, LotKey},
     identity::{MemberId, PackId, ProductCode},

@@ -1,7 +1,6 @@
 //! Recalls and other restrictions on lots and products.
 
 pub(crate) mod handlers;
-mod letters;
 pub(crate) mod routes;
 
 /// Recalls and other restrictions on lots and products.

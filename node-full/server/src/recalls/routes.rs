@@ -3,7 +3,7 @@
 use crate::{
     access::StaffRole::{Auditor, GoodsIn, Machine, Nurse, Patient, Pharmacist, Qa, Records, Regulator},
     http::{handler::on, route::Route},
-    recalls::{handlers, letters},
+    recalls::handlers::{self, letters},
 };
 use medproof_ledger::backup_health::BackupScope;
 use medproof_pharmacy::{

@@ -7,7 +7,8 @@ use medproof_basics::{
     identifiers::{named_products, product_text},
     search::medicine_keys,
 };
-use medproof_core::{coverage::LotKey,
+use medproof_core::{
+    coverage::LotKey,
     identity::{MemberId, ProductCode},
     info::ProductInfo,
 };
@@ -88,7 +89,12 @@ impl<'a> MedicineFinder<'a> {
     /// Returns the keys of the names and NDCs of these products.
     pub(crate) fn name_keys(&self, products: &BTreeSet<ProductCode>) -> Result<BTreeSet<String>> {
         let details = products.iter().map(|product| self.info(product)).collect::<Result<Vec<_>>>()?;
-        Ok(details.iter().flatten().flat_map(name_keys).chain(products.iter().flat_map(medicine_keys::of_code)).collect())
+        Ok(details
+            .iter()
+            .flatten()
+            .flat_map(name_keys)
+            .chain(products.iter().flat_map(medicine_keys::of_code))
+            .collect())
     }
 
     pub(crate) fn with_keys<'k>(&self, keys: impl IntoIterator<Item = &'k String>) -> Result<BTreeSet<ProductCode>> {

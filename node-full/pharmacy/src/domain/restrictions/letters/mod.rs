@@ -180,7 +180,10 @@ impl RecallLetter {
 
     /// Returns the time from which a call to a patient can have told them of this letter and its class.
     pub(crate) fn news_ms(&self) -> u64 {
-        self.changes.iter().rfind(|change| change.kind == LetterChangeKind::Raised).map_or(self.time_ms, |it| it.time_ms)
+        self.changes
+            .iter()
+            .rfind(|change| change.kind == LetterChangeKind::Raised)
+            .map_or(self.time_ms, |it| it.time_ms)
     }
 
     fn log(&mut self, node: &Node, by: &str, kind: LetterChangeKind, detail: String) {

@@ -149,7 +149,8 @@ pub(crate) fn targets(node: &Node, member: MemberId, letter: &RecallLetter) -> e
         // A corrected expiry date does not take an ordered batch out of its letter.
         if line.rules.iter().any(|rule| matches!(rule, LineRule::Expiry { .. })) {
             for lot in index.lot_numbers_of(&product)? {
-                let is_ordered = ORDERED.contains(&view, &key(member, letter, &(product.clone(), Some(lot.clone()))))?;
+                let is_ordered =
+                    ORDERED.contains(&view, &key(member, letter, &(product.clone(), Some(lot.clone()))))?;
                 lots.extend(is_ordered.then_some(lot));
             }
         }

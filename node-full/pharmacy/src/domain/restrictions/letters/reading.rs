@@ -234,10 +234,13 @@ fn serial_rules(finder: &MedicineFinder<'_>, line: &LetterLine, new: &NewLetterL
 
 /// Splits a text into serials and codes. Drops their labels, and joins a code that is printed in groups.
 fn serial_words(text: &str) -> Vec<String> {
-    let text = SERIAL_LABELS.split(' ').fold(String::from_iter(text.chars().map(narrow)), |text, it| text.replace(it, " "));
+    let text =
+        SERIAL_LABELS.split(' ').fold(String::from_iter(text.chars().map(narrow)), |text, it| text.replace(it, " "));
     let mut found = Vec::new();
     for clause in text.split([',', ';', '、', '。', '及', '和', '\n', '\t']) {
-        let is_label = |word: &str| "sn s/n serial serials number numbers no and".split(' ').any(|it| it.eq_ignore_ascii_case(word));
+        let is_label = |word: &str| {
+            "sn s/n serial serials number numbers no and".split(' ').any(|it| it.eq_ignore_ascii_case(word))
+        };
         let words = clause.split_whitespace().map(|word| word.trim_matches([':', '.', '#', '"', '\u{feff}']));
         let words: Vec<_> = words.filter(|word| !is_label(word)).collect();
         let joined = words.concat();

@@ -28,7 +28,8 @@ pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, 
     let lot = &dose.goods.lot;
     let mut products = dose.products.clone();
     // A record without a known code counts as the medicines of its name that have its batch.
-    for (key, lot) in dose.keys.iter().filter(|_| dose.products.is_empty()).filter_map(|key| Some((key, lot.as_ref()?))) {
+    for (key, lot) in dose.keys.iter().filter(|_| dose.products.is_empty()).filter_map(|key| Some((key, lot.as_ref()?)))
+    {
         for product in find_by_text(&index, key.rsplit(' ').next().unwrap_or_default())?.0 {
             products.extend(index.lot(&product, lot)?.map(|_| product));
         }
@@ -65,15 +66,17 @@ fn reason(
     {
         return Ok(Some(found.code()));
     }
-    for pack in dose.pack.iter().cloned() {
-        if boxes::is_suspect(&index, member, &pack)? {
+    if let Some(pack) = &dose.pack {
+        if boxes::is_suspect(&index, member, pack)? {
             return Ok(Some(Code::NodeStockSuspect));
         }
-        if stock_holds::on_box(&index, member, &pack)?.is_some() {
+        if stock_holds::on_box(&index, member, pack)?.is_some() {
             return Ok(Some(Code::NodeStockHeld));
         }
-        let Some(path) = index.canonical_pack(&pack)?.map(|pack| index.paths().pack(&pack)) else { continue };
-        let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { continue };
+    }
+    if let Some(path) = dose.pack.as_ref().map(|pack| index.paths().pack(pack))
+        && let Some(Leaf::Pack(leaf)) = index.leaf(&path)?
+    {
         return Ok(match index.pack_standing(&path, &leaf)?.state.known() {
             Some(State::Quarantined | State::Locked) => Some(Code::NodeStockHeld),
             Some(state @ (State::Stolen | State::Destroyed)) => {

@@ -37,7 +37,8 @@ impl Planner<'_> {
         if let Some(found) = self.recalls.serials.get(&pack.product).and_then(|serials| serials.find(&pack.serial)) {
             return Err(found.problem());
         }
-        let Some(known) = boxes::batch(&self.index, self.member, &pack)? else { return Ok(()) };
+        let in_delivery = self.plan.own.boxes.get(&pack).cloned();
+        let Some(known) = in_delivery.or(boxes::batch(&self.index, self.member, &pack)?) else { return Ok(()) };
         let stated = goods.lot.get_or_insert_with(|| known.clone());
         if stated.is_same(&known) {
             return Ok(());

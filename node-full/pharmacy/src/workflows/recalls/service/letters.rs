@@ -219,10 +219,7 @@ impl Survey<'_> {
             (MedicineRelation::Named, selection.named.clone()),
             (MedicineRelation::Possible, selection.possible.clone()),
             (MedicineRelation::Excluded, line.excluded.iter().filter_map(|code| parse_product(code)).collect()),
-            (
-                MedicineRelation::Offered,
-                offered.into_iter().take(MAX_OFFERED).collect(),
-            ),
+            (MedicineRelation::Offered, offered.into_iter().take(MAX_OFFERED).collect()),
         ];
         let mut seen = BTreeSet::new();
         let mut medicines = Vec::new();

@@ -7,7 +7,8 @@ use crate::{
         restrictions::{
             letters::{
                 medicines::MedicineFinder,
-                store, types::{LetterLine, LineRule, RecallLetter},
+                store,
+                types::{LetterLine, LineRule, RecallLetter},
             },
             lookalikes,
             matching::{Goods, Matcher},
@@ -61,7 +62,15 @@ impl Selection<'_> {
         }
         let mut keys = finder.name_keys(&named)?;
         keys.extend(line.keys.iter().cloned());
-        Ok(Self { possible: &possible - &named, named, keys, scopes: line.scopes(), filter: None, topic: None, news_ms: 0 })
+        Ok(Self {
+            possible: &possible - &named,
+            named,
+            keys,
+            scopes: line.scopes(),
+            filter: None,
+            topic: None,
+            news_ms: 0,
+        })
     }
 
     /// Selects one batch, or all of a product.
@@ -76,7 +85,8 @@ impl Selection<'_> {
         let matcher = Matcher::new(finder.index, finder.member);
         for code in codes {
             for hit in matcher.hits(&matcher.goods(code, lot)?)?.iter().filter(|hit| hit.is_certain()) {
-                selection.news_ms = selection.news_ms.max(store::require(finder.index.view(), finder.member, &hit.letter)?.news_ms());
+                selection.news_ms =
+                    selection.news_ms.max(store::require(finder.index.view(), finder.member, &hit.letter)?.news_ms());
             }
         }
         Ok(selection)

@@ -1,5 +1,7 @@
 //! Recalls and other restrictions on lots and products, and their impact.
 
+pub(crate) mod letters;
+
 use crate::http::{
     app_state::SharedState,
     params::TargetParams,
