@@ -206,7 +206,7 @@ async fn epcis_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
 
 /// Builds the requests for the member's wards, reorder levels and stock without serials.
 fn inventory_requests() -> Vec<TestRequest> {
-    let lines = |quantity: u64| json!([{ "product": GTIN, "lot": "L1", "quantity": quantity }]);
+    let lines = |quantity: u64| json!([{ "product": GTIN, "lot": "L7", "quantity": quantity }]);
     vec![
         json_request("/v1/wards", "", json!({ "name": "Ward 3" })),
         json_request("/v1/stock/levels", "", json!({ "product": GTIN, "level": 20 })),

@@ -162,7 +162,7 @@ impl FhirResource {
         GivenBatch {
             codes: self.medicine_codings().filter_map(|(system, code)| product_in(system, code)).collect(),
             other_codes: others.map(|(system, code)| (system.into(), code.into())).collect(),
-            lot: Vec::from_iter(values(is_lot).collect::<BTreeSet<_>>()).join(","),
+            lot: Vec::from_iter(values(is_lot).map(without_expiry).collect::<BTreeSet<_>>()).join(","),
             identifiers: values(|path| path.contains("identifier[") && path.ends_with("].value")).collect(),
             names: values(is_name).collect(),
             expiry: values(|path| path.ends_with("expirationDate")).next(),
@@ -175,6 +175,17 @@ impl FhirResource {
 fn product_of_pack(code: &str) -> Option<&str> {
     let gtin = ["(01)", "01"].iter().find_map(|start| code.strip_prefix(start)?.get(..14));
     gtin.or_else(|| code.get(..7).filter(|_| code.len() == 20 && code.starts_with('8')))
+}
+
+/// Removes an expiry date that was typed into the batch field: `AB123 exp 03/29`.
+fn without_expiry(mut lot: String) -> String {
+    let lower = lot.to_ascii_lowercase();
+    if let Some(end) = [" exp", "(exp", ",exp", "有效期", "效期"].iter().filter_map(|label| lower.find(label)).min()
+    {
+        lot.truncate(end);
+        lot.truncate(lot.trim_end_matches([' ', ',', ';', '(', '，', '（']).len());
+    }
+    lot
 }
 
 fn is_name(path: &str) -> bool {

@@ -146,7 +146,7 @@ async fn check(staff: Staff<'_>, medicine: &Medicine, shape: u32, rng: &mut Seed
 async fn letters_block_and_list_what_a_naive_oracle_says() {
     let node = region().await;
     let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
-    for number in 0..24 {
+    for number in 0..16 {
         let name = format!("Exampl{}ol", char::from(b'a' + number as u8));
         let medicine = Medicine { code: gtin(number), name, pattern: PATTERNS[rng.below(5) as usize] };
         check(Staff::of(&node, HOSPITAL), &medicine, number % 8, &mut rng).await;

@@ -240,6 +240,27 @@ async fn a_preview_reads_labelled_serials_and_offers_a_misspelt_medicine() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn untidy_fields_still_reach_their_goods_and_patients() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let size = |size, number| json!({ "name_en": "Examplol", "holder": "Maker", "pack_size": size, "approval_number": number });
+    let packs = ["43083414", "XY92"].map(|serial| json!({ "code": pack_code(&gtin(1), "B1", serial) }));
+    staff
+        .receive(json!([counted(1, "A1", &size("12 tablets", "H20990001")), counted(2, "A1", &size("48 tablets", ""))]))
+        .await;
+    staff.receive(json!(packs)).await;
+    staff.report(&staff.patient().await, json!({ "text": "Examplol" }), "A1 exp 03/29").await;
+    let path = staff.letter(json!({ "medicine": "H20990002、H20990001 (12 count)", "text": "A1" })).await;
+    assert_eq!(staff.get(&path).await["patients"]["patients"], 1);
+    assert_eq!(staff.try_batch(&gtin(1), "A1").await, RECALLED);
+    assert_eq!(staff.try_batch(&gtin(2), "A1").await, "node.stock.similar-medicine");
+    staff.letter(json!({ "medicine": gtin(1), "scope": "serials", "text": "4308 3414, xy92" })).await;
+    assert_eq!(staff.units(&gtin(1), "usable").await, 0);
+    let unknown = letter(json!([{ "medicine": "PL 12345/0001", "text": "A1" }]));
+    assert_eq!(warnings(&staff.send(LETTERS, &unknown).await), "unknown-product");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn lines_about_other_medicines_cost_a_dispensing_nothing() {
     let mut node = region().await;
     Staff::of(&node, HOSPITAL)

@@ -6685,7 +6685,18 @@ export interface components {
         /** @description The lines in a table. */
         LetterTable: {
             /** @description One line for each medicine. */
-            lines: components["schemas"]["NewLetterLine"][];
+            lines: components["schemas"]["LetterTableLine"][];
+        };
+        /** @description One medicine in a table. It can be sent as a line of a new letter. */
+        LetterTableLine: {
+            /** @description Its manufacturer. */
+            maker: string;
+            /** @description Its name and strength. */
+            medicine: string;
+            /** @description Its code, NDC or approval number. */
+            number: string;
+            /** @description Its batches as printed. */
+            text: string;
         };
         /** @description A request to lift a recall notice. */
         LiftNoticeRequest: {
@@ -6716,7 +6727,7 @@ export interface components {
             batches: components["schemas"]["MatchedBatch"][];
             /** @description The products that it is about, may be about, or resembles. */
             medicines: components["schemas"]["MatchedMedicine"][];
-            /** @description The named batches that nobody has received or released. They may be mistyped. */
+            /** @description The named batches, and serials as `SN:…`, that nobody has received or released. They may be mistyped. */
             unknown_batches: string[];
         };
         /** @description The result of checking one line. */
@@ -7851,65 +7862,65 @@ export interface components {
              * @description The answers to the preview's questions, by their text.
              * @default {}
              */
-            answers: {
+            answers?: {
                 [key: string]: components["schemas"]["TextReading"];
             };
             /**
              * @description The codes that look like the medicine, and that the line is not about.
              * @default []
              */
-            excluded: string[];
+            excluded?: string[];
             /**
              * @description For `expiry`: the earliest recalled expiry date, `YYYY-MM-DD` or `YYYY-MM`.
              * @default null
              */
-            expiry_from: string | null;
+            expiry_from?: string | null;
             /**
              * @description For `expiry`: the latest recalled expiry date, `YYYY-MM-DD` or `YYYY-MM`.
              * @default null
              */
-            expiry_until: string | null;
+            expiry_until?: string | null;
             /**
              * @description For `serials`: their batch, if the letter names it.
              * @default null
              */
-            lot: string | null;
+            lot?: string | null;
             /**
              * @description Its manufacturer.
              * @default
              */
-            maker: string;
+            maker?: string;
             /**
              * @description The medicine's name, approval number, NDC or code.
              * @default
              */
-            medicine: string;
+            medicine?: string;
             /**
              * @description Its approval number, NDC or code, if `medicine` is its name.
              * @default
              */
-            number: string;
+            number?: string;
             /**
              * @description The codes that the line is about. Without any, the node looks them up.
              * @default []
              */
-            products: string[];
+            products?: string[];
             /**
              * @description The way in which the line selects goods.
              * @default batches
              */
-            scope: components["schemas"]["LineScope"];
+            scope?: components["schemas"]["LineScope"];
             /**
              * Format: uint8
              * @description For `made-so-far`: the medicine's full shelf life.
              * @default null
              */
-            shelf_life_months: number | null;
+            shelf_life_months?: number | null;
             /**
              * @description The batches, prefixes, suffixes or serials, as printed.
              * @default
              */
-            text: string;
+            text?: string;
         };
         /** @description A lot to release. */
         NewLot: {

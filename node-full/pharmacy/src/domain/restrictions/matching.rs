@@ -122,8 +122,10 @@ impl<'a> Matcher<'a> {
             keys.extend(keys_of(product, goods.info.as_ref()));
         }
         for key in keys {
-            for entry in store::lines_with(index.view(), *member, key)? {
-                lines.extend((!is_decided(index, *member, &entry.line, &goods.products)?).then_some((entry, false)));
+            for entry in store::lines_with(index.view(), *member, key.clone())? {
+                lines.extend(
+                    (!is_decided(index, *member, (&entry.line, &key), &goods.products)?).then_some((entry, false)),
+                );
             }
         }
         Ok(lines)

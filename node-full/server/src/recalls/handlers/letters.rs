@@ -21,7 +21,7 @@ use medproof_pharmacy::{
     },
 };
 use medproof_platform::{
-    api::{invalid, problem::Problem},
+    api::{invalid, problem::Problem, warning::Warning},
     submit::call::MemberRequest,
 };
 use schemars::JsonSchema;
@@ -88,7 +88,9 @@ pub(crate) async fn read_table(bytes: Bytes) -> HandlerResult {
 pub(crate) async fn enter(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let new = request::json(&context, &bytes)?;
     let call = MemberRequest { caller: context.caller()?, role: None, id: context.call };
-    Ok(response::with_status(StatusCode::CREATED, &letters::enter(app.submitter(), &call, &new).await?))
+    let letter = letters::enter(app.submitter(), &call, &new).await?;
+    let warning = letter.lines.iter().any(|line| line.products.is_empty()).then_some(Warning::UnknownProduct);
+    Ok(warnings::attach(response::with_status(StatusCode::CREATED, &letter), warning))
 }
 
 pub(crate) async fn amend(

@@ -44,7 +44,7 @@ impl<'a> MedicineFinder<'a> {
         let mut products = self.parse_codes(&new.products)?;
         let mut keys = BTreeSet::new();
         let is_chosen = !products.is_empty();
-        for text in [new.medicine.trim(), new.number.trim()] {
+        for text in [&new.medicine, &new.number].into_iter().flat_map(|text| parts(text)) {
             let codes = codes_in(text)?;
             keys.extend(medicine_keys::of_number(text).into_iter().filter(|_| codes.is_empty()));
             products.extend(self.parse_codes(&codes)?.into_iter().filter(|_| !is_chosen));
@@ -59,7 +59,7 @@ impl<'a> MedicineFinder<'a> {
         products.retain(|product| !excluded.contains(product));
         // A licence covers every pack size.
         for product in &products {
-            keys.extend(self.info(product)?.iter().flat_map(|info| medicine_keys::of_number(&info.approval_number)));
+            keys.extend(self.info(product)?.iter().flat_map(licence_keys));
         }
         if products.is_empty() && keys.is_empty() {
             return Err(invalid::parameter("medicine").because("invalid.letter-medicine"));
@@ -77,10 +77,12 @@ impl<'a> MedicineFinder<'a> {
     /// Lists the other products that the line may mean, and about which nobody has decided.
     pub(crate) fn possible(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
         let mut found = BTreeSet::new();
-        for product in self.with_keys(&line.keys)? {
-            let linked = links::products(&self.index, self.member, &product)?;
-            if !is_decided(&self.index, self.member, line, &linked)? {
-                found.extend(linked);
+        for key in &line.keys {
+            for product in self.with_keys([key])? {
+                let linked = links::products(&self.index, self.member, &product)?;
+                if !is_decided(&self.index, self.member, (line, key), &linked)? {
+                    found.extend(linked);
+                }
             }
         }
         Ok(found)
@@ -173,8 +175,7 @@ impl<'a> MedicineFinder<'a> {
 
 /// Returns the keys by which a line without its code may mean a product.
 pub(crate) fn keys_of(product: &ProductCode, info: Option<&ProductInfo>) -> BTreeSet<String> {
-    let of_details =
-        info.into_iter().flat_map(|info| name_keys(info).chain(medicine_keys::of_number(&info.approval_number)));
+    let of_details = info.into_iter().flat_map(|info| name_keys(info).chain(licence_keys(info)));
     of_details.chain(medicine_keys::of_code(product)).collect()
 }
 
@@ -182,14 +183,40 @@ pub(crate) fn keys_of(product: &ProductCode, info: Option<&ProductInfo>) -> BTre
 pub(crate) fn is_decided(
     index: &LedgerIndex<'_>,
     member: MemberId,
-    line: &LetterLine,
+    (line, key): (&LetterLine, &str),
     codes: &[ProductCode],
 ) -> Result<bool> {
     let mut is_decided = codes.iter().any(|code| line.excluded.contains(&product_text(code)));
     for (named, code) in line.codes().flat_map(|named| codes.iter().map(move |code| (named.clone(), code))) {
         is_decided = is_decided || links::is_decided(index, member, &named, code)?;
     }
-    Ok(is_decided)
+    if is_decided || !key.starts_with(SAME_MAKE) {
+        return Ok(is_decided);
+    }
+    // Only another pack size is in doubt here. Two approval numbers speak for themselves.
+    let Some(info) = codes.first().map(|code| own::info(index, member, code)).transpose()?.flatten() else {
+        return Ok(true);
+    };
+    let named = line.codes().map(|code| own::info(index, member, &code)).collect::<Result<Vec<_>>>()?;
+    let has_number = |info: &ProductInfo| !info.approval_number.is_empty();
+    Ok(named
+        .iter()
+        .flatten()
+        .all(|named| named.pack_size == info.pack_size || (has_number(named) && has_number(&info))))
+}
+
+/// Returns the keys that all pack sizes share: the approval number, and the name with the strength and the maker.
+fn licence_keys(info: &ProductInfo) -> Vec<String> {
+    let names = [&info.name_zh, &info.name_en].into_iter().filter(|name| !name.is_empty() && !info.holder.is_empty());
+    let key =
+        |name: &String| links::fold(&format!("{SAME_MAKE}{name}|{}|{}", info.strength, info.holder)).replace('\0', "");
+    names.map(key).chain(medicine_keys::of_number(&info.approval_number)).collect()
+}
+
+/// Splits a field that has several numbers, or a number and a remark. A scan stays whole.
+fn parts(text: &str) -> impl Iterator<Item = &str> {
+    let is_scan = text.contains(['(', ']']) && !named_products(text.trim()).is_empty();
+    text.split(move |c| !is_scan && ",;()、，；（）及".contains(c)).map(str::trim)
 }
 
 fn name_keys(info: &ProductInfo) -> impl Iterator<Item = String> {
@@ -209,4 +236,5 @@ fn codes_in(text: &str) -> std::result::Result<Vec<String>, Problem> {
     Ok(named_products(text).iter().filter(|_| !is_ndc).map(product_text).collect())
 }
 
+const SAME_MAKE: &str = "make:";
 const MAX_PRODUCTS: usize = 100;

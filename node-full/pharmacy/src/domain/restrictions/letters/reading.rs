@@ -8,7 +8,7 @@ use crate::domain::{medicines::service::own, scanned};
 use medproof_basics::clock::format_day;
 use medproof_core::{
     coverage::{LotKey, RecallScope, narrow},
-    identity::{Day, Lot, Serial},
+    identity::{Day, Lot, PackId, ProductCode, Serial},
     scan::ScanTarget,
     text::is_unprintable,
 };
@@ -55,6 +55,7 @@ pub(crate) fn read_unattended(
     let known = known_batches(finder, &line)?;
     let mut scopes = Vec::from_iter(whole.clone().map(RecallScope::Lot));
     if !whole.as_ref().is_ok_and(|lot| known.contains_key(lot)) {
+        scopes.retain(|_| text.is_ascii());
         require_printable(text)?;
         require_size(0, word_count(text))?;
         for part in read_batch_text(text).parts {
@@ -66,7 +67,7 @@ pub(crate) fn read_unattended(
         }
     }
     if scopes.is_empty() {
-        whole?;
+        scopes.push(RecallScope::Lot(whole?));
     }
     Ok(LetterLine {
         text: text.into(),
@@ -226,10 +227,26 @@ fn serial_rules(finder: &MedicineFinder<'_>, line: &LetterLine, new: &NewLetterL
             {
                 return Err(invalid::value("text", &word, "invalid.letter-serial-range"));
             }
-            _ => add(bare?, stated_lot.as_ref()),
+            _ => add(as_recorded(finder, &named, bare?)?, stated_lot.as_ref()),
         }
     }
     Ok(scopes.iter().map(LineRule::from).collect())
+}
+
+/// Returns a typed serial in upper case if the ledger has it only in that form.
+fn as_recorded(
+    finder: &MedicineFinder<'_>,
+    products: &BTreeSet<ProductCode>,
+    typed: Serial,
+) -> Result<Serial, Problem> {
+    for serial in [typed.clone()].into_iter().chain(Serial::new(&typed.as_str().to_ascii_uppercase())) {
+        for product in products {
+            if finder.index.canonical_pack(&PackId { product: product.clone(), serial: serial.clone() })?.is_some() {
+                return Ok(serial);
+            }
+        }
+    }
+    Ok(typed)
 }
 
 /// Splits a text into serials and codes. Drops their labels, and joins a code that is printed in groups.
@@ -248,6 +265,9 @@ fn serial_words(text: &str) -> Vec<String> {
         if is_trace_code || joined.matches("(01)").count() == 1 {
             found.push(joined);
         } else {
+            // Short groups may be one serial.
+            let may_be_one = words.len() > 1 && joined.len() <= 20 && words.iter().all(|word| word.len() < 6);
+            found.extend(may_be_one.then_some(joined));
             found.extend(words.iter().map(|word| word.trim_start_matches("(21)").to_owned()));
         }
     }
