@@ -105,6 +105,8 @@ impl ThreeNodeFixture {
                 "audit/entries" | "ledger/blocks" | "ledger/blocks/{block}" => {}
                 // Only the writer node has the patients and the staff's names.
                 "prescriptions" | "sales" | "sales/export" | "stock/transfers" => {}
+                // A letter stays on the node where it was entered, like its patients.
+                "recalls/letters" | "recalls/letters/{id}" | "recalls/recipients" => {}
                 "contracts/{contract}/proof" => requests.push(path.replace("{contract}", "1") + "?key=overrides"),
                 "ledger/inclusions" => requests.push(format!("{path}?size=2&indexes=0,1")),
                 // The list of orders has the same contents.
