@@ -1,4 +1,7 @@
 //! Fuzz target. See `medproof_tests::fuzz` for the properties it checks.
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|data: &[u8]| medproof_tests::fuzz::run("answer", data));
+use medproof_tests::fuzz::run;
+
+// The first call builds the test chain, which must not count against an input's time limit.
+libfuzzer_sys::fuzz_target!(init: run("answer", &[]), |data: &[u8]| run("answer", data));
