@@ -214,6 +214,7 @@ fn the_hospitals_record_answers_the_question_and_can_add_warnings() {
         (HospitalRecord { split: true, ..on("2026-11-20") }, Tone::Note),
         (HospitalRecord { unreachable: true, ..on("2026-11-18") }, Tone::CannotTell),
         (HospitalRecord { recall_reason: Some(0), ..on("2026-11-18") }, Tone::Bad),
+        (HospitalRecord { recall_reason: Some(HospitalRecord::POSSIBLE_RECALL), ..on("2026-11-18") }, Tone::Warn),
         (HospitalRecord { expiry_date: Some("2026-11-17".into()), ..on("2026-11-18") }, Tone::Bad),
     ] {
         device.stored[0].1.hospital = Some(record.clone());

@@ -2,6 +2,7 @@
 
 use super::{Tone, reasons};
 use crate::{
+    coverage::LotKey,
     encoding::Reader,
     plain::{self, Problem, Reading, Verdict},
     recalls::KnownRecall,
@@ -128,15 +129,17 @@ impl Facts {
         self.ledger_lot().or(reading.lot.as_deref())
     }
 
-    /// Returns true if the register has not confirmed the item's batch, and the scan could mean `lot` after a typing
-    /// slip or a lost separator. GS1's field `10` is the batch; a serial or a date can follow it.
+    /// Returns true if the register has not confirmed the item's batch, and the scan could mean `lot`: by a similar number,
+    /// a typing slip or a lost separator. GS1's field `10` is the batch; a serial or a date can follow it.
     pub(super) fn may_name_lot(&self, lot: &str) -> bool {
         let mut field = b"10".to_vec();
         field.extend(fold_look_alikes(lot));
         let scan = fold_look_alikes(&self.scan);
         let mut tails = (0..scan.len()).filter_map(|start| scan.get(start..)?.strip_prefix(field.as_slice()));
+        let is_similar = |printed: String| LotKey::new(&printed).is_similar(&LotKey::new(lot));
         self.ledger_lot().is_none()
-            && tails.any(|tail| matches!(tail, [] | [b'2', b'1', _, ..] | [b'1', b'1' | b'7', _, ..]))
+            && (tails.any(|tail| matches!(tail, [] | [b'2', b'1', _, ..] | [b'1', b'1' | b'7', _, ..]))
+                || self.reading().and_then(|reading| reading.lot).is_some_and(is_similar))
     }
 }
 

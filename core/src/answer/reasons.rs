@@ -6,6 +6,9 @@ use crate::verdict::codes;
 /// The reason for a recall that only the hospital's record states.
 pub(super) const HOSPITAL_RECALL: &str = "answer.hospital-recall";
 
+/// The reason for a dispensing that the hospital cannot rule out of a recall.
+pub(super) const POSSIBLE_RECALL: &str = "answer.hospital-possible-recall";
+
 /// The reason for a pack that the dispensing hospital has marked under its recall notice.
 pub(super) const PACK_RECALL: &str = "state.recalled-pack";
 
@@ -74,7 +77,7 @@ pub(super) fn is_dispensed(code: &str) -> bool {
 
 /// Returns true for warnings that rest on a hospital's entries.
 pub(super) fn is_hospital_warning(code: &str) -> bool {
-    [codes::RECALL_REPORTED, codes::EXPIRY_DIFFERS, codes::DISPUTED].contains(&code)
+    [codes::RECALL_REPORTED, POSSIBLE_RECALL, codes::EXPIRY_DIFFERS, codes::DISPUTED].contains(&code)
 }
 
 /// Returns true for reasons that hold for all packs of a batch alike.

@@ -126,6 +126,7 @@ records! {
         /// Whether the pack was dispensed in parts. Each later part moves the register's date.
         pub split: bool,
         /// The cause of the hospital's own recall notice for the batch: 1 to 8, or 0 if it states none.
+        /// 255 means that the hospital cannot tell whether a recall covers the item.
         pub recall_reason: Option<u8>,
         /// The expiry date, if the hospital shortened it.
         pub expiry_date: Option<String>,
@@ -292,4 +293,9 @@ enums! {
         /// Send nothing. Use saved proofs, earlier facts and remembered recalls.
         Offline,
     }
+}
+
+impl HospitalRecord {
+    /// The `recall_reason` of an item that is only possibly recalled. Earlier releases take it for a certain recall.
+    pub const POSSIBLE_RECALL: u8 = u8::MAX;
 }

@@ -127,8 +127,10 @@ impl<'a> Situation<'a> {
         for recall in self.facts.recalls.iter().filter(|recall| self.is_covered_by(recall)) {
             outcome.add_recall(&recall.code, recall.reason);
         }
-        if let Some(reason) = self.replies.hospital.as_ref().and_then(|record| record.recall_reason) {
-            outcome.add_recall(HOSPITAL_RECALL, reason);
+        match self.replies.hospital.as_ref().and_then(|record| record.recall_reason) {
+            Some(super::HospitalRecord::POSSIBLE_RECALL) => outcome.add(reasons::POSSIBLE_RECALL),
+            Some(reason) => outcome.add_recall(HOSPITAL_RECALL, reason),
+            None => {}
         }
         if self.facts.was_reported && outcome.find(&|code| reasons::recall_kind(code).is_some()).is_none() {
             outcome.add(reasons::REPORT_ENDED);

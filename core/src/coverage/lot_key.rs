@@ -26,7 +26,7 @@ impl LotKey {
     }
 
     /// Returns true if two different numbers may mean one batch. They differ only in punctuation, leading zeros, O and 0
-    /// or I and 1; or one is a sub-batch of the other, or a list that includes it.
+    /// or I and 1, or in the century of a date; or one is a sub-batch of the other, or a list that includes it.
     pub fn is_similar(&self, other: &Self) -> bool {
         let has_stem = |long: &Self, short: &Self| long.stems().into_iter().any(|stem| looks_alike(stem, &short.0));
         self != other && (has_stem(self, other) || has_stem(other, self))
@@ -58,6 +58,10 @@ impl LotKey {
         let splits = (1..=MAX_SUFFIX_LEN + 1).filter_map(|len| text.split_at_checked(text.len().checked_sub(len)?));
         stems.extend(splits.filter(|(stem, suffix)| is_sub_batch(stem, suffix)).map(|(stem, _)| stem));
         stems.extend(text.strip_prefix("LOT"));
+        stems.extend(
+            text.strip_prefix("20")
+                .filter(|rest| rest.bytes().take_while(u8::is_ascii_digit).count() >= "YYMMDD".len()),
+        );
         stems.extend(Some(text.trim_start_matches('0')).filter(|rest| (2..text.len()).contains(&rest.len())));
         let parts = || text.split([',', ';', '/', '+', '&', '_']);
         if parts().nth(1).is_some() && parts().all(|part| part.len() > MAX_SUFFIX_LEN) {
@@ -150,12 +154,16 @@ pub(super) fn skeleton(key: &str) -> String {
         Some((code, rest)) if at > 0 && code.bytes().all(|byte| byte.is_ascii_hexdigit()) => rest,
         _ => part,
     });
-    let fold = |character| match character {
+    parts.flat_map(str::chars).filter(char::is_ascii_alphanumeric).map(as_digit).collect()
+}
+
+/// Replaces a capital letter that looks like a digit.
+pub(super) const fn as_digit(character: char) -> char {
+    match character {
         'O' => '0',
         'I' => '1',
         other => other,
-    };
-    parts.flat_map(str::chars).filter(char::is_ascii_alphanumeric).map(fold).collect()
+    }
 }
 
 /// Removes the leading zeros of each number in a text.

@@ -27,6 +27,7 @@ pub use lot_key::{LotKey, gs1_lot, is_same_lot, narrow};
 pub use range::LotRange;
 
 use crate::identity::{Day, Serial};
+use alloc::string::String;
 use core::ops::RangeInclusive;
 
 /// The matcher's answer. The larger value is the more certain one.
@@ -93,12 +94,18 @@ impl RecallScope {
             Self::Suffix(end) => of_lot(&|lot| lot.has_affix(end, |lot, end| lot.ends_with(end))),
             Self::Expiry(days) => item.expiry.map_or(Coverage::Possibly, |day| grade(days.contains(&day), || false)),
             Self::Serial(recalled, batch) => match (&item.serial, batch) {
-                (Some(serial), _) => grade(serial.as_str().eq_ignore_ascii_case(recalled.as_str()), || false),
+                (Some(serial), _) => grade(serial_key(serial) == serial_key(recalled), || false),
                 (None, Some(batch)) => of_lot(&|lot| batch.coverage(lot)).min(Coverage::Possibly),
                 (None, None) => Coverage::Possibly,
             },
         }
     }
+}
+
+/// Returns the form in which recalled serials are compared. People type them from a letter, so it ignores case, and takes O
+/// for 0 and I for 1.
+pub fn serial_key(serial: &Serial) -> String {
+    serial.as_str().chars().map(|character| lot_key::as_digit(character.to_ascii_uppercase())).collect()
 }
 
 fn grade(is_covered: bool, is_possible: impl FnOnce() -> bool) -> Coverage {

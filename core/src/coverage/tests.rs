@@ -24,11 +24,12 @@ fn a_batch_covers_its_spellings_and_spares_its_neighbours() {
     check(
         &lot("250611"),
         "250611|２５０６１１|2506 11",
-        "00250611|25O6I1|2506-11|250611-2|250611A|25061102|批号250611|Lot 250611|250610、250611||N/A|无",
-        "250612|250610|25061|1250611|A250611|250612-1",
+        "00250611|20250611|25O6I1|2506-11|250611-2|250611A|25061102|批号250611|Lot 250611|250610、250611||N/A|无",
+        "250612|20250612|250610|25061|1250611|A250611|250612-1",
     );
     check(&lot("31-407-KM"), "31–407–km", "31-407-KM02|31407KM|31407KM02", "31-407-KN|31-408-KM");
     check(&lot("250611-1"), "250611-1", "250611|250611-01|250611/1", "250611-2");
+    check(&lot("20250611"), "20250611", "250611", "250612|0611");
     check(&lot("L1"), "l1", "L-1|L01|L1-2", "L2|L10|L11|11|L");
     check(&lot("0412@7"), "0412_7", "04127|0412-7", "0412@8");
 }
@@ -61,7 +62,7 @@ fn a_missing_value_is_possibly_covered() {
 
     let scope = RecallScope::Serial(Serial::new("S1").unwrap(), Some(LotKey::new("A")));
     let pack = |lot, serial| scope.coverage(&ItemLabel { serial: Serial::new(serial).ok(), ..ItemLabel::of_lot(lot) });
-    assert_eq!([pack("B", "s1"), pack("A", "S2")], [Covered, NotCovered]);
+    assert_eq!([pack("B", "s1"), pack("A", "SI"), pack("A", "S2")], [Covered, Covered, NotCovered]);
     assert_eq!([pack("A", ""), pack("B", "")], [Possibly, NotCovered]);
 }
 

@@ -18,11 +18,15 @@ export function hospitalRecord(entry: Entry, findings: Findings, checked: Assess
   const finding = findings.records.get(entry.id);
   // A finding without a publication repeats the register's recall. Once that is proved, it is not the hospital's word.
   const isProved = !finding?.publication && checked?.tone === "bad" && checked.recall !== null;
+  const doubt = finding?.is_possibly_recalled ? POSSIBLE_RECALL : null;
   return {
     dispensedDate: isoDate(dayCount(whenOf(entry))),
     split: false,
-    recallReason: finding?.is_recalled && !isProved ? finding.cause : null,
+    recallReason: finding?.is_recalled && !isProved ? finding.cause : doubt,
     expiryDate: isoDate(dayCount(finding?.expiry ?? "")),
     unreachable: !findings.isCurrent,
   };
 }
+
+/** The `recallReason` of a medicine that is only possibly recalled. */
+const POSSIBLE_RECALL = 255;

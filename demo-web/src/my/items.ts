@@ -1,6 +1,6 @@
 import type { Assessment } from "@medproof/verify/answer";
 import { listLines } from "../shared/answer/list_lines.js";
-import { type PanelContent, toneShape } from "../shared/answer/panel.js";
+import { toneShape } from "../shared/answer/panel.js";
 import { element, shape } from "../shared/dom.js";
 import { button, pairs } from "../shared/fields.js";
 import { type Finding, lotOf, productOf } from "../shared/hospital/batches.js";
@@ -28,19 +28,11 @@ export function medicineItem(app: App, judged: Judged): HTMLElement {
     element("div", { class: "actions" }, more));
 }
 
-/** Adds what only this page knows: a possible recall, a record without a code to check, or an unpublished notice. */
-export function withNotes({ text }: App, { entry, answer, isPublished, isPossiblyRecalled }: Judged): Assessment {
-  if (isPossiblyRecalled) return { ...withPossibleRecall(text, answer, text.possiblyRecalled), ...(answer.tone !== "bad" && { question: null, next: null }) };
+/** Adds what only this page knows: a record without a code to check, or an unpublished notice. */
+export function withNotes({ text }: App, { entry, answer, isPublished }: Judged): Assessment {
   if (codeToCheck(entry) !== null || answer.tone !== "cannot-tell") return { ...answer, lines: [...answer.lines, ...(isPublished ? [] : [text.noticeUnpublished])] };
   const isAsked = productOf(entry) !== undefined && lotOf(entry) !== "" && answer.replies.hospital?.unreachable === false;
   return { ...answer, headline: text.noPack, lines: [...answer.lines, ...(isAsked ? [text.noBatchRecall] : [])], next: null };
-}
-
-/** Makes an answer a warning to ask the pharmacy. A red answer stays red, and a calm one loses its reassurance. */
-export function withPossibleRecall<Content extends PanelContent>(text: App["text"], content: Content, headline: string): Content {
-  const { tone, lines } = content;
-  if (tone === "bad") return { ...content, lines: [...lines, headline] };
-  return { ...content, tone: "warn", headline, lines: [text.askPharmacy, ...(tone === "warn" ? [content.headline, ...lines] : [])] };
 }
 
 export function vaccineItem(app: App, entry: Entry): HTMLElement {

@@ -16,6 +16,7 @@ pub(super) fn summarize(situation: &Situation<'_>, outcome: &Outcome) -> Decisio
     let mut decision = match outcome.tone {
         Tone::Bad => do_not_use(situation, outcome),
         _ if outcome.has(codes::RECALL_REPORTED) => Decision::whole(Tone::Warn, codes::RECALL_REPORTED),
+        _ if outcome.has(reasons::POSSIBLE_RECALL) => Decision::whole(Tone::Warn, reasons::POSSIBLE_RECALL),
         Tone::Ok => good(situation, outcome),
         Tone::CannotTell => unchecked(situation, outcome),
         Tone::Unknown => unknown(situation, outcome),
@@ -53,7 +54,7 @@ fn is_redundant(code: &str, decision: &Decision) -> bool {
     code == decision.code
         || (is_scope && decision.tone != Tone::Warn)
         || (is_recalled
-            && (code == codes::RECALL_REPORTED
+            && ([codes::RECALL_REPORTED, reasons::POSSIBLE_RECALL].contains(&code)
                 || code.starts_with("freshness.")
                 || reasons::is_state(code, "quarantined")))
 }

@@ -5,7 +5,7 @@ import { dayOf } from "../../shared/hospital/days.js";
 import { nameOf, type Patient } from "../../shared/hospital/fhir.js";
 import { filled } from "../../shared/language.js";
 import type { App, ScreenName, Shown } from "../app.js";
-import { medicineItem, recalledVaccine, vaccineItem, withPossibleRecall } from "../items.js";
+import { medicineItem, recalledVaccine, vaccineItem } from "../items.js";
 import { isUrgent, judge } from "../judged.js";
 import { updateSaved } from "../saving.js";
 import type { MyWords } from "../words/en.js";
@@ -21,7 +21,6 @@ export async function medicines(app: App): Promise<Shown> {
   const doubtful = all.filter((one) => !isUrgent(one) && one.isPossiblyRecalled);
   const others = all.filter((one) => !isUrgent(one) && !one.isPossiblyRecalled);
   const [oldestCheck = null] = overview.answers.flatMap(({ checkedAt }) => checkedAt ?? []).sort();
-  const summary = doubtful.length > 0 ? withPossibleRecall(text, overview, text.somePossiblyRecalled) : overview;
   const renew = () => {
     mine.renew();
     app.again();
@@ -34,7 +33,7 @@ export async function medicines(app: App): Promise<Shown> {
       element("p", { class: "hint" }, text.whoNot),
       ...vaccines.map((entry) => recalledVaccine(app, entry, findings.records.get(entry.id))),
       ...(all.length > 0 ? [
-        element("div", { id: "summary" }, panel(summary, proofLine(app, oldestCheck))),
+        element("div", { id: "summary" }, panel(overview, proofLine(app, oldestCheck))),
         element("div", { class: "options" }, button(text.checkAgain, "plain", renew, "renew")),
       ] : []),
       ...(urgent.length > 0 ? [element("h2", {}, text.medicinesUrgent), list("urgent", urgent.map((one) => medicineItem(app, one)))] : []),
