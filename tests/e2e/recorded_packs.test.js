@@ -98,7 +98,9 @@ test("an unpublished notice reaches My medicines from /my/, and so does its lift
   await page.locator('button[type="submit"]').click();
   await page.locator("#open-list").waitFor();
   const findings = [{ is_recalled: true, cause: 2, publication: "unpublished", expiry: null }];
+  const doubt = { findings: [{ is_recalled: false, is_possibly_recalled: true, cause: 0, expiry: null }] };
   for (const [handle, inRecords, words, atHome] of [
+    [(route) => route.fulfill({ json: doubt }), "warn", "may be recalled", "warn"],
     [(route) => route.fulfill({ json: { findings } }), "bad", "not yet published", "bad"],
     [(route) => route.abort(), "cannot-tell", "notices could not be checked", "bad"],
     [(route) => route.continue(), "ok", "No recall", "ok"],
