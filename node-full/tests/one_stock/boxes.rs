@@ -80,3 +80,32 @@ async fn a_returned_box_is_scanned_once_for_each_release() {
         staff.post(&format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()), json!({ "reason": "Sealed" })).await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_confirmed_suspect_is_on_hold_as_such_wherever_it_was() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let [recalled, returned, released, unrecorded] =
+        ["A", "B", "C", "D"].map(|lot| pack_code(&gtin(1), lot, &format!("S{lot}")));
+    staff
+        .receive(json!(
+            [&recalled, &returned, &released].map(|code| json!({ "code": code, "medicine": tablets("Examplol") }))
+        ))
+        .await;
+    staff.receive(json!([{ "code": gtin(1), "lot": "D", "expiry": calendar::expiry_date(), "quantity": 2 }])).await;
+    staff.notice(&gtin(1), "A").await;
+    for code in [&released, &returned] {
+        let given = staff.post("/v1/dispensings", json!({ "patient": staff.patient().await, "code": code })).await;
+        staff.post("/v1/dispensings/return", json!({ "dispensing": given["id"], "code": code })).await;
+    }
+    let holds = staff.get("/v1/stock/quarantine").await["holds"].clone();
+    let release = |at: usize| format!("/v1/stock/holds/{}/release", holds[at]["id"].as_str().unwrap());
+    staff.post(&release(0), json!({ "reason": "Sealed" })).await;
+    for code in [recalled, returned, released, unrecorded] {
+        let alert = staff.post("/v1/alerts", json!({ "code": code, "confirmed": true })).await;
+        staff.post(&format!("/v1/alerts/{}", alert["id"].as_str().unwrap()), json!({ "outcome": "confirmed" })).await;
+    }
+    assert_eq!(staff.refusal(&release(1), json!({ "reason": "Sealed" })).await, "node.stock.suspect");
+    assert_eq!(staff.get("/v1/stock/quarantine").await.to_string().matches("suspected-falsification").count(), 4);
+    assert_eq!(staff.units(&gtin(1), "usable").await, 10);
+}

@@ -6,6 +6,7 @@ use medproof_basics::{
     error::Result,
 };
 use medproof_core::{
+    coverage::serial_key,
     identity::{Lot, MemberId, PackId, Serial},
     leaf::{Leaf, State},
 };
@@ -44,27 +45,34 @@ pub(crate) fn set_suspect(
     alert: &str,
     since: Option<u64>,
 ) -> Result {
-    SUSPECTS.set(tx, &(member, in_upper_case(pack), alert.to_owned()), since.as_ref())
+    SUSPECTS.set(tx, &(member, suspect_key(pack), alert.to_owned()), since.as_ref())
 }
 
-/// Returns true for a suspect box that the ledger would let pass. Releasing its quarantine there clears it.
-pub(crate) fn is_suspect(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
-    let marks = SUSPECTS.under(index.view(), &(member, in_upper_case(pack))).values().collect::<Result<Vec<_>>>()?;
+/// Returns true if an alert blocks a box. Releasing its quarantine on the ledger clears it.
+pub(crate) fn is_under_suspicion(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
+    let marks = SUSPECTS.under(index.view(), &(member, suspect_key(pack))).values().collect::<Result<Vec<_>>>()?;
     let Some(since) = marks.into_iter().max() else { return Ok(false) };
     let path = index.paths().pack(pack);
-    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(true) };
+    Ok(index.leaf(&path)?.is_none()
+        || !index.custody(&path)?.iter().any(|(at, step)| at.0 >= since && step.entry().kind == number::RELEASE))
+}
+
+/// Returns true for a box under suspicion that the ledger would let pass.
+pub(crate) fn is_suspect(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
+    if !is_under_suspicion(index, member, pack)? {
+        return Ok(false);
+    }
+    let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { return Ok(true) };
     let is_usable = match leaf.state.known() {
         Some(State::Dispensed) => LOOSE_RETURNS.under(index.view(), pack).first()?.is_some(),
         state => matches!(state, Some(State::Active | State::PartlyDispensed)),
     };
-    let is_released =
-        index.custody(&path)?.iter().any(|(at, step)| at.0 >= since && step.entry().kind == number::RELEASE);
-    Ok(!is_released && (leaf.is_taken_back() || leaf.is_returned_outside() || is_usable))
+    Ok(leaf.is_taken_back() || leaf.is_returned_outside() || is_usable)
 }
 
-/// Staff type the serial of a suspect box from a letter, in any case.
-fn in_upper_case(pack: &PackId) -> PackId {
-    let serial = Serial::new(&pack.serial.as_str().to_ascii_uppercase()).unwrap_or_else(|_| pack.serial.clone());
+/// Folds the serial, which staff may have typed from a letter.
+fn suspect_key(pack: &PackId) -> PackId {
+    let serial = Serial::new(&serial_key(&pack.serial)).unwrap_or_else(|_| pack.serial.clone());
     PackId { product: pack.product.clone(), serial }
 }
 

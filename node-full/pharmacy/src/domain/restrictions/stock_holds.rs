@@ -7,14 +7,14 @@ use crate::domain::medicines::service::links;
 use medproof_basics::{
     db::{Json, Readable, Table, Transaction},
     error::Result,
-    identifiers::product_text,
+    identifiers::{parse_product, product_text},
     keyring::to_hex,
 };
 use medproof_core::{
     coverage::is_same_lot,
     hash::sha256,
     header::UnixMillis,
-    identity::{Lot, MemberId, PackId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode, Serial},
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_rules::body::SiteId;
@@ -94,6 +94,12 @@ impl StoredHold {
             staff: staff.to_owned(),
             time_ms: now.0,
         }
+    }
+
+    /// Returns the box that was scanned for the hold, or that a patient has brought back.
+    pub(crate) fn held_box(&self) -> Option<PackId> {
+        let (product, serial) = self.returned_box.as_ref().or(self.pack.as_ref())?;
+        Some(PackId { product: parse_product(product)?, serial: Serial::new(serial).ok()? })
     }
 
     /// Adds or replaces the hold.

@@ -3,6 +3,7 @@
 //! A step is stored together with the alert that asks for it, and removed once the ledger has it. A report's request ID
 //! derives from the member, the pack and the reason, so no retry and no second node of the member records it twice.
 
+use crate::domain::restrictions::stock_holds;
 use crate::domain::{
     restrictions::{holds, holds::Hold},
     suspects::types::{FollowUpState, SuspectReason},
@@ -108,6 +109,9 @@ pub(super) fn quarantine_state(node: &Node, member: MemberId, pack: &PackId) -> 
     let view = node.view();
     let is_queued = STEPS.contains(&view, &Step::quarantine(member, pack))?;
     let index = LedgerIndex::new(&view);
+    if stock_holds::all(&view, member)?.iter().any(|(_, hold)| hold.held_box().as_ref() == Some(pack)) {
+        return Ok(Some(FollowUpState::Recorded));
+    }
     let path = index.paths().pack(pack);
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(None) };
     let is_quarantined = holds::is_quarantined(&leaf);

@@ -11,10 +11,11 @@ mod incoming;
 mod raise;
 
 use self::follow_up::{FollowUp, Step};
-use crate::domain::restrictions::boxes;
 use crate::domain::{
+    restrictions::boxes,
     scanned,
     scanned::ItemIdentifier,
+    stock::counted::service::suspect_boxes,
     suspects::types::{AlertDetails, FollowUpState, NewSuspicion, SuspectPack, SuspectReason, SuspectStatus},
 };
 pub use detect::{Inspector, Sighting};
@@ -139,6 +140,7 @@ pub async fn report(
         let Submitter { node, .. } = submitter;
         node.db()
             .write(alert::SCOPE, |tx| block_packs(node, tx, (caller.member, &alert), Some(node.view().log_size().0)))?;
+        suspect_boxes::hold(node, caller.member, &caller.subject, &pack)?;
         take_now(submitter, vec![Step::quarantine(caller.member, &pack)]).await;
     }
     Ok(alert)
@@ -160,6 +162,11 @@ fn store_report(node: &Node, caller: &Caller, new: &NewSuspicion) -> std::result
         return Err(Problem::new(Code::RequestPacksOnly));
     };
     let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
+    if let Some(lot) = scanned::read_new(&index, &new.code).ok().and_then(|reading| reading.lot)
+        && boxes::batch(&index, caller.member, &pack)?.is_none()
+    {
+        node.db().write(caller.member, |tx| boxes::remember(tx, caller.member, &pack, &lot))?;
+    }
     let incident = Incident::reported(&pack, new, &caller.subject);
     let mut alerts = raise(node.db(), caller.member, node.clock().now(), vec![incident])?;
     Ok((pack, alerts.pop().ok_or_else(|| Problem::new(Code::NodeStore))?))
@@ -196,7 +203,16 @@ fn block_packs(node: &Node, tx: &Transaction<'_>, (member, alert): (MemberId, &A
 }
 
 /// Tries at once to report and quarantine the packs of a confirmed alert. The background task retries what fails.
-pub(crate) async fn act_on(submitter: Submitter<'_>, member: MemberId, alert: &Alert) -> Result {
+pub(crate) async fn act_on(
+    submitter: Submitter<'_>,
+    member: MemberId,
+    alert: &Alert,
+) -> std::result::Result<(), Problem> {
+    if let Some(outcome) = alert.outcome.as_ref().filter(|_| is_confirmed(alert)) {
+        for (pack, _) in packs_of(submitter.node, alert)? {
+            suspect_boxes::hold(submitter.node, member, &outcome.by, &pack)?;
+        }
+    }
     take_now(submitter, steps(submitter.node, member, alert)?).await;
     Ok(())
 }

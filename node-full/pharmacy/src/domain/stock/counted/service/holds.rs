@@ -3,7 +3,7 @@
 use super::{
     Booking,
     batch::{Amount, Batch},
-    checked_text, location, scan,
+    checked_text, location, scan, suspect_boxes,
     writer::{self, JournalWriter},
 };
 use crate::domain::{
@@ -95,6 +95,12 @@ pub(crate) fn release_where(
             if hold.reason != HoldReason::PatientReturn && !caller.staff.contains(&StaffRole::Qa) {
                 return Err(Problem::new(Code::AccessStaffRole));
             }
+            // Only the release of a hold that was placed for the suspicion is a decision about it.
+            if hold.reason != HoldReason::SuspectedFalsification
+                && suspect_boxes::is_in(&LedgerIndex::new(&node.view()), member, hold)?
+            {
+                return Err(Problem::new(Code::NodeStockSuspect));
+            }
             super::returned_boxes::release(tx, &LedgerIndex::new(&node.view()), (member, product), hold)?;
             note("stock-release", product, hold.lot.as_deref());
             hold.clone().release(tx, (member, product), (&caller.subject, reason.as_deref()), node.clock().now())?;
@@ -114,16 +120,18 @@ pub(crate) fn list(index: &LedgerIndex<'_>, member: MemberId) -> error::Result<V
             lot.map(|lot| own::batch_contents(index.view(), index, &(member, product.clone(), lot))).transpose()?;
         let info = own::info(index, member, &product)?;
         let (name_zh, name_en) = info.map(|info| (info.name_zh, info.name_en)).unwrap_or_default();
+        let reason =
+            if suspect_boxes::is_in(index, member, &hold)? { HoldReason::SuspectedFalsification } else { hold.reason };
         holds.push(StockHold {
             id: hold.id,
             product: product_text(&product),
             name_zh,
             name_en,
             lot: hold.lot,
-            serial: hold.pack.map(|(_, serial)| serial),
+            serial: hold.pack.or(hold.returned_box.filter(|_| reason != hold.reason)).map(|(_, serial)| serial),
             site: hold.part.map(|part| part.site),
             quantity: hold.part.zip(contents).map(|(part, contents)| contents.quantity(part.units(contents.size()))),
-            reason: hold.reason,
+            reason,
             note: hold.note,
             staff: hold.staff,
             time_ms: hold.time_ms,

@@ -18,6 +18,7 @@ pub mod overview;
 pub mod requests;
 pub(crate) mod returned_boxes;
 pub(crate) mod scan;
+pub(crate) mod suspect_boxes;
 pub(crate) mod totals;
 mod verify;
 pub(crate) mod writer;

@@ -8,11 +8,10 @@ use crate::domain::{medicines::service::own, restrictions::stock_holds::StoredHo
 use medproof_basics::{
     db::{Readable, Table, Transaction},
     error::Result,
-    identifiers::parse_product,
 };
 use medproof_core::{
     hash::Digest,
-    identity::{Lot, MemberId, PackId, ProductCode, Serial},
+    identity::{Lot, MemberId, PackId, ProductCode},
     leaf::{Leaf, State},
 };
 use medproof_ledger::index::LedgerIndex;
@@ -24,9 +23,7 @@ pub(super) fn release(
     (member, product): (MemberId, &ProductCode),
     hold: &StoredHold,
 ) -> Result {
-    let pack = hold.returned_box.as_ref().and_then(|(product, serial)| {
-        Some(PackId { product: parse_product(product)?, serial: Serial::new(serial).ok()? })
-    });
+    let pack = hold.held_box().filter(|_| hold.returned_box.is_some());
     let (Some(pack), Some(part), Some(Ok(lot))) = (pack, hold.part, hold.lot.as_deref().map(Lot::new)) else {
         return Ok(());
     };

@@ -5,6 +5,7 @@ use super::{
     holds,
     holds::{HoldNote, MissingMark, PackOnHold},
 };
+use crate::domain::restrictions::boxes;
 use crate::domain::stock::{
     counted::service::holds as counted_holds,
     inventory::types::quarantine::{HeldPack, Hold, HoldKind, HoldReason, NextStep, QuarantineList, ReleasedBy},
@@ -28,6 +29,7 @@ pub fn list(node: &Node, member: MemberId, page: Page) -> Result<QuarantineList,
     for held in page.of(held) {
         let mark = holds::missing_mark(&book, member, &held.pack)?;
         let booked = book.pack(&held.pack)?.filter(|booked| booked.is_on_hand());
+        let is_suspect = boxes::is_under_suspicion(&book.index(), member, &held.pack)?;
         packs.push(HeldPack {
             product: product_text(&held.pack.product),
             lot: held.lot.as_str().to_owned(),
@@ -35,14 +37,14 @@ pub fn list(node: &Node, member: MemberId, page: Page) -> Result<QuarantineList,
             ward: booked.and_then(|booked| booked.location.ward()),
             standing: held.state.standing.name().to_owned(),
             sscc: held.state.held_unit.map(|sscc| sscc.digits()),
-            holds: held.notes.iter().map(|note| describe(held, note, mark)).collect(),
+            holds: held.notes.iter().map(|note| describe(held, note, mark, is_suspect)).collect(),
             next: next_step(held, mark),
         });
     }
     Ok(QuarantineList { total, packs, holds: counted_holds::list(&book.index(), member)? })
 }
 
-fn describe(held: &PackOnHold, hold: &(u8, HoldNote), mark: Option<MissingMark>) -> Hold {
+fn describe(held: &PackOnHold, hold: &(u8, HoldNote), mark: Option<MissingMark>, is_suspect: bool) -> Hold {
     let (kind, released_by) = match hold.0 {
         HoldFlags::REGULATOR => (HoldKind::Lock, ReleasedBy::Regulator),
         HoldFlags::ISSUER => (HoldKind::Lock, ReleasedBy::Issuer),
@@ -52,6 +54,8 @@ fn describe(held: &PackOnHold, hold: &(u8, HoldNote), mark: Option<MissingMark>)
     };
     let stocktake = mark.filter(|_| kind == HoldKind::Quarantine).map(|mark| mark.stocktake);
     let reason = match PackHoldReason::from_number(hold.1.reason) {
+        // The ledger keeps the first reason, but a release would also clear a later suspicion.
+        _ if is_suspect && kind != HoldKind::Lock => HoldReason::SuspectedFalsification,
         _ if stocktake.is_some() => HoldReason::Missing,
         _ if hold.1.is_by_contract => HoldReason::Contract,
         reason => reason.map_or(HoldReason::NotStated, HoldReason::from_ledger),
