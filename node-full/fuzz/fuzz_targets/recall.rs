@@ -1,12 +1,14 @@
-//! Fuzzes the readers of a recall letter's batches and table, and the matcher.
+//! Fuzzes the readers of a recall letter's batches, serials and table, and the matcher.
 #![no_main]
 
 use medproof_core::coverage::ItemLabel;
-use medproof_lists::{read_batch_text, read_recall_table};
+use medproof_lists::{read_batch_text, read_recall_table, read_serial_text};
 
 libfuzzer_sys::fuzz_target!(init: seed(), |data: &[u8]| {
     let _ = read_recall_table(data);
-    for part in read_batch_text(&String::from_utf8_lossy(data)).parts {
+    let text = String::from_utf8_lossy(data);
+    read_serial_text(&text);
+    for part in read_batch_text(&text).parts {
         for scope in part.single.iter().chain(&part.several).take(4) {
             scope.coverage(&ItemLabel::of_lot(&part.text));
         }

@@ -127,8 +127,12 @@ impl BatchPart {
             return clear(vec![range]);
         }
         let has_prose = has_prose(text);
-        let several =
-            if has_prose || has_long_bracket(text) { numbers_in(text) } else { several(text).unwrap_or_default() };
+        // A Chinese keyboard offers the numeral 一 in place of a dash.
+        let several = if has_prose || has_long_bracket(text) {
+            numbers_in(&text.replace('一', "~"))
+        } else {
+            several(text).unwrap_or_default()
+        };
         let is_run_together = several.is_empty() && text.split(' ').filter(|word| has_digit(word)).count() > 1;
         let has_prose = has_prose || is_run_together || is_unfinished(text);
         Self { single: key(text).map(RecallScope::Lot), has_prose, ..clear(several) }
@@ -248,7 +252,7 @@ const REPLACEMENTS: [(&str, &str); 8] = [
     ("Lot# LOT# lot# Lot: LOT: lot: Batch: No.", " "),
     ("(Exp. (exp. (EXP. Exp. exp. EXP. Exp: exp: EXP:", " exp "),
     ("以及 及 和 与 與 或", ","),
-    ("起至 起到 至 到 ... .. …… …", "~"),
+    ("起至 起到 至 到 ... .. …… … → ->", "~"),
     ("(共 共", ",共"),
     ("等", ",等"),
 ];

@@ -31,6 +31,8 @@ pub struct ParsedList {
     pub products: Vec<ListedProduct>,
     /// The distinct lots.
     pub lots: Vec<ListedLot>,
+    /// The printed form of each lot number that has more than GS1's characters, by the index of its lot.
+    pub printed_lots: BTreeMap<usize, String>,
     /// The distinct packs, in row order.
     pub packs: Vec<ListedPack>,
     /// The cases with their contents, lowest packing level first.
@@ -275,6 +277,7 @@ impl ParsedList {
             }
         }
         let lot = row.lot.map(|lot| self.add_lot(number, (product, lot), row.expiry, indexes)).transpose()?;
+        self.printed_lots.extend(lot.zip(row.printed_lot));
         if let Some(lot) = lot.filter(|_| packs > 0) {
             let total = self.quantities.get(&lot).map_or(packs, |earlier| earlier + packs);
             if total > MAX_QUANTITY {

@@ -32,10 +32,17 @@ pub fn read_recall_table(bytes: &[u8]) -> Result<Vec<RecallRow>> {
     let mut medicines = Vec::<RecallRow>::new();
     for table in tables(bytes, SheetChoice::All, TableLimits::LIST)?.iter().filter(|table| !table.records.is_empty()) {
         let mut top = table.records.iter().take(HEADING_SEARCH_ROWS);
-        let (start, kinds) = top.find_map(|row| Some((row.number, headings(row)?))).ok_or_else(no_table)?;
+        let (head, kinds) = top.find_map(|row| Some((row, headings(row)?))).ok_or_else(no_table)?;
+        let is_range = head.cells.iter().filter(|cell| is_range_end(&cell.display_text())).count() == 2;
         let mut above = Vec::new();
-        for row in table.records.iter().filter(|row| row.number > start && headings(row).is_none()) {
-            let new = read_row(row, &kinds, &mut above).map_err(|error| error.in_row(row.number))?;
+        for row in
+            table.records.iter().filter(|row| row.number > head.number && headings(row).is_none() && !is_total(row))
+        {
+            let mut new = read_row(row, &kinds, &mut above).map_err(|error| error.in_row(row.number))?;
+            if is_range && let Some((first, last)) = new.batches.split_once('\n') {
+                new.batches = if first == last { first.into() } else { format!("{first}~{last}") };
+            }
+            new.batches.extend(remarks(head, &kinds, row));
             match medicines.last_mut() {
                 _ if new == RecallRow::default() => {}
                 Some(last) if new.continues(last) => last.batches.extend(["\n", &new.batches]),
@@ -63,7 +70,17 @@ fn headings(row: &RawRow) -> Option<Vec<Option<ColumnKind>>> {
     (has(ColumnKind::Lot) && has_medicine).then_some(kinds)
 }
 
+fn is_total(row: &RawRow) -> bool {
+    let first = row.cells.iter().find(|cell| !cell.is_empty());
+    first.is_some_and(|cell| {
+        ["合计", "合計", "总计", "小计", "total"].contains(&normalize(&cell.display_text()).as_str())
+    })
+}
+
 fn kind_of(heading: &str) -> Option<ColumnKind> {
+    if is_range_end(heading) {
+        return Some(ColumnKind::Lot);
+    }
     let name = normalize(heading);
     let own = HEADINGS.iter().find(|(_, names)| names.split(' ').any(|listed| listed == name));
     Some(match own.map(|(kind, _)| *kind).or_else(|| ColumnKind::from_heading(heading))? {
@@ -71,6 +88,15 @@ fn kind_of(heading: &str) -> Option<ColumnKind> {
         ColumnKind::Code => ColumnKind::Product,
         kind => kind,
     })
+}
+
+/// Returns true for a heading such as `Lot from` or `截止批号`.
+fn is_range_end(heading: &str) -> bool {
+    let letters: String = heading.to_lowercase().chars().filter(|c| c.is_alphabetic()).collect();
+    let mut others =
+        ["lot", "batch", "批号", "批號"].iter().filter_map(|it| letters.strip_prefix(it).or(letters.strip_suffix(it)));
+    others
+        .any(|other| "from to first last start end 起 止 起始 开始 截止 终止 结束".split(' ').any(|word| word == other))
 }
 
 /// Reads a row. `above` has the last text in each column, which a ditto mark repeats.
@@ -107,6 +133,18 @@ fn read_row(row: &RawRow, kinds: &[Option<ColumnKind>], above: &mut Vec<String>)
         maker: text(ColumnKind::Holder),
         batches: batches.map(code_text).collect::<Result<Vec<_>>>()?.join("\n"),
     })
+}
+
+/// Returns the remarks that may be about batches, each as a line with its heading, which makes it a question.
+fn remarks(head: &RawRow, kinds: &[Option<ColumnKind>], row: &RawRow) -> Vec<String> {
+    let has_any = |text: &str, words: &str| words.split(' ').any(|word| text.to_lowercase().contains(word));
+    let columns = head.cells.iter().zip(&row.cells).zip(kinds).filter(|(_, kind)| **kind != Some(ColumnKind::Lot));
+    columns
+        .map(|((heading, cell), _)| [heading, cell].map(|it| it.display_text().replace(['\n', '\r'], " ")))
+        .filter(|[heading, _]| has_any(heading, "备注 備註 说明 說明 范围 範圍 remark note comment scope"))
+        .filter(|[_, text]| text.contains(char::is_numeric) || has_any(text, "批 lot batch"))
+        .map(|[heading, text]| format!("\n{heading} {text}"))
+        .collect()
 }
 
 fn no_table() -> ListError {

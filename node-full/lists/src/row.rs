@@ -26,6 +26,7 @@ pub(crate) struct ParsedRow {
     pub(crate) product: ProductCode,
     pub(crate) info: Option<ProductInfo>,
     pub(crate) lot: Option<Lot>,
+    pub(crate) printed_lot: Option<String>,
     pub(crate) expiry: Option<Day>,
     pub(crate) serial: Option<Serial>,
 }
@@ -45,7 +46,9 @@ impl RowParser<'_> {
         }
         let code = self.code(record)?;
         let product = self.product(record, code.as_ref())?;
-        let lot = self.value(record, ColumnKind::Lot, value::lot)?;
+        let has_serial = self.value(record, ColumnKind::Serial, |_| Ok(()))?.is_some();
+        let is_in_gs1_code = has_serial && product.scheme() == ProductCodeScheme::Gtin;
+        let (lot, printed) = self.value(record, ColumnKind::Lot, |cell| value::lot(cell, is_in_gs1_code))?.unzip();
         let expiry = self.value(record, ColumnKind::Expiry, |cell| match self.dates {
             Some(dates) => dates.read(cell),
             None => Err(ListError::new(Code::Date).with("found", cell.display_text())),
@@ -57,7 +60,7 @@ impl RowParser<'_> {
         let expiry = reconcile(self.columns.name(ColumnKind::Expiry), expiry, code_expiry, |day| format_day(*day))?;
         let lot = lot.or_else(|| self.options.lot.clone());
         let expiry = expiry.or(self.options.expiry);
-        Ok(ParsedRow { product, info: self.info(record)?, lot, expiry, serial })
+        Ok(ParsedRow { product, info: self.info(record)?, lot, printed_lot: printed.flatten(), expiry, serial })
     }
 
     /// Parses the row's complete pack code, from the code column or else the serial column.

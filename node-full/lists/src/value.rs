@@ -1,11 +1,15 @@
 //! Parses codes, lots and serials from cells, including values that a spreadsheet has converted to numbers.
 
 use crate::{
+    batch_text::{BatchPart, read_batch_text},
     cell::{Cell, is_blank},
     error::{Code, ListError, Result},
     workbook::MAX_EXACT,
 };
-use medproof_core::identity::{Lot, ProductCode, ProductCodeScheme, Serial};
+use medproof_core::{
+    coverage::{LotKey, RecallScope, gs1_lot},
+    identity::{Lot, ProductCode, ProductCodeScheme, Serial},
+};
 
 /// Recovers the text of a code that a spreadsheet may have converted to a number. Fails if digits were lost.
 pub(crate) fn code_text(cell: &Cell) -> Result<String> {
@@ -22,10 +26,20 @@ pub(crate) fn code_text(cell: &Cell) -> Result<String> {
     }
 }
 
-/// Parses a lot number.
-pub(crate) fn lot(cell: &Cell) -> Result<Lot> {
+/// Parses a lot number. Unless it comes from a GS1 code, it may have other characters, and its printed form is returned too.
+pub(crate) fn lot(cell: &Cell, is_in_gs1_code: bool) -> Result<(Lot, Option<String>)> {
     let text = code_text(cell)?;
-    Lot::new(&text).map_err(|_| ListError::new(Code::Lot).with("found", text))
+    if let Ok(lot) = Lot::new(&text) {
+        return Ok((lot, None));
+    }
+    // Words without a digit, lists and ranges are not one batch.
+    let is_one = |part: &BatchPart| part.single == Some(RecallScope::Lot(LotKey::new(&text)));
+    let is_printed =
+        !is_in_gs1_code && text.contains(char::is_numeric) && read_batch_text(&text).parts.iter().any(is_one);
+    match gs1_lot(&text) {
+        Ok(lot) if is_printed => Ok((lot, Some(text))),
+        _ => Err(ListError::new(Code::Lot).with("found", text)),
+    }
 }
 
 /// Parses a serial number.

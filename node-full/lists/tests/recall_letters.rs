@@ -29,6 +29,7 @@ fn clear_texts_need_no_question() {
         ("31-407-KM, 250611-2, 2031-45, KPL R004, 0412@7", "31-407-KM 250611-2 2031-45 KPLR004 0412_7"),
         ("250611(2031-06-30), 250612 (06/2031), 250613EXP2031-06", "250611 250612 250613"),
         ("自250611起至250613止; between A1 and A3", "250611~250613 A1~A3"),
+        ("A1→A3, B1 -> B3", "A1~A3 B1~B3"),
         ("All lots; 全部批次", "All All"),
     ] {
         assert_eq!(read(text), expected);
@@ -47,6 +48,7 @@ fn anything_else_is_a_question() {
         ("250611-\n250613", "?250611-250613|250611~250613"),
         ("250611(250612)", "?250611(250612)|250611|250612"),
         ("BN250613", "?BN250613|250613"),
+        ("A1一A9", "?A1%4E00A9|A1~A9"),
         ("52*", "?52*|52…"),
     ] {
         assert_eq!(read(text), expected);
@@ -60,7 +62,7 @@ fn anything_else_is_a_question() {
 
 #[test]
 fn a_table_has_one_entry_for_each_medicine() {
-    let table = "召回清单\t\t\t\n序号\t药品名称\t规格\t批号\n1\t示例片\t5mg\t00481\n\t\t\t00482\n2\t\t10mg\tA1、A2\n3\t同上\t同上\tA3\n";
+    let table = "召回清单\t\t\t\n序号\t药品名称\t规格\t批号\n1\t示例片\t5mg\t00481\n\t\t\t00482\n2\t\t10mg\tA1、A2\n3\t同上\t同上\tA3\n合计\t\t\t5批\n";
     let rows = read_recall_table(table.as_bytes()).unwrap();
     let rows: Vec<_> = rows.iter().map(|row| [row.name.as_str(), &row.batches]).collect();
     assert_eq!(rows, [["示例片 5mg", "00481\n00482"], ["示例片 10mg", "A1、A2\nA3"]]);
@@ -68,5 +70,21 @@ fn a_table_has_one_entry_for_each_medicine() {
         ["Name,Quantity\nExamplol,1\n", "Name,Lot,Expiry\nExamplol,A1,A2,2031-05\n", "Name,Lot\nExamplol,2.5E+11\n"]
     {
         assert!(read_recall_table(wrong.as_bytes()).is_err(), "{wrong}");
+    }
+}
+
+#[test]
+fn a_remark_about_batches_is_a_question() {
+    let rows = read_recall_table("药品名称\t批号\t备注\n示例片\tA1\t已停售\n\tA2\t另含A7\n".as_bytes()).unwrap();
+    assert_eq!(read(&rows[0].batches), "A1 A2 ?A7");
+}
+
+#[test]
+fn two_columns_for_the_ends_of_a_range_are_not_read_as_two_batches() {
+    for head in
+        ["起始批号,截止批号", "批号(起),批号(止)", "Lot from,Lot to", "Batch (first),Batch (last)", "批号起,批号止"]
+    {
+        let rows = read_recall_table(format!("Name,{head}\nExamplol,A1,A9\n,B1,\n,C1,C1\n").as_bytes()).unwrap();
+        assert_eq!(read(&rows[0].batches), "A1~A9 B1 C1", "{head}");
     }
 }

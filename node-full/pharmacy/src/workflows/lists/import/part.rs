@@ -5,6 +5,7 @@ use super::{
     plan::{OutcomeCounts, RowOutcome},
 };
 use medproof_core::{
+    coverage::gs1_lot,
     hash::Digest,
     identity::{Lot, PackId, Serial},
     info::ProductInfo,
@@ -201,7 +202,8 @@ impl ImportChunkBuilder<'_> {
         }
         let listed = self.list.lots.get(list_index)?;
         let product = self.product(listed.product)?;
-        let (lot, expiry) = (listed.lot.as_str().to_owned(), listed.expiry.map(written_day));
+        let lot = self.list.printed_lots.get(&list_index).map_or(listed.lot.as_str(), String::as_str).to_owned();
+        let expiry = listed.expiry.map(written_day);
         let is_again = !self.seen.insert((true, list_index));
         let quantity = self.list.quantities.get(&list_index).copied();
         let stock = self.stock.remove(&list_index).unwrap_or_default();
@@ -266,7 +268,8 @@ impl ImportChunk {
                 .transpose()?;
             let place =
                 list.products.get(product).map(|_| product).ok_or_else(|| serial_error(ListCode::NoProduct, &lot))?;
-            let lot = Lot::new(&lot).map_err(|_| serial_error(ListCode::Lot, &lot))?;
+            list.printed_lots.extend(Lot::new(&lot).is_err().then(|| (list.lots.len(), lot.clone())));
+            let lot = gs1_lot(&lot).map_err(|_| serial_error(ListCode::Lot, &lot))?;
             if stock.is_empty() {
                 stock.extend(quantity.map(|quantity| StockEntry { row, quantity, unit: None, location: None }));
             }

@@ -110,8 +110,13 @@ impl ImportPlan {
             plan.codes.push(code);
             plan.products.push(outcome_or_record_error(found, product.row, &mut errors));
         }
-        for lot in &plan.list.lots {
+        for (position, lot) in plan.list.lots.iter().enumerate() {
+            // An issuer's own number goes into barcodes.
+            let unfit = plan.list.printed_lots.get(&position).filter(|_| !plan.is_outside(lot.product));
             let found = match (plan.products.get(lot.product), plan.codes.get(lot.product)) {
+                _ if unfit.is_some() => Err(ListError::new(ListCode::Lot)
+                    .with("column", "lot")
+                    .with("found", unfit.map_or("", String::as_str))),
                 (Some(RowOutcome::Refused), _) | (None, _) | (_, None) => Ok(RowOutcome::Refused),
                 (Some(product), Some(code)) => match context.date_to_correct(lot, code)? {
                     Some((previous, note)) => {

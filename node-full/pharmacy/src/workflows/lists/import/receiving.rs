@@ -253,7 +253,13 @@ impl ImportPlan {
             self.list.products.get(lot.product)?.info.as_ref().filter(|_| is_new || self.is_outside(lot.product));
         let line = DeliveryLine {
             code: product_text(self.codes.get(lot.product)?),
-            lot: Some(lot.lot.as_str().to_owned()),
+            lot: Some(
+                self.list
+                    .printed_lots
+                    .get(&self.lot_position(entry)?)
+                    .map_or(lot.lot.as_str(), String::as_str)
+                    .to_owned(),
+            ),
             expiry: lot.expiry.map(format_day),
             medicine: info.map(details),
             ..DeliveryLine::default()
@@ -279,11 +285,15 @@ impl ImportPlan {
         })
     }
 
+    fn lot_position(&self, entry: Entry) -> Option<usize> {
+        match entry {
+            Entry::Pack(at) => self.list.packs.get(at)?.lot,
+            Entry::Quantity(at) => Some(self.quantities.get(at)?.lot),
+        }
+    }
+
     fn lot_of(&self, entry: Entry) -> Option<(&medproof_lists::ListedLot, RowOutcome)> {
-        let position = match entry {
-            Entry::Pack(at) => self.list.packs.get(at)?.lot?,
-            Entry::Quantity(at) => self.quantities.get(at)?.lot,
-        };
+        let position = self.lot_position(entry)?;
         self.list.lots.get(position).zip(self.lots.get(position).copied())
     }
 
