@@ -156,6 +156,7 @@ pub struct HospitalRecord {
     #[uniffi(default = false)]
     pub split: bool,
     /// The cause of the hospital's own recall notice for the batch: 1 to 8, or 0 if it states none.
+    /// 255 means that the hospital cannot tell whether a recall covers the item.
     #[uniffi(default = None)]
     pub recall_reason: Option<u8>,
     /// The expiry date, if the hospital shortened it.

@@ -58,6 +58,10 @@ pub(super) fn details(output: &Printer, found: Value) -> Result<CommandOutput> {
         lines.push(output.phrase("letter.decide", &[("id", &letter.id)]));
     }
     lines.extend(patients.into_iter().flat_map(|patients| totals(output, patients)));
+    let is_unfinished = patients.is_some_and(|it| it.reached < it.patients || it.without_patient > 0);
+    lines.extend(
+        (letter.status == LetterStatus::Closed && is_unfinished).then(|| output.phrase("letter.closed-early", &[])),
+    );
     lines.extend(
         patients.filter(|it| it.patients > 0).map(|_| output.phrase("letter.list-patients", &[("id", &letter.id)])),
     );

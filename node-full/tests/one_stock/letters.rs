@@ -72,7 +72,7 @@ fn letter(lines: Value) -> Value {
     Value::from_iter([("issuer", json!("Example Pharma")), ("severity", json!(2)), ("lines", lines)])
 }
 
-fn counted(product: u32, lot: &str, medicine: &Value) -> Value {
+pub(super) fn counted(product: u32, lot: &str, medicine: &Value) -> Value {
     json!({ "code": gtin(product), "lot": lot, "expiry": calendar::expiry_date(), "quantity": 5, "medicine": medicine })
 }
 
@@ -230,7 +230,7 @@ async fn a_preview_reads_labelled_serials_and_offers_a_misspelt_medicine() {
     let staff = Staff::of(&node, HOSPITAL);
     staff.receive(json!([counted(1, "A1", &tablets("Examplol"))])).await;
     let text = "SN:102, (21)103 and 104.\n追溯码：81234 56000 00000 00025";
-    let lines = json!([{ "medicine": "3:8123456", "scope": "serials", "text": text }, { "medicine": "Exemplol", "text": "a1" }]);
+    let lines = json!([{ "medicine": "3:8123456", "scope": "serials", "text": text }, { "medicine": "Exemplal", "text": "a1" }]);
     let preview = staff.post("/v1/recalls/preview", letter(lines)).await;
     assert_eq!(
         preview["lines"][0]["matches"]["unknown_batches"],
@@ -256,7 +256,8 @@ async fn untidy_fields_still_reach_their_goods_and_patients() {
     assert_eq!(staff.try_batch(&gtin(2), "A1").await, "node.stock.similar-medicine");
     staff.letter(json!({ "medicine": gtin(1), "scope": "serials", "text": "4308 3414, xy92" })).await;
     assert_eq!(staff.units(&gtin(1), "usable").await, 0);
-    let unknown = letter(json!([{ "medicine": "PL 12345/0001", "text": "A1" }]));
+    staff.refusal(LETTERS, letter(json!([{ "medicine": "PL 12345/0001", "text": "A1" }]))).await;
+    let unknown = letter(json!([{ "medicine": "Otherine, PL 12345/0001", "text": "A1" }]));
     assert_eq!(warnings(&staff.send(LETTERS, &unknown).await), "unknown-product");
 }
 

@@ -163,7 +163,9 @@ test("records from other systems show on the batch's page and on the patient's p
 test("a pharmacist decides on a similar batch and on a pack size that arrives later", async (t) => {
   await call("/v1/goods-in", { lines: [counted(LARGE_PACK, "V2601")], confirmed: true, ask_later: true });
   const page = await open(t, "/stock?tab=tasks");
-  await row(page, "does a recall letter cover batch V2601 too?").getByRole("link", { name: "Open the letter" }).click();
+  await row(page, "about this product, with batches such as V2601?")
+    .getByRole("link", { name: "Open the letter" })
+    .click();
   const largePack = page.locator(".letter-medicine", { hasText: "30片/盒" });
   for (const [decision, usable] of [
     ["Rule out", 150],
@@ -212,11 +214,14 @@ test("closing releases nothing, extending reopens, and only lifting releases", a
 });
 
 test("a scan starts a line, and the other pack size is offered", async (t) => {
-  const page = await open(t, "/recalls");
+  const page = await open(t, "/");
+  await page.locator('a[href$="#/recalls"]').first().click();
   await click(page, "Enter a recall letter");
   await fill(page, { "Issued by": "Example Pharma" });
   await scan(page, gs1(VALSARTAN, "V2601"));
   await row(page, /V2601.*medicine not certain/).waitFor();
+  await page.evaluate(() => history.back());
+  await page.getByRole("button", { name: /^Stay/ }).click();
   await press(page.locator(".letter-medicine", { hasText: "30片/盒" }), "Include");
   await confirm(page, "Record and block");
   await heading(page, "Recall: Valsartan 0.25 g, batch V2601");

@@ -6572,7 +6572,7 @@ export interface components {
         };
         /** @description A change to a letter. */
         LetterChange: {
-            /** @description The user. Empty if the node followed a lifting on the ledger. */
+            /** @description The user. Empty if the node made the change. */
             by: string;
             /** @description The reason, the new class, the product code or the number of added lines. */
             detail: string;
@@ -6585,7 +6585,7 @@ export interface components {
             time_ms: number;
         };
         /** @description The kind of a change to a letter. */
-        LetterChangeKind: "extended" | "raised" | "included" | "excluded" | "closed" | "lifted";
+        LetterChangeKind: "extended" | "raised" | "included" | "excluded" | "closed" | "lifted" | "reopened";
         /** @description A letter with its current effect. */
         LetterDetails: {
             /** @description The letter. */
@@ -6727,6 +6727,11 @@ export interface components {
             batches: components["schemas"]["MatchedBatch"][];
             /** @description The products that it is about, may be about, or resembles. */
             medicines: components["schemas"]["MatchedMedicine"][];
+            /**
+             * Format: uint64
+             * @description The member's packs that it recalls by their serials, and that are still on a shelf.
+             */
+            uncollected_serials: number;
             /** @description The named batches, and serials as `SN:…`, that nobody has received or released. They may be mistyped. */
             unknown_batches: string[];
         };

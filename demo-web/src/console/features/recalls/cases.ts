@@ -7,7 +7,7 @@ import type { Language } from "../../i18n/language.js";
 import { translator } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { loadRecallRows, type Order, orderOf, READ_PROGRESS, type RecallRow, scopeOf } from "./api.js";
-import { summarise, summariseOwn, type Summary } from "./counts.js";
+import { sum, summarise, summariseOwn, type Summary } from "./counts.js";
 import { rowMedicine, scopeName } from "./labels.js";
 import { coveredBatch, type LetterDetails, letterLoader, loadLetters, stateOf } from "./letters/api.js";
 import { letterName, summaryName } from "./letters/labels.js";
@@ -80,7 +80,13 @@ function letterCase(details: LetterDetails, rows: RecallRow[], user: User, langu
       : undefined,
     unreached: patients && isOpen ? patients.patients - patients.reached : 0,
   };
-  const own = { ...summariseOwn({ holders }, user.member), ...ofPatients };
+  const serials = sum(details.matches.map((line) => line.uncollected_serials));
+  const withSerials = (batches: Summary): Summary => ({
+    ...batches,
+    open: batches.open + serials,
+    total: batches.total + serials,
+  });
+  const own = { ...withSerials(summariseOwn({ holders }, user.member)), ...ofPatients };
   return {
     name: letterName(details, language),
     path: paths.letter(letter.id),
@@ -89,7 +95,7 @@ function letterCase(details: LetterDetails, rows: RecallRow[], user: User, langu
     isLetter: true,
     progress:
       user.may(READ_PROGRESS) && rows.every(({ progress }) => progress)
-        ? { own, all: { ...summarise(holders), ...((patients || rows.length > 1) && ofPatients) } }
+        ? { own, all: { ...withSerials(summarise(holders)), ...((patients || rows.length > 1) && ofPatients) } }
         : undefined,
     toTrace: patients && isOpen ? patients.without_patient : 0,
   };

@@ -58,5 +58,11 @@ function totalQuantity(doses: Recipient["doses"], language: Language): string {
     const { value, unit } = record?.quantity ?? record?.doseQuantity ?? {};
     if (value !== undefined) totals.set(unit, (totals.get(unit) ?? 0) + value);
   }
-  return printable([...totals].map(([unit, value]) => formatRecorded(value, unit, language)).join(" + "));
+  return printable(
+    [...totals]
+      .map(([unit, value]) =>
+        value === 0 ? translate(MESSAGES.allReturned, language) : formatRecorded(value, unit, language),
+      )
+      .join(" + "),
+  );
 }

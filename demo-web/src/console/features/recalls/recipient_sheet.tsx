@@ -42,7 +42,7 @@ export function RecipientSheet({
         { title: t("phone"), kind: "whole", text: ({ patient }) => phoneOf(patient) },
         { title: t("givenGoods"), text: goods },
         { title: t("lastDispensed"), kind: "whole", text: lastDispensed },
-        { title: common("status"), text: (row) => callStatus(row, language) },
+        { title: common("status"), kind: "whole", text: (row) => callStatus(row, language) },
         { title: t("callNotes") },
       ]}
       notes={[...gaps, t("confidential")]}

@@ -152,8 +152,8 @@ export const TASK_MESSAGES = defineMessages({
   saved: ["Your answer is saved", "核实结果已保存"],
   "possible-recall": ["Possibly recalled", "可能涉及召回"],
   "possible-recall.task": [
-    "{name} ({code}): does a recall letter cover batch {lot} too?",
-    "{name}（{code}）：召回函是否也涉及批号 {lot}？",
+    "{name} ({code}): is a recall letter about this product, with batches such as {lot}?",
+    "{name}（{code}）：该品种是否为召回函所指的药品（批号 {lot} 等）？",
   ],
   "possible-recall.advice": [
     "It has the letter's name or approval number, and is blocked until you decide.",

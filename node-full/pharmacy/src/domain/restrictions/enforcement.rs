@@ -94,7 +94,7 @@ pub(crate) async fn enforce_letter(submitter: Submitter<'_>, member: MemberId, l
     .await
 }
 
-/// Quarantines the packs that a letter recalls by their serials, and publishes the letter of an issuer or regulator.
+/// Quarantines or marks the packs that a letter recalls by their serials, and publishes the letter of an issuer or regulator.
 async fn enforce_packs_and_orders(
     submitter: Submitter<'_>,
     member: MemberId,
@@ -109,8 +109,12 @@ async fn enforce_packs_and_orders(
     }
     let _guard = node.db().mutex(NoticeRelease::PENDING.name(), &member).lock_owned().await;
     let mut is_done = true;
-    for packs in block_in_place(|| recalled_packs(node, member, &letter.id))?.chunks(holds::BATCH_SIZE) {
+    let packs = block_in_place(|| recalled_packs(node, member, &letter.id))?;
+    for packs in packs.chunks(holds::BATCH_SIZE) {
         is_done &= holds::quarantine(submitter, member, packs, Hold::Notice).await?;
+    }
+    if is_done {
+        publication::mark_serials(submitter, member, &packs).await?;
     }
     Ok(is_done)
 }
@@ -159,6 +163,7 @@ impl Job for NoticeRelease<'_> {
                 || is_recalled(node, index, &(*member, pack.product.clone(), leaf.lot))?)
         };
         let is_done = holds::release(self.0, *member, is_pack_recalled).await?;
+        publication::unmark_serials(self.0, *member, is_pack_recalled).await?;
         for batch in publication::published(node, *member)? {
             if !is_recalled(node, &LedgerIndex::new(&node.view()), &batch)? {
                 publication::withdraw(self.0, &batch).await?;

@@ -124,7 +124,8 @@ impl<'a> Matcher<'a> {
         for key in keys {
             for entry in store::lines_with(index.view(), *member, key.clone())? {
                 lines.extend(
-                    (!is_decided(index, *member, (&entry.line, &key), &goods.products)?).then_some((entry, false)),
+                    (!is_decided(index, *member, (&entry.line, &key), &goods.products, goods.info.as_ref())?)
+                        .then_some((entry, false)),
                 );
             }
         }

@@ -8,12 +8,14 @@ use super::{
     },
     matching::Matcher,
     types::Publication,
+    usability::{Restriction, Usability},
 };
 use medproof_basics::{db::Table, error::Result};
 use medproof_core::{
     hash::Digest,
-    identity::{Lot, MemberId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode},
     leaf::{Leaf, State},
+    state::Path,
 };
 use medproof_ledger::{
     index::{LedgerIndex, StockStatus},
@@ -45,7 +47,7 @@ pub(super) async fn publish(
         node.db().write(*member, |tx| PUBLISHED.insert(tx, &key, &()))?;
     }
     // The packs come first, because their patients are at risk.
-    set_marks(submitter, &key, true).await?;
+    send_marks(submitter, *member, &block_in_place(|| dispensed(node, &key, false))?, true).await?;
     if needs_report(node, &LedgerIndex::new(&node.view()), &key)? {
         let act = Act::LotReport(LotReport { product: product.clone(), lot: lot.clone(), severity, reason });
         holds::send(submitter, *member, &EventBody::new(Digest::ZERO, act)).await?;
@@ -53,15 +55,48 @@ pub(super) async fn publish(
     Ok(())
 }
 
-/// Reverses [`publish`].
+/// Reverses [`publish`], except for the packs that are also recalled by their serials.
 pub(super) async fn withdraw(submitter: Submitter<'_>, key: &Batch) -> Result {
     let (member, product, lot) = key.clone();
-    set_marks(submitter, key, false).await?;
-    if LedgerIndex::new(&submitter.node.view()).recall_reports(&product, &lot)?.of_member(member).is_some() {
+    let node = submitter.node;
+    let serials = Usability::new(node, LedgerIndex::new(&node.view()), member).recalled_serials(&product)?;
+    let (kept, lifted): (Vec<_>, Vec<_>) = block_in_place(|| dispensed(node, key, true))?
+        .into_iter()
+        .partition(|it| serials.find(&it.pack.serial).is_some_and(Restriction::is_recall));
+    remember_marks(node, member, &kept)?;
+    send_marks(submitter, member, &lifted, false).await?;
+    if LedgerIndex::new(&node.view()).recall_reports(&product, &lot)?.of_member(member).is_some() {
         let act = Act::LotReportWithdraw(LotHold { product, lot, reason: HoldReason::Cleared });
         holds::send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
     }
-    submitter.node.db().write(member, |tx| PUBLISHED.remove(tx, key))
+    node.db().write(member, |tx| PUBLISHED.remove(tx, key))
+}
+
+/// Marks the member's dispensed packs among those that a letter recalls by their serials.
+pub(super) async fn mark_serials(submitter: Submitter<'_>, member: MemberId, packs: &[PackId]) -> Result {
+    let node = submitter.node;
+    if !node.supports(number::LOT_REPORT)? {
+        return Ok(());
+    }
+    let unmarked = block_in_place(|| dispensed_among(node, member, packs, false))?;
+    remember_marks(node, member, &unmarked)?;
+    send_marks(submitter, member, &unmarked, true).await
+}
+
+/// Reverses [`mark_serials`] for the packs that are no longer recalled.
+pub(super) async fn unmark_serials(
+    submitter: Submitter<'_>,
+    member: MemberId,
+    is_recalled: impl Fn(&LedgerIndex<'_>, &PackId) -> Result<bool>,
+) -> Result {
+    let node = submitter.node;
+    let mut packs = Vec::new();
+    for key in MARKED.under(&node.view(), &member).keys() {
+        let (_, pack) = key?;
+        packs.extend((!is_recalled(&LedgerIndex::new(&node.view()), &pack)?).then_some(pack));
+    }
+    send_marks(submitter, member, &dispensed_among(node, member, &packs, true)?, false).await?;
+    node.db().write(member, |tx| packs.into_iter().try_for_each(|pack| MARKED.remove(tx, &(member, pack))))
 }
 
 /// Lists the batches that this node has begun to publish for the member.
@@ -129,11 +164,18 @@ fn needs_report(node: &Node, index: &LedgerIndex<'_>, (member, product, lot): &B
     Ok(is_in_date && reports.of_member(*member).is_none() && reports.open().count() < RecallReports::MAX_LEN)
 }
 
-async fn set_marks(submitter: Submitter<'_>, key: &Batch, is_recalled: bool) -> Result {
-    for packs in block_in_place(|| dispensed(submitter.node, key, !is_recalled))?.chunks(holds::BATCH_SIZE) {
+fn remember_marks(node: &Node, member: MemberId, packs: &[EventPackRef]) -> Result {
+    if packs.is_empty() {
+        return Ok(());
+    }
+    node.db().write(member, |tx| packs.iter().try_for_each(|it| MARKED.insert(tx, &(member, it.pack.clone()), &())))
+}
+
+async fn send_marks(submitter: Submitter<'_>, member: MemberId, packs: &[EventPackRef], is_recalled: bool) -> Result {
+    for packs in packs.chunks(holds::BATCH_SIZE) {
         let fields = PackRecall { items: EventItems { packs: packs.to_vec(), ..EventItems::new(Capacity::Holder) } };
         let act = if is_recalled { Act::PackRecall(fields) } else { Act::PackRecallLift(fields) };
-        holds::send(submitter, key.0, &EventBody::new(Digest::ZERO, act)).await?;
+        holds::send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
     }
     Ok(())
 }
@@ -147,19 +189,41 @@ fn dispensed(node: &Node, (member, product, lot): &Batch, is_marked: bool) -> Re
     if !stock.iter().any(|row| row.member == *member && row.standing == StockStatus::Dispensed) {
         return Ok(packs);
     }
-    let wanted = if is_marked { State::Recalled } else { State::Dispensed };
-    index.each_pack(product, std::slice::from_ref(lot), |path, leaf| {
-        if matches!(index.stored_leaf(path)?, Some(Leaf::Pack(stored)) if stored.state == wanted.into())
-            && let holder = index.pack_whereabouts(path, leaf)?
-            && holder.member == *member
-            && let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name)
-        {
-            packs.push(EventPackRef { pack, salt: Some(holder.salt) });
-        }
+    index.each_pack(product, std::slice::from_ref(lot), |path, _| {
+        packs.extend(if_dispensed(&index, *member, path, is_marked)?);
         Ok(())
     })?;
     Ok(packs)
 }
 
+fn dispensed_among(node: &Node, member: MemberId, packs: &[PackId], is_marked: bool) -> Result<Vec<EventPackRef>> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    packs
+        .iter()
+        .filter_map(|pack| if_dispensed(&index, member, &index.paths().pack(pack), is_marked).transpose())
+        .collect()
+}
+
+fn if_dispensed(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    path: &Path,
+    is_marked: bool,
+) -> Result<Option<EventPackRef>> {
+    let wanted = if is_marked { State::Recalled } else { State::Dispensed };
+    if matches!(index.stored_leaf(path)?, Some(Leaf::Pack(stored)) if stored.state == wanted.into())
+        && let Some(Leaf::Pack(leaf)) = index.leaf(path)?
+        && let holder = index.pack_whereabouts(path, &leaf)?
+        && holder.member == member
+        && let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name)
+    {
+        return Ok(Some(EventPackRef { pack, salt: Some(holder.salt) }));
+    }
+    Ok(None)
+}
+
+/// The packs that are marked for their serials.
+const MARKED: Table<(MemberId, PackId), ()> = Table::new("serial-marked");
 /// The batches whose report and marks this node must withdraw once they are no longer recalled.
 const PUBLISHED: Table<Batch, ()> = Table::new("notice-published");

@@ -19,7 +19,7 @@ use medproof_basics::{
     messages::{self, Language},
 };
 use medproof_core::{
-    coverage::{Coverage, LotKey, RecallScope, gs1_lot},
+    coverage::{Coverage, LotKey, RecallScope, gs1_lot, serial_key},
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
     leaf::{Leaf, MemberState, RecordedProduct, State, StateCode},
 };
@@ -72,7 +72,7 @@ pub enum Restriction {
     },
 }
 
-/// The restrictions of single packs, by their serials in upper case.
+/// The restrictions of single packs, by the keys of their serials.
 #[derive(Default)]
 pub(crate) struct RecalledSerials(HashMap<String, Restriction>);
 
@@ -82,7 +82,7 @@ impl RecalledSerials {
     }
 
     pub(crate) fn find(&self, serial: &Serial) -> Option<&Restriction> {
-        self.0.get(&serial.as_str().to_ascii_uppercase())
+        self.0.get(&serial_key(serial))
     }
 }
 
@@ -143,7 +143,7 @@ impl<'a> Usability<'a> {
         for (entry, is_named) in self.matcher().lines(&self.matcher().goods(product, None)?)? {
             let restriction = if is_named { Restriction::Notice(entry.letter) } else { Restriction::SimilarMedicine };
             for serial in entry.line.serials() {
-                serials.0.entry(serial.as_str().to_ascii_uppercase()).or_insert_with(|| restriction.clone());
+                serials.0.entry(serial_key(&serial)).or_insert_with(|| restriction.clone());
             }
         }
         Ok(serials)

@@ -5,12 +5,10 @@ import { randomKey, type Schema } from "../../../api/client.js";
 /** A line in the dialog. It keeps the input for every scope, so that trying another scope loses nothing. */
 export interface DraftLine extends Required<Schema<"NewLetterLine">> {
   key: string;
-  /** Possibly covered products that still need an answer. The node stops asking about a name once a code is chosen. */
-  unanswered: string[];
 }
 
 /** The changes that forget all decisions about a line's medicine. */
-export const NO_DECISIONS: Partial<DraftLine> = { products: [], excluded: [], unanswered: [] };
+export const NO_DECISIONS: Partial<DraftLine> = { products: [], excluded: [] };
 
 /** Starts a line. */
 export const newLine = (line: Partial<DraftLine> = {}): DraftLine => ({
@@ -19,7 +17,6 @@ export const newLine = (line: Partial<DraftLine> = {}): DraftLine => ({
   maker: "",
   products: [],
   excluded: [],
-  unanswered: [],
   scope: "batches",
   text: "",
   lot: null,
@@ -44,7 +41,7 @@ export const takesText = (scope: DraftLine["scope"]): scope is "batches" | "pref
   scope !== "expiry" && scope !== "made-so-far" && scope !== "all";
 
 /** Empties the fields that the line's scope does not use. */
-export function toRequest({ key: _key, unanswered: _unanswered, ...line }: DraftLine): Schema<"NewLetterLine"> {
+export function toRequest({ key: _key, ...line }: DraftLine): Schema<"NewLetterLine"> {
   const { scope } = line;
   return {
     ...line,
@@ -64,20 +61,7 @@ export function decide(
   isIncluded: boolean,
 ): Partial<DraftLine> {
   const others = (codes: string[]): string[] => [...new Set(codes)].filter((code) => code !== product);
-  if (!isIncluded)
-    return {
-      products: others(line.products),
-      excluded: [...others(line.excluded), product],
-      unanswered: others(line.unanswered),
-    };
-  const possible = preview.matches.medicines.filter(({ relation }) => relation === "possible");
-  return {
-    products: [...others(preview.line.products), product],
-    excluded: others(line.excluded),
-    unanswered: others([...line.unanswered, ...possible.map((medicine) => medicine.product)]),
-  };
+  return isIncluded
+    ? { products: [...others(preview.line.products), product], excluded: others(line.excluded) }
+    : { products: others(line.products), excluded: [...others(line.excluded), product] };
 }
-
-/** Returns true if a product was possibly covered, and would now stay usable without anybody's decision. */
-export const needsAnswer = (line: DraftLine, { product, relation }: Schema<"MatchedMedicine">): boolean =>
-  relation === "offered" && line.unanswered.includes(product);

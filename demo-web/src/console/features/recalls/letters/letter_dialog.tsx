@@ -8,6 +8,7 @@ import { api, body } from "../../../api/client.js";
 import { useUser } from "../../../auth/user.js";
 import { ErrorAlert } from "../../../components/error_alert.js";
 import { FormDialog } from "../../../components/form_dialog.js";
+import { LeaveGuard } from "../../../components/leave_guard.js";
 import { COMMON } from "../../../i18n/common.js";
 import { useMessages } from "../../../i18n/messages.js";
 import { FORM_MESSAGES } from "../messages.js";
@@ -73,6 +74,7 @@ export function LetterDialog({ letter, firstLine, head, onClose }: LetterDialogP
       onScan={scan.mutate}
       onClose={() => onClose(saved.current)}
     >
+      {state !== "empty" && !isBusy && <LeaveGuard />}
       <Flex vertical gap="small" className="spaced" onKeyDown={preventImplicitSubmit}>
         {!letter && <HeadFields kinds={kinds} kind={kind} />}
         <TableInput text={table} onText={setTable} onLines={add} />

@@ -1,10 +1,10 @@
-import { Alert, Button, Flex, Radio, Typography } from "antd";
+import { Alert, Button, Flex, Radio } from "antd";
 import type { ReactNode } from "react";
 import { printable } from "../../../../shared/printable.js";
 import type { Schema } from "../../../api/client.js";
 import { useLanguage } from "../../../i18n/language.js";
 import { useMessages } from "../../../i18n/messages.js";
-import { decide, needsAnswer } from "./draft.js";
+import { decide } from "./draft.js";
 import { joinList, rulesText } from "./labels.js";
 import type { LineProps } from "./line_fields.js";
 import { LineMatches } from "./line_matches.js";
@@ -22,9 +22,9 @@ export function LinePreview({
   const language = useLanguage();
   const { questions, remarks, stated_count: stated, matches } = preview;
   const { rules, products } = preview.line;
-  const isCountEqual = stated === rules.length && rules.every(({ kind }) => kind === "batch");
-  const actions = (medicine: Schema<"MatchedMedicine">): ReactNode => {
-    const { product, relation } = medicine;
+  const isCountable = rules.every(({ kind }) => kind === "batch");
+  const isCountEqual = isCountable && stated === rules.length;
+  const actions = ({ product, relation }: Schema<"MatchedMedicine">): ReactNode => {
     const button = (answer: "include" | "exclude"): ReactNode => (
       <Button
         size="small"
@@ -35,12 +35,11 @@ export function LinePreview({
       </Button>
     );
     // A linked code follows its medicine, and cannot be ruled out by itself.
-    const mayExclude = relation === "possible" || products.includes(product) || needsAnswer(line, medicine);
+    const mayExclude = relation === "possible" || products.includes(product);
     return (
       <>
         {relation !== "named" && button("include")}
         {mayExclude && button("exclude")}
-        {needsAnswer(line, medicine) && <Typography.Text type="danger">{t("decideToo")}</Typography.Text>}
       </>
     );
   };
@@ -54,7 +53,7 @@ export function LinePreview({
       )}
       {stated !== null && (
         <Alert
-          type={isCountEqual ? "info" : "warning"}
+          type={isCountable && !isCountEqual ? "warning" : "info"}
           showIcon
           title={t(isCountEqual ? "countEqual" : "countDiffers", { stated, read: rules.length })}
         />

@@ -151,6 +151,7 @@ export const MESSAGES = defineMessages({
   "change.included": ["Included {code}", "纳入品种 {code}"],
   "change.excluded": ["Ruled out {code}", "排除品种 {code}"],
   "change.closed": ["Closed: {detail}", "结案：{detail}"],
+  "change.reopened": ["Reopened, because a new record names a patient", "新增涉及患者的用药记录，已自动重新开启"],
   "change.lifted": ["Lifted: {detail}", "解除：{detail}"],
 });
 
@@ -210,7 +211,6 @@ export const ENTRY_MESSAGES = defineMessages({
     "原文写明共 {stated} 批，识别出批号和区间 {read} 项，请核对是否有遗漏。",
   ],
   remarks: ["Left out: {text}", "已略去：{text}"],
-  decideToo: ["Decide on this one too", "请一并判定"],
   "state.empty": ["Enter a medicine and its batches to see the preview.", "填写药品和批号后，将显示涉及的库存和患者。"],
   "state.unread": ["Read the pasted table, or delete it.", "粘贴的表格尚未识别，请点击“识别表格”或将其清空。"],
   "state.checking": ["Checking stock and patients…", "正在核对库存和患者……"],

@@ -1,7 +1,7 @@
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { api, body, Refusal, type Schema } from "../../../api/client.js";
 import { useDebounced } from "../../../components/debounce.js";
-import { type DraftLine, isBlank, needsAnswer, toRequest } from "./draft.js";
+import { type DraftLine, isBlank, toRequest } from "./draft.js";
 
 /** The node's latest reading of a draft. */
 export interface LivePreview {
@@ -33,13 +33,11 @@ export function usePreview(head: Pick<Schema<"NewRecallLetter">, "kind" | "date"
     gcTime: 0,
   });
   const lines = new Map(data?.keys.map((key, index) => [key, keys.includes(key) ? data.lines[index] : undefined]));
-  const isOpen = (line: DraftLine): boolean | undefined =>
-    lines.get(line.key)?.matches.medicines.some((medicine) => needsAnswer(line, medicine));
   const findState = (): LivePreview["state"] => {
     if (keys.length === 0) return "empty";
     if (error) return "failed";
     if (!data || isPlaceholderData) return "checking";
-    return data.is_ready && !filled.some(isOpen) ? "ready" : "unsettled";
+    return data.is_ready ? "ready" : "unsettled";
   };
   const state = findState();
   return {

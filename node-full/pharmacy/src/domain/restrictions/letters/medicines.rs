@@ -41,20 +41,30 @@ impl<'a> MedicineFinder<'a> {
         let stated = stated.iter().filter_map(|(name, text)| super::optional_text(name, text).transpose());
         let medicine = stated.collect::<std::result::Result<Vec<_>, _>>()?.join(", ");
         let excluded = self.parse_codes(&new.excluded)?;
-        let mut products = self.parse_codes(&new.products)?;
+        let chosen = self.parse_codes(&new.products)?;
+        let mut products = BTreeSet::new();
         let mut keys = BTreeSet::new();
-        let is_chosen = !products.is_empty();
         for text in [&new.medicine, &new.number].into_iter().flat_map(|text| parts(text)) {
             let codes = codes_in(text)?;
             keys.extend(medicine_keys::of_number(text).into_iter().filter(|_| codes.is_empty()));
-            products.extend(self.parse_codes(&codes)?.into_iter().filter(|_| !is_chosen));
+            products.extend(self.parse_codes(&codes)?);
         }
-        if !is_chosen {
-            products.extend(self.with_keys(&keys)?);
-        }
-        if products.is_empty() || !(is_chosen || self.is_any_known(&products)?) {
-            keys.extend(medicine_keys::of_name(&new.medicine).into_iter().filter(|_| !is_number(&new.medicine)));
+        let by_number = &self.with_keys(&keys)? - &products;
+        products.extend(by_number.iter().cloned());
+        let names = stated_names(new);
+        // A mistyped number may belong to another medicine, or to none. Then a pharmacist chooses.
+        if !names.is_empty() && self.name_keys(&products)?.is_disjoint(&names) {
+            if !self.with_keys(&names)?.is_empty() {
+                products = &products - &by_number;
+            }
             products.extend(self.by_name(new)?);
+            keys.extend(names);
+        } else if products.is_empty() && chosen.is_empty() && !keys.is_empty() && !is_ndc(&medicine) {
+            // Many products have no approval number on record, and a barcode has none.
+            return Err(invalid::value("medicine", &medicine, "invalid.letter-number"));
+        }
+        if !chosen.is_empty() {
+            products = chosen;
         }
         products.retain(|product| !excluded.contains(product));
         // A licence covers every pack size.
@@ -80,7 +90,7 @@ impl<'a> MedicineFinder<'a> {
         for key in &line.keys {
             for product in self.with_keys([key])? {
                 let linked = links::products(&self.index, self.member, &product)?;
-                if !is_decided(&self.index, self.member, (line, key), &linked)? {
+                if !is_decided(&self.index, self.member, (line, key), &linked, None)? {
                     found.extend(linked);
                 }
             }
@@ -121,6 +131,17 @@ impl<'a> MedicineFinder<'a> {
         Ok(line.batches().filter_map(|lot| by_batch.get(&(&lot).into())).flatten().cloned().collect())
     }
 
+    /// Returns the keys of the products that have one of the line's batches and, but for a typing mistake, its name.
+    pub(super) fn corrected_names(&self, new: &NewLetterLine, line: &LetterLine) -> Result<BTreeSet<String>> {
+        let stated = stated_names(new);
+        if stated.is_empty() || !line.products.is_empty() {
+            return Ok(BTreeSet::new());
+        }
+        let mut keys = self.name_keys(&self.with_batches(line)?)?;
+        keys.retain(|key| stated.iter().any(|name| strsim::osa_distance(name, key) == 1));
+        Ok(keys)
+    }
+
     pub(crate) fn info(&self, product: &ProductCode) -> Result<Option<ProductInfo>> {
         own::info(&self.index, self.member, product)
     }
@@ -130,10 +151,6 @@ impl<'a> MedicineFinder<'a> {
             return Err(invalid::parameter("products").because("invalid.stock-lines").with("max", MAX_PRODUCTS));
         }
         codes.iter().map(|code| Ok(links::canonical(&self.index, &names::product(code.trim())?)?)).collect()
-    }
-
-    fn is_any_known(&self, products: &BTreeSet<ProductCode>) -> Result<bool> {
-        products.iter().try_fold(false, |is_known, product| Ok(is_known || self.info(product)?.is_some()))
     }
 
     /// Returns the products with exactly the stated name, strength and maker, if they differ only in pack size.
@@ -180,11 +197,13 @@ pub(crate) fn keys_of(product: &ProductCode, info: Option<&ProductInfo>) -> BTre
 }
 
 /// Returns true if the line names or rules out one of a medicine's `codes`, or staff have told it from the line's medicine.
+/// `new_info` describes a medicine that is not on the ledger yet.
 pub(crate) fn is_decided(
     index: &LedgerIndex<'_>,
     member: MemberId,
     (line, key): (&LetterLine, &str),
     codes: &[ProductCode],
+    new_info: Option<&ProductInfo>,
 ) -> Result<bool> {
     let mut is_decided = codes.iter().any(|code| line.excluded.contains(&product_text(code)));
     for (named, code) in line.codes().flat_map(|named| codes.iter().map(move |code| (named.clone(), code))) {
@@ -193,23 +212,30 @@ pub(crate) fn is_decided(
     if is_decided || !key.starts_with(SAME_MAKE) {
         return Ok(is_decided);
     }
-    // Only another pack size is in doubt here. Two approval numbers speak for themselves.
-    let Some(info) = codes.first().map(|code| own::info(index, member, code)).transpose()?.flatten() else {
-        return Ok(true);
-    };
+    let known = codes.first().map(|code| own::info(index, member, code)).transpose()?.flatten();
+    let Some(info) = known.as_ref().or(new_info) else { return Ok(true) };
     let named = line.codes().map(|code| own::info(index, member, &code)).collect::<Result<Vec<_>>>()?;
-    let has_number = |info: &ProductInfo| !info.approval_number.is_empty();
-    Ok(named
-        .iter()
-        .flatten()
-        .all(|named| named.pack_size == info.pack_size || (has_number(named) && has_number(&info))))
+    Ok(!named.iter().flatten().any(|named| may_be_other_pack_size(named, info)))
 }
 
-/// Returns the keys that all pack sizes share: the approval number, and the name with the strength and the maker.
+/// Compares two products of one name. Staff leave details out and shorten the maker, so only a clear difference counts.
+fn may_be_other_pack_size(one: &ProductInfo, other: &ProductInfo) -> bool {
+    let has_maker_of = |one: &ProductInfo, other: &ProductInfo| {
+        links::fold(&one.holder)
+            .contains(&String::from_iter(links::fold(&other.holder).chars().take(MAKER_START_CHARS)))
+    };
+    let [digits, other_digits] = [one, other].map(|info| info.strength.replace(|c: char| !c.is_numeric(), ""));
+    one.pack_size != other.pack_size
+        // Two approval numbers speak for themselves.
+        && (one.approval_number.is_empty() || other.approval_number.is_empty())
+        && (has_maker_of(one, other) || has_maker_of(other, one))
+        && (digits.is_empty() || other_digits.is_empty() || digits == other_digits || links::is_same_strength(one, other))
+}
+
+/// Returns the keys that all pack sizes share: the approval number and the whole name.
 fn licence_keys(info: &ProductInfo) -> Vec<String> {
-    let names = [&info.name_zh, &info.name_en].into_iter().filter(|name| !name.is_empty() && !info.holder.is_empty());
-    let key =
-        |name: &String| links::fold(&format!("{SAME_MAKE}{name}|{}|{}", info.strength, info.holder)).replace('\0', "");
+    let names = [&info.name_zh, &info.name_en].into_iter().filter(|name| !name.is_empty());
+    let key = |name: &String| links::fold(&format!("{SAME_MAKE}{name}")).replace('\0', "");
     names.map(key).chain(medicine_keys::of_number(&info.approval_number)).collect()
 }
 
@@ -223,6 +249,20 @@ fn name_keys(info: &ProductInfo) -> impl Iterator<Item = String> {
     [&info.name_zh, &info.name_en].into_iter().flat_map(|name| medicine_keys::of_name(name))
 }
 
+/// Returns the keys of the names in a line's `medicine`, which may also have numbers.
+fn stated_names(new: &NewLetterLine) -> BTreeSet<String> {
+    let names: Vec<_> =
+        parts(&new.medicine).filter(|part| !is_number(part) && named_products(part).is_empty()).collect();
+    let has_number = names.len() < parts(&new.medicine).count();
+    let name = if has_number { names.first().copied().unwrap_or_default() } else { &new.medicine };
+    medicine_keys::of_name(name).into_iter().collect()
+}
+
+/// Returns true if a text starts like an NDC, which is part of its product's barcode.
+fn is_ndc(text: &str) -> bool {
+    text.starts_with("NDC") || (text.starts_with(|c: char| c.is_ascii_digit()) && text.contains('-'))
+}
+
 fn is_number(text: &str) -> bool {
     !medicine_keys::of_number(text).is_empty() && text.ends_with(|c: char| c.is_numeric() || "号號".contains(c))
 }
@@ -232,9 +272,10 @@ fn codes_in(text: &str) -> std::result::Result<Vec<String>, Problem> {
     if (12..=14).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit()) {
         names::product(text)?;
     }
-    let is_ndc = text.contains('-') && text.len() <= "12345-0678-90".len();
+    let is_ndc = is_ndc(text) && text.len() <= "12345-0678-90".len();
     Ok(named_products(text).iter().filter(|_| !is_ndc).map(product_text).collect())
 }
 
 const SAME_MAKE: &str = "make:";
+const MAKER_START_CHARS: usize = 4;
 const MAX_PRODUCTS: usize = 100;

@@ -101,6 +101,19 @@ pub fn close(node: &Node, caller: &Caller, id: &str, reason: &str) -> Result<Rec
     })
 }
 
+/// Opens a closed letter again, because it has a new patient to call.
+pub(crate) fn reopen(node: &Node, member: MemberId, id: &str) -> Result<(), Problem> {
+    if store::is_closed(&node.view(), member, id)? {
+        update(node, member, id, |_, letter| {
+            if letter.status == LetterStatus::Closed {
+                letter.log(node, "", LetterChangeKind::Reopened, String::new());
+            }
+            Ok(())
+        })?;
+    }
+    Ok(())
+}
+
 /// Lifts a letter and releases what only it has blocked. Also returns whether the ledger already shows that.
 pub async fn lift(
     submitter: Submitter<'_>,
@@ -131,13 +144,14 @@ pub(crate) fn draft(node: &Node, caller: &Caller, new: &NewRecallLetter) -> Resu
     let has_patients = node.roles(caller.member)?.iter().any(|role| CARE_PROVIDERS.contains(role));
     let kind = new.kind.unwrap_or(if has_patients { LetterKind::Notice } else { LetterKind::Recall });
     let time_ms = node.clock().now().0;
+    let read_day = |text| medproof_lists::day(text).map_or_else(|| names::day(text), Ok);
     Ok(RecallLetter {
         id: format!("{time_ms:012x}-{}", to_hex(random()?.get(..4).unwrap_or_default())),
         kind,
         is_by_regulator: kind != LetterKind::Notice && role::is_regulator(node, caller)?,
         issuer: optional_text("issuer", &new.issuer)?.unwrap_or_default(),
         reference: optional_text("reference", new.reference.as_deref().unwrap_or_default())?,
-        date: new.date.as_deref().map(names::day).transpose()?.map(medproof_basics::clock::format_day),
+        date: new.date.as_deref().map(read_day).transpose()?.map(medproof_basics::clock::format_day),
         severity: new.severity,
         cause: new.cause,
         depth,

@@ -3,7 +3,7 @@
 
 use super::{
     medicines::MedicineFinder,
-    store::{self, ORDERED, order_key},
+    store::{self, INHERITED, ORDERED, order_key},
     types::{LetterKind, LetterLine, LetterStatus, LineRule, RecallLetter},
 };
 use crate::domain::{
@@ -97,15 +97,24 @@ pub(crate) async fn publish(submitter: Submitter<'_>, member: MemberId, id: &str
 /// Lifts the recalls that this member has ordered for the letter alone. The caller holds the [`mutex`].
 pub(super) async fn lift(submitter: Submitter<'_>, member: MemberId, letter: &RecallLetter) -> Result<(), Problem> {
     let Submitter { node, .. } = submitter;
-    let mut own = block_in_place(|| targets(node, member, letter))?;
-    for other in store::in_force(&node.view(), member)?.iter().filter(|other| other.id != letter.id) {
-        if !own.is_empty() {
-            own = &own - &block_in_place(|| targets(node, member, other))?;
+    let own = block_in_place(|| targets(node, member, letter))?;
+    let since = |letter: &RecallLetter, target: &Target| {
+        INHERITED.get(&node.view(), &key(member, letter, target)).map(|time| time.unwrap_or(letter.time_ms))
+    };
+    let mut shared = BTreeSet::new();
+    for other in store::in_force(&node.view(), member)?.iter().filter(|it| it.id != letter.id && !own.is_empty()) {
+        let both = &own & &block_in_place(|| targets(node, member, other))?;
+        for target in &both {
+            let time_ms = since(letter, target)?.min(since(other, target)?);
+            node.db().write(member, |tx| INHERITED.insert(tx, &key(member, other, target), &time_ms))?;
         }
+        shared.extend(both);
     }
-    for (product, lot) in own {
+    for target in &own - &shared {
+        let time_ms = since(letter, &target)?;
+        let (product, lot) = target;
         let order = notices::notice(&node.view(), product.clone(), lot.clone(), None)?;
-        let is_ours = |head: &medproof_core::event::EventHeader| head.member == member && head.time.0 >= letter.time_ms;
+        let is_ours = |head: &medproof_core::event::EventHeader| head.member == member && head.time.0 >= time_ms;
         if !order.is_some_and(|order| is_ours(order.event.head())) {
             continue;
         }

@@ -7,12 +7,12 @@ use super::{
 use crate::domain::{medicines::service::own, scanned};
 use medproof_basics::clock::format_day;
 use medproof_core::{
-    coverage::{LotKey, RecallScope, narrow},
+    coverage::{LotKey, RecallScope, serial_key},
     identity::{Day, Lot, PackId, ProductCode, Serial},
     scan::ScanTarget,
     text::is_unprintable,
 };
-use medproof_lists::{BatchPart, read_batch_text};
+use medproof_lists::{BatchPart, read_batch_text, read_serial_text};
 use medproof_platform::api::{invalid, names, problem::Problem};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -61,7 +61,10 @@ pub(crate) fn read_unattended(
         for part in read_batch_text(text).parts {
             let is_unclear = part.has_prose || (part.single.is_none() && part.several.is_empty());
             if is_unclear && Lot::new(text).is_err() {
-                return Err(whole.err().unwrap_or_else(|| invalid::value("lot", &part.text, "invalid.letter-unclear")));
+                return Err(whole
+                    .err()
+                    .filter(|_| !part.has_prose)
+                    .unwrap_or_else(|| invalid::value("lot", &part.text, "invalid.letter-unclear")));
             }
             scopes.extend(part.single.into_iter().chain(part.several));
         }
@@ -153,6 +156,7 @@ fn read_line(finder: &MedicineFinder<'_>, new: &NewLetterLine, (date, today): (D
         LineScope::Serials => serial_rules(finder, &read.line, new)?,
     };
     read.line.rules = distinct(rules);
+    read.line.keys.extend(finder.corrected_names(new, &read.line)?);
     read.line.text = new.text.trim().into();
     Ok(read)
 }
@@ -177,8 +181,10 @@ fn require_printable(text: &str) -> Result<(), Problem> {
 }
 
 fn expiry_rule(new: &NewLetterLine) -> Result<LineRule, Problem> {
-    let first_day =
-        |text: &str| names::day(text).or_else(|problem| names::day(&format!("{text}-01")).map_err(|_| problem));
+    let first_day = |text: &str| {
+        let day = names::day(text).or_else(|_| names::day(&format!("{text}-01")));
+        day.map_err(|_| invalid::value("expiry", text, "invalid.letter-month"))
+    };
     let last_day = |text: &str| names::day(text).or_else(|_| shelf_life_end(first_day(text)?, Some(0)));
     let from = new.expiry_from.as_deref().map(str::trim).map(first_day).transpose()?;
     let until = new.expiry_until.as_deref().map(str::trim).map(last_day).transpose()?;
@@ -203,7 +209,7 @@ fn serial_rules(finder: &MedicineFinder<'_>, line: &LetterLine, new: &NewLetterL
     let stated_lot = new.lot.as_deref().map(names::lot).transpose()?;
     let named = finder.named(line)?;
     let mut scopes = Vec::new();
-    for word in serial_words(&new.text) {
+    for word in read_serial_text(&new.text) {
         if word.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_punctuation()) {
             return Err(invalid::value("text", &word, "invalid.letter-unclear"));
         }
@@ -233,13 +239,16 @@ fn serial_rules(finder: &MedicineFinder<'_>, line: &LetterLine, new: &NewLetterL
     Ok(scopes.iter().map(LineRule::from).collect())
 }
 
-/// Returns a typed serial in upper case if the ledger has it only in that form.
+/// Returns a typed serial as the ledger spells it, if they differ in case or in one kind of look-alike.
 fn as_recorded(
     finder: &MedicineFinder<'_>,
     products: &BTreeSet<ProductCode>,
     typed: Serial,
 ) -> Result<Serial, Problem> {
-    for serial in [typed.clone()].into_iter().chain(Serial::new(&typed.as_str().to_ascii_uppercase())) {
+    let upper = typed.as_str().to_ascii_uppercase();
+    let spellings = [typed.as_str(), &upper, &serial_key(&typed), &upper.replace('0', "O"), &upper.replace('1', "I")]
+        .map(Serial::new);
+    for serial in spellings.into_iter().flatten() {
         for product in products {
             if finder.index.canonical_pack(&PackId { product: product.clone(), serial: serial.clone() })?.is_some() {
                 return Ok(serial);
@@ -247,32 +256,6 @@ fn as_recorded(
         }
     }
     Ok(typed)
-}
-
-/// Splits a text into serials and codes. Drops their labels, and joins a code that is printed in groups.
-fn serial_words(text: &str) -> Vec<String> {
-    let text =
-        SERIAL_LABELS.split(' ').fold(String::from_iter(text.chars().map(narrow)), |text, it| text.replace(it, " "));
-    let mut found = Vec::new();
-    for clause in text.split([',', ';', '、', '。', '及', '和', '\n', '\t']) {
-        let is_label = |word: &str| {
-            "sn s/n serial serials number numbers no and".split(' ').any(|it| it.eq_ignore_ascii_case(word))
-        };
-        let words = clause.split_whitespace().map(|word| word.trim_matches([':', '.', '#', '"', '\u{feff}']));
-        let words: Vec<_> = words.filter(|word| !is_label(word)).collect();
-        let joined = words.concat();
-        let is_trace_code = joined.len() == 20 && joined.starts_with('8') && words.iter().all(|word| word.len() < 8);
-        if is_trace_code || joined.matches("(01)").count() == 1 {
-            found.push(joined);
-        } else {
-            // Short groups may be one serial.
-            let may_be_one = words.len() > 1 && joined.len() <= 20 && words.iter().all(|word| word.len() < 6);
-            found.extend(may_be_one.then_some(joined));
-            found.extend(words.iter().map(|word| word.trim_start_matches("(21)").to_owned()));
-        }
-    }
-    found.retain(|word| !word.is_empty());
-    found
 }
 
 /// Returns the expiry dates of the batches that somebody has released or received.
@@ -295,7 +278,6 @@ fn distinct(mut rules: Vec<LineRule>) -> Vec<LineRule> {
     rules
 }
 
-const SERIAL_LABELS: &str = "SN: sn: S/N: SN# Serial: serial: 序列号 序列號 序號 追溯码";
 const MAX_LINES: usize = 1_000;
 const MAX_RULES: usize = 10_000;
 /// The words that one batch may take, with its label and expiry date.

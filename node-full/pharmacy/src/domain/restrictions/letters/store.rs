@@ -69,6 +69,10 @@ pub(crate) fn in_force(rows: &impl Readable, member: MemberId) -> Result<Vec<Rec
     IN_FORCE.under(rows, &member).keys().map(|key| LETTERS.require(rows, &key?)).collect()
 }
 
+pub(super) fn is_closed(rows: &impl Readable, member: MemberId, id: &str) -> Result<bool> {
+    Ok(IN_FORCE.get(rows, &(member, id.to_owned()))? == Some(false))
+}
+
 pub(crate) fn has_any(rows: &impl Readable, member: MemberId) -> Result<bool> {
     Ok(IN_FORCE.under(rows, &member).first()?.is_some())
 }
@@ -88,6 +92,8 @@ pub(crate) type OrderKey = (MemberId, Terminated, ProductCode, String);
 /// The batches that an issuer's or regulator's letter has put on the ledger. From then on the ledger decides about them,
 /// so a lifted recall is not ordered again.
 pub(crate) const ORDERED: Table<OrderKey, ()> = Table::new("letter-ordered");
+/// The batches that a letter keeps recalled after an overlapping one was lifted, with the time of the earlier letter.
+pub(super) const INHERITED: Table<OrderKey, u64> = Table::new("letter-inherited");
 /// The letter that each request has entered.
 pub(super) const REQUESTS: Table<(MemberId, Digest), String> = Table::new("letter-request");
 

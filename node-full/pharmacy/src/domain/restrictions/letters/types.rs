@@ -220,7 +220,7 @@ pub struct LetterChange {
     pub kind: LetterChangeKind,
     /// The reason, the new class, the product code or the number of added lines.
     pub detail: String,
-    /// The user. Empty if the node followed a lifting on the ledger.
+    /// The user. Empty if the node made the change.
     pub by: String,
     /// Its time, in Unix ms.
     pub time_ms: u64,
@@ -243,6 +243,8 @@ pub enum LetterChangeKind {
     Closed,
     /// The letter was lifted.
     Lifted,
+    /// A record of an affected patient arrived after the letter was closed.
+    Reopened,
 }
 
 /// Additions to a letter. They release nothing that it covers.

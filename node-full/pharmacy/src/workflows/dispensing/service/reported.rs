@@ -4,7 +4,9 @@ use crate::domain::{
     doses::Dose,
     medicines::service::{find_by_text, own},
     restrictions::{
-        boxes, stock_holds,
+        boxes, letters,
+        matching::Matcher,
+        stock_holds,
         usability::{Restriction, Usability},
     },
     stock::counted::service::scan,
@@ -19,6 +21,7 @@ use medproof_platform::api::problem::Problem;
 use medproof_records::GivenBatch;
 use medproof_rules::{RefusedObjectKind, Rule};
 use serde_json::json;
+use std::collections::BTreeSet;
 
 /// Raises an alert if a patient got stock that must not be used, and returns true if so. The alert names no patient.
 pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, Problem> {
@@ -27,14 +30,18 @@ pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, 
     let dose = Dose::read(&index, member, given)?;
     let lot = &dose.goods.lot;
     let mut products = dose.products.clone();
-    // A record without a known code counts as the medicines of its name that have its batch.
-    for (key, lot) in dose.keys.iter().filter(|_| dose.products.is_empty()).filter_map(|key| Some((key, lot.as_ref()?)))
-    {
-        for product in find_by_text(&index, key.rsplit(' ').next().unwrap_or_default())?.0 {
-            products.extend(index.lot(&product, lot)?.map(|_| product));
+    if products.is_empty() && (lot.is_some() || letters::store::has_any(&view, member)?) {
+        for key in &dose.keys {
+            products.extend(find_by_text(&index, key.rsplit(' ').next().unwrap_or_default())?.0);
         }
     }
+    reopen_letters(node, index, member, &dose, &products)?;
     for product in &products {
+        // A record without a known code counts as the medicines of its name that have its batch.
+        if dose.products.is_empty() && lot.as_ref().map(|lot| index.lot(product, lot)).transpose()?.flatten().is_none()
+        {
+            continue;
+        }
         let Some(code) = reason(node, index, member, (product, &dose), given)? else { continue };
         let details = json!({ "item": { "product": product_text(product), "lot": lot.as_ref().map(Lot::as_str) }, "refusal": code.as_str() });
         let alert =
@@ -43,6 +50,27 @@ pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, 
         return Ok(true);
     }
     Ok(false)
+}
+
+/// Reopens the closed letters that may cover a dose, which is of one of `products` or known only by its name.
+fn reopen_letters(
+    node: &Node,
+    index: LedgerIndex<'_>,
+    member: MemberId,
+    dose: &Dose,
+    products: &BTreeSet<ProductCode>,
+) -> Result<(), Problem> {
+    let matcher = Matcher::new(index, member);
+    let mut ids = BTreeSet::new();
+    for product in products {
+        ids.extend(matcher.hits(&dose.as_goods(&index, member, product)?)?.into_iter().map(|hit| hit.letter));
+    }
+    for key in dose.keys.iter().filter(|_| dose.products.is_empty()) {
+        for entry in letters::store::lines_with(index.view(), member, key.clone())? {
+            ids.extend(matcher.best(&dose.goods, &entry.line.scopes())?.map(|_| entry.letter));
+        }
+    }
+    ids.iter().try_for_each(|id| letters::reopen(node, member, id))
 }
 
 fn reason(

@@ -24,7 +24,7 @@ use crate::{
 use medproof_basics::error::NodeError;
 use medproof_core::{
     identity::{Lot, MemberId, PackId, ProductCode},
-    leaf::State,
+    leaf::{Leaf, State},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
@@ -68,6 +68,14 @@ pub(super) fn of_member(
         add_counted(&index, member, batches, &mut counts)?;
     }
     Ok(counts)
+}
+
+/// Returns true if the member holds a pack, and has not set it aside.
+pub(super) fn is_on_shelf(book: &StockBook, member: MemberId, pack: &PackId) -> Result<bool, NodeError> {
+    let index = book.index();
+    let path = index.paths().pack(pack);
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(false) };
+    Ok(is_in_stock(&index, member, &path, &leaf)? && !is_set_aside(book, member, pack)?)
 }
 
 /// Returns true if the pack is in quarantine for more than a notice. An excursion or a lock leaves it on its shelf.

@@ -1,6 +1,6 @@
 //! Shows what a letter covers: its medicines, the member's stock and the numbers of patients.
 
-use super::{recipients::RecipientSearch, selection::Selection};
+use super::{collection, recipients::RecipientSearch, selection::Selection};
 use crate::{
     domain::{
         medicines::{
@@ -184,7 +184,9 @@ impl Survey<'_> {
             let amounts = self.book.amounts(Some(product))?;
             let mut serials = BTreeMap::<Lot, Vec<String>>::new();
             for serial in line.serials() {
-                let lot = boxes::batch(&index, member, &PackId { product: product.clone(), serial: serial.clone() })?;
+                let pack = PackId { product: product.clone(), serial: serial.clone() };
+                matches.uncollected_serials += u64::from(collection::is_on_shelf(self.book, member, &pack)?);
+                let lot = boxes::batch(&index, member, &pack)?;
                 lot.into_iter().for_each(|lot| serials.entry(lot).or_default().push(serial.as_str().into()));
             }
             for leaf in index.lots(product)? {

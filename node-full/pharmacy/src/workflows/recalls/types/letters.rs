@@ -75,6 +75,8 @@ pub struct LineMatches {
     pub batches: Vec<MatchedBatch>,
     /// The named batches, and serials as `SN:…`, that nobody has received or released. They may be mistyped.
     pub unknown_batches: Vec<String>,
+    /// The member's packs that it recalls by their serials, and that are still on a shelf.
+    pub uncollected_serials: u64,
 }
 
 /// A product beside a line.
