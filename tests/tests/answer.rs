@@ -348,7 +348,9 @@ fn a_misread_batch_of_an_outside_product_still_gets_its_recall_notice() {
     let scan = |rest: &str| format!("]d201{}10{rest}", gtin(2));
     for node in [Some(NodeBehaviour::Honest), None] {
         device.node = node;
-        for rest in ["LOT-7A21S9", "LOT-7A17291231", "LOT7A", "L0T-7A\x1d21S9", "LOT-07A", "LOT-7A2", "LOT-7A21", "LOT-7"] {
+        for rest in
+            ["LOT-7A21S9", "LOT-7A17291231", "LOT7A", "L0T-7A\x1d21S9", "LOT-07A", "LOT-7A2", "LOT-7A21", "LOT-7"]
+        {
             let answer = device.check(&scan(rest), None);
             assert!(shows_recall(&answer) && answer.tone == Tone::Warn, "{rest}: {answer:?}");
         }

@@ -135,14 +135,17 @@ fn read_row(row: &RawRow, kinds: &[Option<ColumnKind>], above: &mut Vec<String>)
     })
 }
 
-/// Returns the remarks that may be about batches, each as a line with its heading, which makes it a question.
+/// Returns a row's remarks, each as a line with its heading, which makes it a question. A remark may widen the recall.
 fn remarks(head: &RawRow, kinds: &[Option<ColumnKind>], row: &RawRow) -> Vec<String> {
-    let has_any = |text: &str, words: &str| words.split(' ').any(|word| text.to_lowercase().contains(word));
+    let is_remark = |name: &str| {
+        REMARK_HEADINGS.split(' ').any(|word| name.contains(word)) || ["至", "到", "止", "to"].contains(&name)
+    };
     let columns = head.cells.iter().zip(&row.cells).zip(kinds).filter(|(_, kind)| **kind != Some(ColumnKind::Lot));
     columns
         .map(|((heading, cell), _)| [heading, cell].map(|it| it.display_text().replace(['\n', '\r'], " ")))
-        .filter(|[heading, _]| has_any(heading, "备注 備註 说明 說明 范围 範圍 remark note comment scope"))
-        .filter(|[_, text]| text.contains(char::is_numeric) || has_any(text, "批 lot batch"))
+        .filter(|[heading, text]| {
+            is_remark(&normalize(heading)) && text.contains(char::is_alphanumeric) && text != "无"
+        })
         .map(|[heading, text]| format!("\n{heading} {text}"))
         .collect()
 }
@@ -151,6 +154,7 @@ fn no_table() -> ListError {
     ListError::new(Code::RecallTable)
 }
 
+const REMARK_HEADINGS: &str = "备注 備註 说明 說明 范围 範圍 remark note comment scope";
 const DITTO_MARKS: [&str; 7] = ["同上", "同前", "〃", "\"", "ditto", "as above", "same as above"];
 
 /// The headings that letters have and stock lists do not.

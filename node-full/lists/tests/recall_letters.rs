@@ -74,9 +74,12 @@ fn a_table_has_one_entry_for_each_medicine() {
 }
 
 #[test]
-fn a_remark_about_batches_is_a_question() {
-    let rows = read_recall_table("药品名称\t批号\t备注\n示例片\tA1\t已停售\n\tA2\t另含A7\n".as_bytes()).unwrap();
+fn a_remark_is_a_question() {
+    let rows = read_recall_table("药品名称\t批号\t备注\n示例片\tA1\t无\n\tA2\t另含A7\n".as_bytes()).unwrap();
     assert_eq!(read(&rows[0].batches), "A1 A2 ?A7");
+    let batches = |table: &str| read(&read_recall_table(table.as_bytes()).unwrap()[0].batches);
+    assert!(batches("药品名称,批号,备注\n示例片,A1,及此后生产的全部产品\n").contains('?'));
+    assert_eq!(batches("药品名称,批号,至\n示例片,A1,A9\n"), "A1~A9");
 }
 
 #[test]

@@ -109,3 +109,19 @@ async fn a_confirmed_suspect_is_on_hold_as_such_wherever_it_was() {
     assert_eq!(staff.get("/v1/stock/quarantine").await.to_string().matches("suspected-falsification").count(), 4);
     assert_eq!(staff.units(&gtin(1), "usable").await, 10);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_patient_who_has_a_confirmed_suspect_is_warned() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let code = pack_code(&gtin(1), "A", "S1");
+    let patient = staff.patient().await;
+    staff.receive(json!([{ "code": code, "medicine": tablets("Examplol") }])).await;
+    staff.post("/v1/dispensings", json!({ "patient": patient, "code": code })).await;
+    let record = &staff.recipients(&format!("product={}", gtin(1))).await[&patient]["doses"][0]["record"]["id"];
+    let finding = async || staff.post("/v1/my/batches", json!({ "records": [record] })).await["findings"][0].clone();
+    let alert = staff.post("/v1/alerts", json!({ "code": code })).await;
+    assert_ne!(finding().await["is_possibly_recalled"], true);
+    staff.post(&format!("/v1/alerts/{}", alert["id"].as_str().unwrap()), json!({ "outcome": "confirmed" })).await;
+    assert_eq!(finding().await["is_possibly_recalled"], true);
+}

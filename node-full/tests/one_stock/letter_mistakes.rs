@@ -21,6 +21,10 @@ async fn a_mistyped_or_partly_chosen_medicine_is_a_question() {
     }
     staff.letter(json!({ "medicine": "Unrelated", "text": "A4" })).await;
     assert_eq!(staff.try_batch(&gtin(1), "A4").await, "ok");
+    let all = staff.letter(json!({ "medicine": "Otherime", "scope": "all" })).await;
+    assert_eq!(staff.get(&all).await["matches"][0]["medicines"][0]["relation"], "offered");
+    staff.letter(json!({ "medicine": "Otherime", "text": "B0~B9" })).await;
+    assert_eq!(staff.try_batch(&gtin(2), "B1").await, "node.stock.similar-medicine");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -81,18 +85,32 @@ async fn a_late_record_reopens_a_closed_letter() {
 async fn a_new_pack_size_is_a_question_however_its_details_are_typed() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
-    let details = |size: u32, strength, maker| json!({ "name_zh": "示例片", "pack_size": format!("{size}片"), "strength": strength, "holder": maker });
-    staff.receive(json!([counted(1, "A1", &details(10, "0.25g", "示例制药有限公司"))])).await;
+    let delivery = |number: u32, field: &str, value: &str| {
+        let mut details = json!({
+            "name_zh": "阿莫西林分散片", "strength": "0.25g", "holder": "示例制药有限公司", "approval_number": "",
+            "pack_size": format!("{number}0片"),
+        });
+        details[field] = json!(value);
+        json!({ "lines": [counted(number, "A1", &details)] })
+    };
+    staff.post("/v1/goods-in", delivery(1, "approval_number", "国药准字H20990001")).await;
     staff.letter(json!({ "medicine": gtin(1), "text": "A1" })).await;
-    for (strength, maker) in [("0.25g", "示例制药"), ("250mg", ""), ("0.25克", "上海示例制药"), ("", "示例制药厂")]
-    {
-        let refused =
-            staff.send("/v1/goods-in", &json!({ "lines": [counted(2, "A1", &details(40, strength, maker))] })).await;
-        assert_eq!(refused.code(), "node.stock.similar-medicine", "{strength} {maker}");
-        assert!(refused.text().contains("nothing_received"));
+    for (field, values) in [
+        ("name_zh", "阿莫西林|阿莫西林分撒片"),
+        ("strength", "250mg|0.25克|0.25*12|"),
+        ("holder", "示例药业|上海示例制药|示列制药有限公司|"),
+        ("approval_number", "H20990010"),
+    ] {
+        for value in values.split('|') {
+            let refused = staff.send("/v1/goods-in", &delivery(2, field, value)).await;
+            assert_eq!(refused.code(), "node.stock.similar-medicine", "{field} {value}");
+            assert!(refused.text().contains("nothing_received"));
+        }
     }
-    for (number, strength, maker) in [(3, "0.5g", "示例制药"), (4, "0.25g", "另一药业")] {
-        staff.receive(json!([counted(number, "A1", &details(40, strength, maker))])).await;
+    for (number, field, value) in
+        [(3, "strength", "0.5g"), (4, "holder", "另一药业"), (5, "name_zh", "阿莫西林克拉维酸钾片")]
+    {
+        staff.post("/v1/goods-in", delivery(number, field, value)).await;
         assert_eq!(staff.try_batch(&gtin(number), "A1").await, "ok");
     }
 }

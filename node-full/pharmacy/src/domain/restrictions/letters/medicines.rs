@@ -1,7 +1,13 @@
 //! Finds the products that a line is about, or may be about.
 
-use super::types::{LetterLine, NewLetterLine};
-use crate::domain::medicines::service::{links, mass, own};
+use super::{
+    resemblance::{is_typo, may_be_other_pack_size},
+    types::{LetterLine, LineRule, NewLetterLine},
+};
+use crate::domain::{
+    medicines::service::{links, mass, own},
+    restrictions::matching::Matcher,
+};
 use medproof_basics::{
     error::Result,
     identifiers::{named_products, product_text},
@@ -112,8 +118,7 @@ impl<'a> MedicineFinder<'a> {
     pub(crate) fn with_keys<'k>(&self, keys: impl IntoIterator<Item = &'k String>) -> Result<BTreeSet<ProductCode>> {
         let mut found = BTreeSet::new();
         for key in keys {
-            let by_key = self.by_key.get_or_init(|| self.read_keys()).as_ref().map_err(Clone::clone)?;
-            found.extend(by_key.get(key).into_iter().flatten().cloned());
+            found.extend(self.by_key()?.get(key).into_iter().flatten().cloned());
         }
         Ok(found)
     }
@@ -131,14 +136,26 @@ impl<'a> MedicineFinder<'a> {
         Ok(line.batches().filter_map(|lot| by_batch.get(&(&lot).into())).flatten().cloned().collect())
     }
 
-    /// Returns the keys of the products that have one of the line's batches and, but for a typing mistake, its name.
-    pub(super) fn corrected_names(&self, new: &NewLetterLine, line: &LetterLine) -> Result<BTreeSet<String>> {
-        let stated = stated_names(new);
-        if stated.is_empty() || !line.products.is_empty() {
-            return Ok(BTreeSet::new());
+    /// Returns the known keys that a line without a product misses by one typing mistake.
+    pub(crate) fn near_names(&self, line: &LetterLine) -> Result<BTreeSet<String>> {
+        let mut near = BTreeSet::new();
+        for stated in line.keys.iter().filter(|key| line.products.is_empty() && key.starts_with("name ")) {
+            near.extend(self.by_key()?.keys().filter(|key| is_typo(stated, key)).cloned());
         }
-        let mut keys = self.name_keys(&self.with_batches(line)?)?;
-        keys.retain(|key| stated.iter().any(|name| strsim::osa_distance(name, key) == 1));
+        Ok(near)
+    }
+
+    /// Returns the [near names](Self::near_names) that a batch number supports. Many medicines differ in one character.
+    pub(super) fn corrected_names(&self, line: &LetterLine) -> Result<BTreeSet<String>> {
+        let mut keys = BTreeSet::new();
+        for key in self.near_names(line)? {
+            let by_number = line.rules.iter().filter(|rule| !matches!(rule, LineRule::All | LineRule::Expiry { .. }));
+            let scopes: Vec<_> = by_number.map(LineRule::scope).collect();
+            for product in self.with_keys([&key])? {
+                let lots = Matcher::new(self.index, self.member).covered_lots(&product, &scopes)?;
+                keys.extend((!lots.is_empty()).then(|| key.clone()));
+            }
+        }
         Ok(keys)
     }
 
@@ -175,6 +192,10 @@ impl<'a> MedicineFinder<'a> {
         let is_one =
             found.is_sorted_by(|(_, one), (_, next)| one.holder == next.holder && links::is_same_strength(one, next));
         Ok(found.into_iter().filter(|_| is_one).map(|(product, _)| product).collect())
+    }
+
+    fn by_key(&self) -> Result<&HashMap<String, Vec<ProductCode>>> {
+        self.by_key.get_or_init(|| self.read_keys()).as_ref().map_err(Clone::clone)
     }
 
     fn read_keys(&self) -> Result<HashMap<String, Vec<ProductCode>>> {
@@ -218,25 +239,12 @@ pub(crate) fn is_decided(
     Ok(!named.iter().flatten().any(|named| may_be_other_pack_size(named, info)))
 }
 
-/// Compares two products of one name. Staff leave details out and shorten the maker, so only a clear difference counts.
-fn may_be_other_pack_size(one: &ProductInfo, other: &ProductInfo) -> bool {
-    let has_maker_of = |one: &ProductInfo, other: &ProductInfo| {
-        links::fold(&one.holder)
-            .contains(&String::from_iter(links::fold(&other.holder).chars().take(MAKER_START_CHARS)))
-    };
-    let [digits, other_digits] = [one, other].map(|info| info.strength.replace(|c: char| !c.is_numeric(), ""));
-    one.pack_size != other.pack_size
-        // Two approval numbers speak for themselves.
-        && (one.approval_number.is_empty() || other.approval_number.is_empty())
-        && (has_maker_of(one, other) || has_maker_of(other, one))
-        && (digits.is_empty() || other_digits.is_empty() || digits == other_digits || links::is_same_strength(one, other))
-}
-
-/// Returns the keys that all pack sizes share: the approval number and the whole name.
+/// Returns the keys that all pack sizes share: the approval number and the start of the name.
 fn licence_keys(info: &ProductInfo) -> Vec<String> {
-    let names = [&info.name_zh, &info.name_en].into_iter().filter(|name| !name.is_empty());
-    let key = |name: &String| links::fold(&format!("{SAME_MAKE}{name}")).replace('\0', "");
-    names.map(key).chain(medicine_keys::of_number(&info.approval_number)).collect()
+    name_keys(info)
+        .map(|key| format!("{SAME_MAKE}{key}"))
+        .chain(medicine_keys::of_number(&info.approval_number))
+        .collect()
 }
 
 /// Splits a field that has several numbers, or a number and a remark. A scan stays whole.
@@ -277,5 +285,4 @@ fn codes_in(text: &str) -> std::result::Result<Vec<String>, Problem> {
 }
 
 const SAME_MAKE: &str = "make:";
-const MAKER_START_CHARS: usize = 4;
 const MAX_PRODUCTS: usize = 100;

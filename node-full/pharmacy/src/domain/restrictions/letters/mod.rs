@@ -5,6 +5,7 @@
 pub(crate) mod medicines;
 pub(crate) mod orders;
 pub(crate) mod reading;
+mod resemblance;
 mod rule;
 pub(crate) mod store;
 pub mod types;

@@ -156,7 +156,7 @@ fn read_line(finder: &MedicineFinder<'_>, new: &NewLetterLine, (date, today): (D
         LineScope::Serials => serial_rules(finder, &read.line, new)?,
     };
     read.line.rules = distinct(rules);
-    read.line.keys.extend(finder.corrected_names(new, &read.line)?);
+    read.line.keys.extend(finder.corrected_names(&read.line)?);
     read.line.text = new.text.trim().into();
     Ok(read)
 }

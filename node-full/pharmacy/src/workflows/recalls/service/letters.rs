@@ -215,7 +215,7 @@ impl Survey<'_> {
     fn medicines(&self, line: &LetterLine, selection: &Selection<'_>) -> Result<Vec<MatchedMedicine>, Problem> {
         let mut offered = self.finder.with_keys(&selection.keys)?;
         if offered.is_empty() {
-            offered = self.finder.with_batches(line)?;
+            offered = &self.finder.with_batches(line)? | &self.finder.with_keys(&self.finder.near_names(line)?)?;
         }
         let groups = [
             (MedicineRelation::Named, selection.named.clone()),

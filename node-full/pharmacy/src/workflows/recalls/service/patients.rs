@@ -5,6 +5,7 @@ use crate::{
         doses::Dose,
         medicines::service::own,
         restrictions::{
+            boxes,
             letters::{medicines::MedicineFinder, store},
             publication,
             types::BatchReference,
@@ -95,9 +96,11 @@ fn of_product(
     let leaf = goods.lot.map(|lot| index.lot(product, &lot)).transpose()?.flatten();
     let expiry = leaf.map(|leaf| Ok::<_, Problem>((own::expiry(&index, member, product, &leaf)?, leaf.expiry)));
     let is_recalled = restrictions.iter().any(Restriction::is_recall);
+    let is_suspect = dose.pack.as_ref().map_or(Ok(false), |pack| boxes::is_under_suspicion(&index, member, pack))?;
     Ok(HospitalFinding {
         is_recalled,
-        is_possibly_recalled: !is_recalled && (hit.is_some() || restrictions.iter().any(Restriction::is_question)),
+        is_possibly_recalled: !is_recalled
+            && (is_suspect || hit.is_some() || restrictions.iter().any(Restriction::is_question)),
         cause: letter.as_ref().map_or(0, |letter| letter.cause),
         publication: letter.map(|letter| publication::of_notice(node, member, &letter)).transpose()?,
         expiry: expiry.transpose()?.filter(|(own, ledger)| own < ledger).map(|(own, _)| format_day(own)),
