@@ -399,9 +399,17 @@ impl Node {
 
     /// Returns the reason why the rules would refuse an event with this encoded body, if they would.
     fn dry_run(&self, intent: EventSigningParams, body: Vec<u8>) -> Result<Option<NodeError>> {
-        let view = self.view();
-        let (event, key) = self.author.unsigned_next(intent, body, &|path| LedgerIndex::new(&view).leaf(path))?;
-        Ok(self.ledger.refusal(&EventBundle::of_own_event(event, key))?.map(|(_, error)| error))
+        let mut tries = 0;
+        loop {
+            let view = self.view();
+            let leaf = |path: &_| LedgerIndex::new(&view).leaf(path);
+            let (event, key) = self.author.unsigned_next(intent, body.clone(), &leaf)?;
+            match self.ledger.refusal(&EventBundle::of_own_event(event, key))? {
+                // An event of a document was committed after the view was taken, and has used the counter.
+                Some((_, error)) if is_counter_error(&error) && tries < MAX_RETRIES => tries += 1,
+                refusal => return Ok(refusal.map(|(_, error)| error)),
+            }
+        }
     }
 
     /// Returns the reason why the rules refuse an event in the newest state, if they do.
