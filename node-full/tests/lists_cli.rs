@@ -176,3 +176,13 @@ fn register_sample_lists(register: &dyn Fn(&str, i32) -> String) {
     }
     assert!(count > 0);
 }
+
+#[test]
+fn a_recalled_batch_is_refused_with_its_row() {
+    let node = RunningNode::new();
+    node.text(&["recall", "notice", "add", "--product", GTIN, "--lot", "A2", "--issuer", "Example Pharma"], 0);
+    let row = |lot| format!("{GTIN},Examplol,Outside Pharma,10 tablets,{lot},{},5\n", calendar::expiry_date());
+    let list = format!("GTIN,Name,Holder,Pack size,Lot,Expiry,Qty\n{}{}", row("A1"), row("A2"));
+    let output = node.call(&["import", &node.file("stock.csv", list.as_bytes()), "--yes", "--goods", "outside"]);
+    assert!(String::from_utf8_lossy(&output.stdout).contains("Row 3: Recalled by a notice"), "{output:?}");
+}

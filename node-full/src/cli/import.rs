@@ -278,7 +278,7 @@ impl ImportTotals {
         lines.extend(self.stock_lines(output));
         lines.extend(self.layout.iter().flat_map(|layout| list_columns::lines(&layout.columns, output)));
         for messages in [&self.refused, &self.notes] {
-            lines.extend(messages.iter().take(MAX_LINES).map(error_line));
+            lines.extend(messages.iter().take(MAX_LINES).map(|error| error_line(error, output)));
             if messages.len() > MAX_LINES {
                 lines.push(format!("… +{}", messages.len() - MAX_LINES));
             }
@@ -320,10 +320,15 @@ fn row_cells(row: &ListRow, output: &Printer) -> [String; 7] {
     [row.row.to_string(), row.product.trim_start_matches("1:").to_owned(), name, lot, expiry, serial, outcome]
 }
 
-fn error_line(error: &Value) -> String {
+fn error_line(error: &Value, output: &Printer) -> String {
     let ProblemDetails { title, detail, next, .. } = ProblemDetails::read(error);
     // A contract's sentence has its own full stop.
-    format!("{}. {detail} {next}", title.trim_end_matches(['.', '。']))
+    let text = format!("{}. {detail} {next}", title.trim_end_matches(['.', '。']));
+    // An error in a cell names its row itself.
+    match error.get("row").filter(|_| error.get("column").is_none()) {
+        Some(row) => output.phrase("label.import-row", &[("row", row), ("text", &text)]),
+        None => text,
+    }
 }
 
 /// Maximum number of rows, and of errors, in text output; JSON output has more.
