@@ -111,9 +111,19 @@ pub fn lifted_by(event: &Event) -> Option<(ProductCode, Option<Lot>)> {
         507 => true,
         _ => return None,
     };
+    target_of(event, is_lot)
+}
+
+/// Returns the product and the lot that `event` releases from quarantine. An unlocked lot goes into quarantine first, so a
+/// release also ends a lock.
+pub fn released_by(event: &Event) -> Option<(ProductCode, Option<Lot>)> {
+    target_of(event, true).filter(|_| event.head().kind.0 == 502)
+}
+
+fn target_of(event: &Event, is_lot: bool) -> Option<(ProductCode, Option<Lot>)> {
     let mut reader = fields_of(event.body());
-    let lifted = (ProductCode::read(&mut reader), is_lot.then(|| Lot::read(&mut reader)));
-    reader.check(lifted).ok()
+    let target = (ProductCode::read(&mut reader), is_lot.then(|| Lot::read(&mut reader)));
+    reader.check(target).ok()
 }
 
 /// Skips the prefix common to all bodies: the request digest and the document commitments.

@@ -15,11 +15,12 @@ use crate::{
     log::LeafIndex,
     stored::{MAX_LIST_LEN, Stored, stored},
     text::to_fragment,
+    verdict::codes,
 };
 use alloc::{string::String, vec::Vec};
 
 stored! {
-    /// A verified recall, withdrawal or hospital's report.
+    /// A verified recall, withdrawal, hospital's report, lock or quarantine.
     pub(crate) struct KnownRecall {
         /// The product, as `<scheme number>:<code>`, or the hash of a single pack.
         product: String,
@@ -65,6 +66,56 @@ stored! {
     }
 }
 
+/// The kind of a remembered entry. Each kind ends in its own way, so one never replaces another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Measure {
+    /// A recall or withdrawal.
+    Order,
+    /// The lock or quarantine of a lot.
+    Block,
+    /// A hospital's report.
+    Report,
+}
+
+/// The identity of a remembered entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct RecallKey<'a> {
+    pub(crate) product: &'a str,
+    pub(crate) lot: Option<&'a str>,
+    pub(crate) measure: Measure,
+}
+
+impl Measure {
+    /// Returns the reason codes with which a verdict shows the measure for a lot.
+    pub(crate) const fn lot_codes(self) -> &'static [&'static str] {
+        match self {
+            Self::Order => &["state.recalled-lot", "state.withdrawn-lot"],
+            Self::Block => &["state.quarantined-lot", "state.locked-lot"],
+            Self::Report => &[codes::RECALL_REPORTED],
+        }
+    }
+}
+
+impl KnownRecall {
+    pub(crate) fn measure(&self) -> Measure {
+        let is_shown = |measure: &Measure| measure.lot_codes().contains(&&*self.code);
+        [Measure::Block, Measure::Report].into_iter().find(is_shown).unwrap_or(Measure::Order)
+    }
+
+    pub(crate) fn key(&self) -> RecallKey<'_> {
+        RecallKey { product: &self.product, lot: self.lot.as_deref(), measure: self.measure() }
+    }
+
+    /// Takes the details that only another proof of the same entry had.
+    fn complete(&mut self, other: Self) {
+        self.expiry_day = self.expiry_day.or(other.expiry_day);
+        if self.code == other.code && self.reason == 0 {
+            self.reason = other.reason;
+            self.order = other.order.or(self.order.take());
+        }
+    }
+}
+
 impl RecallMemory {
     /// Splits a stored state into the recalls and the light client's memory.
     pub(crate) fn split(state: &[u8]) -> Result<(Self, &[u8]), DecodeError> {
@@ -89,21 +140,19 @@ impl RecallMemory {
         self.recalls.iter()
     }
 
-    pub(crate) fn get_mut(&mut self, product: &str, lot: Option<&str>) -> Option<&mut KnownRecall> {
-        self.position(product, lot).and_then(|index| self.recalls.get_mut(index))
+    pub(crate) fn get_mut(&mut self, key: RecallKey<'_>) -> Option<&mut KnownRecall> {
+        self.position(key).and_then(|index| self.recalls.get_mut(index))
     }
 
     /// Adds a recall, unless a proof that is at least as new is known. A full memory drops its first entry.
     pub(crate) fn add(&mut self, mut recall: KnownRecall) {
-        if let Some(known) = self.remove_older(&recall.product, recall.lot.as_deref(), recall.time_ms) {
-            recall.expiry_day = recall.expiry_day.or(known.expiry_day);
-            if known.code == recall.code && recall.reason == 0 {
-                recall.reason = known.reason;
-                recall.order = known.order;
-            }
+        if let Some(known) = self.remove_older(recall.key(), recall.time_ms) {
+            recall.complete(known);
         }
-        if self.position(&recall.product, recall.lot.as_deref()).is_none() {
-            self.recalls.push(recall);
+        match self.get_mut(recall.key()) {
+            Some(known) if known.time_ms == recall.time_ms => known.complete(recall),
+            Some(_) => {}
+            None => self.recalls.push(recall),
         }
         if self.recalls.len() > MAX_LIST_LEN {
             self.recalls.remove(0);
@@ -137,26 +186,26 @@ impl RecallMemory {
     }
 
     /// Returns the newest gap in which the recall may have been lost.
-    pub(crate) fn gap_of(&self, product: &str, lot: Option<&str>) -> Option<&Gap> {
-        let recall = self.recalls.get(self.position(product, lot)?)?;
+    pub(crate) fn gap_of(&self, key: RecallKey<'_>) -> Option<&Gap> {
+        let recall = self.recalls.get(self.position(key)?)?;
         self.gaps.iter().rfind(|gap| (gap.start_ms..gap.end_ms).contains(&recall.time_ms))
     }
 
     /// Removes a recall that a recovery may have lost, if its lifting at `index` came after that recovery.
-    pub(crate) fn lift(&mut self, product: &str, lot: Option<&str>, index: LeafIndex) {
-        if self.gap_of(product, lot).is_some_and(|gap| index.0 >= gap.log_size) {
-            self.remove_older(product, lot, u64::MAX);
+    pub(crate) fn lift(&mut self, key: RecallKey<'_>, index: LeafIndex) {
+        if self.gap_of(key).is_some_and(|gap| index.0 >= gap.log_size) {
+            self.remove_older(key, u64::MAX);
         }
     }
 
     /// Removes a recall if it was last proved before `time_ms`.
-    pub(crate) fn remove_older(&mut self, product: &str, lot: Option<&str>, time_ms: u64) -> Option<KnownRecall> {
-        let index = self.position(product, lot)?;
+    pub(crate) fn remove_older(&mut self, key: RecallKey<'_>, time_ms: u64) -> Option<KnownRecall> {
+        let index = self.position(key)?;
         (self.recalls.get(index)?.time_ms < time_ms).then(|| self.recalls.remove(index))
     }
 
-    fn position(&self, product: &str, lot: Option<&str>) -> Option<usize> {
-        self.recalls.iter().position(|known| known.product == product && known.lot.as_deref() == lot)
+    fn position(&self, key: RecallKey<'_>) -> Option<usize> {
+        self.recalls.iter().position(|known| known.product == key.product && known.key() == key)
     }
 }
 

@@ -71,7 +71,8 @@ async fn anyone_can_list_the_lots_that_are_recalled_now() {
         let response = server.call("POST", "/v1/recalls", Some(&regulator), &body).await;
         assert_eq!(response.status, StatusCode::CREATED, "{measure}: {}", response.text());
         assert_eq!(server.call("GET", &uri, None, "").await.json(), json!({ "lots": lots }), "{measure}");
-        for (named, keys) in [("", 1 + lots.len()), ("L1%20L9%20L1", 3)] {
+        // The proof also has a lot that is locked or in quarantine.
+        for (named, keys) in [("", 2), ("L1%20L9%20L1", 3)] {
             let response = server.call("GET", &format!("/v1/proofs?product={GTIN}&lots={named}"), None, "").await;
             assert_eq!(Proof::from_bytes(&response.body).map(|proof| proof.keys().len()), Ok(keys), "{measure}");
         }

@@ -92,7 +92,7 @@ test(
   async () => {
     for (const handle of [(route) => route.abort(), answerAs("tampered"), respond(400, "{}"), respond(200, "null")]) {
       const { line, card, severity } = await listing([handle, handle]);
-      assert.deepEqual([line, severity], [NOT_CHECKED, "note"]);
+      assert.deepEqual([line, severity], [NOT_CHECKED, "cannot-tell"]);
       assert.doesNotMatch(card, /LOT-RECALLED/);
     }
   },

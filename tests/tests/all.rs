@@ -1,6 +1,7 @@
 //! Integration tests of `medproof-core`, built as one binary so that they link once and run in parallel.
 
 mod answer;
+mod answer_batches;
 mod api;
 mod client_absence;
 mod client_basic;

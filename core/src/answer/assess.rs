@@ -50,8 +50,8 @@ pub(super) fn render(situation: &Situation<'_>, decision: &Decision, catalogue: 
         alternatives: choices(&rules::alternatives(situation, decision), catalogue),
         medicine: facts.names.as_ref().and_then(|names| medicine(names, catalogue)),
         item: situation.reading.as_ref().map(|reading| item(situation, reading)),
-        recall: rules::own_recall(situation, &outcome).map(|own| recall(&own, catalogue)),
-        recalled_batches: other_batches.map(|other| recall(&other.into(), catalogue)).collect(),
+        recall: rules::own_recall(situation, &outcome).and_then(|own| recall(&own, catalogue)),
+        recalled_batches: other_batches.filter_map(|other| recall(&other.into(), catalogue)).collect(),
         purpose: situation.purpose(),
         reasons: outcome.reasons,
         source: situation.source(),
@@ -120,15 +120,15 @@ fn item(situation: &Situation<'_>, reading: &Reading) -> ScannedItem {
     }
 }
 
-fn recall(recall: &RecallMessages<'_>, catalogue: &dyn Catalogue) -> Recall {
-    Recall {
-        kind: recall.kind,
+fn recall(recall: &RecallMessages<'_>, catalogue: &dyn Catalogue) -> Option<Recall> {
+    Some(Recall {
+        kind: recall.kind?,
         batch: recall.lot.map(String::from),
         cause: recall.cause().map(|cause| cause.render(catalogue)),
         risk: recall.risk().map(|risk| risk.render(catalogue)),
         ordered_by: recall.ordered_by().map(|name| name.render(catalogue)),
         date: recall.order.map(|order| to_iso(order.day)),
-    }
+    })
 }
 
 const SOON_DAYS: u64 = 30;

@@ -42,7 +42,7 @@ mod rules;
 mod situation;
 
 pub use assess::{assess, decide};
-pub use check::{CheckItem, CheckReport, CheckRun, MAX_NAMED_LOTS};
+pub use check::{CheckItem, CheckReport, CheckRun, MAX_NAMED_LOTS, MAX_PROVED_LOTS};
 pub use date::Timestamp;
 pub use decision::{Decision, Prompt, PromptChoice};
 pub use facts::{Facts, SavedVerdict};

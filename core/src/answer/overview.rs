@@ -77,11 +77,10 @@ fn sort_key(answer: &Assessment) -> String {
 /// Counts the warnings, the failed checks and the unknown items. The first count is the headline.
 fn counts(answers: &[Assessment]) -> Vec<Message> {
     let count = |tone| answers.iter().filter(|answer| answer.tone == tone).count();
-    let without_list = answers.iter().filter(|answer| answer.code == "answer.batches.unchecked").count();
     let warnings = count(Tone::Bad) + count(Tone::Warn);
     let counts = [
         (if warnings == 1 { "answer.several.one-problem" } else { "answer.several.problems" }, warnings),
-        ("answer.several.unchecked", count(Tone::CannotTell) + without_list),
+        ("answer.several.unchecked", count(Tone::CannotTell)),
         ("answer.several.unknown", count(Tone::Unknown)),
     ];
     let line = |(code, problems): &(&str, usize)| {

@@ -15,6 +15,9 @@ pub(super) const PACK_RECALL: &str = "state.recalled-pack";
 /// The reason for a pack whose batch is no longer reported. The hospital's mark on the pack can outlast its report.
 pub(super) const REPORT_ENDED: &str = "answer.report-ended";
 
+/// The failure of a check that needs the product's recalled batches, and got them from no node.
+pub(super) const BATCHES_UNCHECKED: &str = "answer.batches.unchecked";
+
 /// The failure of a client that cannot follow its chain to new validators.
 pub(super) const NEEDS_UPDATE: &str = "answer.failed.needs-update";
 

@@ -274,7 +274,7 @@ enums! {
     pub enum Change {
         /// The item or one of its product's batches has been recalled, or a hospital has reported a recall.
         Recalled,
-        /// The item must no longer be used, for another reason.
+        /// The item, or a batch that may be its own, must no longer be used for another reason.
         Blocked,
         /// The item is no longer recalled or blocked.
         Lifted,

@@ -8,6 +8,7 @@ use super::{
     reasons::{self, HOSPITAL_RECALL},
 };
 use crate::{
+    coverage::{LotKey, is_same_lot},
     identity::Day,
     plain::{Problem, Reading},
     recalls::KnownRecall,
@@ -113,10 +114,12 @@ impl<'a> Situation<'a> {
 
     /// Returns true if the recall is known to cover the item, rather than possibly.
     pub(super) fn is_covered_by(&self, recall: &KnownRecall) -> bool {
-        recall
-            .lot
-            .as_ref()
-            .is_none_or(|recalled| self.lot().is_some_and(|lot| crate::coverage::is_same_lot(lot, recalled)))
+        recall.lot.as_ref().is_none_or(|recalled| self.lot().is_some_and(|lot| is_same_lot(lot, recalled)))
+    }
+
+    /// Returns true if the item's batch number only resembles `recalled`.
+    pub(super) fn resembles(&self, recalled: &str) -> bool {
+        self.lot().is_some_and(|lot| LotKey::new(lot).is_similar(&LotKey::new(recalled)))
     }
 
     pub(super) fn outcome(&self, purpose: Purpose) -> Outcome {

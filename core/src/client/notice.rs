@@ -10,8 +10,9 @@ use crate::{
     info::MemberInfo,
     leaf::{Leaf, LeafPathBuilder, State, StateCode},
     log::{LeafIndex, LogHash, verify_inclusion},
-    notice::{RecallDetails, RecallNotice, lifted_by},
+    notice::{RecallDetails, RecallNotice, lifted_by, released_by},
     proof::{LookupKey, Proof},
+    recalls::Measure,
     state::PathLookupResult,
     trust_error::BoxedTrustError,
 };
@@ -47,21 +48,25 @@ impl Client {
         self.check_notice(product, lot, notice, now).map_err(|refusal| *refusal)
     }
 
-    /// Verifies a notice whose event lifts the restriction of a lot or product, and returns the event's index.
+    /// Verifies a notice whose event ends a measure against a lot or product, and returns the event's index.
     pub(crate) fn verify_lifting(
         &mut self,
-        product: &ProductCode,
-        lot: Option<&Lot>,
+        (product, lot): (&ProductCode, Option<&Lot>),
+        measure: Measure,
         notice: &[u8],
         now: UnixMillis,
     ) -> Result<LeafIndex, BoxedTrustError> {
         let (notice, _, facts) = self.check_event(product, lot, notice, now)?;
-        let (lifted_product, lifted_lot) = lifted_by(&notice.event).ok_or(TrustError::OtherScan)?;
+        let ended_by = if measure == Measure::Block { released_by } else { lifted_by };
+        let (lifted_product, lifted_lot) = ended_by(&notice.event).ok_or(TrustError::OtherScan)?;
         let product = facts.products.iter().find(|(product, _)| *product == lifted_product);
         let (_, product) = product.filter(|_| lifted_lot.as_ref() == lot).ok_or(TrustError::OtherScan)?;
         let state = lot
             .map_or(Some(product.state), |lot| facts.lots.iter().find(|leaf| leaf.lot == *lot).map(|leaf| leaf.state));
-        let is_lifted = state.is_some_and(|state| state != State::Recalled.into() && state != State::Withdrawn.into());
+        let is_lifted = match state.and_then(StateCode::known) {
+            None | Some(State::Recalled | State::Withdrawn) => false,
+            Some(state) => measure != Measure::Block || state == State::Active,
+        };
         if is_lifted { Ok(notice.index) } else { Err(TrustError::OtherScan.into()) }
     }
 

@@ -21,6 +21,7 @@ pub use details::{Attempt, InquiryDetails};
 pub use question::Question;
 
 use super::{Client, Many, Opened, Problem, Reading, Recalled, Verdict};
+use crate::recalls::RecallKey;
 use alloc::{format, string::String, vec, vec::Vec};
 use core::mem;
 use judge::{Findings, Rank, ResponseEvaluation, ResponseQuality};
@@ -177,8 +178,8 @@ impl Inquiry {
     }
 
     /// Creates an inquiry for the event that lifted a recall which a recovery may have lost.
-    pub(crate) fn lifting(product: &str, lot: Option<&str>) -> Self {
-        Self::new(InquiryTarget::Lifting { product: product.into(), lot: lot.map(String::from) })
+    pub(crate) fn lifting(RecallKey { product, lot, measure }: RecallKey<'_>) -> Self {
+        Self::new(InquiryTarget::Lifting { product: product.into(), lot: lot.map(String::from), measure })
     }
 
     /// Creates an inquiry that only moves the client to the newest header. Several checks can share it.

@@ -5,6 +5,7 @@ use crate::{
     client::{AdvanceOutcome, RecoveryUpdate},
     encoding::Message,
     header::UnixMillis,
+    recalls::RecallKey,
     text::to_fragment,
 };
 use alloc::string::String;
@@ -33,33 +34,26 @@ impl Client {
     }
 
     /// Forgets an older recall that is absent from a proof at `time_ms`, unless this chain may never have had it.
-    pub(crate) fn forget_absent(&mut self, product: &str, lot: Option<&str>, time_ms: u64) {
-        if self.1.gap_of(product, lot).is_some() {
+    pub(crate) fn forget_absent(&mut self, key: RecallKey<'_>, time_ms: u64) {
+        if self.1.gap_of(key).is_some() {
             return;
         }
-        let Some(recall) = self.1.get_mut(product, lot).filter(|recall| recall.time_ms < time_ms) else { return };
+        let Some(recall) = self.1.get_mut(key).filter(|recall| recall.time_ms < time_ms) else { return };
         let proved_ms = recall.time_ms;
         let (start, _) = self.0.start();
         // A node's own page takes its anchor from the node, which may be the replaced one.
         if proved_ms >= start.time().0 && self.0.set_hashes().all(|hash| to_fragment(&hash.0) != recall.signers) {
             self.1.add_foreign_header(start, proved_ms);
         } else {
-            self.1.remove_older(product, lot, time_ms);
+            self.1.remove_older(key, time_ms);
         }
     }
 
     /// Forgets a recall that a recovery may have lost, if `notice` proves that it was lifted after the recovery.
-    pub(super) fn take_lifting(
-        &mut self,
-        product: &str,
-        lot: Option<&str>,
-        notice: &[u8],
-        now_ms: u64,
-    ) -> Result<(), Problem> {
-        let (code, number) = parse_product_and_lot(product, lot)?;
-        let index =
-            self.0.verify_lifting(&code, number.as_ref(), notice, UnixMillis(now_ms)).map_err(|error| *error)?;
-        self.1.lift(product, lot, index);
+    pub(super) fn take_lifting(&mut self, key: RecallKey<'_>, notice: &[u8], now_ms: u64) -> Result<(), Problem> {
+        let (code, number) = parse_product_and_lot(key.product, key.lot)?;
+        let verified = self.0.verify_lifting((&code, number.as_ref()), key.measure, notice, UnixMillis(now_ms));
+        self.1.lift(key, verified.map_err(|error| *error)?);
         Ok(())
     }
 }

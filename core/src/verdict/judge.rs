@@ -15,9 +15,9 @@
 //! 8. `ok` and `warn` become `cannot-tell` if the proof is not current or a leaf needs a newer client.
 
 use super::{
-    BlockHeightAndTime, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, MatchOutcome,
-    Overall, PackDetails, Policy, PrintedDataComparison, ProofOrigin, Purpose, StatesByLevel, TrustStatus, Verdict,
-    codes, recorded, table,
+    BlockHeightAndTime, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, ListedLots,
+    MatchOutcome, Overall, PackDetails, Policy, PrintedDataComparison, ProofOrigin, Purpose, StatesByLevel,
+    TrustStatus, Verdict, codes, recorded, table,
 };
 use crate::{
     facts::{LedgerDataForScan, LotIssuer, PackLeaf},
@@ -64,6 +64,7 @@ pub(crate) fn judge_unchecked(trust: TrustStatus, identifier: IdentifierStatus) 
         issuer: None,
         pack: None,
         as_of: None,
+        listed: ListedLots::default(),
     }
 }
 
@@ -127,6 +128,7 @@ pub(crate) fn judge(
         issuer,
         pack: pack_details(facts),
         as_of: Some(checked.as_of),
+        listed: ListedLots::of(facts),
     }
 }
 

@@ -20,6 +20,7 @@ pub use axes::{
 };
 pub(crate) use judge::{VerifiedLedgerData, freshness, judge, judge_unchecked};
 pub use policy::{Policy, ProofOrigin, Purpose};
+pub(crate) use recorded::ListedLots;
 pub(crate) use settle::flag_possible_typo;
 pub use settle::{ResolvedVerdict, fits, settle};
 
@@ -82,6 +83,8 @@ pub struct Verdict {
     pub pack: Option<PackDetails>,
     /// The header that the verdict refers to.
     pub as_of: Option<BlockHeightAndTime>,
+    /// The restricted lots that the leaf of a recorded product lists.
+    pub(crate) listed: ListedLots,
 }
 
 #[cfg(test)]

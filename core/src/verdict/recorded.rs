@@ -3,7 +3,7 @@
 //! Hospitals record only the packs that reach them. So a serial that is absent proves nothing, unlike one that is
 //! absent from a manufacturer's list.
 
-use super::{IdentifierStatus, ItemLevel};
+use super::{IdentifierStatus, ItemLevel, codes};
 use crate::identity::Lot;
 use crate::{
     facts::{LedgerDataForScan, PackLeaf},
@@ -11,6 +11,30 @@ use crate::{
     leaf::{Pack, RecordedProduct, StateCode},
     scan::ScanInterpretation,
 };
+use alloc::vec::Vec;
+
+/// The restricted and reported lots in the leaf of a recorded product.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ListedLots {
+    /// Each lot with the reason code of its state.
+    pub(crate) lots: Vec<(&'static str, Lot)>,
+    /// True if the leaf has no room left, so that it may have dropped entries.
+    pub(crate) is_full: bool,
+}
+
+impl ListedLots {
+    pub(super) fn of(facts: &LedgerDataForScan) -> Self {
+        let code = |state: StateCode| match state {
+            RecordedProduct::REPORTED => Some(codes::RECALL_REPORTED),
+            _ => codes::state(state.known()?, ItemLevel::Lot),
+        };
+        let is_full = |leaf: &RecordedProduct| leaf.restricted.len() >= RecordedProduct::MAX_RESTRICTED;
+        Self {
+            lots: entries(facts).filter_map(|(state, lot)| Some((code(*state)?, lot.clone()))).collect(),
+            is_full: facts.recorded_products.iter().any(is_full),
+        }
+    }
+}
 
 /// Returns true if the scanned item is on the ledger only by a hospital's word.
 pub(super) fn is_recorded(identifier: IdentifierStatus, facts: &LedgerDataForScan) -> bool {

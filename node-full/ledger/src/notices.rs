@@ -12,7 +12,7 @@ use medproof_core::{
     identity::{Lot, ProductCode},
     leaf::{Leaf, State, StateCode},
     log::LeafIndex,
-    notice::{RecallDetails, RecallNotice, lifted_by},
+    notice::{RecallDetails, RecallNotice, lifted_by, released_by},
     proof::LookupKey,
 };
 use medproof_rules::body::number;
@@ -47,15 +47,34 @@ pub fn lifting(
     lot: Option<Lot>,
     known_height: Option<Height>,
 ) -> Result<Option<RecallNotice>> {
+    let kind = if lot.is_some() { number::LOT_LIFT } else { number::PRODUCT_LIFT };
+    prove_ending(view, kind, (code, lot), known_height)
+}
+
+/// Like [`notice`], but for the newest event that released a lot from quarantine. Returns `None` if there is none.
+pub fn release(
+    view: &StoreView,
+    code: ProductCode,
+    lot: Option<Lot>,
+    known_height: Option<Height>,
+) -> Result<Option<RecallNotice>> {
+    prove_ending(view, number::LOT_RELEASE_QUARANTINE, (code, lot), known_height)
+}
+
+fn prove_ending(
+    view: &StoreView,
+    kind: EventKind,
+    (code, lot): (ProductCode, Option<Lot>),
+    known_height: Option<Height>,
+) -> Result<Option<RecallNotice>> {
     let index = LedgerIndex::new(view);
     let Some((product, _)) = index.product(&code)? else { return Ok(None) };
-    let kind = if lot.is_some() { number::LOT_LIFT } else { number::PRODUCT_LIFT };
     let target = Some((product, lot.clone()));
-    let found = find_newest(&index, &[kind], |event| lifted_by(event) == target)?;
+    let found = find_newest(&index, &[kind], |event| lifted_by(event).or_else(|| released_by(event)) == target)?;
     found.map(|found| prove_event(view, code, lot, found, known_height)).transpose()
 }
 
-/// A product or lot that is recalled, withdrawn or reported by a hospital.
+/// A product or lot that is recalled, withdrawn, locked, in quarantine, or reported by a hospital.
 #[derive(Debug, Deserialize, Serialize)]
 pub struct RecallInForce {
     /// The product's code.
@@ -68,10 +87,10 @@ pub struct RecallInForce {
     pub lot: Option<String>,
 }
 
-/// Lists every recall that clients can verify.
+/// Lists every measure that devices remember.
 pub fn in_force(view: &StoreView) -> Result<Vec<RecallInForce>> {
     let index = LedgerIndex::new(view);
-    let is_recall = |state: StateCode| state == State::Recalled.into() || state == State::Withdrawn.into();
+    let is_restricted = |state: StateCode| state != State::Active.into();
     let mut recalls = Vec::new();
     for (product, info) in index.products()? {
         let recall = |lot| RecallInForce {
@@ -80,11 +99,11 @@ pub fn in_force(view: &StoreView) -> Result<Vec<RecallInForce>> {
             name_zh: info.name_zh.clone(),
             lot,
         };
-        if index.product(&product)?.is_some_and(|(_, leaf)| is_recall(leaf.state)) {
+        if index.product(&product)?.is_some_and(|(_, leaf)| is_restricted(leaf.state)) {
             recalls.push(recall(None));
         }
         for leaf in index.lots(&product)? {
-            if is_recall(leaf.state) || index.is_reported(&product, &leaf.lot)? {
+            if is_restricted(leaf.state) || index.is_reported(&product, &leaf.lot)? {
                 recalls.push(recall(Some(leaf.lot.as_str().into())));
             }
         }

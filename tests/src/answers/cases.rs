@@ -45,6 +45,8 @@ const CASES: &[(&str, Script)] = &[
     ("typing mistakes", typing),
     ("products and batches", products_and_batches),
     ("a product that a hospital recorded", recorded),
+    ("a recall under a similar batch number", similar_batch),
+    ("no list of recalled batches", missing_list),
     ("green expires, and a late reply checks again", expiry),
     ("a saved pack without buckets", saved_pack),
     ("a saved shop barcode", saved_barcode),
@@ -53,6 +55,8 @@ const CASES: &[(&str, Script)] = &[
     ("several packs, one without separators", several),
     ("a recall after a recovery", recovery::followed),
     ("a recall that a recovery lost", recovery::lost_recall),
+    ("a lost recall outlasts a hospital's report", recovery::lost_recall_of_reported_lot),
+    ("a lock that a recovery lost", recovery::lost_lock),
     ("a forged or unsigned succession", recovery::forged),
     ("a replayed succession, and a rival", recovery::replayed_and_rival),
     ("a succession for four validators", recovery::four_validators),
@@ -148,6 +152,28 @@ fn recorded(device: &mut Device) {
     device.world.record_product(2, State::Recalled);
     expect(&device.recheck(), Warn, "Batch LOT-7A recalled");
     expect(&device.check(&pack_code(2, "ELSEWHERE"), None), Warn, "Batch LOT-7A recalled");
+}
+
+fn similar_batch(device: &mut Device) {
+    device.world.record_product(2, State::Active);
+    device.world.record_lots(2, &[("LOT-7B", State::Recalled)]);
+    expect(&device.check(&pack_code(2, "GIVEN-OUT"), None), Note, "No recall is recorded here.");
+    device.world.record_lots(2, &[("LOT7A", State::Recalled)]);
+    expect(&device.recheck(), Warn, "Batch LOT7A recalled");
+    let answer = device.check(&pack_code(2, "GIVEN-OUT"), None);
+    expect(&answer, Warn, "Batch LOT7A recalled");
+    assert!(answer.lines[0].starts_with("This pack is of batch LOT-7A."));
+    device.world.record_lots(2, &[("LOT7A", State::Quarantined)]);
+    expect(&device.recheck(), Warn, "Batch LOT7A on hold");
+    device.world.record_lots(2, &[("LOT7A", State::Active)]);
+    expect(&device.recheck(), Note, BATCH_ONLY);
+}
+
+fn missing_list(device: &mut Device) {
+    device.failing = Some("lots=");
+    expect(&device.check(&product_barcode(2), None), CannotTell, "The list of recalled batches could not be checked.");
+    device.world.record_product(2, State::Recalled);
+    expect(&device.check(&product_barcode(2), None), Warn, "Batch LOT-7A recalled");
 }
 
 fn expiry(device: &mut Device) {

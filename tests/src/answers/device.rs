@@ -23,6 +23,8 @@ pub struct Device {
     pub world: World,
     /// The node's behaviour, or `None` without a network.
     pub node: Option<NodeBehaviour>,
+    /// A text in the URLs that the node answers with an error.
+    pub failing: Option<&'static str>,
     pub memory: Option<Vec<u8>>,
     /// The URLs and bodies of the latest check.
     pub sent: Vec<String>,
@@ -45,6 +47,7 @@ impl Default for Device {
         Self {
             world: World::default(),
             node: Some(NodeBehaviour::Honest),
+            failing: None,
             memory: None,
             sent: Vec::new(),
             reports: Vec::new(),
@@ -128,6 +131,8 @@ impl Device {
         let body = question.body.as_deref().unwrap_or_default();
         self.sent.push(format!("{} {}", question.url, String::from_utf8_lossy(body)));
         let Some(behaviour) = self.node else { return Reply::Broken { cause: "network".into() } };
+        let is_failing = self.failing.is_some_and(|text| question.url.contains(text));
+        let behaviour = if is_failing { NodeBehaviour::Error } else { behaviour };
         let target = question.url.strip_prefix(NODE).expect("a path below the node's address");
         let (path, query) = target.split_once('?').unwrap_or((target, ""));
         let response = respond(&self.world.chains, behaviour, path, query, body);

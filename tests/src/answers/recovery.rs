@@ -78,6 +78,35 @@ pub(super) fn lost_recall(device: &mut Device) {
     expect(&device.check(&batch_code(2, LOT), None), Note, "No recall for this batch.");
 }
 
+pub(super) fn lost_recall_of_reported_lot(device: &mut Device) {
+    device.world.report_lot(2);
+    let backup = device.world.run_alone();
+    device.world.set_lot(2, State::Recalled);
+    expect(&device.check(&batch_code(2, LOT), None), Bad, RECALLED);
+    device.world.recover(&backup, "second", PAPER);
+    expect(&device.recheck(), Bad, RECALLED);
+    device.world.set_lot(2, State::Active);
+    expect(&device.recheck(), Bad, RECALLED);
+    device.world.lift();
+    expect(&device.recheck(), Note, "No recall for this batch.");
+}
+
+pub(super) fn lost_lock(device: &mut Device) {
+    const LOCKED: &str = "On hold. Do not take this pack.";
+    let backup = device.world.run_alone();
+    device.world.set_lot(2, State::Locked);
+    expect(&device.check(&batch_code(2, LOT), None), Bad, LOCKED);
+    device.world.recover(&backup, "second", PAPER);
+    expect(&device.recheck(), Bad, LOCKED);
+    // The lifting of a recall ends no lock.
+    device.world.lift();
+    expect(&device.recheck(), Bad, LOCKED);
+    let release = RecallOrder::append_release(&mut device.world.chains.now.ledger, (product_code(2), stock::lot().lot));
+    device.world.chains.recovery.lifting = Some(release);
+    device.world.wait(1);
+    expect(&device.recheck(), Note, "No recall for this batch.");
+}
+
 pub(super) fn forged(device: &mut Device) {
     let backup = device.world.run_alone();
     buy(device, Ok, NO_RECALL);

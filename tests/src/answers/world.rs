@@ -8,7 +8,7 @@ use crate::{
     stock::{self, gtin, product_code},
 };
 use medproof_core::{
-    identity::{Day, MemberId},
+    identity::{Day, Lot, MemberId},
     leaf::{self, Leaf, Pack, RecordedProduct, ReportedLot, State},
 };
 use std::sync::LazyLock;
@@ -50,7 +50,12 @@ impl World {
 
     /// Sets the state of the product's default lot.
     pub fn set_lot(&mut self, n: u32, state: State) {
-        self.put_lot(n, &Leaf::Lot(leaf::Lot { state: state.into(), ..lot() }));
+        self.set_named_lot(n, stock::LOT, state);
+    }
+
+    /// Releases a lot as its manufacturer, or sets its state.
+    pub fn set_named_lot(&mut self, n: u32, number: &str, state: State) {
+        self.put_lot(n, &Leaf::Lot(leaf::Lot { state: state.into(), lot: Lot::new(number).expect("a lot"), ..lot() }));
     }
 
     /// Adds a hospital's report that the default lot is contaminated.
@@ -74,8 +79,27 @@ impl World {
         self.put_lot(n, &Leaf::RecordedLot(leaf::Lot { state: lot_state.into(), ..lot() }));
     }
 
+    /// Records further lots of a recorded product. Its leaf lists the last 40 that are not active.
+    pub fn record_lots(&mut self, n: u32, lots: &[(&str, State)]) {
+        let path = self.ledger().paths().product(&product_code(n));
+        let Ok(Leaf::RecordedProduct(mut product)) = Leaf::from_value(&self.ledger().values[&path]) else {
+            panic!("product {n} is recorded")
+        };
+        for (number, state) in lots {
+            let leaf = leaf::Lot { lot: Lot::new(number).expect("a lot"), state: (*state).into(), ..lot() };
+            product.restricted.retain(|(_, listed)| *listed != leaf.lot);
+            product.restricted.extend((*state != State::Active).then(|| (leaf.state, leaf.lot.clone())));
+            let lot_path = self.ledger().paths().lot(&product_code(n), &leaf.lot);
+            self.ledger().put(lot_path, &Leaf::RecordedLot(leaf));
+        }
+        product.restricted.drain(..product.restricted.len().saturating_sub(RecordedProduct::MAX_RESTRICTED));
+        self.ledger().put(path, &Leaf::RecordedProduct(product));
+        self.wait(1);
+    }
+
     fn put_lot(&mut self, n: u32, leaf: &Leaf) {
-        let path = self.ledger().paths().lot(&product_code(n), &lot().lot);
+        let number = if let Leaf::Lot(leaf) = leaf { leaf.lot.clone() } else { lot().lot };
+        let path = self.ledger().paths().lot(&product_code(n), &number);
         self.ledger().put(path, leaf);
         self.wait(1);
     }

@@ -30,6 +30,7 @@ pub struct RecallOrder {
 const RECALLS_LOT: EventKind = EventKind(508);
 
 const LIFTS_LOT: EventKind = EventKind(507);
+const RELEASES_LOT: EventKind = EventKind(502);
 
 impl RecallOrder {
     /// Appends an event in which the pharmacy `member` recalls a lot because of contamination. The recall has severity
@@ -42,6 +43,12 @@ impl RecallOrder {
     pub fn append_lifting(ledger: &mut Ledger, lot: (ProductCode, Lot)) -> Self {
         let day = Day((ledger.newest.time().0 / 86_400_000) as u32);
         Self::append_event(ledger, MemberId(1), lot, day, LIFTS_LOT, &[0])
+    }
+
+    /// Appends an event in which the regulator releases a lot from quarantine.
+    pub fn append_release(ledger: &mut Ledger, lot: (ProductCode, Lot)) -> Self {
+        let day = Day((ledger.newest.time().0 / 86_400_000) as u32);
+        Self::append_event(ledger, MemberId(1), lot, day, RELEASES_LOT, &[0])
     }
 
     fn append_event(

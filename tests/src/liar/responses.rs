@@ -226,7 +226,7 @@ impl ScriptedNode<'_> {
 
     /// Builds the recall notice, or returns `None` if `query` does not name the recalled lot.
     fn notice(&self, query: &str) -> Option<MockResponse> {
-        let is_lifted = parameter(query, "lifted").is_some();
+        let is_lifted = ["lifted", "released"].iter().any(|name| parameter(query, name).is_some());
         let order = if is_lifted { self.world.recovery.lifting.as_ref()? } else { &self.world.recall };
         let is_requested =
             parameter(query, "product") == Some(order.product()) && parameter(query, "lot") == Some(order.lot());

@@ -8,8 +8,10 @@ use crate::{
         reasons,
         situation::Situation,
     },
+    coverage::{Coverage, LotKey},
     plain::{Attempt, Client, Contents, Inquiry, Reading, parse_scan, scan_codes},
-    verdict::{Purpose, codes},
+    recalls::{KnownRecall, Measure},
+    verdict::{ListedLots, Purpose, codes},
 };
 use alloc::{string::String, vec::Vec};
 
@@ -22,6 +24,8 @@ pub(super) struct Entry {
     /// The products on which all readings of the scan agree.
     shared_products: Vec<String>,
     pub(super) has_unknown_batch_signers: bool,
+    /// The lots that the product's leaf listed in this check.
+    listed: ListedLots,
     report: CheckReport,
 }
 
@@ -44,6 +48,7 @@ impl Entry {
             facts,
             earlier,
             has_unknown_batch_signers: false,
+            listed: ListedLots::default(),
             report: CheckReport::default(),
         }
     }
@@ -66,12 +71,29 @@ impl Entry {
         self.facts.item.as_ref().is_some_and(|item| item.is_from_node && item.is_conclusive())
     }
 
+    /// Returns true if the item is of the batch `recalled`, or may be.
+    pub(super) fn may_be_of(&self, recalled: &str) -> bool {
+        let Some(lot) = self.lot() else { return true };
+        let coverage = LotKey::new(recalled).coverage(&LotKey::new(lot));
+        let is_makers =
+            self.facts.ledger_lot().is_some() && !self.has(codes::RECORDED) && !self.has(codes::NOT_RECORDED);
+        let is_listed = self.listed.lots.iter().any(|(_, listed)| listed.as_str() == recalled);
+        if !is_makers || is_listed {
+            return coverage != Coverage::NotCovered || self.facts.may_name_lot(recalled);
+        }
+        // A manufacturer that registers two similar numbers means two batches.
+        let was_matched = self.facts.recalls.iter().any(|known| known.lot.as_deref() == Some(recalled));
+        recalled == lot || (!self.is_current() && (coverage == Coverage::Covered || was_matched))
+    }
+
     pub(super) fn needs_batches(&self, client: &Client, mode: CheckMode) -> bool {
         if self.is_current() {
             // The verdict does not settle a recall that is remembered under another code of the same pack.
             let time_ms = self.facts.item.as_ref().and_then(|item| item.time_ms);
             let has_unsettled = learn::recalls_for(client, self).any(|recall| Some(recall.time_ms) < time_ms);
-            (self.facts.ledger_lot().is_none() || has_unsettled) && !self.has(codes::UNKNOWN_PRODUCT)
+            // A leaf that lists any lot may have dropped others.
+            let may_have_more = !self.listed.lots.is_empty() || self.listed.is_full;
+            (self.facts.ledger_lot().is_none() || has_unsettled || may_have_more) && !self.has(codes::UNKNOWN_PRODUCT)
         } else {
             mode == CheckMode::Anonymous
         }
@@ -90,6 +112,7 @@ impl Entry {
         self.report.attempts.extend_from_slice(&details.attempts);
         self.report.finding = inquiry.finding();
         self.report.verdicts = inquiry.verdicts_by_purpose(client, now_ms).pop().unwrap_or_default();
+        self.listed = inquiry.listed_lots(0);
         let is_open = self.report.verdicts.first().is_none_or(|verdict| verdict.overall == "cannot-tell");
         if is_open && self.report.finding.node.is_none() {
             self.try_saved_proof(client, now_ms);
@@ -99,7 +122,8 @@ impl Entry {
     }
 
     /// Takes the verdicts for the product's lots. In an anonymous check, that of the item's batch stands in for its own.
-    pub(super) fn take_batches(&mut self, lots: &learn::LotVerdicts, is_anonymous: bool) {
+    pub(super) fn take_batches(&mut self, lots: &learn::LotVerdicts, listed: &ListedLots, is_anonymous: bool) {
+        self.listed.lots.extend_from_slice(&listed.lots);
         self.facts.has_batch_list |= lots.first().is_some_and(|(_, product)| product.is_conclusive());
         if self.facts.has_batch_list && self.facts.failure.as_deref() == Some("answer.failed.no-answer") {
             self.facts.failure = Some("answer.failed.anonymous".into());
@@ -116,6 +140,9 @@ impl Entry {
                 is_pack && batch.has(codes::RECALL_REPORTED) && !self.has(codes::RECALL_REPORTED);
             self.facts.batch = Some(batch.clone());
             self.facts.failure = None;
+        } else if self.has(codes::NOT_RECORDED) && !self.has(codes::EXPIRED) && batch.has(codes::EXPIRED) {
+            // The proof of a pack that nobody recorded lacks its batch's date.
+            self.facts.batch = Some(batch.clone());
         }
     }
 
@@ -126,7 +153,10 @@ impl Entry {
         let may_be_corrected = facts.batch.is_some() && self.has(codes::RECORDED) && !is_printed;
         let others =
             client.recalls().iter().filter(|recall| may_be_corrected && self.products().contains(&recall.product));
-        facts.other_lots = others.filter_map(|recall| recall.lot.clone()).collect();
+        facts.other_lots = others.filter(|it| it.measure() != Measure::Block).filter_map(|it| it.lot.clone()).collect();
+        if self.listed.is_full && !facts.has_batch_list {
+            facts.failure = Some(reasons::BATCHES_UNCHECKED.into());
+        }
         let cannot_follow = self.has_unknown_batch_signers || has_unknown_signers(&self.report.attempts);
         if cannot_follow && !self.is_current() && !facts.has_batch_list && !scan_codes(&facts.scan).is_empty() {
             facts.failure = Some(reasons::NEEDS_UPDATE.into());
@@ -165,6 +195,7 @@ impl Entry {
                 best = rank;
                 self.report.finding = inquiry.finding();
                 self.report.verdicts = verdicts;
+                self.listed = inquiry.listed_lots(0);
             }
         }
     }
@@ -176,7 +207,7 @@ impl Entry {
         let Some(proved) = Proved::new(&self.report.verdicts, finding.node.is_some(), now_ms) else { return };
         let code = finding.code.as_ref().filter(|_| proved.time_ms.is_some()).unwrap_or(&self.item.scan).clone();
         let reading = sole_reading(&code);
-        reading.iter().for_each(|reading| learn::from_verdict(client, reading, &proved));
+        reading.iter().for_each(|reading| learn::from_verdict(client, reading, &proved, &self.listed));
         if proved.is_conclusive() && self.reading.is_some() && !is_same_print(&code, &self.facts.code) {
             self.facts = Facts::unchecked(&self.item.scan);
             self.earlier = None;
@@ -235,6 +266,7 @@ pub(super) fn take_verdicts(
             let is_chosen = |code: &String| sole_reading(code).is_some_and(|reading| print(&reading) == print(chosen));
             report.finding.code = scan_codes(&entry.item.scan).into_iter().find(is_chosen);
         }
+        entry.listed = inquiry.listed_lots(index);
         entry.merge(client, CheckMode::Together, now_ms);
     }
     many.map(|many| many.contents).unwrap_or_default()
@@ -281,12 +313,15 @@ fn change(earlier: &Facts, facts: &Facts, now_ms: u64) -> Option<Change> {
     let (tone_before, recall_before) = state(earlier)?;
     let (tone, recall) = state(facts)?;
     let is_worse = recall.is_some() && (recall_before.is_none() || recall < recall_before);
-    let has_new_batch = recall.is_none()
-        && facts.recalls.iter().any(|new| earlier.recalls.iter().all(|old| old.lot != new.lot || old.code != new.code));
-    if is_worse || has_new_batch {
+    let is_new = |new: &&KnownRecall| earlier.recalls.iter().all(|old| old.lot != new.lot || old.code != new.code);
+    let has_new =
+        |is_block| facts.recalls.iter().filter(is_new).any(|new| (new.measure() == Measure::Block) == is_block);
+    if is_worse || (recall.is_none() && has_new(false)) {
         Some(Change::Recalled)
     } else if tone == Tone::Bad {
         (tone_before != Tone::Bad).then_some(Change::Blocked)
+    } else if tone_before != Tone::Bad && has_new(true) {
+        Some(Change::Blocked)
     } else {
         ((tone_before == Tone::Bad || recall_before.is_some()) && recall.is_none() && !facts.was_reported)
             .then_some(Change::Lifted)

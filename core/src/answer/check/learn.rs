@@ -5,9 +5,9 @@ use crate::{
     answer::{Facts, assess::item_id, facts::Proved, reasons},
     hash::sha256,
     plain::{Client, Inquiry, Reading},
-    recalls::{KnownRecall, RecallOrder},
+    recalls::{KnownRecall, Measure, RecallKey, RecallOrder},
     text::to_fragment,
-    verdict::codes,
+    verdict::{ListedLots, codes},
 };
 use alloc::{string::String, vec::Vec};
 
@@ -18,14 +18,7 @@ pub(super) type LotVerdicts = Vec<(Option<String>, Proved)>;
 pub(super) fn recalls_for<'a>(client: &'a Client, entry: &'a Entry) -> impl Iterator<Item = &'a KnownRecall> {
     let pack = entry.reading.as_ref().map(pack_key);
     client.recalls().iter().filter(move |recall| {
-        let may_cover_lot = || match (&recall.lot, entry.lot()) {
-            // The register's own spelling is exact. A current verdict applies its rules for letter case.
-            (Some(recalled), Some(lot)) if entry.is_current() && entry.facts.ledger_lot().is_some() => recalled == lot,
-            (Some(recalled), Some(lot)) => {
-                crate::coverage::is_same_lot(recalled, lot) || entry.facts.may_name_lot(recalled)
-            }
-            _ => true,
-        };
+        let may_cover_lot = || recall.lot.as_ref().is_none_or(|recalled| entry.may_be_of(recalled));
         (entry.products().contains(&recall.product) && may_cover_lot()) || pack.as_ref() == Some(&recall.product)
     })
 }
@@ -36,15 +29,17 @@ pub(super) fn restore(client: &mut Client, facts: &Facts) {
 }
 
 /// Learns from an item's verdict.
-pub(super) fn from_verdict(client: &mut Client, reading: &Reading, proved: &Proved) {
+pub(super) fn from_verdict(client: &mut Client, reading: &Reading, proved: &Proved, listed: &ListedLots) {
     // A code can list unrelated products. The state of one must not be remembered for another.
     let is_one_pack = reading.serial.is_some() && proved.is_registered;
     let is_consistent = is_one_pack && !proved.has(codes::CODES_DIFFER) && !proved.has(codes::MAIN_CODE_UNKNOWN);
     if let Some(product) = reading.products.first().filter(|_| reading.products.len() == 1 || is_consistent) {
         record(client, product, proved);
+        record_listed(client, product, listed, proved);
     }
     if is_consistent {
-        update(client, &pack_key(reading), None, &[reasons::PACK_RECALL], proved);
+        let key = RecallKey { product: &pack_key(reading), lot: None, measure: Measure::Order };
+        update(client, key, &[reasons::PACK_RECALL], proved);
     }
 }
 
@@ -62,14 +57,14 @@ pub(super) fn from_lots(client: &mut Client, product: &str, inquiry: &Inquiry, n
             lots.push((lot.clone(), proved));
         }
     }
+    lots.first().into_iter().for_each(|(_, proved)| record_listed(client, product, &inquiry.listed_lots(0), proved));
     lots
 }
 
 /// Adds the order of a finished `Inquiry::recalled` to its recall.
 pub(super) fn from_notice(client: &mut Client, product: &str, lot: Option<&str>, inquiry: &Inquiry) {
-    let (Some(order), Some(recall)) = (inquiry.finding().recalled, client.recalls_mut().get_mut(product, lot)) else {
-        return;
-    };
+    let key = RecallKey { product, lot, measure: Measure::Order };
+    let (Some(order), Some(recall)) = (inquiry.finding().recalled, client.recalls_mut().get_mut(key)) else { return };
     let (name_en, name_zh) = order.sender.map(|sender| (sender.name_en, sender.name_zh)).unwrap_or_default();
     recall.reason = order.reason;
     recall.order = Some(RecallOrder {
@@ -83,36 +78,53 @@ pub(super) fn from_notice(client: &mut Client, product: &str, lot: Option<&str>,
 }
 
 fn record(client: &mut Client, product: &str, proved: &Proved) {
-    update(client, product, None, &["state.recalled-product", "state.withdrawn-product"], proved);
+    let key = RecallKey { product, lot: None, measure: Measure::Order };
+    update(client, key, &["state.recalled-product", "state.withdrawn-product"], proved);
     // Only a lot's own leaf can show a lifting, so only a lot with a leaf is remembered.
-    if let Some(lot) = &proved.lot {
-        update(
-            client,
-            product,
-            Some(lot),
-            &["state.recalled-lot", "state.withdrawn-lot", codes::RECALL_REPORTED],
-            proved,
-        );
+    let Some((lot, time_ms)) = proved.lot.as_deref().zip(proved.time_ms) else { return };
+    let is_ordered = Measure::Order.lot_codes().iter().any(|code| proved.has(code));
+    for measure in [Measure::Order, Measure::Block, Measure::Report] {
+        let key = RecallKey { product, lot: Some(lot), measure };
+        if is_ordered && measure != Measure::Order {
+            client.recalls_mut().remove_older(key, time_ms.saturating_add(1));
+        } else {
+            update(client, key, measure.lot_codes(), proved);
+        }
+    }
+}
+
+/// Remembers the lots that the leaf of a recorded product lists. The list drops entries, so it never shows a lifting.
+fn record_listed(client: &mut Client, product: &str, listed: &ListedLots, proved: &Proved) {
+    let Some(time_ms) = proved.time_ms else { return };
+    for (code, lot) in &listed.lots {
+        let recall = new_recall(client, (product, Some(lot.as_str())), code, time_ms);
+        client.recalls_mut().add(recall);
     }
 }
 
 /// Remembers the first of `states` that a signed proof shows. If it shows none, an older recall has been lifted.
-fn update(client: &mut Client, key: &str, lot: Option<&str>, states: &[&str], proved: &Proved) {
+fn update(client: &mut Client, key: RecallKey<'_>, states: &[&str], proved: &Proved) {
     let Some(time_ms) = proved.time_ms else { return };
     if let Some(code) = states.iter().find(|code| proved.has(code)) {
         let reason = proved.reasons().iter().find_map(|code| reasons::recall_cause(code));
-        let signers = client.signers();
-        client.recalls_mut().add(KnownRecall {
-            product: key.into(),
-            lot: lot.map(String::from),
-            code: String::from(*code),
+        let recall = KnownRecall {
             reason: reason.filter(|_| !code.ends_with("-product")).unwrap_or_default(),
-            expiry_day: proved.expiry_day.filter(|_| lot.is_some()),
-            time_ms,
-            signers,
-            order: None,
-        });
+            expiry_day: proved.expiry_day.filter(|_| key.lot.is_some()),
+            ..new_recall(client, (key.product, key.lot), code, time_ms)
+        };
+        client.recalls_mut().add(recall);
     } else if ![codes::NEWER_LEAF, codes::TYPED, codes::UNKNOWN_PRODUCT].iter().any(|code| proved.has(code)) {
-        client.forget_absent(key, lot, time_ms);
+        client.forget_absent(key, time_ms);
+    }
+}
+
+fn new_recall(client: &Client, (product, lot): (&str, Option<&str>), code: &str, time_ms: u64) -> KnownRecall {
+    KnownRecall {
+        product: product.into(),
+        lot: lot.map(String::from),
+        code: code.into(),
+        time_ms,
+        signers: client.signers(),
+        ..KnownRecall::default()
     }
 }

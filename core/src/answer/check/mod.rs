@@ -10,7 +10,7 @@ mod entry;
 mod learn;
 mod plan;
 
-pub use plan::MAX_NAMED_LOTS;
+pub use plan::{MAX_NAMED_LOTS, MAX_PROVED_LOTS};
 
 use super::{Change, CheckMode, facts::Names};
 use crate::plain::{Attempt, Client, Contents, Finding, Inquiry, Problem, Question, Reply, Verdict, scan_codes};
@@ -200,11 +200,12 @@ impl CheckRun {
             Task::AllVerdicts => self.contents = entry::take_verdicts(&mut self.entries, client, inquiry, now_ms),
             Task::Batches(product) => {
                 let lots = learn::from_lots(client, product, inquiry, now_ms);
+                let listed = inquiry.listed_lots(0);
                 let is_anonymous = self.mode == CheckMode::Anonymous;
                 let has_unknown_signers = entry::has_unknown_signers(&inquiry.details().attempts);
                 for entry in self.of_product(product) {
                     entry.has_unknown_batch_signers |= has_unknown_signers;
-                    entry.take_batches(&lots, is_anonymous);
+                    entry.take_batches(&lots, &listed, is_anonymous);
                 }
             }
             // The inquiry itself removes the recall.

@@ -4,13 +4,16 @@ use super::{entry::Entry, learn};
 use crate::{
     answer::{CheckMode, reasons::PACK_RECALL},
     plain::{Client, Inquiry, parse_scan, product_scan},
-    recalls::KnownRecall,
+    recalls::{KnownRecall, Measure},
     verdict::codes,
 };
 use alloc::{string::String, vec::Vec};
 
 /// Maximum number of lots that one request may name.
 pub const MAX_NAMED_LOTS: usize = 50;
+
+/// Maximum number of restricted lots that a node adds to the named ones.
+pub const MAX_PROVED_LOTS: usize = 100;
 
 /// One lookup.
 #[derive(Debug)]
@@ -28,7 +31,7 @@ pub(super) enum Task {
     Verdict(usize),
     AllVerdicts,
     Batches(String),
-    Lifting(String, Option<String>),
+    Lifting(String, Option<String>, Measure),
     Names(String),
     Order(String, Option<String>),
 }
@@ -99,15 +102,13 @@ pub(super) fn batches(entries: &[Entry], mode: CheckMode, client: &Client, nodes
     jobs
 }
 
-/// Plans the lookups of the events that lifted recalls which a recovery may have lost.
+/// Plans the lookups of the events that ended recalls, locks and quarantines which a recovery may have lost.
 pub(super) fn liftings(entries: &[Entry], client: &Client) -> Vec<Job> {
     let mut jobs: Vec<Job> = Vec::new();
-    for entry in entries {
-        for KnownRecall { product, lot, .. } in ordered_recalls(client, entry) {
-            let task = Task::Lifting(product.clone(), lot.clone());
-            if client.recalls().gap_of(product, lot.as_deref()).is_some() && jobs.iter().all(|job| job.task != task) {
-                jobs.push(Job::new(task, Inquiry::lifting(product, lot.as_deref())));
-            }
+    for recall in entries.iter().flat_map(|entry| public_measures(client, entry)) {
+        let task = Task::Lifting(recall.product.clone(), recall.lot.clone(), recall.measure());
+        if client.recalls().gap_of(recall.key()).is_some() && jobs.iter().all(|job| job.task != task) {
+            jobs.push(Job::new(task, Inquiry::lifting(recall.key())));
         }
     }
     jobs
@@ -122,7 +123,7 @@ pub(super) fn details(entries: &[Entry], client: &Client) -> Vec<Job> {
         }
     };
     for entry in entries {
-        for recall in ordered_recalls(client, entry).take(MAX_ORDERS) {
+        for recall in public_measures(client, entry).filter(|it| it.measure() == Measure::Order).take(MAX_ORDERS) {
             let inquiry = Inquiry::recalled(&recall.product, recall.lot.as_deref());
             add(Task::Order(recall.product.clone(), recall.lot.clone()), inquiry);
         }
@@ -135,8 +136,8 @@ pub(super) fn details(entries: &[Entry], client: &Client) -> Vec<Job> {
     jobs
 }
 
-/// Returns an item's recalls without hospitals' notices, whose events are not public.
-fn ordered_recalls<'a>(client: &'a Client, entry: &'a Entry) -> impl Iterator<Item = &'a KnownRecall> {
+/// Returns an item's entries without hospitals' notices, whose events are not public.
+fn public_measures<'a>(client: &'a Client, entry: &'a Entry) -> impl Iterator<Item = &'a KnownRecall> {
     learn::recalls_for(client, entry).filter(|recall| ![codes::RECALL_REPORTED, PACK_RECALL].contains(&&*recall.code))
 }
 

@@ -29,6 +29,8 @@ pub(super) fn apply(situation: &Situation<'_>, outcome: &Outcome, decision: &mut
     let is_hospital_silent = situation.replies.hospital.as_ref().is_some_and(|record| record.unreachable);
     if decision.tone.is_calm() && (is_hospital_silent || !is_current(situation)) {
         mark_outdated(outcome, decision);
+    } else if decision.tone == Tone::Unknown {
+        age_unknown(situation, outcome, decision);
     }
     if let Some(day) = situation.hospital_expiry_day {
         decision.add(title("answer.shortened").with_day("day", day));
@@ -89,8 +91,22 @@ fn limit_to_batch(situation: &Situation<'_>, decision: &mut Decision) {
     }
 }
 
+/// Turns an old "not in this register" grey. A hospital may have recorded and recalled the medicine since.
+fn age_unknown(situation: &Situation<'_>, outcome: &Outcome, decision: &mut Decision) {
+    let stale = outcome.find(&|code| code.starts_with("freshness.") && Tone::of_reason(code) == Tone::CannotTell);
+    match stale {
+        Some(code) if situation.source() != ProofSource::Saved => *decision = summary::failure(code),
+        None if is_current(situation) => {}
+        _ => {
+            let headline = decision.headline.clone();
+            mark_outdated(outcome, decision);
+            decision.lines.insert(0, headline);
+        }
+    }
+}
+
 fn mark_outdated(outcome: &Outcome, decision: &mut Decision) {
-    let is_limited = outcome.has(codes::RECORDED) || outcome.has(codes::PRODUCT_ONLY);
+    let is_limited = outcome.has(codes::RECORDED) || outcome.has(codes::PRODUCT_ONLY) || outcome.tone == Tone::Unknown;
     let code = if is_limited { "answer.outdated-recorded" } else { "answer.outdated" };
     decision.tone = Tone::CannotTell;
     decision.code = code.into();

@@ -18,6 +18,7 @@ pub(super) fn apply(situation: &Situation<'_>) -> Decision {
     let mut decision = questions::ask(situation, &outcome).unwrap_or_else(|| summary::summarize(situation, &outcome));
     recalls::add_batches(situation, &mut decision);
     expiry::apply(situation, &outcome, &mut decision);
+    recalls::require_list(situation, &outcome, &mut decision);
     add_denial(situation, &mut decision);
     shop::compare(situation, &mut decision);
     advise_holder(situation, &mut decision);

@@ -97,7 +97,7 @@ fn ask_typing(situation: &Situation<'_>, outcome: &Outcome) -> Option<Decision> 
     decision.add(if item.is_registered { title("answer.typing-mismatch") } else { detail("answer.typing") });
     if let Some(recall) = recalls::own_recall(situation, outcome) {
         recall.add_conditionally(&mut decision);
-        if recall.kind != RecallKind::Reported {
+        if recall.kind != Some(RecallKind::Reported) {
             decision.tone = Tone::Bad;
         }
     }

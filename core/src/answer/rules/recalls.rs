@@ -2,7 +2,7 @@
 
 use crate::{
     answer::{
-        Argument, Decision, Message, RecallKind, Tone,
+        Argument, Decision, MAX_PROVED_LOTS, Message, QuestionKind, RecallKind, Tone,
         message::{detail, title},
         reasons,
         situation::{Outcome, Situation},
@@ -15,7 +15,8 @@ use alloc::{format, string::String, vec::Vec};
 
 /// The texts that describe one recall.
 pub(in crate::answer) struct RecallMessages<'a> {
-    pub(in crate::answer) kind: RecallKind,
+    /// `None` for a batch that is locked or in quarantine.
+    pub(in crate::answer) kind: Option<RecallKind>,
     pub(in crate::answer) lot: Option<&'a str>,
     pub(in crate::answer) order: Option<&'a RecallOrder>,
     reason: u8,
@@ -28,7 +29,7 @@ pub(in crate::answer) fn own_recall<'a>(situation: &'a Situation<'_>, outcome: &
     let known = situation.facts.recalls.iter().find(|recall| situation.is_covered_by(recall) && is_same(&recall.code));
     Some(known.map_or_else(
         || RecallMessages {
-            kind,
+            kind: Some(kind),
             lot: situation.lot(),
             order: None,
             reason: outcome.reasons.iter().find_map(|code| reasons::recall_cause(code)).unwrap_or_default(),
@@ -46,22 +47,22 @@ pub(super) fn add_order(situation: &Situation<'_>, outcome: &Outcome, decision: 
     true
 }
 
-/// Names the product's recalled batches if the item's own batch is unknown or may be misread.
+/// Names the product's recalled or blocked batches if the item's own batch is unknown, similar, or may be misread.
 ///
 /// No proof shows that such a list is complete, so no text says that no batch is recalled.
 pub(super) fn add_batches(situation: &Situation<'_>, decision: &mut Decision) {
-    let mut current = Vec::new();
-    let mut expired = Vec::new();
-    for recall in situation.facts.recalls.iter().filter(|recall| !situation.is_covered_by(recall)) {
-        // Expired packs must not be used anyway. Otherwise one old recall would mark the product forever.
-        let is_expired = recall.expiry_day.is_some_and(|day| situation.now_ms >= Day(day).end_ms());
-        if is_expired { &mut expired } else { &mut current }.push(RecallMessages::from(recall));
-    }
+    let (current, expired) = other_batches(situation);
+    let lots = || current.iter().filter_map(|recall| recall.lot);
     let is_listing = situation.is_level("product") || decision.tone == Tone::Unknown || situation.replies.saved;
-    let is_suspected = decision.question.is_none()
-        && current.iter().filter_map(|recall| recall.lot).any(|lot| situation.facts.may_name_lot(lot));
+    let is_similar = lots().any(|lot| situation.resembles(lot));
+    let is_suspected = decision.question.as_ref().is_none_or(|question| question.kind != QuestionKind::Typing)
+        && (is_similar || lots().any(|lot| situation.facts.may_name_lot(lot)));
     if (is_listing || is_suspected) && !current.is_empty() && decision.tone != Tone::Bad {
         let mut warning = batches_warning(situation, &current);
+        if let Some(own) = situation.lot().filter(|_| is_similar) {
+            warning.lines.insert(0, detail(SIMILAR).with_text("lot", own));
+            warning.set_next(SIMILAR);
+        }
         if situation.facts.item.as_ref().is_some_and(|item| item.has(codes::RECORDED)) {
             warning.add_title(codes::RECORDED);
         }
@@ -69,22 +70,49 @@ pub(super) fn add_batches(situation: &Situation<'_>, decision: &mut Decision) {
     } else {
         add_lists(&current, decision);
     }
-    add_list("answer.batches.expired", &mut expired.iter(), decision);
+    add_list("answer.batches.expired", &mut expired.iter().filter(|recall| recall.kind.is_some()), decision);
     if decision.tone.is_calm() && !situation.facts.other_lots.is_empty() {
         decision.add(title("answer.batches.others").with("lots", Argument::List(situation.facts.other_lots.clone())));
     }
-    if situation.is_level("product") && decision.tone.is_calm() && !situation.facts.has_batch_list {
-        decision.code = "answer.batches.unchecked".into();
-        decision.add_title("answer.batches.unchecked");
+}
+
+/// Withholds any reassurance that depends on the product's recalled batches, if no node has sent them.
+pub(super) fn require_list(situation: &Situation<'_>, outcome: &Outcome, decision: &mut Decision) {
+    let facts = situation.facts;
+    let is_missing = facts.failure.as_deref() == Some(reasons::BATCHES_UNCHECKED)
+        || (situation.is_level("product") && decision.tone.is_calm() && !facts.has_batch_list);
+    if is_missing && decision.tone > Tone::CannotTell {
+        *decision = Decision::whole(Tone::CannotTell, reasons::BATCHES_UNCHECKED);
+        super::summary::add_warnings(outcome, decision);
+    } else if is_missing {
+        decision.add_title(reasons::BATCHES_UNCHECKED);
     }
 }
 
+/// Returns the current and the expired batches that may be the item's, each under its most serious measure.
+fn other_batches<'a>(situation: &'a Situation<'_>) -> (Vec<RecallMessages<'a>>, Vec<RecallMessages<'a>>) {
+    let all = &situation.facts.recalls;
+    let mut current = Vec::new();
+    let mut expired = Vec::new();
+    for recall in all.iter().filter(|recall| !situation.is_covered_by(recall)) {
+        // Expired packs must not be used anyway. Otherwise one old recall would mark the product forever.
+        let is_expired = recall.expiry_day.is_some_and(|day| situation.now_ms >= Day(day).end_ms())
+            && !recall.lot.as_ref().is_some_and(|lot| situation.resembles(lot));
+        if !all.iter().any(|other| other.lot == recall.lot && other.measure() < recall.measure()) {
+            if is_expired { &mut expired } else { &mut current }.push(RecallMessages::from(recall));
+        }
+    }
+    (current, expired)
+}
+
 fn batches_warning(situation: &Situation<'_>, recalls: &[RecallMessages<'_>]) -> Decision {
+    let has = |kind| recalls.iter().any(|recall| recall.kind == kind);
     let code = match recalls {
         [only] => only.code(),
-        _ if recalls.iter().all(|recall| recall.kind == RecallKind::Recalled) => "answer.batches.several",
-        _ if recalls.iter().all(|recall| recall.kind != RecallKind::Withdrawn) => "answer.batches.notices",
-        _ => "answer.batches.mixed",
+        _ if has(None) => "answer.batches.warnings",
+        _ if has(Some(RecallKind::Withdrawn)) => "answer.batches.mixed",
+        _ if has(Some(RecallKind::Reported)) => "answer.batches.notices",
+        _ => "answer.batches.several",
     };
     let mut decision = Decision::new(Tone::Warn, code);
     let first = recalls.first().and_then(|recall| recall.lot).unwrap_or_default();
@@ -96,18 +124,22 @@ fn batches_warning(situation: &Situation<'_>, recalls: &[RecallMessages<'_>]) ->
             decision.add(if recalls.len() == 1 { why } else { line.with("why", Argument::Message(why)) });
         }
     }
+    if recalls.len() >= MAX_PROVED_LOTS {
+        decision.add_title("answer.batches.more");
+    }
     let is_buyer = situation.purpose() == Purpose::Buyer;
     decision.set_next(if is_buyer { "answer.batches.buyer" } else { "answer.batches.holder" });
     decision
 }
 
 fn add_lists(recalls: &[RecallMessages<'_>], decision: &mut Decision) {
-    for (code, is_reported) in [("answer.batches.avoid", false), ("answer.batches.ask", true)] {
-        add_list(
-            code,
-            &mut recalls.iter().filter(|recall| (recall.kind == RecallKind::Reported) == is_reported),
-            decision,
-        );
+    let list_of = |recall: &RecallMessages<'_>| match recall.kind {
+        Some(RecallKind::Recalled | RecallKind::Withdrawn) => "answer.batches.avoid",
+        None => "answer.batches.wait",
+        Some(RecallKind::Reported) => "answer.batches.ask",
+    };
+    for code in ["answer.batches.avoid", "answer.batches.wait", "answer.batches.ask"] {
+        add_list(code, &mut recalls.iter().filter(|recall| list_of(recall) == code), decision);
     }
 }
 
@@ -142,7 +174,7 @@ impl RecallMessages<'_> {
     pub(super) fn add_conditionally(&self, decision: &mut Decision) {
         decision.add(match self.lot {
             Some(lot) => detail(self.code()).with_text("lot", lot),
-            None if self.kind == RecallKind::Withdrawn => title("state.withdrawn-product"),
+            None if self.kind == Some(RecallKind::Withdrawn) => title("state.withdrawn-product"),
             None => title("state.recalled-product"),
         });
         self.add_why(decision);
@@ -154,9 +186,10 @@ impl RecallMessages<'_> {
 
     const fn code(&self) -> &'static str {
         match self.kind {
-            RecallKind::Recalled => "answer.batches.recalled",
-            RecallKind::Withdrawn => "answer.batches.withdrawn",
-            RecallKind::Reported => "answer.batches.reported",
+            Some(RecallKind::Recalled) => "answer.batches.recalled",
+            Some(RecallKind::Withdrawn) => "answer.batches.withdrawn",
+            Some(RecallKind::Reported) => "answer.batches.reported",
+            None => "answer.batches.blocked",
         }
     }
 }
@@ -164,10 +197,12 @@ impl RecallMessages<'_> {
 impl<'a> From<&'a KnownRecall> for RecallMessages<'a> {
     fn from(recall: &'a KnownRecall) -> Self {
         Self {
-            kind: reasons::recall_kind(&recall.code).unwrap_or(RecallKind::Recalled),
+            kind: reasons::recall_kind(&recall.code),
             lot: recall.lot.as_deref(),
             order: recall.order.as_ref(),
             reason: recall.reason,
         }
     }
 }
+
+const SIMILAR: &str = "answer.batches.similar";

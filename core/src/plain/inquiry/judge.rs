@@ -4,7 +4,7 @@ use super::{Finding, InquiryDetails};
 use crate::{
     encoding::MessageType,
     plain::{Client, Opened, Reading, Settled, Verdict, read_scan, scan_codes, scan_parts},
-    verdict::{self, Freshness, IdentifierStatus, Policy, ProofOrigin, codes, fits},
+    verdict::{self, Freshness, IdentifierStatus, ListedLots, Policy, ProofOrigin, codes, fits},
 };
 use alloc::{string::String, vec::Vec};
 
@@ -102,6 +102,8 @@ pub(super) struct Findings {
     pub(super) details: InquiryDetails,
     /// The verdicts for a product (`None`) and some of its lots.
     pub(super) lots: Vec<(Option<String>, Verdict)>,
+    /// The lots that the product's leaf lists, for each scan.
+    pub(super) listed: Vec<ListedLots>,
 }
 
 impl From<Finding> for Findings {
@@ -138,6 +140,7 @@ pub(super) fn judge(
         if settled.verdict.identifier == IdentifierStatus::Ambiguous {
             findings.details.choices = choices(client, scan, message, now_ms, policy);
         }
+        findings.listed.push(settled.verdict.listed.clone());
         return (settled.verdict, findings);
     }
     let opened = is_bundle.then(|| client.judge_bundle(scan, message, now_ms, policy));
@@ -147,7 +150,8 @@ pub(super) fn judge(
         None => client.judge(scan, message, now_ms, policy),
     };
     let finding = Finding { opened: opened.map(Opened::from), ..primary_finding(scan, &verdict) };
-    (verdict, finding.into())
+    let listed = Vec::from([verdict.listed.clone()]);
+    (verdict, Findings { finding, listed, ..Findings::default() })
 }
 
 /// Returns the codes of the interpretations that match the ledger, or of all interpretations if none matches.

@@ -9,6 +9,7 @@ use crate::{
     header::UnixMillis,
     identity::Lot,
     plain::{Client, Verdict, parse_product_and_lot},
+    verdict::ListedLots,
 };
 use alloc::{string::String, vec::Vec};
 
@@ -23,6 +24,11 @@ impl Inquiry {
     pub(crate) fn lot_verdicts(&self) -> &[(Option<String>, Verdict)] {
         self.best.as_ref().map_or(&[], |(_, best)| &best.lots)
     }
+
+    /// Returns the lots that the product's leaf lists, for the scan at `index`.
+    pub(crate) fn listed_lots(&self, index: usize) -> ListedLots {
+        self.best.as_ref().and_then(|(_, best)| best.listed.get(index)).cloned().unwrap_or_default()
+    }
 }
 
 pub(super) fn judge_lots(client: &mut Client, product: &str, proof: &[u8], now_ms: u64) -> ResponseEvaluation {
@@ -32,6 +38,7 @@ pub(super) fn judge_lots(client: &mut Client, product: &str, proof: &[u8], now_m
         for (lot, verdict) in
             &client.0.verify_lots(&product, proof, UnixMillis(now_ms)).map_err(|error| error.code())?
         {
+            findings.listed.extend(lot.is_none().then(|| verdict.listed.clone()));
             findings.lots.push((lot.as_ref().map(|lot| lot.as_str().into()), verdict.into()));
         }
         Ok(findings)

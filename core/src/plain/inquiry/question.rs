@@ -1,5 +1,6 @@
 //! Node queries and their HTTP requests.
 
+use crate::recalls::Measure;
 use crate::{
     leaflet::MAX_FILE_BYTES,
     plain::{Client, hex},
@@ -52,8 +53,8 @@ pub(super) enum NodeQuery {
     Names { code: String },
     /// One proof about a product, its recalled lots, and the lots in `lots`.
     Lots { product: String, lots: String },
-    /// The recall notice for a lot or product, or the notice of its lifting.
-    Notice { product: String, lot: Option<String>, is_lifted: bool },
+    /// The recall notice for a lot or product, or the notice of the event that ended a measure.
+    Notice { product: String, lot: Option<String>, ended: Option<Measure> },
     /// A request for the proof and information of the member that sells at a domain.
     Seller { domain: String },
     /// A proof of a contract's public value.
@@ -125,10 +126,12 @@ impl NodeQuery {
             Self::Lots { product, lots } => {
                 Question::get(node, "v1/proofs", &[("product", product), ("lots", lots), have])
             }
-            Self::Notice { product, lot, is_lifted } => {
+            Self::Notice { product, lot, ended } => {
                 let mut parameters = alloc::vec![("product", product.as_str())];
                 parameters.extend(lot.as_deref().map(|lot| ("lot", lot)));
-                parameters.extend(is_lifted.then_some(("lifted", "true")));
+                parameters.extend(
+                    ended.map(|measure| (if measure == Measure::Block { "released" } else { "lifted" }, "true")),
+                );
                 parameters.push(have);
                 Question::get(node, "v1/notices", &parameters)
             }

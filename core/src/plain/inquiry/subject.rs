@@ -18,6 +18,7 @@ use crate::{
         scan_parts,
     },
     proof::ContractValueKey,
+    recalls::{Measure, RecallKey},
     verdict::{self, Policy, ProofOrigin, Purpose, TrustStatus},
 };
 use alloc::{boxed::Box, string::String, vec::Vec};
@@ -38,7 +39,7 @@ pub(super) enum InquiryTarget {
     /// The recall of a lot or product.
     Recall { product: String, lot: Option<String> },
     /// The lifting of such a recall.
-    Lifting { product: String, lot: Option<String> },
+    Lifting { product: String, lot: Option<String>, measure: Measure },
     /// The seller at a domain.
     Seller { domain: String },
     /// A contract's public value.
@@ -109,10 +110,10 @@ impl InquiryTarget {
             Self::Scans(scans) => Some(NodeQuery::Proofs { codes: scans.codes.clone() }),
             Self::Product { code } => Some(NodeQuery::Bundle { code: code.clone() }),
             Self::Recall { product, lot } => {
-                Some(NodeQuery::Notice { product: product.clone(), lot: lot.clone(), is_lifted: false })
+                Some(NodeQuery::Notice { product: product.clone(), lot: lot.clone(), ended: None })
             }
-            Self::Lifting { product, lot } => {
-                Some(NodeQuery::Notice { product: product.clone(), lot: lot.clone(), is_lifted: true })
+            Self::Lifting { product, lot, measure } => {
+                Some(NodeQuery::Notice { product: product.clone(), lot: lot.clone(), ended: Some(*measure) })
             }
             Self::Seller { domain } => Some(NodeQuery::Seller { domain: domain.clone() }),
             Self::ContractValue { contract, key } => {
@@ -142,8 +143,9 @@ impl InquiryTarget {
                     recalled.map(|recalled| Finding { recalled: Some(recalled), ..Finding::default() }.into());
                 ResponseEvaluation::all_or_nothing(findings.map_err(|problem| problem.code))
             }
-            Self::Lifting { product, lot } => {
-                let lifted = client.take_lifting(product, lot.as_deref(), response, now_ms);
+            Self::Lifting { product, lot, measure } => {
+                let key = RecallKey { product, lot: lot.as_deref(), measure: *measure };
+                let lifted = client.take_lifting(key, response, now_ms);
                 ResponseEvaluation::all_or_nothing(lifted.map(|()| Findings::default()).map_err(|problem| problem.code))
             }
             Self::Seller { domain } => judge_seller(client, domain, response, now_ms),
@@ -194,9 +196,10 @@ impl ScanList {
         let finding = Finding { many: Some(many), lookup: Some("exact"), ..Finding::default() };
         let checked = verdicts.iter().filter(|verdict| verdict.trust != TrustStatus::NotChecked);
         let worst = checked.min_by_key(|verdict| ResponseQuality::of(verdict));
+        let listed = verdicts.iter().map(|verdict| verdict.listed.clone()).collect();
         ResponseEvaluation {
             rank: Rank::of(worst.map_or(ResponseQuality::Newest, ResponseQuality::of)),
-            findings: Some(Findings { finding, details, lots: Vec::new() }),
+            findings: Some(Findings { finding, details, lots: Vec::new(), listed }),
             problem: worst.and_then(problem),
             retry_reason: worst.and_then(retry_reason),
         }
@@ -229,7 +232,7 @@ fn judge_seller(client: &mut Client, domain: &str, bundle: &[u8], now_ms: u64) -
     let findings = Findings {
         finding: Finding { lookup: Some("exact"), ..Finding::default() },
         details: InquiryDetails { seller: Some(seller), ..InquiryDetails::default() },
-        lots: Vec::new(),
+        ..Findings::default()
     };
     ResponseEvaluation { rank, findings: Some(findings), problem, retry_reason: problem.filter(|_| !rank.is_final()) }
 }
@@ -251,7 +254,7 @@ fn rank_contract(verdict: ContractVerdict) -> ResponseEvaluation {
     let findings = Findings {
         finding: Finding { lookup: Some("exact"), ..Finding::default() },
         details: InquiryDetails { contract_value: Some(value), ..InquiryDetails::default() },
-        lots: Vec::new(),
+        ..Findings::default()
     };
     ResponseEvaluation { rank, findings: Some(findings), problem, retry_reason: problem.filter(|_| !rank.is_final()) }
 }

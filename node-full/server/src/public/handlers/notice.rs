@@ -19,6 +19,9 @@ pub(crate) struct NoticeParams {
     /// `true` returns the newest event that lifted a recall.
     #[serde(default)]
     lifted: bool,
+    /// `true` returns the newest event that released the lot from quarantine.
+    #[serde(default)]
+    released: bool,
 }
 
 /// Returns who recalled a lot or product, when and why. The request does not identify a pack.
@@ -30,6 +33,10 @@ pub(crate) async fn notice(
 ) -> Result<Response, Problem> {
     let (product, lot) = target.parse()?;
     let client_height = have.height();
-    let prove = if query.lifted { proofs::lifting } else { proofs::notice };
+    let prove = match (query.lifted, query.released) {
+        (true, _) => proofs::lifting,
+        (false, true) => proofs::release,
+        (false, false) => proofs::notice,
+    };
     Ok(response::message(&prove(&app.node, product, lot, client_height)?, NOTICE))
 }

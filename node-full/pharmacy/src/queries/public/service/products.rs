@@ -1,12 +1,16 @@
 //! Public product information.
 
 use crate::{
-    domain::medicines::{service::describe, types::Product},
+    domain::{
+        medicines::{service::describe, types::Product},
+        restrictions::restricted::is_recalled,
+    },
     queries::public::types::proof::RecalledLots,
 };
 use medproof_core::{
-    answer::MAX_NAMED_LOTS,
-    header::Height,
+    answer::{MAX_NAMED_LOTS, MAX_PROVED_LOTS},
+    coverage::{Coverage, LotKey},
+    header::{Height, UnixMillis},
     identity::{Lot, ProductCode},
     leaf::State,
     proof::{LookupKey, Proof},
@@ -34,11 +38,13 @@ pub fn recalled_lots(node: &Node, code: &ProductCode) -> Result<RecalledLots, Pr
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let (canonical, _) = index.product(code)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
-    let lots = restricted_lots(&index, &canonical, false)?;
-    Ok(RecalledLots { lots: lots.iter().map(|lot| lot.as_str().to_owned()).collect() })
+    let mut lots = index.lots(&canonical)?;
+    lots.retain(|leaf| is_recalled(leaf.state));
+    lots.sort_by_key(|leaf| Reverse(leaf.expiry));
+    Ok(RecalledLots { lots: lots.iter().take(MAX_PROVED_LOTS).map(|leaf| leaf.lot.as_str().to_owned()).collect() })
 }
 
-/// Builds one proof of a product, its recalled, withdrawn and reported lots, and the space-separated lots in `named`.
+/// Builds one proof of a product, its restricted and reported lots, and the space-separated lots in `named`.
 pub fn prove_lots(
     node: &Node,
     code: &ProductCode,
@@ -50,23 +56,31 @@ pub fn prove_lots(
     let view = node.view();
     let index = LedgerIndex::new(&view);
     if let Some((canonical, _)) = index.product(code)? {
-        lots.extend(restricted_lots(&index, &canonical, true)?);
+        lots.extend(restricted_lots(&index, &canonical, &lots, node.clock().now())?);
     }
     let keys = lots.into_iter().map(|lot| LookupKey::Lot(code.clone(), lot)).chain([LookupKey::Product(code.clone())]);
     Ok(proofs::prove(&view, &keys.map(|key| vec![key]).collect::<Vec<_>>(), client_height)?)
 }
 
-/// Returns the recalled or withdrawn lots that expire last, and optionally those whose recall a hospital has reported.
-fn restricted_lots(index: &LedgerIndex<'_>, product: &ProductCode, has_reported: bool) -> Result<Vec<Lot>, Problem> {
+/// Returns the most important of the lots that are restricted or reported. Those that may be one of `named` come first, and
+/// expired ones last. A hospital's reports never displace an order.
+fn restricted_lots(
+    index: &LedgerIndex<'_>,
+    product: &ProductCode,
+    named: &[Lot],
+    now: UnixMillis,
+) -> Result<Vec<Lot>, Problem> {
+    let named: Vec<_> = named.iter().map(LotKey::from).collect();
     let mut lots = Vec::new();
-    for lot in index.lots(product)? {
-        let is_ordered = matches!(lot.state.known(), Some(State::Recalled | State::Withdrawn));
-        if is_ordered || (has_reported && index.is_reported(product, &lot.lot)?) {
-            lots.push(lot);
+    for leaf in index.lots(product)? {
+        if leaf.state != State::Active.into() || index.is_reported(product, &leaf.lot)? {
+            lots.push(leaf);
         }
     }
-    lots.sort_by_key(|lot| Reverse(lot.expiry));
-    Ok(lots.into_iter().take(MAX_RECALLED_LOTS).map(|lot| lot.lot).collect())
+    lots.sort_by_cached_key(|leaf| {
+        let key = LotKey::from(&leaf.lot);
+        let is_unrelated = named.iter().all(|lot| key.coverage(lot) == Coverage::NotCovered);
+        (is_unrelated, now.0 >= leaf.expiry.end_ms(), Reverse(leaf.state.known()), Reverse(leaf.expiry))
+    });
+    Ok(lots.into_iter().take(MAX_PROVED_LOTS).map(|leaf| leaf.lot).collect())
 }
-
-const MAX_RECALLED_LOTS: usize = 100;

@@ -101,6 +101,16 @@ pub fn lifting(
     notices::lifting(&node.view(), product, lot, client_height)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
 }
 
+/// Returns the notice of the newest event that released a lot from quarantine.
+pub fn release(
+    node: &Node,
+    product: ProductCode,
+    lot: Option<Lot>,
+    client_height: Option<Height>,
+) -> Result<RecallNotice, Problem> {
+    notices::release(&node.view(), product, lot, client_height)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
+}
+
 /// Counts the packs and units in `keys` that have guessable serials, and charges that number to `quota`.
 pub(super) fn count_guessable<'k>(
     index: &LedgerIndex<'_>,
