@@ -145,3 +145,20 @@ test("a published notice that /my/ passed on ends without another visit there", 
   while (!(await isGreen()));
   await expect(page.locator(".notice:not(.bad) .news")).toHaveText(/^No longer recalled/, { useInnerText: true });
 });
+
+test("a recall under another spelling is amber, and names both numbers", OPTIONS, async (context) => {
+  const { page, codes } = await prepare(context, "8770011");
+  await asked(node, "/v1/recalls", { measure: "recall", product: "3:8770011", lot: "B-1" }, node.demo.tokens.regulator);
+  await type(page, codes[0]);
+  await assertShows(panel(page, "warn"), "Batch B-1 recalled", "This pack is of batch B1.");
+});
+
+test("a dispensed pack that is confirmed as a suspect is red, scanned and at /my/", OPTIONS, async (context) => {
+  const { page, codes, openRecords } = await prepare(context, "8770012");
+  const { id } = await asked(node, "/v1/alerts", { code: codes[0] });
+  await asked(node, `/v1/alerts/${id}`, { outcome: "confirmed" });
+  await type(page, codes[0]);
+  await assertShows(panel(page, "bad"), "Do not take this pack");
+  await openRecords();
+  await assertShows(page.locator("#urgent > li.bad"), "Do not take this pack");
+});

@@ -18,7 +18,9 @@ export function hospitalRecord(entry: Entry, findings: Findings, checked: Assess
   const finding = findings.records.get(entry.id);
   // A finding without a publication repeats the register's recall. Once that is proved, it is not the hospital's word.
   const isProved = !finding?.publication && checked?.tone === "bad" && checked.recall !== null;
-  const doubt = finding?.is_possibly_recalled ? POSSIBLE_RECALL : null;
+  // The same goes for a batch that is locked or in quarantine.
+  const isBlocked = checked?.reasons.some((code) => code === "state.locked-lot" || code === "state.quarantined-lot");
+  const doubt = finding?.is_possibly_recalled && !isBlocked ? POSSIBLE_RECALL : null;
   return {
     dispensedDate: isoDate(dayCount(whenOf(entry))),
     split: false,

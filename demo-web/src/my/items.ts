@@ -19,7 +19,7 @@ export function medicineItem(app: App, judged: Judged): HTMLElement {
   const { text, go } = app;
   const { entry } = judged;
   const answer = withNotes(app, judged);
-  const name = nameIn(app, entry);
+  const name = judged.name || nameIn(app, entry);
   const more = button(text.moreAbout, "link", () => go("medicine", { entry }));
   more.setAttribute("aria-label", `${text.moreAbout}: ${printable(name)}`);
   return element("li", { class: answer.tone },

@@ -3,6 +3,7 @@ import type { Answer } from "@medproof/verify/flow";
 import { lotOf, productOf } from "../shared/hospital/batches.js";
 import type { Entry } from "../shared/hospital/fhir.js";
 import { elementString } from "../shared/element_string.js";
+import { nameIn } from "../shared/product.js";
 import type { App } from "./app.js";
 import { type Findings, hospitalRecord } from "./findings.js";
 import { hospitalAssessor } from "./register.js";
@@ -10,6 +11,8 @@ import { hospitalAssessor } from "./register.js";
 /** A dispensed medicine, with today's answer about it. */
 export interface Judged {
   entry: Entry;
+  /** The medicine's name in the hospital's catalogue, if the record has only a code. */
+  name: string | undefined;
   answer: Assessment;
   evidence: Answer | null;
   /** False if the hospital has a recall notice that is not in the register yet. */
@@ -41,7 +44,8 @@ export async function judge({ mine, language, catalogue }: App, entries: Entry[]
     const original = checked.get(codes[index] ?? "");
     const finding = findings.records.get(entry.id);
     const isPublished = !(finding?.is_recalled && finding.publication === "unpublished");
-    return answer ? { entry, answer, evidence: original ? assessor.evidence(original) : null, isPublished, isPossiblyRecalled: finding?.is_possibly_recalled === true } : [];
+    const name = finding?.names ? nameIn(language, finding.names) : undefined;
+    return answer ? { entry, name, answer, evidence: original ? assessor.evidence(original) : null, isPublished, isPossiblyRecalled: finding?.is_possibly_recalled === true } : [];
   });
   return { assessor, overview, all, findings };
 }

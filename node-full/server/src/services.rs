@@ -27,7 +27,7 @@ use medproof_pharmacy::{
         dispensing::service::{batch_correction::BatchCorrection, counted, counted_box::Identification},
         goods_in::service::execution::Receiving,
         readings::service::lookup::ReadingEvents,
-        recalls::service::alerts::HospitalAlerts,
+        recalls::service::{alerts::HospitalAlerts, review},
         stocktakes::service::booking,
     },
 };
@@ -211,11 +211,13 @@ impl Services {
         contracts::service::node::scheduler::run_all(self.submitter(), &self.audit).await
     }
 
-    /// Enforces and publishes recall notices, and raises alerts for other hospitals' reports, until the node stops.
+    /// Enforces and publishes recall notices, reviews closed letters, and raises alerts for other hospitals' reports,
+    /// until the node stops.
     pub async fn run_recall_notices(self: Arc<Self>) {
         let alerts = HospitalAlerts(&self.node);
         tokio::join!(
             enforcement::run(self.submitter()),
+            review::run(&self.node, &self.records),
             projection::follow(&self.node, &alerts, Duration::from_secs(1))
         );
     }

@@ -118,10 +118,16 @@ async fn the_patient_who_has_a_confirmed_suspect_is_warned() {
     let patient = staff.patient().await;
     staff.receive(json!([{ "code": code, "medicine": tablets("Examplol") }])).await;
     staff.post("/v1/dispensings", json!({ "patient": patient, "code": code })).await;
-    let record = &staff.recipients(&format!("product={}", gtin(1))).await[&patient]["doses"][0]["record"]["id"];
-    let finding = async || staff.post("/v1/my/batches", json!({ "records": [record] })).await["findings"][0].clone();
+    let recipient = &staff.recipients(&format!("product={}", gtin(1))).await[&patient];
+    let finding = async || staff.finding(recipient).await;
     let alert = staff.post("/v1/alerts", json!({ "code": code })).await;
     assert_ne!(finding().await["is_possibly_recalled"], true);
+    assert_eq!(staff.verdict(&code, "holder").await["overall"], "ok");
     staff.post(&format!("/v1/alerts/{}", alert["id"].as_str().unwrap()), json!({ "outcome": "confirmed" })).await;
     assert_eq!(finding().await["is_possibly_recalled"], true);
+    assert_eq!(staff.verdict(&code, "holder").await["overall"], "do-not-use");
+
+    let path = staff.letter(json!({ "medicine": gtin(1), "text": "A" })).await;
+    staff.post(&format!("{path}/lift"), json!({ "reason": "Withdrawn" })).await;
+    assert_eq!(staff.verdict(&code, "holder").await["overall"], "do-not-use");
 }

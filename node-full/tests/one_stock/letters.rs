@@ -49,6 +49,12 @@ impl Staff<'_> {
         all.into_iter().map(|found| (found["patient"]["id"].as_str().unwrap().into(), found)).collect()
     }
 
+    /// Returns what `/my/` learns about a recipient's first dose.
+    pub(super) async fn finding(self, recipient: &Value) -> Value {
+        let request = json!({ "records": [recipient["doses"][0]["record"]["id"]] });
+        self.post("/v1/my/batches", request).await["findings"][0].clone()
+    }
+
     async fn reach(self, patient: &str, topic: &Value) {
         let subject = json!({ "reference": format!("Patient/{patient}") });
         let call = json!({ "resourceType": "Communication", "status": "completed", "subject": subject, "topic": { "text": topic } });

@@ -13,6 +13,7 @@ mod medicines;
 mod model;
 mod prescription_suite;
 mod prescriptions;
+mod public_recalls;
 mod routes;
 mod sales;
 mod temperature;

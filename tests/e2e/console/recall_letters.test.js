@@ -123,6 +123,7 @@ test("three medicines and 60 batches go from paste to printed patient list", asy
   await click(page, "Print");
   await checkPaper(page, "letter", [
     "〔2026〕7号",
+    /1\. Amoxicillin.*A2601/,
     /TwoBatches.*A2601/,
     /TwoBatches.*7310402/,
     "A2615",
@@ -210,6 +211,8 @@ test("closing releases nothing, extending reopens, and only lifting releases", a
   await fill(page, { Reason: "Withdrawn by its issuer" });
   await confirm(page, "Lift the letter");
   await shows(page, "This letter is lifted");
+  await expect(row(page, "Neighbour")).toHaveCount(1);
+  await expect(row(page, "Neighbour").getByRole("button")).toHaveCount(0);
   await assertStock(AMOXICILLIN, "A2602: 50 / 50");
 });
 

@@ -5942,10 +5942,12 @@ export interface components {
             cause: number;
             /** @description The hospital's expiry date, `YYYY-MM-DD`, if it is earlier than the ledger's. */
             expiry: string | null;
-            /** @description Whether a recall may cover it, for example because its batch is unknown or similar. */
+            /** @description Whether a recall may cover it, for example because its batch is unknown, similar, locked or in quarantine. */
             is_possibly_recalled?: boolean;
             /** @description Whether it is recalled: by the hospital's notice, or under any of its codes. */
             is_recalled: boolean;
+            /** @description The medicine's names, for a record that has only the hospital's own code. */
+            names?: components["schemas"]["Names"] | null;
             /** @description The notice's state on the ledger, if there is a notice. */
             publication: components["schemas"]["NoticePublication"] | null;
         };
@@ -16754,6 +16756,8 @@ export interface operations {
                 have?: string;
                 /** @description `true` returns the newest event that lifted a recall. */
                 lifted?: string;
+                /** @description `true` returns the newest event that released the lot from quarantine. */
+                released?: string;
             };
             header?: never;
             path?: never;

@@ -31,11 +31,11 @@ export async function medicine(app: App, { entry }: About): Promise<Shown> {
   const how = howChecked(app, catalogue, judged.answer, judged.evidence, { fingerprint: null });
   return {
     title: text.medicineTitle,
-    heading: nameIn(app, entry),
+    heading: judged.name || nameIn(app, entry),
     answers: [judged.answer],
     content: [
       drawn,
-      element("section", { class: "tile medicine" }, ...medicineHeading(app, judged.answer, nameIn(app, entry)), element("p", {}, given(app, entry)),
+      element("section", { class: "tile medicine" }, ...medicineHeading(app, judged.answer, judged.name || nameIn(app, entry)), element("p", {}, given(app, entry)),
         pairs([text.codeSerial, judged.answer.item?.serial ?? entry.contained?.[0]?.identifier?.[0]?.value], [text.lot, lotIn(entry)])),
       element("div", { class: "tile menu" }, leafletRow(app, judged, drawn), how && row("shield", text.how, "how", under(how))),
     ],

@@ -11,6 +11,8 @@ export interface Finding {
   publication: "unpublished" | "published" | "dismissed" | null;
   /** The hospital's expiry date, if it is earlier than the ledger's. */
   expiry: string | null;
+  /** The medicine's names, for a record that has only the hospital's own code. */
+  names?: Record<"name_en" | "name_zh", string> | null;
 }
 
 /** Returns a record's product as `scheme:code`, if it names one that the ledger can know. */

@@ -1,4 +1,4 @@
-//! Keys by which a medicine without a code is recognised. Texts that share a key may mean one medicine.
+//! Keys by which a medicine without a code is recognised. Texts whose keys match may mean one medicine.
 //!
 //! Recall letters and the index of patients' records store these keys, so a change needs a migration of both.
 
@@ -6,13 +6,49 @@ use medproof_core::{
     coverage::narrow,
     identity::{ProductCode, ProductCodeScheme},
 };
+use std::collections::BTreeSet;
 
-/// Returns the start of the substance or brand in a name, and in each part of it that is in brackets.
+/// Returns the keys under which a medicine of this name is found. Search for them with [`counterparts`].
+///
+/// A [`NAME`] key is the start of the substance or brand, also in each part that is in brackets. A brand or a maker may precede
+/// the substance, so each later place where it could start gives a [`PART`] key.
 pub fn of_name(name: &str) -> Vec<String> {
-    let name = name.chars().take(MAX_CHARS).map(narrow).collect::<String>().to_lowercase();
-    let parts = name.split(['(', ')', '[', ']', '【', '】', '“', '”', '"']);
-    let keys = parts.flat_map(|part| chinese_stem(part).into_iter().chain(latin_stem(part)));
-    keys.map(|stem| format!("name {stem}")).collect()
+    let mut name = normalise(name);
+    let (mut names, mut parts) = (Vec::from_iter(take_vitamin(&mut name)), Vec::new());
+    for text in name.split(['(', ')', '[', ']', '【', '】', '“', '”', '"']) {
+        for (at, word) in chinese_words(text).enumerate() {
+            let (stem, has_form) = chinese_stem(word);
+            if at == 0 || has_form { &mut names } else { &mut parts }.push(start(stem));
+            // One character makes another substance, as in 左氧氟沙星.
+            let tails = stem.char_indices().skip(MIN_BRAND_CHARS).filter_map(|(at, _)| stem.get(at..));
+            parts.extend(tails.filter(|tail| tail.chars().count() > 1).map(start));
+        }
+        let mut words = latin_words(text).into_iter().map(String::from);
+        names.extend(words.next());
+        parts.extend(words);
+    }
+    let names = names.into_iter().map(|stem| format!("{NAME}{stem}"));
+    names.chain(parts.into_iter().take(MAX_PARTS).map(|stem| format!("{PART}{stem}"))).collect()
+}
+
+/// Returns true if two Chinese names have the same whole substance, apart from a brand before it, its salt and its form.
+pub fn is_same_substance(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(normalise);
+    let stems = |name| chinese_words(name).map(|word| chinese_stem(word).0.trim_end_matches(['钠', '钾', '钙']));
+    let has = |long: &str, short: &str| {
+        short.chars().count() > 1 && long.strip_suffix(short).is_some_and(|brand| brand.chars().count() != 1)
+    };
+    stems(&one).any(|one| stems(&other).any(|other| has(one, other) || has(other, one)))
+}
+
+/// Returns the keys to search for. A name may be a part of another, but a shared part says nothing: many statins end alike.
+pub fn counterparts<'a>(keys: impl IntoIterator<Item = &'a String>) -> BTreeSet<String> {
+    let mut wanted = BTreeSet::new();
+    for key in keys {
+        wanted.extend(key.strip_prefix(NAME).map(|stem| format!("{PART}{stem}")));
+        wanted.insert(key.strip_prefix(PART).map_or_else(|| key.clone(), |stem| format!("{NAME}{stem}")));
+    }
+    wanted
 }
 
 /// Returns the keys of an approval number or an NDC, or none if the text is neither.
@@ -51,25 +87,66 @@ pub fn of_code(product: &ProductCode) -> Vec<String> {
     [10, 9, 8].into_iter().filter_map(|len| ndc?.get(..len)).flat_map(of_number).collect()
 }
 
-fn chinese_stem(text: &str) -> Option<String> {
-    let word = text.split(|c: char| c.is_ascii() || !c.is_alphabetic()).find(|word| word.chars().count() > 1)?;
+fn normalise(name: &str) -> String {
+    let name = name.chars().take(MAX_CHARS).map(narrow).collect::<String>().to_lowercase();
+    ROUTES.iter().fold(name, |name, route| name.replace(route, " "))
+}
+
+/// Removes a vitamin from a name, and returns its usual spelling. Only its letter and number tell it from the others.
+fn take_vitamin(name: &mut String) -> Option<String> {
+    let (found, kind) = VITAMINS.iter().find_map(|word| {
+        let (before, rest) = name.split_once(word)?;
+        let rest = rest.trim_start_matches([' ', '.']);
+        let len = rest.find(|c: char| !c.is_ascii_alphanumeric()).unwrap_or(rest.len());
+        let kind = rest.get(..len)?;
+        let number = kind.strip_prefix(['a', 'b', 'c', 'd', 'e', 'k'])?;
+        let is_vitamin = number.len() <= 2 && number.bytes().all(|byte| byte.is_ascii_digit());
+        is_vitamin.then(|| (before.len()..name.len() - rest.len() + len, kind.to_owned()))
+    })?;
+    name.replace_range(found, " ");
+    Some(format!("维生素{kind}"))
+}
+
+fn chinese_words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| c.is_ascii() || !c.is_alphabetic()).filter(|word| {
+        word.chars().count() > 1 && !FORMS.split(' ').any(|form| form.chars().count() > 1 && word.starts_with(form))
+    })
+}
+
+/// Returns a word without its salt and dosage form, and whether it had a form.
+fn chinese_stem(word: &str) -> (&str, bool) {
     let end = FORMS.split(' ').filter_map(|form| word.find(form)).filter(|at| *at > 0).min();
-    let mut stem = word.get(..end.unwrap_or(word.len()))?;
+    let mut stem = end.and_then(|end| word.get(..end)).unwrap_or(word);
     for prefix in PREFIXES.split(' ') {
         stem = stem.strip_prefix(prefix).filter(|rest| rest.chars().count() > 1).unwrap_or(stem);
     }
-    Some(stem.chars().take(4).collect())
+    // In 薄膜衣片 and 肠溶片, only more of the form precedes the form.
+    (stem, end.is_some() && stem.chars().count() > MIN_BRAND_CHARS)
 }
 
-fn latin_stem(text: &str) -> Option<String> {
+fn start(stem: &str) -> String {
+    stem.chars().take(4).collect()
+}
+
+/// Returns the words that can tell medicines apart, or else the first word.
+fn latin_words(text: &str) -> Vec<&str> {
     let words = text.split(|c: char| !c.is_alphabetic() || c > '\u{24f}').filter(|word| word.len() > 3);
-    let specific = words.clone().find(|word| !COMMON_WORDS.split(' ').any(|common| common == *word));
-    specific.or_else(|| words.clone().next()).map(String::from)
+    let specific: Vec<_> = words.clone().filter(|word| !COMMON_WORDS.split(' ').any(|it| it == *word)).collect();
+    if specific.is_empty() { words.take(1).collect() } else { specific }
 }
 
+/// The prefix of a key for the start of a name.
+pub const NAME: &str = "name ";
+/// The prefix of a key for a later part of a name.
+pub const PART: &str = "part ";
+
+const ROUTES: [&str; 2] = ["注射用", "吸入用"];
+const VITAMINS: [&str; 6] = ["维生素", "維生素", "維他命", "vitamin", "vit", "维"];
+const MIN_BRAND_CHARS: usize = 2;
+const MAX_PARTS: usize = 24;
 const FORMS: &str =
-    "片 胶囊 软胶囊 注射 颗粒 口服 缓释 控释 肠溶 分散 咀嚼 滴 乳膏 软膏 糖浆 混悬 干混悬 丸 錠 膜衣 膠囊";
-const PREFIXES: &str = "注射用 吸入用 复方 盐酸 硫酸 磷酸 醋酸 马来酸 苯磺酸 甲磺酸 酒石酸 琥珀酸 枸橼酸 富马酸 氢溴酸";
+    "片 胶囊 软胶囊 注射 针 輸液 输液 颗粒 口服 缓释 控释 肠溶 分散 咀嚼 滴 乳膏 软膏 糖浆 混悬 干混悬 丸 錠 膜衣 膠囊";
+const PREFIXES: &str = "国采 集采 复方 盐酸 硫酸 磷酸 醋酸 马来酸 苯磺酸 甲磺酸 酒石酸 琥珀酸 枸橼酸 富马酸 氢溴酸";
 const COMMON_WORDS: &str =
     "sodium potassium calcium magnesium sterile compound tablet tablets capsule capsules injection";
 const MAX_CHARS: usize = 300;
@@ -81,7 +158,7 @@ mod tests {
     use super::*;
 
     fn overlap(one: &[String], other: &[String]) -> bool {
-        one.iter().any(|key| other.contains(key))
+        counterparts(one).iter().any(|key| other.contains(key))
     }
 
     #[test]
@@ -91,11 +168,35 @@ mod tests {
             ("布洛芬胶囊", "示例牌（布洛芬）", true),
             ("0.9%氯化钠注射液", "氯化钠注射液", true),
             ("Metformin HCl Tablets USP, 500 mg", "METFORMIN", true),
+            ("波立维 硫酸氢氯吡格雷片", "硫酸氢氯吡格雷片", true),
+            ("波立维硫酸氢氯吡格雷片", "氯吡格雷", true),
+            ("世福素®头孢克肟分散片", "白云山 头孢克肟片", true),
+            ("白云山头孢克肟分散片", "头孢克肟分散片", true),
+            ("芬必得布洛芬缓释胶囊", "国采布洛芬片", true),
+            ("罗氏芬注射用头孢曲松钠", "注射用头孢曲松钠", true),
+            ("Plavix clopidogrel tablets", "Clopidogrel 75 mg", true),
+            ("0.9%氯化钠针 250ml", "氯化钠注射液", true),
+            ("维生素B1片", "VitB1片 10mg", true),
+            ("Vitamin B1 tablets", "维B1片", true),
+            ("维生素B1片", "维生素B12片", false),
+            ("维生素B1注射液", "维生素C注射液", false),
+            ("阿托伐他汀钙片", "瑞舒伐他汀钙片", false),
+            ("左氧氟沙星片", "氧氟沙星片", false),
+            ("阿司匹林 肠溶片 示例制药", "奥美拉唑 肠溶片 示例制药", false),
+            ("Metformin extended release", "Nifedipine extended release", false),
             ("头孢克肟片", "头孢克洛片", false),
             ("Sodium chloride", "Sodium valproate", false),
         ] {
             assert_eq!(overlap(&of_name(one), &of_name(other)), expected, "{one}");
+            assert_eq!(overlap(&of_name(other), &of_name(one)), expected, "{other}");
         }
+    }
+
+    #[test]
+    fn a_combination_is_another_substance() {
+        assert!(is_same_substance("缬沙坦胶囊", "缬沙坦 80mg*7粒 诺华"));
+        assert!(is_same_substance("注射用头孢曲松钠", "罗氏芬头孢曲松针"));
+        assert!(!is_same_substance("阿莫西林胶囊", "阿莫西林克拉维酸钾片"));
     }
 
     #[test]

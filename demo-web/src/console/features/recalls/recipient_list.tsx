@@ -23,22 +23,24 @@ interface RecipientListProps {
   sheet: SheetHead;
   /** True if a recovery lost the patients of some dispensings. */
   hasLost?: boolean;
+  /** True if the recall has been lifted, so that nobody needs a call. */
+  isLifted?: boolean;
 }
 
 /** The patients to contact about a letter, a batch or a temperature alert, with the calls and the printout. */
-export function RecipientList({ subject, sheet, hasLost = false }: RecipientListProps): ReactNode {
+export function RecipientList({ subject, sheet, hasLost = false, isLifted = false }: RecipientListProps): ReactNode {
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const query = useQuery({ queryKey: [RECIPIENTS, subject], queryFn: () => loadRecipients(subject), gcTime: 0 });
   const content = ({ rows, withoutPatient }: Recipients): ReactNode => {
     const gaps = [
-      withoutPatient > 0 && t("withoutPatient", { count: withoutPatient }),
+      !isLifted && withoutPatient > 0 && t("withoutPatient", { count: withoutPatient }),
       hasLost && t("sheetIncomplete"),
     ].filter((text) => text !== false);
     const count = rows.filter(({ call }) => !call?.is_reached).length;
     const status = gaps.length === 0 ? "stillToReach" : count > 0 ? "atLeastToReach" : "othersToFind";
     // During a reload, the list may lack the patients of a line that was just added.
-    const toolbar = rows.length > 0 && (
+    const toolbar = rows.length > 0 && !isLifted && (
       <>
         <strong role="status">{query.isFetching ? common("loading") : t(status, { count })}</strong>
         <PrintButton disabled={query.isFetching}>
@@ -51,7 +53,7 @@ export function RecipientList({ subject, sheet, hasLost = false }: RecipientList
         {gaps.map((gap) => (
           <Alert key={gap} type="warning" showIcon title={gap} />
         ))}
-        <RecipientTable subject={subject} rows={rows} toolbar={toolbar} />
+        <RecipientTable subject={subject} rows={rows} toolbar={toolbar} hasCalls={!isLifted} />
       </Flex>
     );
   };
@@ -62,14 +64,20 @@ function RecipientTable({
   subject,
   rows,
   toolbar,
+  hasCalls,
 }: {
   subject: RecipientSubject;
   rows: Recipient[];
   toolbar: ReactNode;
+  hasCalls: boolean;
 }): ReactNode {
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const language = useLanguage();
+  const calls = {
+    title: common("actions"),
+    render: (row: Recipient) => <CallButtons subject={subject} recipient={row} />,
+  };
   return (
     <DataTable
       rows={rows}
@@ -110,7 +118,7 @@ function RecipientTable({
             </StatusTag>
           ),
         },
-        { title: common("actions"), render: (row) => <CallButtons subject={subject} recipient={row} /> },
+        ...(hasCalls ? [calls] : []),
       ]}
     />
   );

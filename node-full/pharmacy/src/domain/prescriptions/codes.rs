@@ -2,14 +2,14 @@
 
 use super::types::{CodeMapping, CodeMappings, MappedProduct};
 use crate::domain::{
-    medicines::service::{corrections::canonical, links, own},
+    medicines::service::{changes, corrections::canonical, links, own},
     trade::service::orders::checked_text,
 };
 use medproof_basics::{
     code::Code,
     db::{Json, Readable, Table},
     error::NodeError,
-    identifiers::product_text,
+    identifiers::{parse_product, product_text},
 };
 use medproof_core::identity::MemberId;
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -31,7 +31,11 @@ pub fn set(node: &Node, member: MemberId, new: &CodeMapping) -> Result<CodeMappi
     let products = checked_products(&LedgerIndex::new(&node.view()), member, new)?;
     let mapping = CodeMapping { system, code: checked_text("code", &new.code)?, unit, products };
     let key = key(member, &mapping.system, &mapping.code);
-    node.db().write(member, |tx| MAPPINGS.set(tx, &key, Some(&mapping).filter(|_| !mapping.products.is_empty())))?;
+    node.db().write(member, |tx| {
+        let mut products = mapping.products.iter().filter_map(|mapped| parse_product(&mapped.product));
+        products.try_for_each(|product| changes::note(tx, member, &product))?;
+        MAPPINGS.set(tx, &key, Some(&mapping).filter(|_| !mapping.products.is_empty()))
+    })?;
     Ok(mapping)
 }
 

@@ -4,10 +4,11 @@
 //! The work is derived from the ledger's state, so it resumes after a crash and also finds packs that arrive later.
 
 use super::{
+    boxes,
     holds::{self, Hold},
     letters::{
         medicines::MedicineFinder,
-        orders, store,
+        orders, pack_orders, store,
         types::{LetterKind, LetterStatus, RecallLetter},
     },
     lookalikes::{self, LookalikeSearch},
@@ -34,7 +35,7 @@ use medproof_platform::{
 };
 use medproof_rules::body::{RecallReason, Severity, number};
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, HashMap},
     time::{Duration, Instant},
 };
 use tokio::{task::block_in_place, time::timeout};
@@ -100,13 +101,19 @@ async fn enforce_packs_and_orders(
     member: MemberId,
     letter: &RecallLetter,
 ) -> std::result::Result<bool, Problem> {
-    let Submitter { node, .. } = submitter;
     if letter.kind != LetterKind::Notice {
         orders::publish(submitter, member, &letter.id).await?;
     }
     if letter.lines.iter().all(|line| line.serials().next().is_none()) {
         return Ok(true);
     }
+    let is_done = enforce_own_packs(submitter, member, letter).await?;
+    pack_orders::publish(submitter, member, &letter.id).await?;
+    Ok(is_done)
+}
+
+async fn enforce_own_packs(submitter: Submitter<'_>, member: MemberId, letter: &RecallLetter) -> Result<bool> {
+    let Submitter { node, .. } = submitter;
     let _guard = node.db().mutex(NoticeRelease::PENDING.name(), &member).lock_owned().await;
     let mut is_done = true;
     let packs = block_in_place(|| recalled_packs(node, member, &letter.id))?;
@@ -122,17 +129,11 @@ async fn enforce_packs_and_orders(
 /// Lists the packs on the ledger that a letter recalls by their serials, unless it has been lifted meanwhile.
 fn recalled_packs(node: &Node, member: MemberId, id: &str) -> Result<Vec<PackId>> {
     let view = node.view();
-    let index = LedgerIndex::new(&view);
     let letter = store::require(&view, member, id)?;
-    let mut packs = BTreeSet::new();
-    for line in letter.lines.iter().filter(|_| letter.status != LetterStatus::Lifted) {
-        for product in MedicineFinder::new(index, member).named(line)? {
-            for serial in line.serials() {
-                packs.extend(index.canonical_pack(&PackId { product: product.clone(), serial })?);
-            }
-        }
+    if letter.status == LetterStatus::Lifted {
+        return Ok(Vec::new());
     }
-    Ok(Vec::from_iter(packs))
+    Ok(Vec::from_iter(MedicineFinder::new(LedgerIndex::new(&view), member).packs(&letter)?))
 }
 
 /// Releases the packs of the member's lifted notices. Returns true once none is left.
@@ -160,6 +161,7 @@ impl Job for NoticeRelease<'_> {
             let Some(leaf) = index.lot_of(pack)? else { return Ok(false) };
             let serials = Usability::new(node, *index, *member).recalled_serials(&pack.product)?;
             Ok(serials.find(&pack.serial).is_some_and(Restriction::is_recall)
+                || boxes::is_under_suspicion(index, *member, pack)?
                 || is_recalled(node, index, &(*member, pack.product.clone(), leaf.lot))?)
         };
         let is_done = holds::release(self.0, *member, is_pack_recalled).await?;

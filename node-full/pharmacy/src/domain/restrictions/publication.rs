@@ -1,7 +1,7 @@
 //! Makes a member's recall provable: it reports the batch, and marks the packs that it has dispensed.
 
 use super::{
-    holds,
+    boxes, holds,
     letters::{
         medicines::MedicineFinder,
         types::{LetterKind, LetterLine, LetterStatus, RecallLetter},
@@ -55,14 +55,17 @@ pub(super) async fn publish(
     Ok(())
 }
 
-/// Reverses [`publish`], except for the packs that are also recalled by their serials.
+/// Reverses [`publish`], except for the packs that are also recalled by their serials or suspect.
 pub(super) async fn withdraw(submitter: Submitter<'_>, key: &Batch) -> Result {
     let (member, product, lot) = key.clone();
     let node = submitter.node;
     let serials = Usability::new(node, LedgerIndex::new(&node.view()), member).recalled_serials(&product)?;
-    let (kept, lifted): (Vec<_>, Vec<_>) = block_in_place(|| dispensed(node, key, true))?
-        .into_iter()
-        .partition(|it| serials.find(&it.pack.serial).is_some_and(Restriction::is_recall));
+    let (mut kept, mut lifted) = (Vec::new(), Vec::new());
+    for it in block_in_place(|| dispensed(node, key, true))? {
+        let is_kept = serials.find(&it.pack.serial).is_some_and(Restriction::is_recall)
+            || boxes::is_under_suspicion(&LedgerIndex::new(&node.view()), member, &it.pack)?;
+        if is_kept { &mut kept } else { &mut lifted }.push(it);
+    }
     remember_marks(node, member, &kept)?;
     send_marks(submitter, member, &lifted, false).await?;
     if LedgerIndex::new(&node.view()).recall_reports(&product, &lot)?.of_member(member).is_some() {
@@ -72,8 +75,8 @@ pub(super) async fn withdraw(submitter: Submitter<'_>, key: &Batch) -> Result {
     node.db().write(member, |tx| PUBLISHED.remove(tx, key))
 }
 
-/// Marks the member's dispensed packs among those that a letter recalls by their serials.
-pub(super) async fn mark_serials(submitter: Submitter<'_>, member: MemberId, packs: &[PackId]) -> Result {
+/// Marks the member's dispensed packs among those that a letter recalls by their serials, or that are confirmed suspects.
+pub(crate) async fn mark_serials(submitter: Submitter<'_>, member: MemberId, packs: &[PackId]) -> Result {
     let node = submitter.node;
     if !node.supports(number::LOT_REPORT)? {
         return Ok(());

@@ -21,7 +21,7 @@ import { RecipientList } from "../recipient_list.js";
 import type { SheetHead } from "../recipient_sheet.js";
 import { mayListRecipients } from "../recipients.js";
 import { coveredBatch, type Letter, type LetterDetails, loadLetter, stateOf } from "./api.js";
-import { letterName, LetterStatusTag, PatientNumbers, Publication } from "./labels.js";
+import { letterName, LetterStatusTag, lineName, PatientNumbers, Publication, rulesText } from "./labels.js";
 import { LetterActions } from "./letter_actions.js";
 import { LetterLines } from "./letter_lines.js";
 import { MESSAGES } from "./messages.js";
@@ -57,6 +57,7 @@ function Content({ details }: { details: LetterDetails }): ReactNode {
   const common = useMessages(COMMON);
   const causeOf = useCauseNames();
   const user = useUser();
+  const language = useLanguage();
   const { letter, publication, matches, patients } = details;
   const isInForce = letter.status !== "lifted";
   const hasDoubt = matches.some(({ batches }) => batches.some((batch) => batch.doubt && !coveredBatch(details, batch)));
@@ -72,9 +73,14 @@ function Content({ details }: { details: LetterDetails }): ReactNode {
     { label: recalls("kind"), children: t(`kind.${letter.kind}`) },
     ...facts.flatMap(([label, value]) => (value ? { label, children: printable(value) } : [])),
   ];
+  const goods: SheetHead["facts"] = letter.lines.map((line, index) => [
+    `${index + 1}. ${lineName(line, matches[index], language)}`,
+    rulesText(line.rules, language),
+  ]);
   const sheet: SheetHead = {
     title: recalls("patientSheet"),
-    facts: [...facts, [common("status"), t(`status.${letter.status}`)]],
+    // A caller needs the batches to ask a patient whose record has none.
+    facts: [...facts, [common("status"), t(`status.${letter.status}`)], ...goods],
   };
   return (
     <>
@@ -94,7 +100,7 @@ function Content({ details }: { details: LetterDetails }): ReactNode {
       {patients && (
         <Section title={recalls("patients")}>
           {mayListRecipients(user) ? (
-            <RecipientList subject={{ letter: letter.id }} sheet={sheet} />
+            <RecipientList subject={{ letter: letter.id }} sheet={sheet} isLifted={!isInForce} />
           ) : (
             <PatientNumbers totals={patients} />
           )}

@@ -32,8 +32,8 @@ export const MESSAGES = defineMessages({
   ],
   unpublished: ["Not yet published", "尚未发布"],
   "unpublished.detail": [
-    "Your stock is blocked, but a public scan may not show the recall.",
-    "本单位库存已停用，但公众扫码可能看不到召回提示。",
+    "The batches listed below are blocked in your stock, but a public scan may not show the recall.",
+    "下列批次在本单位已停用，但公众扫码可能看不到召回提示。",
   ],
   "partly-published": ["Partly published", "部分发布"],
   "partly-published.detail": [
@@ -151,7 +151,7 @@ export const MESSAGES = defineMessages({
   "change.included": ["Included {code}", "纳入品种 {code}"],
   "change.excluded": ["Ruled out {code}", "排除品种 {code}"],
   "change.closed": ["Closed: {detail}", "结案：{detail}"],
-  "change.reopened": ["Reopened, because a new record names a patient", "新增涉及患者的用药记录，已自动重新开启"],
+  "change.reopened": ["Reopened, because there is a patient to call", "有患者需要联系，已自动重新开启"],
   "change.lifted": ["Lifted: {detail}", "解除：{detail}"],
 });
 

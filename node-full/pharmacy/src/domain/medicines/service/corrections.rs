@@ -42,12 +42,15 @@ pub async fn correct_expiry(
         return Ok(ChangeResult::Ledger(recorded(&receipt)));
     }
     let fields = correction(&LedgerIndex::new(&node.view()), request)?;
-    if !is_own_correction(node, call, &fields)? {
-        return call.submit(submitter, Act::LotCorrect(fields)).await.map(ChangeResult::Ledger);
-    }
-    let batch = (call.caller.member, fields.product, fields.lot);
-    node.db().write(batch.0, |tx| own::set_expiry(tx, &LedgerIndex::new(&node.view()), &batch, fields.expiry))?;
-    Ok(ChangeResult::Own { is_own_only: true })
+    let batch = (call.caller.member, fields.product.clone(), fields.lot.clone());
+    let result = if is_own_correction(node, call, &fields)? {
+        node.db().write(batch.0, |tx| own::set_expiry(tx, &LedgerIndex::new(&node.view()), &batch, fields.expiry))?;
+        ChangeResult::Own { is_own_only: true }
+    } else {
+        ChangeResult::Ledger(call.submit(submitter, Act::LotCorrect(fields)).await?)
+    };
+    node.db().write(batch.0, |tx| super::changes::note(tx, batch.0, &batch.1))?;
+    Ok(result)
 }
 
 /// Returns true if a hospital or pharmacy chooses a date up to the ledger's, and may not put it on the ledger or would

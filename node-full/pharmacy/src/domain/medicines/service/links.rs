@@ -81,6 +81,7 @@ pub(crate) fn join(
     if main == joining {
         return Ok(());
     }
+    super::changes::note(tx, member, &main)?;
     let linked = BY_MAIN_CODE.under(tx, &(member, joining.clone())).keys().collect::<Result<Vec<_>>>()?;
     linked
         .into_iter()

@@ -1,5 +1,6 @@
 //! Medicine search and product changes.
 
+pub(crate) mod changes;
 pub mod corrections;
 pub mod goods_events;
 pub mod links;
@@ -154,7 +155,10 @@ pub async fn add_alias(
         links::link(submitter.node, call.caller.member, &alias.canonical, &alias.alias)?;
         return Ok(ChangeResult::Own { is_own_only: true });
     }
-    call.submit(submitter, Act::ProductAlias(alias)).await.map(ChangeResult::Ledger)
+    let (member, product) = (call.caller.member, alias.canonical.clone());
+    let receipt = call.submit(submitter, Act::ProductAlias(alias)).await?;
+    submitter.node.db().write(member, |tx| changes::note(tx, member, &product))?;
+    Ok(ChangeResult::Ledger(receipt))
 }
 
 /// Builds the JSON form of a product from its leaf, aliases and information.

@@ -2,11 +2,11 @@
 
 use super::{
     resemblance::{is_typo, may_be_other_pack_size},
-    types::{LetterLine, LineRule, NewLetterLine},
+    types::{LetterLine, NewLetterLine, RecallLetter},
 };
 use crate::domain::{
     medicines::service::{links, mass, own},
-    restrictions::matching::Matcher,
+    restrictions::{boxes, matching::Matcher},
 };
 use medproof_basics::{
     error::Result,
@@ -15,7 +15,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     coverage::LotKey,
-    identity::{MemberId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode},
     info::ProductInfo,
 };
 use medproof_ledger::index::LedgerIndex;
@@ -59,7 +59,9 @@ impl<'a> MedicineFinder<'a> {
         products.extend(by_number.iter().cloned());
         let names = stated_names(new);
         // A mistyped number may belong to another medicine, or to none. Then a pharmacist chooses.
-        if !names.is_empty() && self.name_keys(&products)?.is_disjoint(&names) {
+        let is_other_name = self.name_keys(&products)?.is_disjoint(&names);
+        let names = medicine_keys::counterparts(&names);
+        if !names.is_empty() && is_other_name {
             if !self.with_keys(&names)?.is_empty() {
                 products = &products - &by_number;
             }
@@ -75,7 +77,8 @@ impl<'a> MedicineFinder<'a> {
         products.retain(|product| !excluded.contains(product));
         // A licence covers every pack size.
         for product in &products {
-            keys.extend(self.info(product)?.iter().flat_map(licence_keys));
+            let info = self.info(product)?.unwrap_or_default();
+            keys.extend(licence_keys(&info, medicine_keys::counterparts(&name_keys(&info))));
         }
         if products.is_empty() && keys.is_empty() {
             return Err(invalid::parameter("medicine").because("invalid.letter-medicine"));
@@ -88,6 +91,19 @@ impl<'a> MedicineFinder<'a> {
     pub(crate) fn named(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
         let linked = line.codes().map(|code| links::products(&self.index, self.member, &code));
         Ok(linked.collect::<Result<Vec<_>>>()?.into_iter().flatten().collect())
+    }
+
+    /// Lists the packs on the ledger that a letter names by their serials.
+    pub(crate) fn packs(&self, letter: &RecallLetter) -> Result<BTreeSet<PackId>> {
+        let mut packs = BTreeSet::new();
+        for line in letter.lines.iter().filter(|line| line.serials().next().is_some()) {
+            for product in self.named(line)? {
+                for serial in line.serials() {
+                    packs.extend(self.index.canonical_pack(&PackId { product: product.clone(), serial })?);
+                }
+            }
+        }
+        Ok(packs)
     }
 
     /// Lists the other products that the line may mean, and about which nobody has decided.
@@ -104,15 +120,12 @@ impl<'a> MedicineFinder<'a> {
         Ok(found)
     }
 
-    /// Returns the keys of the names and NDCs of these products.
+    /// Returns the keys that find the names and NDCs of these products.
     pub(crate) fn name_keys(&self, products: &BTreeSet<ProductCode>) -> Result<BTreeSet<String>> {
         let details = products.iter().map(|product| self.info(product)).collect::<Result<Vec<_>>>()?;
-        Ok(details
-            .iter()
-            .flatten()
-            .flat_map(name_keys)
-            .chain(products.iter().flat_map(medicine_keys::of_code))
-            .collect())
+        let mut keys = medicine_keys::counterparts(&Vec::from_iter(details.iter().flatten().flat_map(name_keys)));
+        keys.extend(products.iter().flat_map(medicine_keys::of_code));
+        Ok(keys)
     }
 
     pub(crate) fn with_keys<'k>(&self, keys: impl IntoIterator<Item = &'k String>) -> Result<BTreeSet<ProductCode>> {
@@ -136,24 +149,56 @@ impl<'a> MedicineFinder<'a> {
         Ok(line.batches().filter_map(|lot| by_batch.get(&(&lot).into())).flatten().cloned().collect())
     }
 
+    /// Lists the products that a record without a known code may mean by its names.
+    pub(crate) fn meant_by(&self, dose_keys: &[String]) -> Result<BTreeSet<ProductCode>> {
+        self.with_keys(&medicine_keys::counterparts(dose_keys))
+    }
+
+    /// Returns true if one of the products has a batch of exactly this number.
+    pub(crate) fn has_batch(&self, products: &BTreeSet<ProductCode>, lot: &Lot) -> Result<bool> {
+        for product in products {
+            if self.index.lot(product, lot)?.is_some() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Lists the products that have a batch of exactly this number.
+    pub(crate) fn with_batch(&self, lot: &Lot) -> Result<BTreeSet<ProductCode>> {
+        let mut found = BTreeSet::new();
+        for product in BTreeSet::from_iter(self.by_key()?.values().flatten()) {
+            found.extend(self.index.lot(product, lot)?.map(|_| product.clone()));
+        }
+        Ok(found)
+    }
+
     /// Returns the known keys that a line without a product misses by one typing mistake.
     pub(crate) fn near_names(&self, line: &LetterLine) -> Result<BTreeSet<String>> {
         let mut near = BTreeSet::new();
-        for stated in line.keys.iter().filter(|key| line.products.is_empty() && key.starts_with("name ")) {
-            near.extend(self.by_key()?.keys().filter(|key| is_typo(stated, key)).cloned());
+        // The line searches for the start of its own name as a part, too.
+        let stems = line.keys.iter().filter_map(|key| key.strip_prefix(medicine_keys::PART));
+        // Vitamins differ in one character by design.
+        let stems = stems.filter(|stem| stem.is_ascii() || !stem.ends_with(|c: char| c.is_ascii()));
+        for stated in stems.filter(|_| line.products.is_empty()).map(|stem| [medicine_keys::NAME, stem].concat()) {
+            near.extend(self.by_key()?.keys().filter(|key| is_typo(&stated, key)).cloned());
         }
         Ok(near)
     }
 
-    /// Returns the [near names](Self::near_names) that a batch number supports. Many medicines differ in one character.
+    /// Returns the [near names](Self::near_names) of medicines with goods that the line covers. Many medicines differ in
+    /// one character, so the others are only offered.
     pub(super) fn corrected_names(&self, line: &LetterLine) -> Result<BTreeSet<String>> {
+        let scopes = line.scopes();
         let mut keys = BTreeSet::new();
         for key in self.near_names(line)? {
-            let by_number = line.rules.iter().filter(|rule| !matches!(rule, LineRule::All | LineRule::Expiry { .. }));
-            let scopes: Vec<_> = by_number.map(LineRule::scope).collect();
             for product in self.with_keys([&key])? {
-                let lots = Matcher::new(self.index, self.member).covered_lots(&product, &scopes)?;
-                keys.extend((!lots.is_empty()).then(|| key.clone()));
+                let mut has_goods = !Matcher::new(self.index, self.member).covered_lots(&product, &scopes)?.is_empty();
+                for serial in line.serials() {
+                    has_goods |=
+                        boxes::batch(&self.index, self.member, &PackId { product: product.clone(), serial })?.is_some();
+                }
+                keys.extend(has_goods.then(|| key.clone()));
             }
         }
         Ok(keys)
@@ -213,7 +258,7 @@ impl<'a> MedicineFinder<'a> {
 
 /// Returns the keys by which a line without its code may mean a product.
 pub(crate) fn keys_of(product: &ProductCode, info: Option<&ProductInfo>) -> BTreeSet<String> {
-    let of_details = info.into_iter().flat_map(|info| name_keys(info).chain(licence_keys(info)));
+    let of_details = info.into_iter().flat_map(|info| [name_keys(info), licence_keys(info, name_keys(info))].concat());
     of_details.chain(medicine_keys::of_code(product)).collect()
 }
 
@@ -235,13 +280,23 @@ pub(crate) fn is_decided(
     }
     let known = codes.first().map(|code| own::info(index, member, code)).transpose()?.flatten();
     let Some(info) = known.as_ref().or(new_info) else { return Ok(true) };
-    let named = line.codes().map(|code| own::info(index, member, &code)).collect::<Result<Vec<_>>>()?;
-    Ok(!named.iter().flatten().any(|named| may_be_other_pack_size(named, info)))
+    for code in line.codes() {
+        let Some(named) = own::info(index, member, &code)? else { continue };
+        // Another kind of code for the very same pack is left to the question about linking it.
+        let is_lookalike = named.pack_size == info.pack_size
+            && links::looks_same(&named, info)
+            && codes.iter().any(|other| other.scheme() != code.scheme());
+        if !is_lookalike && may_be_other_pack_size(&named, info) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// Returns the keys that all pack sizes share: the approval number and the start of the name.
-fn licence_keys(info: &ProductInfo) -> Vec<String> {
-    name_keys(info)
+fn licence_keys(info: &ProductInfo, names: impl IntoIterator<Item = String>) -> Vec<String> {
+    names
+        .into_iter()
         .map(|key| format!("{SAME_MAKE}{key}"))
         .chain(medicine_keys::of_number(&info.approval_number))
         .collect()
@@ -253,8 +308,8 @@ fn parts(text: &str) -> impl Iterator<Item = &str> {
     text.split(move |c| !is_scan && ",;()、，；（）及".contains(c)).map(str::trim)
 }
 
-fn name_keys(info: &ProductInfo) -> impl Iterator<Item = String> {
-    [&info.name_zh, &info.name_en].into_iter().flat_map(|name| medicine_keys::of_name(name))
+fn name_keys(info: &ProductInfo) -> Vec<String> {
+    [&info.name_zh, &info.name_en].into_iter().flat_map(|name| medicine_keys::of_name(name)).collect()
 }
 
 /// Returns the keys of the names in a line's `medicine`, which may also have numbers.

@@ -4,6 +4,7 @@
 
 pub(crate) mod medicines;
 pub(crate) mod orders;
+pub(crate) mod pack_orders;
 pub(crate) mod reading;
 mod resemblance;
 mod rule;
@@ -131,6 +132,7 @@ pub async fn lift(
         return Err(Problem::new(Code::AccessStaffRole));
     }
     orders::lift(submitter, caller.member, &letter).await?;
+    pack_orders::lift(submitter, caller.member, &letter).await?;
     let letter = mark_lifted(node, caller.member, id, (&caller.subject, reason))?;
     drop(guard);
     Ok((letter, enforcement::attempt(enforcement::release(submitter, caller.member)).await))

@@ -15,7 +15,7 @@ use medproof_basics::{
     caller::{Caller, StaffRole},
     code::Code,
     db::AsyncMutex,
-    error,
+    error, text,
 };
 use medproof_core::{
     coverage::LotKey,
@@ -31,8 +31,8 @@ use medproof_platform::{
 use medproof_rules::{
     Rule,
     body::{
-        Act, HoldReason, LotHold, LotRecallReason, LotRelease, LotRestriction, ProductLift, ProductRecallReason,
-        ProductRecord, ProductRestriction, RecallDepth, RecallReason, Severity, number,
+        Act, EventBody, HoldReason, LotHold, LotRecallReason, LotRelease, LotRestriction, ProductLift,
+        ProductRecallReason, ProductRecord, ProductRestriction, RecallDepth, RecallReason, Severity, number,
     },
 };
 use std::collections::BTreeSet;
@@ -255,11 +255,18 @@ async fn order(
     Ok(submitter.node.db().write(member, |tx| ORDERED.insert(tx, &key(member, letter, target), &()))?)
 }
 
-async fn send(submitter: Submitter<'_>, member: MemberId, letter: &RecallLetter, act: Act) -> Result<(), Problem> {
+pub(super) async fn send(
+    submitter: Submitter<'_>,
+    member: MemberId,
+    letter: &RecallLetter,
+    act: Act,
+) -> Result<(), Problem> {
     let staff = vec![if letter.is_by_regulator { StaffRole::Regulator } else { StaffRole::Qa }];
     let caller = Caller { subject: letter.entered_by.clone(), member, staff, purpose: None };
     let call = MemberRequest { caller: &caller, role: letter.is_by_regulator.then_some("regulator"), id: Digest::ZERO };
-    call.submit(submitter, act).await.map(drop)
+    let capacity = act.items().map(|items| items.capacity);
+    text::check_act(&act)?;
+    call.send(submitter, EventBody::new(Digest::ZERO, act), capacity).await.map(drop)
 }
 
 impl RecallLetter {
@@ -269,7 +276,7 @@ impl RecallLetter {
     }
 }
 
-fn is_issuer(index: &LedgerIndex<'_>, member: MemberId, (product, lot): &Target) -> error::Result<bool> {
+pub(super) fn is_issuer(index: &LedgerIndex<'_>, member: MemberId, (product, lot): &Target) -> error::Result<bool> {
     Ok(match lot {
         Some(lot) if index.lot(product, lot)?.is_some_and(|leaf| leaf.issuer == member) => true,
         _ => index.product(product)?.is_some_and(|(_, leaf)| leaf.issuer == member),

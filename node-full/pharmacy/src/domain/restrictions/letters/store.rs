@@ -36,6 +36,10 @@ pub(in crate::domain::restrictions) fn save(tx: &Transaction<'_>, member: Member
             let key = (member, Terminated(name.clone()), Terminated(letter.id.clone()), number);
             LINES.set(tx, &key, is_in_force.then_some(&entry))?;
         }
+        for lot in line.batches() {
+            let key = (member, Terminated(LotKey::from(&lot).as_str().into()), letter.id.clone());
+            BATCHES.set(tx, &key, is_in_force.then_some(&()))?;
+        }
     }
     IN_FORCE.set(tx, &key, is_in_force.then_some(&(letter.status == LetterStatus::Open)))?;
     LETTERS.insert(tx, &key, letter)
@@ -69,7 +73,7 @@ pub(crate) fn in_force(rows: &impl Readable, member: MemberId) -> Result<Vec<Rec
     IN_FORCE.under(rows, &member).keys().map(|key| LETTERS.require(rows, &key?)).collect()
 }
 
-pub(super) fn is_closed(rows: &impl Readable, member: MemberId, id: &str) -> Result<bool> {
+pub(crate) fn is_closed(rows: &impl Readable, member: MemberId, id: &str) -> Result<bool> {
     Ok(IN_FORCE.get(rows, &(member, id.to_owned()))? == Some(false))
 }
 
@@ -80,6 +84,11 @@ pub(crate) fn has_any(rows: &impl Readable, member: MemberId) -> Result<bool> {
 /// Lists the lines in force that have a product code or a medicine key.
 pub(crate) fn lines_with(rows: &impl Readable, member: MemberId, name: String) -> Result<Vec<LineInForce>> {
     LINES.under(rows, &(member, Terminated(name))).values().collect()
+}
+
+/// Lists the letters in force that name a batch of this number, of any medicine.
+pub(crate) fn naming_batch(rows: &impl Readable, member: MemberId, lot: &LotKey) -> Result<Vec<String>> {
+    BATCHES.under(rows, &(member, Terminated(lot.as_str().into()))).keys().map(|key| Ok(key?.2)).collect()
 }
 
 /// Returns the key in [`ORDERED`] of a batch, or of a whole product.
@@ -102,3 +111,5 @@ const LETTERS: Table<(MemberId, String), Json<RecallLetter>> = Table::new("lette
 const IN_FORCE: Table<(MemberId, String), bool> = Table::new("letter-in-force");
 /// The lines in force by product code or medicine key, letter and position.
 const LINES: Table<(MemberId, Terminated, Terminated, u32), Json<LineInForce>> = Table::new("letter-line");
+/// The letters in force by the batches that they name.
+const BATCHES: Table<(MemberId, Terminated, String), ()> = Table::new("letter-batch");

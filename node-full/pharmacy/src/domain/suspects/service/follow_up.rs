@@ -1,11 +1,11 @@
-//! Reports suspect packs on the ledger and quarantines them.
+//! Reports suspect packs on the ledger and quarantines them. A dispensed one is marked as recalled, which warns its patient.
 //!
 //! A step is stored together with the alert that asks for it, and removed once the ledger has it. A report's request ID
 //! derives from the member, the pack and the reason, so no retry and no second node of the member records it twice.
 
 use crate::domain::restrictions::stock_holds;
 use crate::domain::{
-    restrictions::{holds, holds::Hold},
+    restrictions::{holds, holds::Hold, publication},
     suspects::types::{FollowUpState, SuspectReason},
 };
 use medproof_basics::{
@@ -79,9 +79,13 @@ impl Job for FollowUp<'_> {
         let Self(submitter) = *self;
         let Step { member, pack, action } = step.clone();
         if action == QUARANTINE {
-            let is_done = !may_come_back(submitter.node, member, &pack, alert)?
-                && holds::quarantine(submitter, member, &[pack], Hold::Suspect).await?;
-            return Ok(is_done.then_some(()));
+            let Some(alert) = alert_if_dispensed(submitter.node, member, &pack, alert)? else {
+                return Ok(holds::quarantine(submitter, member, &[pack], Hold::Suspect).await?.then_some(()));
+            };
+            if super::is_confirmed(&alert) {
+                publication::mark_serials(submitter, member, &[pack]).await?;
+            }
+            return Ok(None);
         }
         if !step.is_reported(&submitter.node.view())? {
             let reason = SuspicionReason::from_number(action).ok_or_else(|| STEPS.damaged())?;
@@ -118,19 +122,19 @@ pub(super) fn quarantine_state(node: &Node, member: MemberId, pack: &PackId) -> 
     Ok(holds::is_in_stock(&index, member, &path, &leaf)?.then_some(state(is_quarantined, is_queued)))
 }
 
-/// Returns true if the member has dispensed the pack and its alert is not dismissed. The quarantine then waits, because
+/// Returns the alert if the member has dispensed the pack and the alert is not dismissed. The quarantine then waits, because
 /// an undo or a patient's return would put the pack back on the shelf.
-fn may_come_back(node: &Node, member: MemberId, pack: &PackId, alert: &str) -> Result<bool> {
+fn alert_if_dispensed(node: &Node, member: MemberId, pack: &PackId, alert: &str) -> Result<Option<Alert>> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let path = index.paths().pack(pack);
-    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(false) };
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(None) };
     let standing = index.pack_standing(&path, &leaf)?;
     if (standing.holder, standing.status) != (member, StockStatus::Dispensed) {
-        return Ok(false);
+        return Ok(None);
     }
     let alert = Alert::load(&view, alert)?;
-    Ok(alert.is_some_and(|alert| super::raise::is_open(&alert) || super::is_confirmed(&alert)))
+    Ok(alert.filter(|alert| super::raise::is_open(alert) || super::is_confirmed(alert)))
 }
 
 const fn state(is_recorded: bool, is_queued: bool) -> FollowUpState {

@@ -9,7 +9,7 @@
 use super::{counted_box::BOX_ENTRIES, scanned_pack, sync};
 use crate::{
     domain::{
-        medicines::service::{links, own},
+        medicines::service::{changes, links, own},
         restrictions::{
             enforcement, notices,
             usability::{Purpose, Usability},
@@ -221,6 +221,7 @@ impl Job for BatchCorrection<'_> {
     ) -> Result<(), Problem> {
         match result {
             Ok(intent) => {
+                changes::note(tx, *member, &pack.product)?;
                 let booking = Booking { member: *member, staff: &intent.subject, request: *id };
                 let lot = names::lot(&intent.lot)?;
                 writer::append_once(tx, self.submitter.node, booking, EntryKind::Receipt, |journal| {

@@ -11,7 +11,9 @@ use crate::domain::{
     },
     stock::counted::service::scan,
 };
-use medproof_basics::{alert::Alert, clock::format_day, code::Code, error::NodeError, identifiers::product_text};
+use medproof_basics::{
+    alert::Alert, clock::format_day, code::Code, error::NodeError, identifiers::product_text, search::medicine_keys,
+};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     leaf::{Leaf, State},
@@ -31,9 +33,7 @@ pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, 
     let lot = &dose.goods.lot;
     let mut products = dose.products.clone();
     if products.is_empty() && (lot.is_some() || letters::store::has_any(&view, member)?) {
-        for key in &dose.keys {
-            products.extend(find_by_text(&index, key.rsplit(' ').next().unwrap_or_default())?.0);
-        }
+        products = by_name(&index, member, &dose)?;
     }
     reopen_letters(node, index, member, &dose, &products)?;
     for product in &products {
@@ -50,6 +50,25 @@ pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, 
         return Ok(true);
     }
     Ok(false)
+}
+
+/// Searches for the medicines that a record without a known code may mean.
+fn by_name(index: &LedgerIndex<'_>, member: MemberId, dose: &Dose) -> Result<BTreeSet<ProductCode>, Problem> {
+    let search = |key: &String| find_by_text(index, key.rsplit(' ').next().unwrap_or_default()).map(|found| found.0);
+    let (parts, names): (Vec<_>, Vec<_>) = dose.keys.iter().partition(|key| key.starts_with(medicine_keys::PART));
+    let mut products = BTreeSet::new();
+    for key in names {
+        products.extend(search(key)?);
+    }
+    // A brand may precede the name. Other medicines share its parts, so those need a second look.
+    if products.is_empty() {
+        let wanted = medicine_keys::counterparts(&dose.keys);
+        for product in parts.into_iter().map(search).collect::<Result<Vec<_>, _>>()?.concat() {
+            let keys = letters::medicines::keys_of(&product, own::info(index, member, &product)?.as_ref());
+            products.extend((!keys.is_disjoint(&wanted)).then_some(product));
+        }
+    }
+    Ok(products)
 }
 
 /// Reopens the closed letters that may cover a dose, which is of one of `products` or known only by its name.
@@ -69,6 +88,9 @@ fn reopen_letters(
         for entry in letters::store::lines_with(index.view(), member, key.clone())? {
             ids.extend(matcher.best(&dose.goods, &entry.line.scopes())?.map(|_| entry.letter));
         }
+    }
+    if let Some(lot) = dose.goods.lot.as_ref().filter(|_| dose.products.is_empty()) {
+        ids.extend(letters::store::naming_batch(index.view(), member, &lot.into())?);
     }
     ids.iter().try_for_each(|id| letters::reopen(node, member, id))
 }

@@ -12,7 +12,7 @@ use crate::{
             letters::{
                 self,
                 medicines::MedicineFinder,
-                orders, reading, store,
+                orders, pack_orders, reading, store,
                 types::{LetterKind, LetterLine, LetterStatus, LineRule, NewRecallLetter, RecallLetter},
             },
             matching::Matcher,
@@ -69,7 +69,9 @@ pub fn preview(
     let mut lines = Vec::new();
     for (item, reading::ReadLine { line, questions, remarks, stated_count }) in read.into_iter().enumerate() {
         orders::require_authority(&survey.finder, &letter, &line).map_err(|problem| problem.extra("item", item))?;
-        lines.push(LetterLinePreview { matches: survey.matches(&line)?, line, questions, remarks, stated_count });
+        // The same goods may be in stock under a brand that shares nothing with the letter's name.
+        let matches = survey.matches_offering(&line, survey.finder.with_batches(&line)?)?;
+        lines.push(LetterLinePreview { matches, line, questions, remarks, stated_count });
     }
     let is_settled =
         |it: &LetterLinePreview| !it.line.rules.is_empty() && it.questions.iter().all(|it| it.answer.is_some());
@@ -175,10 +177,15 @@ impl Survey<'_> {
     }
 
     fn matches(&self, line: &LetterLine) -> Result<LineMatches, Problem> {
+        self.matches_offering(line, BTreeSet::new())
+    }
+
+    fn matches_offering(&self, line: &LetterLine, offered: BTreeSet<ProductCode>) -> Result<LineMatches, Problem> {
         let MedicineFinder { index, member, .. } = self.finder;
         let matcher = Matcher::new(index, member);
         let selection = Selection::of_line(&self.finder, line)?;
-        let mut matches = LineMatches { medicines: self.medicines(line, &selection)?, ..LineMatches::default() };
+        let mut matches =
+            LineMatches { medicines: self.medicines(line, &selection, offered)?, ..LineMatches::default() };
         let mut known = BTreeSet::new();
         for product in selection.products() {
             let amounts = self.book.amounts(Some(product))?;
@@ -212,7 +219,12 @@ impl Survey<'_> {
         Ok(matches)
     }
 
-    fn medicines(&self, line: &LetterLine, selection: &Selection<'_>) -> Result<Vec<MatchedMedicine>, Problem> {
+    fn medicines(
+        &self,
+        line: &LetterLine,
+        selection: &Selection<'_>,
+        further: BTreeSet<ProductCode>,
+    ) -> Result<Vec<MatchedMedicine>, Problem> {
         let mut offered = self.finder.with_keys(&selection.keys)?;
         if offered.is_empty() {
             offered = &self.finder.with_batches(line)? | &self.finder.with_keys(&self.finder.near_names(line)?)?;
@@ -221,7 +233,7 @@ impl Survey<'_> {
             (MedicineRelation::Named, selection.named.clone()),
             (MedicineRelation::Possible, selection.possible.clone()),
             (MedicineRelation::Excluded, line.excluded.iter().filter_map(|code| parse_product(code)).collect()),
-            (MedicineRelation::Offered, offered.into_iter().take(MAX_OFFERED).collect()),
+            (MedicineRelation::Offered, offered.into_iter().chain(further).take(MAX_OFFERED).collect()),
         ];
         let mut seen = BTreeSet::new();
         let mut medicines = Vec::new();
@@ -274,6 +286,7 @@ impl Survey<'_> {
             is_all &= letter.lines.iter().all(|line| !line.products.is_empty() && is_listed(line));
         } else {
             let targets = orders::targets(node, *member, letter)?;
+            is_any |= pack_orders::has_lock(&self.finder, letter)?;
             is_all &= orders::is_listed_whole(letter, &targets);
             for target in &targets {
                 let is_ordered = orders::state(index, target)?.is_some_and(is_recalled);

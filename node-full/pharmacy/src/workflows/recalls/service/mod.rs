@@ -8,6 +8,7 @@ pub mod patients;
 pub mod progress;
 pub mod recipients;
 pub mod reports;
+pub mod review;
 pub(crate) mod selection;
 pub mod single;
 pub mod unseen;

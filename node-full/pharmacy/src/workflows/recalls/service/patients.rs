@@ -7,6 +7,7 @@ use crate::{
         restrictions::{
             boxes,
             letters::{medicines::MedicineFinder, store},
+            matching::Matcher,
             publication,
             types::BatchReference,
             usability::{Restriction, Usability},
@@ -68,13 +69,31 @@ pub fn answer(
 fn of_dose(node: &Node, finder: &MedicineFinder<'_>, given: &GivenBatch) -> Result<HospitalFinding, Problem> {
     let dose = Dose::read(&finder.index, finder.member, given)?;
     let is_by_name = dose.products.is_empty();
-    let products = if is_by_name { finder.with_keys(&dose.keys)? } else { dose.products.clone() };
-    let all = products.iter().map(|product| of_product(node, finder, &dose, product)).collect::<Result<Vec<_>, _>>()?;
-    if is_by_name || (dose.is_mapped && all.len() > 1 && !all.iter().all(|found| found.is_recalled)) {
-        let is_possibly_recalled = all.iter().any(|found| found.is_recalled || found.is_possibly_recalled);
-        return Ok(HospitalFinding { is_possibly_recalled, ..HospitalFinding::default() });
+    let mut products = if is_by_name { finder.meant_by(&dose.keys)? } else { dose.products.clone() };
+    let mut is_in_letter = false;
+    // The list of recipients also goes by the batch number alone, if nothing else tells the medicine.
+    if let Some(lot) = dose.goods.lot.as_ref().filter(|_| is_by_name)
+        && !finder.has_batch(&products, lot)?
+    {
+        products.extend(finder.with_batch(lot)?);
+        is_in_letter = !store::naming_batch(finder.index.view(), finder.member, &lot.into())?.is_empty();
     }
-    Ok(all.into_iter().max_by_key(|found| (found.is_recalled, found.is_possibly_recalled)).unwrap_or_default())
+    for key in dose.keys.iter().filter(|_| is_by_name) {
+        for entry in store::lines_with(finder.index.view(), finder.member, key.clone())? {
+            is_in_letter |=
+                Matcher::new(finder.index, finder.member).best(&dose.goods, &entry.line.scopes())?.is_some();
+        }
+    }
+    let all = products.iter().map(|product| of_product(node, finder, &dose, product)).collect::<Result<Vec<_>, _>>()?;
+    let is_nameless = dose.is_mapped && given.names.is_empty();
+    let info = dose.products.first().filter(|_| is_nameless).map(|product| finder.info(product)).transpose()?.flatten();
+    let names = info.as_ref().map(Into::into);
+    if is_by_name || (dose.is_mapped && all.len() > 1 && !all.iter().all(|found| found.is_recalled)) {
+        let is_possibly_recalled = is_in_letter || all.iter().any(|it| it.is_recalled || it.is_possibly_recalled);
+        return Ok(HospitalFinding { is_possibly_recalled, names, ..HospitalFinding::default() });
+    }
+    let worst = all.into_iter().max_by_key(|found| (found.is_recalled, found.is_possibly_recalled));
+    Ok(HospitalFinding { names, ..worst.unwrap_or_default() })
 }
 
 fn of_product(
@@ -97,10 +116,11 @@ fn of_product(
     let expiry = leaf.map(|leaf| Ok::<_, Problem>((own::expiry(&index, member, product, &leaf)?, leaf.expiry)));
     let is_recalled = restrictions.iter().any(Restriction::is_recall);
     let is_suspect = dose.pack.as_ref().map_or(Ok(false), |pack| boxes::is_under_suspicion(&index, member, pack))?;
+    let is_doubtful = |found: &Restriction| found.is_question() || matches!(found, Restriction::Ledger { .. });
     Ok(HospitalFinding {
         is_recalled,
-        is_possibly_recalled: !is_recalled
-            && (is_suspect || hit.is_some() || restrictions.iter().any(Restriction::is_question)),
+        is_possibly_recalled: !is_recalled && (is_suspect || hit.is_some() || restrictions.iter().any(is_doubtful)),
+        names: None,
         cause: letter.as_ref().map_or(0, |letter| letter.cause),
         publication: letter.map(|letter| publication::of_notice(node, member, &letter)).transpose()?,
         expiry: expiry.transpose()?.filter(|(own, ledger)| own < ledger).map(|(own, _)| format_day(own)),

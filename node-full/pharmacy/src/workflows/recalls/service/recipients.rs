@@ -118,6 +118,16 @@ impl RecipientSearch<'_> {
         Ok(RecipientTotals { without_patient: self.without_patient(&recorded)?, ..totals })
     }
 
+    /// Returns true if nobody has tried to call one of the patients.
+    pub(super) fn has_uncalled(&self) -> Result<bool, Problem> {
+        for (patient, records) in self.candidates()? {
+            if self.doses(patient, &records)?.iter().any(|found| found.last_call.is_none()) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     pub(crate) fn list(&self, caller: &Caller, (after, limit): RecipientPage) -> Result<RecipientList, Problem> {
         let mut page = Vec::<(ResourceId, Vec<FoundDose>)>::new();
         let mut next = None;

@@ -60,7 +60,7 @@ impl Selection<'_> {
                 possible.extend(links::products(&finder.index, finder.member, &code)?);
             }
         }
-        let mut keys = finder.name_keys(&named)?;
+        let mut keys = finder.name_keys(&(&named | &possible))?;
         keys.extend(line.keys.iter().cloned());
         Ok(Self {
             possible: &possible - &named,
@@ -147,12 +147,12 @@ impl Selection<'_> {
         }
         let goods = self.products().next().map_or_else(|| Ok(dose.goods.clone()), as_goods)?;
         let mut is_likely = keys.iter().any(|key| self.keys.contains(key));
-        let has_no_identity = !is_likely && dose.products.is_empty() && finder.with_keys(&dose.keys)?.is_empty();
-        if let Some(lot) = goods.lot.as_ref().filter(|_| has_no_identity) {
-            is_likely |= self.scopes.contains(&RecallScope::Lot(lot.into()));
-            for product in &self.named {
-                is_likely |= finder.index.lot(product, lot)?.is_some();
-            }
+        // The name may be a brand. It rules the batch number out only if a medicine of that name has such a batch.
+        if let Some(lot) = goods.lot.as_ref().filter(|_| !is_likely && dose.products.is_empty())
+            && !finder.has_batch(&finder.meant_by(&dose.keys)?, lot)?
+        {
+            is_likely = self.scopes.contains(&RecallScope::Lot(lot.into()))
+                || finder.has_batch(&self.products().cloned().collect(), lot)?;
         }
         Ok(self.include(matcher, &goods)?.filter(|_| is_likely).map(doubtful))
     }

@@ -100,7 +100,7 @@ pub enum MedicineRelation {
     Named,
     /// It has the line's name or approval number. Its matching batches are blocked until somebody decides.
     Possible,
-    /// It has a similar name, as another pack size does, or a batch of a line whose medicine was not found.
+    /// It has a similar name, as another pack size does, or one of the line's batches.
     /// It is not blocked.
     Offered,
     /// Staff have ruled it out.

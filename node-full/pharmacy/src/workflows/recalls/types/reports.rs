@@ -73,7 +73,7 @@ pub struct HospitalFindings {
 pub struct HospitalFinding {
     /// Whether it is recalled: by the hospital's notice, or under any of its codes.
     pub is_recalled: bool,
-    /// Whether a recall may cover it, for example because its batch is unknown or similar.
+    /// Whether a recall may cover it, for example because its batch is unknown, similar, locked or in quarantine.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_possibly_recalled: bool,
     /// The cause in the notice, numbered as for a recall; 0 means unspecified.
@@ -82,4 +82,7 @@ pub struct HospitalFinding {
     pub publication: Option<Publication>,
     /// The hospital's expiry date, `YYYY-MM-DD`, if it is earlier than the ledger's.
     pub expiry: Option<String>,
+    /// The medicine's names, for a record that has only the hospital's own code.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub names: Option<BilingualNames>,
 }

@@ -1,0 +1,71 @@
+//! Reopens closed letters that have gained patients through a link, a mapping or a correction.
+
+use super::{recipients::RecipientSearch, selection::Selection};
+use crate::domain::{
+    medicines::service::changes::CHANGED,
+    restrictions::{
+        letters::{self, medicines::MedicineFinder, store},
+        matching::Matcher,
+    },
+};
+use medproof_basics::db::{Scope, Table};
+use medproof_core::identity::{MemberId, ProductCode};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::{
+    api::problem::Problem,
+    job::{self, Job},
+};
+use medproof_records::PatientRecordStore;
+use std::time::Duration;
+use tokio::task::block_in_place;
+
+/// The job that reviews the closed letters about one medicine.
+struct Review<'a> {
+    node: &'a Node,
+    records: &'a PatientRecordStore,
+}
+
+/// Reviews the changed medicines, until the node stops.
+pub async fn run(node: &Node, records: &PatientRecordStore) {
+    loop {
+        job::resume_all(node.db(), &Review { node, records }).await;
+        tokio::time::sleep(INTERVAL).await;
+    }
+}
+
+impl Review<'_> {
+    fn reopen_letters(&self, member: MemberId, product: &ProductCode) -> Result<(), Problem> {
+        let Self { node, records } = *self;
+        let view = node.view();
+        let finder = &MedicineFinder::new(LedgerIndex::new(&view), member);
+        let matcher = Matcher::new(finder.index, member);
+        for (entry, _) in matcher.lines(&matcher.goods(product, None)?)? {
+            if store::is_closed(&node.view(), member, &entry.letter)? {
+                let news_ms = store::require(&view, member, &entry.letter)?.news_ms();
+                let selections = &[Selection { news_ms, ..Selection::of_line(finder, &entry.line)? }];
+                if (RecipientSearch { node, records, finder, selections }).has_uncalled()? {
+                    letters::reopen(node, member, &entry.letter)?;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Job for Review<'_> {
+    type Key = (MemberId, ProductCode);
+    type Intent = u64;
+    type Output = ();
+
+    const PENDING: Table<Self::Key, u64> = CHANGED;
+
+    fn scope((member, _): &Self::Key) -> Scope {
+        (*member).into()
+    }
+
+    async fn advance(&self, (member, product): &Self::Key, _: &u64) -> Result<Option<()>, Problem> {
+        block_in_place(|| self.reopen_letters(*member, product)).map(Some)
+    }
+}
+
+const INTERVAL: Duration = Duration::from_secs(2);
