@@ -57,6 +57,11 @@ async fn a_brand_before_the_name_hides_neither_stock_nor_patients() {
         assert_eq!(staff.finding(&found[&patient]).await["is_possibly_recalled"], true, "{stated}");
     }
     assert_eq!(staff.try_batch(&gtin(9), "A1").await, "ok");
+
+    let combined = json!({ "name_zh": "缬沙坦氨氯地平片", "pack_size": "10 tablets", "approval_number": "H20990007" });
+    staff.receive(json!([counted(7, "B1", &combined), counted(8, "C1", &details("氨氯地平片"))])).await;
+    staff.letter(json!({ "medicine": "氨氯地平片", "number": "H20990007", "text": "C1" })).await;
+    assert_eq!(staff.try_batch(&gtin(8), "C1").await, "node.stock.similar-medicine");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -82,7 +82,8 @@ impl Entry {
             return coverage != Coverage::NotCovered || self.facts.may_name_lot(recalled);
         }
         // A manufacturer that registers two similar numbers means two batches.
-        let was_matched = self.facts.recalls.iter().any(|known| known.lot.as_deref() == Some(recalled));
+        let was_matched = coverage == Coverage::Possibly
+            && self.facts.recalls.iter().any(|known| known.lot.as_deref() == Some(recalled));
         recalled == lot || (!self.is_current() && (coverage == Coverage::Covered || was_matched))
     }
 

@@ -59,10 +59,13 @@ impl<'a> MedicineFinder<'a> {
         products.extend(by_number.iter().cloned());
         let names = stated_names(new);
         // A mistyped number may belong to another medicine, or to none. Then a pharmacist chooses.
-        let is_other_name = self.name_keys(&products)?.is_disjoint(&names);
+        let known = self.name_keys(&products)?;
+        let is_other_name = known.is_disjoint(&names);
         let names = medicine_keys::counterparts(&names);
-        if !names.is_empty() && is_other_name {
-            if !self.with_keys(&names)?.is_empty() {
+        // A name that is only a part of the product's may be that of another medicine, which the product combines.
+        let has_same_start = names.iter().any(|key| key.starts_with(medicine_keys::PART) && known.contains(key));
+        if !names.is_empty() && !has_same_start {
+            if is_other_name && !self.with_keys(&names)?.is_empty() {
                 products = &products - &by_number;
             }
             products.extend(self.by_name(new)?);
