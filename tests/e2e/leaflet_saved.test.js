@@ -64,7 +64,10 @@ test(
   "a leaflet that was never opened opens offline with its photo and recall, and is erased with the medicine",
   OPTIONS,
   async (context) => {
-    const [{ gtin, scan }, line] = [await newProduct(node), await narrow(node.url)];
+    const { gtin } = await newProduct(node);
+    // The other tests' products look the same, so a recall of their batch number would question them too.
+    const [scan] = await newLot(node, gtin, "RECALLED", 1);
+    const line = await narrow(node.url);
     context.after(line.close);
     await publish(node, gtin, textSource("One a day."), {
       photo: upload("pack.png", readFileSync("../../demo-web/public/apple-touch-icon.png")),
@@ -76,7 +79,7 @@ test(
     await until(
       async () => (await rows(page, "medproof-leaflets")).length === 2 && (await cachedReaderFiles(page)) > 0,
     );
-    await recall(node, gtin, "WARD7");
+    await recall(node, gtin, "RECALLED");
     await openList(page);
     await page.locator(".packs > li.bad").waitFor();
 

@@ -25,7 +25,7 @@ async function registered(name, hasBuckets) {
   const serial = `SERIAL${newSerial()}`;
   await asked(node, "/v1/medicines", {
     product,
-    name_en: name,
+    name_en: `${name} ${productCount}`,
     name_zh: "示例药品",
     holder: "Example Pharma",
     form: "tablet",

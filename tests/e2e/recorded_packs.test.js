@@ -19,9 +19,8 @@ withDemo((here) => ({ node, browser } = here));
 /** Receives two boxes of an outside product, dispenses the first, and opens the page. Nobody has recorded the third. */
 async function prepare(context, product) {
   const codes = [1, 2, 3].map((number) => `]C0${product}${String(number).padStart(13, "0")}`);
-  const lines = codes
-    .slice(0, 2)
-    .map((code) => ({ code, lot: "B1", expiry: EXPIRY, medicine: { name_en: "Cefalexin", pack_size: "20 tablets" } }));
+  const medicine = { name_en: `Cefalexin ${product}`, pack_size: "20 tablets" };
+  const lines = codes.slice(0, 2).map((code) => ({ code, lot: "B1", expiry: EXPIRY, medicine }));
   await asked(node, "/v1/goods-in", { supplier: "Example Wholesale", lines }, node.demo.tokens.pharmacist);
   const patient = await newPatient(node, "Outside");
   await asked(node, "/v1/dispensings", { code: codes[0], patient }, node.demo.tokens.nurse);

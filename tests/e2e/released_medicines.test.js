@@ -31,7 +31,7 @@ test("records of released versions keep their names, warnings and replies", { ti
     [
       "UNKNOWN",
       { overall: "unknown", reasons: ["identifier.unknown-product"] },
-      ["unknown", /not in this register/],
+      ["cannot-tell", /not in this register/],
       good,
     ],
     ["EXPIRED", { expiryDay: today - 1 }, ["bad", /Expired/], good],

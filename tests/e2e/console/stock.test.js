@@ -60,6 +60,14 @@ test("the stock list shows what is on hand and usable at each location", async (
 
 test("a recall of a whole medicine, or a recall notice, never shows as available", async (t) => {
   const recalled = await addPacks(node, "0950400005001", "WHOLE1", 2);
+  // Under the same name, the recall would also question the other tests' medicine.
+  const details = { holder: "Example Pharma", form: "tablet", strength: "250 mg", pack_size: "20" };
+  await asked(node, "/v1/medicines/change", {
+    product: recalled.gtin,
+    name_zh: "萘普生",
+    name_en: "Naproxen",
+    ...details,
+  });
   await asked(node, "/v1/packs/quarantine?reason=1", [recalled.packs[0]]);
   await asked(node, "/v1/recalls", { measure: "recall", product: recalled.gtin, severity: 1, depth: 3 });
   const noticed = await newMedicine(node, { digits: "0950400005002" });
