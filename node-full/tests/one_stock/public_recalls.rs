@@ -1,4 +1,4 @@
-//! What other members and patients' devices learn of a recall.
+//! Tests that recalls reach other members and patients' devices.
 
 use super::{
     HOSPITAL, MANUFACTURER, REGULATOR, Staff, batch_code, gtin,
