@@ -26,9 +26,12 @@ impl LotKey {
     }
 
     /// Returns true if two different numbers may mean one batch. They differ only in punctuation, leading zeros, O and 0
-    /// or I and 1, or in the century of a date; or one is a sub-batch of the other, or a list that includes it.
+    /// or I and 1, or in the century of a date; or one is a sub-batch of the other, a list that includes it, or
+    /// its long number without the letters before it.
     pub fn is_similar(&self, other: &Self) -> bool {
-        let has_stem = |long: &Self, short: &Self| long.stems().into_iter().any(|stem| looks_alike(stem, &short.0));
+        let has_stem = |long: &Self, short: &Self| {
+            long.without_letters() == Some(&short.0) || long.stems().into_iter().any(|stem| looks_alike(stem, &short.0))
+        };
         self != other && (has_stem(self, other) || has_stem(other, self))
     }
 
@@ -45,6 +48,12 @@ impl LotKey {
                 && stems
                     .any(|stem| has(&stem, &affix) || has(&unpadded(&stem), &unpadded(&affix)) && stem.starts_with('0'))
         })
+    }
+
+    /// Returns the number after the leading letters, if it is long enough to identify a batch by itself.
+    pub(super) fn without_letters(&self) -> Option<&str> {
+        let number = self.0.trim_start_matches(|c: char| c.is_ascii_alphabetic());
+        (LONG_STEM_LEN..self.0.len()).contains(&number.len()).then_some(number)
     }
 
     pub(super) fn is_placeholder(&self) -> bool {

@@ -34,7 +34,10 @@ impl LotRange {
         grade(has_length && is_between(first, lot.as_str(), last) && self.has_common_ending(lot), || {
             let [low, high] = [first, last].map(skeleton);
             let is_near = |stem| is_between(first, stem, last) || is_between(&low, &skeleton(stem), &high);
-            lot.stems().into_iter().any(is_near) || self.ends().iter().any(|end| end.is_similar(lot))
+            let bare_ends = self.first.without_letters().zip(self.last.without_letters());
+            lot.stems().into_iter().chain(lot.without_letters()).any(is_near)
+                || bare_ends.is_some_and(|(first, last)| is_between(first, lot.as_str(), last))
+                || self.ends().iter().any(|end| end.is_similar(lot))
         })
     }
 

@@ -24,8 +24,8 @@ fn a_batch_covers_its_spellings_and_spares_its_neighbours() {
     check(
         &lot("250611"),
         "250611|２５０６１１|2506 11",
-        "00250611|20250611|25O6I1|2506-11|250611-2|250611A|25061102|批号250611|Lot 250611|250610、250611||N/A|无",
-        "250612|20250612|250610|25061|1250611|A250611|250612-1",
+        "00250611|20250611|25O6I1|2506-11|250611-2|250611A|A250611|25061102|批号250611|Lot 250611|250610、250611||N/A|无",
+        "250612|20250612|250610|25061|1250611|A250612|250612-1",
     );
     check(&lot("31-407-KM"), "31–407–km", "31-407-KM02|31407KM|31407KM02", "31-407-KN|31-408-KM");
     check(&lot("250611-1"), "250611-1", "250611|250611-01|250611/1", "250611-2");
@@ -75,5 +75,19 @@ fn the_gs1_form_is_fixed() {
     }
     for refused in ["", " ", "A\u{1d}1", "A\u{200b}1", "\u{410}1", "123456789012345678901"] {
         assert!(gs1_lot(refused).is_err(), "{refused}");
+    }
+}
+
+#[test]
+fn a_long_number_may_have_lost_its_letters() {
+    for (first, last, lot, expected) in [
+        ("C2605011", "C2605020", "2605012", Possibly),
+        ("2605011", "2605020", "C2605012", Possibly),
+        ("C2605011", "C2605020", "D2605012", NotCovered),
+        ("C2611", "C2620", "2612", NotCovered),
+    ] {
+        let range = LotRange::new(LotKey::new(first), LotKey::new(last));
+        assert_eq!(range.map(|range| range.coverage(&LotKey::new(lot))), Some(expected), "{lot}");
+        assert_eq!(LotKey::new(&first.replace("11", "12")).coverage(&LotKey::new(lot)), expected, "{lot}");
     }
 }
