@@ -98,12 +98,12 @@ test("a patient sees the hospital's expiry date and notice for all stock, and no
   }));
   await page.route("**/v1/my/batches", (route) => route.fulfill({ json: { findings } }), { times: 1 });
   await page.locator("#renew").click();
-  await cards("bad", /Your hospital has recalled this batch.*not yet published/)
+  await cards("bad", /Your hospital reports that this medicine is recalled.*not yet published/)
     .nth(1)
     .waitFor();
   await page.route("**/v1/my/batches", (route) => route.abort(), { times: 1 });
   await page.locator("#renew").click();
-  await cards("bad", /Your hospital has recalled this batch.*could not be checked/)
+  await cards("bad", /Your hospital reports that this medicine is recalled.*could not be checked/)
     .nth(1)
     .waitFor();
 
@@ -116,7 +116,10 @@ test("a patient sees the hospital's expiry date and notice for all stock, and no
   await shows(page, "2 of 2 need attention");
   await shows(page, "A vaccine that you were given has been recalled");
   await cards("bad", "6 tablets").getByRole("button").click();
-  await page.locator('body[data-screen="medicine"]').getByText("Your hospital has recalled this batch").waitFor();
+  await page
+    .locator('body[data-screen="medicine"]')
+    .getByText("Your hospital reports that this medicine is recalled")
+    .waitFor();
 });
 
 test("a hospital gives up a medicine only with the regulator's consent", async (t) => {
