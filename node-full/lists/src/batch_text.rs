@@ -129,7 +129,7 @@ impl BatchPart {
         let has_prose = has_prose(text);
         // A Chinese keyboard offers the numeral 一 in place of a dash.
         let several = if has_prose || has_long_bracket(text) {
-            numbers_in(&text.replace('一', "~"))
+            range_with_exception(text).unwrap_or_else(|| numbers_in(&text.replace('一', "~")))
         } else {
             several(text).unwrap_or_default()
         };
@@ -170,6 +170,25 @@ fn hyphenated_range(text: &str) -> Option<RecallScope> {
 
 fn range(first: &str, last: &str) -> Option<RecallScope> {
     LotRange::new(key(first)?, key(last)?).map(RecallScope::Range)
+}
+
+/// Reads `A10~A19(A13除外)` and `A10~A19 except A13` as the ranges on both sides of the exception.
+fn range_with_exception(text: &str) -> Option<Vec<RecallScope>> {
+    let text = text.trim_end_matches(')');
+    let marks = [" except ", " excluding ", "(不含", "(不包括", "(除"];
+    let marked = marks.iter().find_map(|mark| text.split_once(mark));
+    let (ends, left_out) = marked.or_else(|| text.strip_suffix("除外")?.split_once('('))?;
+    let (first, last) = ends.split_once('~')?;
+    let stem = first.trim_end_matches(|c: char| c.is_ascii_digit());
+    let number = |lot: &str| lot.strip_prefix(stem).filter(|_| lot.len() == first.len())?.parse::<u64>().ok();
+    let [low, gap, high] = [number(first)?, number(left_out.trim_end_matches('外'))?, number(last)?];
+    if has_prose(ends) || !(low..=high).contains(&gap) {
+        return None;
+    }
+    let lot = |number: u64| format!("{stem}{number:0width$}", width = first.len() - stem.len());
+    let sides = [(low < gap).then(|| [low, gap - 1]), (gap < high).then(|| [gap + 1, high])];
+    let scope = |[from, to]: [String; 2]| if from == to { key(&from).map(RecallScope::Lot) } else { range(&from, &to) };
+    sides.into_iter().flatten().map(|ends| scope(ends.map(lot))).collect()
 }
 
 /// Reads a range whose end repeats only the last characters: `7310401~03`.
