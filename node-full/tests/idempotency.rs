@@ -294,6 +294,7 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
             json!({ "code": traced, "lot": "T2", "expiry": calendar::expiry_date() }),
         ),
         json_request("/v1/packs/write-off-partly", "?units=1", json!([traced])),
+        json_request("/v1/recalls/synonyms", "", json!({ "name": "NS", "generic_name": "Saline", "confirmed": true })),
         json_request("/v1/lots/distinct", "", batch.clone()),
         json_request("/v1/recalls/reports/dismiss", "", batch),
         json_request("/v1/medicines/consent", "", json!({ "product": own, "member": ME.0 })),
@@ -565,7 +566,9 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
             || matches!(call.route, "/v1/medicines/link" | "/v1/lots/distinct" | "/v1/dispensings/return")
             || matches!(call.route, "/v1/settings" | "/v1/stock/prices" | "/v1/stock/costs" | "/v1/stock/controlled")
-            || ["/v1/prescription", "/v1/recalls/letters"].iter().any(|start| call.route.starts_with(start))
+            || ["/v1/prescription", "/v1/recalls/letters", "/v1/recalls/synonyms"]
+                .iter()
+                .any(|start| call.route.starts_with(start))
             || call.route.starts_with("/v1/stock/holds")
             || call.route.starts_with("/v1/import/mappings")
             || call.route.starts_with("/epcis/queries");

@@ -7,9 +7,9 @@ use crate::{
     lot::{is_lot, lot_tag},
     tables::RecordTransaction,
 };
-use medproof_basics::{error::Result, search::medicine_keys};
-use medproof_core::{coverage::LotKey, header::UnixMillis, identity::MemberId};
-use std::collections::{BTreeMap, BTreeSet};
+use medproof_basics::{error::Result, keyring::to_hex, search::medicine_keys};
+use medproof_core::{coverage::LotKey, hash::sha256, header::UnixMillis, identity::MemberId};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The medicine that a record says a patient got.
 #[derive(Clone, Debug, Default)]
@@ -39,6 +39,22 @@ impl GivenBatch {
         let names = self.names.iter().flat_map(|name| medicine_keys::of_name(name));
         names.chain(self.other_codes.iter().flat_map(medicine_keys::of_coding)).collect()
     }
+
+    /// Returns the medicine's first name, or else its first code, or else `?`.
+    pub fn stated_name(&self) -> &str {
+        let codes = self.codes.iter().chain(self.other_codes.iter().map(|(_, code)| code));
+        self.names.iter().chain(codes).next().map_or("?", String::as_str)
+    }
+
+    /// Returns the search key that records share if they have the same codings and names.
+    fn statement_key(&self) -> String {
+        let (system, code) = self.other_codes.first().cloned().unwrap_or_default();
+        let codings = self.other_codes.iter().map(|(system, code)| coding_key(system, code));
+        let packs = self.identifiers.iter().filter_map(|text| product_of_pack(text)).map(String::from);
+        let all: Vec<_> =
+            self.names.iter().map(|name| medicine_keys::label(name)).chain(codings).chain(packs).collect();
+        format!("{}/{}", coding_key(&system, &code), fingerprint(&all.join("\n")))
+    }
 }
 
 /// The candidates of a search, by patient. A merged duplicate counts as the patient that was kept.
@@ -46,10 +62,34 @@ pub type RecordsByPatient = BTreeMap<ResourceId, BTreeSet<ResourceId>>;
 
 /// Returns the search key of a medicine's code, in any code system.
 pub fn code_key(code: &str) -> String {
-    format!("code {}", code.trim().trim_start_matches('0').to_ascii_uppercase())
+    format!("{CODE}{}", code.trim().trim_start_matches('0').to_ascii_uppercase())
+}
+
+/// Returns the key of a code in one code system, for [`PatientRecordStore::stated_medicines`].
+pub fn coding_key(system: &str, code: &str) -> String {
+    format!("{STATEMENT}{}", fingerprint(&format!("{system}\n{code}")))
 }
 
 impl PatientRecordStore {
+    /// Returns each way in which the member's records state a medicine: its search key, and an example. Leaves out those
+    /// whose product's [`code_key`] or first [`coding_key`] is `known`.
+    pub fn stated_medicines(&self, member: MemberId, known: &HashSet<String>) -> Result<Vec<(String, GivenBatch)>> {
+        self.snapshot(|storage| {
+            let mut found = Vec::new();
+            for (key, id) in [storage.medicine_keys(member, CODE)?, storage.medicine_keys(member, STATEMENT)?].concat()
+            {
+                if !known.contains(key.split('/').next().unwrap_or_default())
+                    && let Some(meta) = storage.metadata(id)?
+                {
+                    let given = storage.version(id, &meta, meta.version)?.0.resource.stated_batch();
+                    // A hospital's own code has both kinds of key.
+                    found.extend((key.starts_with(STATEMENT) || !given.codes.is_empty()).then_some((key, given)));
+                }
+            }
+            Ok(found)
+        })
+    }
+
     /// Finds the records that state one of `lots`, and those with one of `keys` whose batch number `is_wanted`. A key is a
     /// [`code_key`] or the key of a name. Reads only the index.
     pub fn find_given(
@@ -146,6 +186,7 @@ impl FhirResource {
             keys.extend(texts.filter_map(|text| product_of_pack(text)).map(code_key));
             keys.extend(given.other_codes.iter().map(|(_, code)| code_key(code)));
             keys.extend(given.medicine_keys());
+            keys.extend(self.medicine().is_none().then(|| given.statement_key()));
         }
         keys.into_iter().map(|key| RecordTag::Medicine(key, LotKey::new(&given.lot))).collect()
     }
@@ -177,6 +218,10 @@ fn product_of_pack(code: &str) -> Option<&str> {
     gtin.or_else(|| code.get(..7).filter(|_| code.len() == 20 && code.starts_with('8')))
 }
 
+fn fingerprint(text: &str) -> String {
+    to_hex(sha256(text.as_bytes()).0.get(..6).unwrap_or_default())
+}
+
 /// Removes an expiry date that was typed into the batch field: `AB123 exp 03/29`.
 fn without_expiry(mut lot: String) -> String {
     let lower = lot.to_ascii_lowercase();
@@ -194,3 +239,6 @@ fn is_name(path: &str) -> bool {
     ["code", "vaccineCode", "medicationCodeableConcept", "medicationReference"].contains(&concept)
         && (path.ends_with(".text") || path.ends_with(".display"))
 }
+
+const CODE: &str = "code ";
+const STATEMENT: &str = "stated ";

@@ -76,7 +76,7 @@ pub use dispensing_link::DispensingLink;
 pub use dispensing_notes::{BED_EXTENSION, DispensingNotes, WARD_EXTENSION};
 pub use due::PendingCommitment;
 pub use epoch::{destroy as destroy_key_file, epoch_in_file_name};
-pub use given::{GivenBatch, RecordsByPatient, code_key};
+pub use given::{GivenBatch, RecordsByPatient, code_key, coding_key};
 pub use id::ResourceId;
 pub use invitation::Invitation;
 use invitation::InvitationStore;

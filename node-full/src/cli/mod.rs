@@ -87,6 +87,7 @@ mod recall_letter_views;
 mod recall_notice;
 mod recall_patients;
 mod recall_progress;
+mod recall_synonym;
 mod recover;
 mod recovery_report;
 mod report;

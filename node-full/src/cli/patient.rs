@@ -387,7 +387,9 @@ fn with_lot(context: &CommandContext, node: &NodeClient, product: &str, lot: &st
         return Ok(CommandOutput::lines(vec![line], json!({ "patients": patients })));
     }
     let mut lines = table(&context.output, "columns.lot-patients", rows);
-    lines.extend(recall_patients::without_patient(&context.output, list.totals.unwrap_or_default().without_patient));
+    let totals = list.totals.unwrap_or_default();
+    lines.extend(recall_patients::gaps(&context.output, totals.without_patient, totals.unidentified));
+    lines.extend(recall_patients::unidentified(&context.output, &list));
     let message = OutputMessage::new("cli.patient.with-lot").with("count", patients.len()).with("lot", lot);
     Ok(CommandOutput { lines, ..CommandOutput::message(message, json!({ "patients": patients })) })
 }

@@ -10,6 +10,7 @@ use super::{
     recall_letter::LetterCommand,
     recall_notice::NoticeCommand,
     recall_progress,
+    recall_synonym::SynonymCommand,
     table::table,
 };
 use clap::{Args, Subcommand, ValueEnum};
@@ -46,6 +47,9 @@ pub(crate) enum RecallCommand {
     /// Enter, list and lift recall notices for your own stock.
     #[command(subcommand)]
     Notice(NoticeCommand),
+    /// Identify the brands and abbreviations in patients' records.
+    #[command(subcommand)]
+    Synonym(SynonymCommand),
     /// List the recalls that hospitals have reported.
     Reports,
     /// Dismiss hospitals' reports of a recall (regulator).
@@ -152,6 +156,7 @@ impl RecallCommand {
                 ))
             }
             Self::Letter(letter) => letter.perform(context, &node),
+            Self::Synonym(synonym) => synonym.perform(context, &node),
             Self::Notice(notice) => notice.perform(context, &node),
             Self::Add { measure, target, severity, depth, reason, cause, role, confirmation } => {
                 let output = &context.output;

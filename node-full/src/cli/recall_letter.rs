@@ -22,7 +22,7 @@ use medproof_pharmacy::{
 };
 use medproof_server::http::path_segment;
 use serde::Serialize;
-use std::path::PathBuf;
+use std::{num::NonZeroUsize, path::PathBuf};
 
 /// Enter and follow recall letters with many medicines and batches.
 #[derive(Debug, Subcommand)]
@@ -50,6 +50,12 @@ pub(crate) enum LetterCommand {
         /// A similar product that the letter is not about.
         #[arg(long, value_name = "CODE", group = "change")]
         exclude: Vec<String>,
+        /// A product that a notice covers by mistake (quality staff).
+        #[arg(long, value_name = "CODE", group = "change")]
+        release: Vec<String>,
+        /// The number of the line; defaults to the lines that may mean the product.
+        #[arg(long, value_name = "NUMBER")]
+        line: Option<NonZeroUsize>,
     },
     /// List your recall letters, newest first.
     List {
@@ -133,11 +139,14 @@ pub(crate) struct AddArgs {
 #[command(group(ArgGroup::new("scope").required(true)))]
 pub(crate) struct LineArgs {
     /// A workbook or text table with a column for the medicine and one for its batches.
-    #[arg(long, value_name = "FILE", group = "scope", conflicts_with_all = ["medicine", "product", "lot", "expiry_from"])]
+    #[arg(long, value_name = "FILE", group = "scope", conflicts_with_all = ["medicine", "maker", "product", "lot", "expiry_from"])]
     table: Option<PathBuf>,
     /// The medicine's name, approval number, NDC or code.
     #[arg(long, required_unless_present_any = ["table", "product"])]
     medicine: Option<String>,
+    /// The manufacturer that the letter names.
+    #[arg(long)]
+    maker: Option<String>,
     /// A product that the letter is about.
     #[arg(long, value_name = "CODE")]
     product: Vec<String>,
@@ -193,16 +202,19 @@ impl LetterCommand {
                 let (sender, letter) = open(context, node, &id)?;
                 let mut new = NewRecallLetter::default();
                 new.kind = Some(letter.kind);
+                new.issuer = letter.issuer;
                 if let Some(preview) = lines.confirm(context, &sender, &mut new)? {
                     return Ok(preview);
                 }
                 amendment.lines = new.lines;
                 change(context, node, (&id, "amend"), &amendment)
             }
-            Self::Amend { id, severity, include, exclude } => {
+            Self::Amend { id, severity, include, exclude, release, line } => {
                 amendment.severity = severity;
                 amendment.included = include;
                 amendment.excluded = exclude;
+                amendment.released = release;
+                amendment.line = line.map(|number| number.get() - 1);
                 change(context, node, (&id, "amend"), &amendment)
             }
             Self::List { before } => {
@@ -292,6 +304,7 @@ impl LineArgs {
             None => (LineScope::Expiry, String::new()),
         };
         line.medicine = self.medicine.clone().unwrap_or_default();
+        line.maker = self.maker.clone().unwrap_or_default();
         line.products.clone_from(&self.product);
         line.lot.clone_from(&self.lot);
         line.expiry_from.clone_from(&self.expiry_from);

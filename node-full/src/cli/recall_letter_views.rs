@@ -58,12 +58,14 @@ pub(super) fn details(output: &Printer, found: Value) -> Result<CommandOutput> {
         lines.push(output.phrase("letter.decide", &[("id", &letter.id)]));
     }
     lines.extend(patients.into_iter().flat_map(|patients| totals(output, patients)));
-    let is_unfinished = patients.is_some_and(|it| it.reached < it.patients || it.without_patient > 0);
+    let is_unfinished = patients.is_some_and(|it| it.reached < it.patients || it.without_patient + it.unidentified > 0);
     lines.extend(
         (letter.status == LetterStatus::Closed && is_unfinished).then(|| output.phrase("letter.closed-early", &[])),
     );
     lines.extend(
-        patients.filter(|it| it.patients > 0).map(|_| output.phrase("letter.list-patients", &[("id", &letter.id)])),
+        patients
+            .filter(|it| it.patients + it.unidentified > 0)
+            .map(|_| output.phrase("letter.list-patients", &[("id", &letter.id)])),
     );
     Ok(CommandOutput::lines(lines, found))
 }
@@ -119,7 +121,8 @@ fn line(output: &Printer, number: usize, line: &LetterLine, matches: &LineMatche
         "letter.line",
         &[("number", &number), ("name", &line.medicine), ("count", &line.rules.len()), ("text", &read)],
     )];
-    lines.extend(line.products.is_empty().then(|| output.phrase("letter.no-code", &[])));
+    let has_question = matches.medicines.iter().any(|found| found.relation == MedicineRelation::Possible);
+    lines.extend((line.products.is_empty() && !has_question).then(|| output.phrase("letter.no-code", &[])));
     if !matches.medicines.is_empty() {
         lines.extend(table(output, "columns.letter-medicines", matches.medicines.iter().map(medicine)));
     }

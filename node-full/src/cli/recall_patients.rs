@@ -51,7 +51,12 @@ pub(super) fn of_letter(context: &CommandContext, node: &NodeClient, id: &str) -
             ]);
         }
     }
-    let lines = [table(output, "columns.recipients", rows), totals(output, list.totals.unwrap_or_default())].concat();
+    let lines = [
+        table(output, "columns.recipients", rows),
+        totals(output, list.totals.unwrap_or_default()),
+        unidentified(output, &list),
+    ]
+    .concat();
     Ok(CommandOutput::lines(lines, json!(list)))
 }
 
@@ -93,11 +98,22 @@ pub(super) fn record_call(
 pub(super) fn totals(output: &Printer, totals: RecipientTotals) -> Vec<String> {
     let RecipientTotals { patients, possible, reached, .. } = totals;
     let known = output.phrase("letter.patients", &[("count", &patients), ("possible", &possible), ("done", &reached)]);
-    [known].into_iter().chain(without_patient(output, totals.without_patient)).collect()
+    [known].into_iter().chain(gaps(output, totals.without_patient, totals.unidentified)).collect()
 }
 
-pub(super) fn without_patient(output: &Printer, count: u64) -> Option<String> {
-    (count > 0).then(|| output.phrase("letter.without-patient", &[("count", &count)]))
+/// Returns the sentences that say why a list is incomplete.
+pub(super) fn gaps(output: &Printer, without_patient: u64, unidentified: u64) -> Vec<String> {
+    let counts = [("letter.without-patient", without_patient), ("letter.unidentified", unidentified)];
+    counts.iter().filter(|(_, count)| *count > 0).map(|(key, count)| output.phrase(key, &[("count", count)])).collect()
+}
+
+/// Lists the names that staff must identify.
+pub(super) fn unidentified(output: &Printer, list: &RecipientList) -> Vec<String> {
+    if list.unidentified.is_empty() {
+        return Vec::new();
+    }
+    let rows = list.unidentified.iter().map(|medicine| [medicine.name.clone(), medicine.records.to_string()]);
+    [table(output, "columns.unidentified", rows), vec![output.phrase("letter.identify", &[])]].concat()
 }
 
 /// Translates a status, a relation or a doubt by its name in the API.

@@ -31,7 +31,9 @@ pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallT
         notes.extend(holder.patients.and_then(|patients| patients.unknown).map(|count| {
             output.phrase("note.recall-patient-unknown", &[("name", &labels.member(holder.member)), ("count", &count)])
         }));
-        let unnamed = holder.patients.and_then(|it| recall_patients::without_patient(output, it.without_patient?));
+        let unnamed = holder.patients.into_iter().flat_map(|it| {
+            recall_patients::gaps(output, it.without_patient.unwrap_or(0), it.unidentified.unwrap_or(0))
+        });
         notes.extend(unnamed.map(|note| format!("{}: {note}", labels.member(holder.member))));
         if !holder.lost_dispensings.is_empty() {
             let lost = holder.lost_dispensings.into_iter();
@@ -39,7 +41,7 @@ pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallT
             notes.extend(table(output, "columns.lost-dispensings", lost));
         }
         let patients = holder.patients.map(|patients| {
-            let more = patients.unknown.or(patients.without_patient).map_or("", |_| "+?");
+            let more = if patients.is_incomplete() { "+?" } else { "" };
             format!("{}/{}{more}", patients.reached, patients.affected)
         });
         let patients = patients.unwrap_or_else(|| output.phrase("word.not-reported", &[]));

@@ -94,7 +94,7 @@ async fn every_listed_patient_is_warned_on_their_own_page() {
     assert_eq!(staff.finding(found.values().next().unwrap()).await["is_possibly_recalled"], true);
     let lines = json!([{ "medicine": gtin(1), "text": "Z9" }]);
     let preview = staff.post("/v1/recalls/preview", json!({ "issuer": "Example Pharma", "lines": lines })).await;
-    assert_eq!(preview["lines"][0]["matches"]["medicines"][1]["relation"], "offered");
+    assert_eq!(preview["lines"][0]["matches"]["medicines"][1]["relation"], "possible");
 
     let patient = staff.patient().await;
     staff.report(&patient, coded("YP1"), "B1").await;
@@ -166,7 +166,7 @@ async fn a_mapping_a_link_or_a_correction_reopens_a_closed_letter_for_a_patient_
     let staff = Staff::of(&node, HOSPITAL);
     let (traced, code) = trace_code(1, 1);
     let boxed = json!({ "code": code, "lot": "B2", "expiry": calendar::expiry_date(), "medicine": tablets("Thirdol") });
-    let lines = [(1, "Examplol"), (2, "Otherine"), (3, "Brandname"), (4, "Unrelated")];
+    let lines = [(1, "Examplol"), (2, "Otherine"), (3, "Linkedine"), (4, "Unrelatol")];
     staff.receive(json!(lines.map(|(number, name)| counted(number, "A1", &tablets(name))))).await;
     staff.receive(json!([boxed])).await;
     let coded = json!({ "coding": [{ "system": "urn:example:his", "code": "YP1" }] });

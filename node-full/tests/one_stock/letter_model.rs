@@ -28,15 +28,21 @@ impl Medicine {
         self.pattern.replace('#', &(17 + batch).to_string())
     }
 
+    fn brand(&self) -> String {
+        self.name.replace("olol", "vex")
+    }
+
     fn pack(&self, batch: u64, serial: &str) -> String {
         format!("]d201{}21{serial}{batch}", self.code)
     }
 
     /// Returns a delivery of counted boxes and two boxes with serials.
     fn delivery(&self, batch: u64) -> Value {
+        let mut medicine = tablets(&self.name);
+        medicine["approval_number"] = json!(format!("H{}", &self.code[6..]));
         let line = |code: String, quantity| {
             let expiry = format!("{}-28", month(batch));
-            json!({ "code": code, "lot": self.lot(batch), "expiry": expiry, "quantity": quantity, "medicine": tablets(&self.name) })
+            json!({ "code": code, "lot": self.lot(batch), "expiry": expiry, "quantity": quantity, "medicine": medicine })
         };
         json!({ "lines": [line(self.code.clone(), 3), line(self.pack(batch, "S"), 1), line(self.pack(batch, "T"), 1)] })
     }
@@ -84,9 +90,10 @@ impl Medicine {
         let spelling = rng.below(5) as usize;
         let lot =
             [lot.clone(), lot.to_lowercase(), format!("{lot}-2"), format!("00{lot}"), String::new()][spelling].clone();
-        let code = match rng.below(3) {
+        let code = match rng.below(4) {
             0 => json!({ "coding": [{ "system": "https://www.gs1.org/gtin", "code": self.code[1..] }] }),
             1 => json!({ "coding": [{ "system": "urn:example:his", "code": self.name }] }),
+            2 => json!({ "text": format!("{} 5mg", self.brand()) }),
             _ => json!({ "text": format!("{} tablets 5 mg", self.name) }),
         };
         staff.report(patient, code, &lot).await;
@@ -135,6 +142,7 @@ async fn check(staff: Staff<'_>, medicine: &Medicine, shape: u32, rng: &mut Seed
             }
         }
     }
+    staff.post("/v1/recalls/synonyms", json!({ "name": medicine.brand(), "generic_name": medicine.name })).await;
     let listed = staff.recipients(&format!("most=7&letter={}", letter["id"].as_str().unwrap())).await;
     for (patient, expected) in must_be_listed {
         let records = staff.get(&format!("/fhir/MedicationDispense?patient={patient}")).await;
@@ -147,7 +155,7 @@ async fn letters_block_and_list_what_a_naive_oracle_says() {
     let node = region().await;
     let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
     for number in 0..16 {
-        let name = format!("Exampl{}ol", char::from(b'a' + number as u8));
+        let name = format!("Exampl{}olol", char::from(b'a' + number as u8));
         let medicine = Medicine { code: gtin(number), name, pattern: PATTERNS[rng.below(5) as usize] };
         check(Staff::of(&node, HOSPITAL), &medicine, number % 8, &mut rng).await;
     }

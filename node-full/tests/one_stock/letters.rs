@@ -206,7 +206,7 @@ async fn the_list_stays_open_for_later_records_and_dispensings_without_a_patient
     assert_eq!(warnings(&staff.report(&patient, mapped, "a1").await), "unusable-stock");
     assert_eq!(
         staff.get(&path).await["patients"],
-        json!({ "patients": 1, "possible": 0, "reached": 0, "without_patient": 1 })
+        json!({ "patients": 1, "possible": 0, "reached": 0, "without_patient": 1, "unidentified": 0 })
     );
 }
 
@@ -319,6 +319,8 @@ fn commands_take_an_issuers_letter_from_a_table_to_its_patients() {
     assert_eq!(entered["matches"][0]["batches"][0]["is_published"], true);
     run(format!("recall letter reached {id} {patient}"));
     assert_eq!(run(format!("recall letter patients {id}"))["recipients"][0]["call"]["is_reached"], true);
+    assert_eq!(run("recall synonym set NS Saline --confirmed".into())["synonyms"][0]["generic_name"], "Saline");
+    assert_eq!(run("recall synonym remove ns".into())["synonyms"], json!([]));
     assert!(!cli.call(&["recall", "letter", "lift", id, "--reason", "done", "--yes"]).status.success());
     assert_eq!(run(format!("recall letter close {id} --reason done"))["letter"]["status"], "closed");
 }

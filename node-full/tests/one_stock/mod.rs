@@ -6,6 +6,7 @@ mod corrections;
 mod counter;
 mod guarantees;
 mod holds;
+mod letter_brands;
 mod letter_mistakes;
 mod letter_model;
 mod letters;

@@ -100,14 +100,17 @@ async fn stock_up(node: &TestNode) -> Model {
         maker.post(&format!("/v1/packs/ship?consignee={member}"), codes(Kind::Shipped).collect()).await;
         let barcode = gtin(Kind::TwoCodes as u32);
         let mut lines: Vec<_> = codes(Kind::Shipped).map(|code| json!({ "code": code })).collect();
-        lines.extend(codes(Kind::Scanned).map(|code| json!({ "code": code, "medicine": tablets("Scanned") })));
+        // With one maker and one batch number, a recall of one medicine would question the others.
+        let mut scanned = tablets("Scanned");
+        scanned["holder"] = json!("Second Pharma");
+        lines.extend(codes(Kind::Scanned).map(|code| json!({ "code": code, "medicine": scanned })));
         lines.push(json!({ "code": batch_code(&barcode, LOT), "quantity": PACKS, "medicine": tablets("Two codes") }));
         staff.receive(json!(lines)).await;
         staff
             .post("/v1/medicines/link", json!({ "product": barcode, "other": trace_code(1, 0).0, "is_same": true }))
             .await;
         let row = format!(
-            "{},Imported,Outside Pharma,10 tablets,{LOT},{},{PACKS}",
+            "{},Imported,Third Pharma,10 tablets,{LOT},{},{PACKS}",
             gtin(Kind::Imported as u32),
             calendar::expiry_date()
         );

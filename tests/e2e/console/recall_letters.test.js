@@ -47,12 +47,14 @@ const press = (scope, name) => scope.getByRole("button", { name, exact: true }).
 const assertStock = async (gtin, line) =>
   assert.ok((await stock(gtin)).includes(line), `${line} in ${await stock(gtin)}`);
 
-/** Reports a dispensing as the hospital's own system does. */
+/** Reports a dispensing as the hospital's own system does, by a known code or by any name. */
 function report(name, code, lotNumber) {
   const medication = {
     resourceType: "Medication",
     id: "given",
-    code: { coding: [{ system: "https://id.gs1.org/01", code }], text: MEDICINES[code].name_zh },
+    code: MEDICINES[code]
+      ? { coding: [{ system: "https://id.gs1.org/01", code }], text: MEDICINES[code].name_zh }
+      : { text: code },
     batch: lotNumber && { lotNumber },
   };
   return entered(
@@ -260,4 +262,42 @@ test("a returned box is scanned for the next patient once it is released", async
   await loaded(page);
   await dispenseTo(page, await hospital.patient("Second"), `]d201${CETIRIZINE}21S1`);
   assert.deepEqual(await stock(CETIRIZINE), ["C2: 50 / 50"]);
+});
+
+test("records under a brand keep the list incomplete until a pharmacist identifies them", async (t) => {
+  patients.Branded = await hospital.patient("Branded");
+  await report("Branded", "仙特明");
+  const lines = [{ medicine: CETIRIZINE, text: "C2" }];
+  const { id } = await call("/v1/recalls/letters", { issuer: "Example Pharma", lines });
+  const page = await open(t, `/recalls/letters/${id}`);
+  await shows(page, "1 record names an unknown medicine");
+  await press(row(page, /仙特明/), "Identify");
+  await fill(page, { "Generic name": "Cetrizine" });
+  await click(page, "Save");
+  await page.getByLabel("The name is spelt correctly").check();
+  await confirm(page, "Save");
+  await page.getByText("already identified: 1").click();
+  await press(row(page, /仙特明.*Cetrizine/), "Change");
+  await fill(page, { "Generic name": "Cetirizine" });
+  await confirm(page, "Save");
+  await row(page, /Branded.*仙特明.*medicine not certain/).waitFor();
+  await assertAbsent(page.getByText("names an unknown medicine"));
+});
+
+test("the preview finds the issuer's stock under a brand", async (t) => {
+  const medicine = { name_zh: "络活喜", holder: "另一制药", pack_size: "7片/盒" };
+  await receive({ ...counted(checked("0690123400077"), "N1"), medicine });
+  const page = await open(t, "/recalls");
+  await click(page, "Enter a recall letter");
+  const buffer = Buffer.from("药品名称,批号\n苯磺酸氨氯地平片,所有批次\n");
+  await page.getByLabel("Excel or CSV file").setInputFiles({ name: "letter.csv", mimeType: "text/csv", buffer });
+  await shows(page, "This line has no product code");
+  await fill(page, { "Issued by": "另一制药有限公司" });
+  await row(page, /N1.*medicine not certain/).waitFor();
+  await press(page.locator(".letter-medicine", { hasText: "络活喜" }), "Include");
+  await confirm(page, "Record and block");
+  await heading(page, /苯磺酸氨氯地平片/);
+  await click(page, "Included by mistake");
+  await confirm(page, "Included by mistake");
+  await page.locator(".letter-medicine", { hasText: "Ruled out" }).waitFor();
 });

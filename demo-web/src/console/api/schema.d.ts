@@ -3146,6 +3146,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/recalls/synonyms": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the generic names of the brands and abbreviations in patients' records */
+        get: operations["get_recalls_synonyms"];
+        put?: never;
+        /** Gives a brand or abbreviation in patients' records its generic name */
+        post: operations["post_recalls_synonyms"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/recalls/table": {
         parameters: {
             query?: never;
@@ -6542,7 +6560,7 @@ export interface components {
              */
             triggers: string[];
         };
-        /** @description Additions to a letter. They release nothing that it covers. */
+        /** @description Changes to a letter. Only `released` frees anything that it covers. */
         LetterAmendment: {
             /**
              * @description Possibly covered products that it is not about.
@@ -6556,7 +6574,7 @@ export interface components {
             included?: string[];
             /**
              * Format: uint
-             * @description The index of the line that `included` and `excluded` are for. Defaults to each line that may mean the product.
+             * @description The index of the line that these products are for. Defaults to each line that may mean the product.
              * @default null
              */
             line?: number | null;
@@ -6565,6 +6583,11 @@ export interface components {
              * @default []
              */
             lines?: components["schemas"]["NewLetterLine"][];
+            /**
+             * @description Products that a notice covers by mistake. Only quality staff can release them.
+             * @default []
+             */
+            released?: string[];
             /**
              * Format: uint8
              * @description A more serious class.
@@ -6613,6 +6636,8 @@ export interface components {
             medicine: string;
             /** @description The codes that the line is about. Their linked codes count too. */
             products: string[];
+            /** @description The details by which the node recognises the medicine under another name. Clients ignore them. */
+            profile?: unknown;
             /** @description The rules. Goods are covered if they meet any. */
             rules: components["schemas"]["LineRule"][];
             /** @description The text as printed. */
@@ -7480,6 +7505,20 @@ export interface components {
         };
         /** @description The relation of a product to a line. */
         MedicineRelation: "named" | "possible" | "offered" | "excluded";
+        /** @description The meaning of a name in patients' records or in stock. Recalls use it; prescriptions do not. */
+        MedicineSynonym: {
+            /** @description True accepts a generic name that no medicine or recall letter here has. */
+            confirmed?: boolean;
+            /** @description The generic name. An empty one removes the entry. */
+            generic_name: string;
+            /** @description The name in the records, or their code if they have no name. Case and amounts do not matter. */
+            name: string;
+        };
+        /** @description A member's synonyms. */
+        MedicineSynonyms: {
+            /** @description The entries, by name. */
+            synonyms: components["schemas"]["MedicineSynonym"][];
+        };
         /** @description The results of a medicine search. */
         Medicines: {
             /** @description The medicines on this page. */
@@ -8692,6 +8731,11 @@ export interface components {
             reached: number;
             /**
              * Format: uint64
+             * @description The records whose medicine the node cannot tell, if any. They are not part of `affected`.
+             */
+            unidentified?: number | null;
+            /**
+             * Format: uint64
              * @description The dispensings whose patient is unknown after a recovery, if any. They are not part of `affected`.
              */
             unknown?: number | null;
@@ -9407,6 +9451,8 @@ export interface components {
             recipients: components["schemas"]["Recipient"][];
             /** @description The numbers for all pages. Only the first page has them. */
             totals: components["schemas"]["RecipientTotals"] | null;
+            /** @description The names in the records that the totals count as `unidentified`. Only the first page has them. */
+            unidentified: components["schemas"]["UnidentifiedMedicine"][];
         };
         /** @description The numbers of a list of patients. */
         RecipientTotals: {
@@ -9425,6 +9471,11 @@ export interface components {
              * @description Those among them whom staff have reached.
              */
             reached: number;
+            /**
+             * Format: uint64
+             * @description The records that are not on the list because the node cannot tell their medicine.
+             */
+            unidentified: number;
             /**
              * Format: uint64
              * @description The dispensings for which this node knows no patient.
@@ -10788,6 +10839,19 @@ export interface components {
             dispensing: string;
             /** @description The ward's name or site number that gets stock without serials back. Defaults to where it was dispensed. */
             location?: string | null;
+        };
+        /** @description A name in patients' records that may be the list's medicine. A synonym or a mapping of its code settles that. */
+        UnidentifiedMedicine: {
+            /**
+             * @description The name, or else the code, as one of the records states it. It is that of the list's own medicine if that
+             *     is only a brand, or lacks the records' language.
+             */
+            name: string;
+            /**
+             * Format: uint64
+             * @description The number of records whose batch does not rule them out.
+             */
+            records: number;
         };
         /** @description The items to pack into, or unpack from, a case or pallet. */
         UnitContents: {
@@ -19680,6 +19744,78 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_recalls_synonyms: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MedicineSynonyms"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MedicineSynonyms"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_recalls_synonyms: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MedicineSynonym"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MedicineSynonym"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MedicineSynonym"];
                 };
             };
             default: components["responses"]["Problem"];

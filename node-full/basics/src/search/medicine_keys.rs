@@ -18,10 +18,10 @@ pub fn of_name(name: &str) -> Vec<String> {
     for text in name.split(['(', ')', '[', ']', '【', '】', '“', '”', '"']) {
         for (at, word) in chinese_words(text).enumerate() {
             let (stem, has_form) = chinese_stem(word);
-            if at == 0 || has_form { &mut names } else { &mut parts }.push(start(stem));
+            if at == 0 || has_form { &mut names } else { &mut parts }.push(start(without_salt(stem)));
             // One character makes another substance, as in 左氧氟沙星.
             let tails = stem.char_indices().skip(MIN_BRAND_CHARS).filter_map(|(at, _)| stem.get(at..));
-            parts.extend(tails.filter(|tail| tail.chars().count() > 1).map(start));
+            parts.extend(tails.filter(|tail| tail.chars().count() > 1).map(without_salt).map(start));
         }
         let mut words = latin_words(text).into_iter().map(String::from);
         names.extend(words.next());
@@ -31,10 +31,23 @@ pub fn of_name(name: &str) -> Vec<String> {
     names.chain(parts.into_iter().take(MAX_PARTS).map(|stem| format!("{PART}{stem}"))).collect()
 }
 
+/// Returns a whole name without case, signs and amounts, so that `0.9%NS 250ml` equals `NS`.
+pub fn label(name: &str) -> String {
+    let name = name.chars().take(MAX_CHARS).map(narrow).collect::<String>().to_lowercase();
+    let words = || name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+    let kept: Vec<_> = words().map(without_amount).filter(|word| !word.is_empty()).collect();
+    if kept.is_empty() { Vec::from_iter(words()) } else { kept }.join(" ")
+}
+
+/// Like [`label`], and also without the route, salt and form of a Chinese name.
+pub fn bare_label(name: &str) -> String {
+    Vec::from_iter(label(&normalise(name)).split(' ').map(substance)).join(" ")
+}
+
 /// Returns true if two Chinese names have the same whole substance, apart from a brand before it, its salt and its form.
 pub fn is_same_substance(one: &str, other: &str) -> bool {
     let [one, other] = [one, other].map(normalise);
-    let stems = |name| chinese_words(name).map(|word| chinese_stem(word).0.trim_end_matches(['钠', '钾', '钙']));
+    let stems = |name| chinese_words(name).map(substance);
     let has = |long: &str, short: &str| {
         short.chars().count() > 1 && long.strip_suffix(short).is_some_and(|brand| brand.chars().count() != 1)
     };
@@ -87,13 +100,21 @@ pub fn of_code(product: &ProductCode) -> Vec<String> {
     [10, 9, 8].into_iter().filter_map(|len| ndc?.get(..len)).flat_map(of_number).collect()
 }
 
-fn normalise(name: &str) -> String {
+/// Removes a number with its unit from the end of a word. A number without a unit may be part of the name, as in `B12`.
+fn without_amount(word: &str) -> &str {
+    let is_number = |text: &&str| text.is_empty() || text.ends_with(char::is_numeric);
+    let amount = UNITS.split(' ').find_map(|unit| word.strip_suffix(unit).filter(is_number));
+    let rest = amount.unwrap_or(word).trim_end_matches(char::is_numeric);
+    if amount.is_some() || !rest.ends_with(|c: char| c.is_ascii()) { rest } else { word }
+}
+
+pub(super) fn normalise(name: &str) -> String {
     let name = name.chars().take(MAX_CHARS).map(narrow).collect::<String>().to_lowercase();
     ROUTES.iter().fold(name, |name, route| name.replace(route, " "))
 }
 
 /// Removes a vitamin from a name, and returns its usual spelling. Only its letter and number tell it from the others.
-fn take_vitamin(name: &mut String) -> Option<String> {
+pub(super) fn take_vitamin(name: &mut String) -> Option<String> {
     let (found, kind) = VITAMINS.iter().find_map(|word| {
         let (before, rest) = name.split_once(word)?;
         let rest = rest.trim_start_matches([' ', '.']);
@@ -107,14 +128,14 @@ fn take_vitamin(name: &mut String) -> Option<String> {
     Some(format!("维生素{kind}"))
 }
 
-fn chinese_words(text: &str) -> impl Iterator<Item = &str> {
+pub(super) fn chinese_words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| c.is_ascii() || !c.is_alphabetic()).filter(|word| {
         word.chars().count() > 1 && !FORMS.split(' ').any(|form| form.chars().count() > 1 && word.starts_with(form))
     })
 }
 
 /// Returns a word without its salt and dosage form, and whether it had a form.
-fn chinese_stem(word: &str) -> (&str, bool) {
+pub(super) fn chinese_stem(word: &str) -> (&str, bool) {
     let end = FORMS.split(' ').filter_map(|form| word.find(form)).filter(|at| *at > 0).min();
     let mut stem = end.and_then(|end| word.get(..end)).unwrap_or(word);
     for prefix in PREFIXES.split(' ') {
@@ -124,12 +145,23 @@ fn chinese_stem(word: &str) -> (&str, bool) {
     (stem, end.is_some() && stem.chars().count() > MIN_BRAND_CHARS)
 }
 
+fn substance(word: &str) -> &str {
+    without_salt(chinese_stem(word).0)
+}
+
+/// Removes the metal after a substance, as in 华法林钠. It stays where it tells medicines apart, as in 氯化钠.
+fn without_salt(stem: &str) -> &str {
+    let is_substance =
+        |rest: &&str| rest.chars().count() > 1 && !["化", "碳酸", "硫酸", "乳酸"].iter().any(|it| rest.ends_with(it));
+    stem.strip_suffix(['钠', '钾', '钙', '镁']).filter(is_substance).unwrap_or(stem)
+}
+
 fn start(stem: &str) -> String {
     stem.chars().take(4).collect()
 }
 
 /// Returns the words that can tell medicines apart, or else the first word.
-fn latin_words(text: &str) -> Vec<&str> {
+pub(super) fn latin_words(text: &str) -> Vec<&str> {
     let words = text.split(|c: char| !c.is_alphabetic() || c > '\u{24f}').filter(|word| word.len() > 3);
     let specific: Vec<_> = words.clone().filter(|word| !COMMON_WORDS.split(' ').any(|it| it == *word)).collect();
     if specific.is_empty() { words.take(1).collect() } else { specific }
@@ -144,11 +176,13 @@ const ROUTES: [&str; 2] = ["注射用", "吸入用"];
 const VITAMINS: [&str; 6] = ["维生素", "維生素", "維他命", "vitamin", "vit", "维"];
 const MIN_BRAND_CHARS: usize = 2;
 const MAX_PARTS: usize = 24;
-const FORMS: &str =
-    "片 胶囊 软胶囊 注射 针 輸液 输液 颗粒 口服 缓释 控释 肠溶 分散 咀嚼 滴 乳膏 软膏 糖浆 混悬 干混悬 丸 錠 膜衣 膠囊";
-const PREFIXES: &str = "国采 集采 复方 盐酸 硫酸 磷酸 醋酸 马来酸 苯磺酸 甲磺酸 酒石酸 琥珀酸 枸橼酸 富马酸 氢溴酸";
+pub(super) const FORMS: &str = "片 胶囊 软胶囊 注射 针 輸液 输液 颗粒 口服 缓释 控释 肠溶 分散 咀嚼 滴 乳膏 软膏 糖浆 混悬 干混悬 丸 錠 \
+    膜衣 膠囊 眼膏 凝胶 泡腾 含片 粉针 冻干 气雾 喷雾 溶液 冲剂";
+const PREFIXES: &str =
+    "国采 集采 复方 盐酸 硫酸氢 硫酸 磷酸 醋酸 马来酸 苯磺酸 甲磺酸 酒石酸 琥珀酸 枸橼酸 富马酸 氢溴酸";
 const COMMON_WORDS: &str =
     "sodium potassium calcium magnesium sterile compound tablet tablets capsule capsules injection";
+const UNITS: &str = "mg g ml l mcg ug iu 毫克 克 毫升 片 粒 支 袋 瓶 盒";
 const MAX_CHARS: usize = 300;
 const MIN_DIGITS: usize = 5;
 const MAX_LETTERS: usize = 4;
@@ -178,6 +212,11 @@ mod tests {
             ("0.9%氯化钠针 250ml", "氯化钠注射液", true),
             ("维生素B1片", "VitB1片 10mg", true),
             ("Vitamin B1 tablets", "维B1片", true),
+            ("硫酸氢氯吡格雷片", "氯吡格雷片", true),
+            ("华法林钠片", "华法林", true),
+            ("青霉素粉针", "注射用青霉素钠", true),
+            ("红霉素眼膏", "红霉素", true),
+            ("氯化钠注射液", "氯化钾注射液", false),
             ("维生素B1片", "维生素B12片", false),
             ("维生素B1注射液", "维生素C注射液", false),
             ("阿托伐他汀钙片", "瑞舒伐他汀钙片", false),
@@ -190,6 +229,12 @@ mod tests {
             assert_eq!(overlap(&of_name(one), &of_name(other)), expected, "{one}");
             assert_eq!(overlap(&of_name(other), &of_name(one)), expected, "{other}");
         }
+    }
+
+    #[test]
+    fn a_label_ignores_only_amounts() {
+        let names = ["0.9%ＮＳ 250ml", "ns100ml", "立普妥20mg*7片/盒", "立普妥0.02 g", "VB12", "YP1", "10021"];
+        assert_eq!(names.map(label), ["ns", "ns", "立普妥", "立普妥", "vb12", "yp1", "10021"]);
     }
 
     #[test]

@@ -2,4 +2,5 @@
 
 pub mod initials;
 pub mod medicine_keys;
+pub mod name_kind;
 pub mod spelling;

@@ -1,19 +1,26 @@
 //! Works out which of a member's goods a patient's record names.
 
 use crate::domain::{
-    medicines::service::links,
+    medicines::service::{links, synonyms},
     prescriptions::codes,
     restrictions::{
         boxes,
+        letters::medicines::{compared_info, keys_of},
         matching::{Extent, Goods},
         usability::lot_in_record,
     },
     scanned,
 };
-use medproof_basics::identifiers::{named_products, parse_typed_product};
+use medproof_basics::{
+    identifiers::{named_products, parse_typed_product},
+    search::{
+        medicine_keys,
+        name_kind::{NameKind, NameKinds},
+    },
+};
 use medproof_core::{
     coverage::{ItemLabel, LotKey},
-    identity::{MemberId, PackId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode},
     scan::ScanTarget,
 };
 use medproof_ledger::index::LedgerIndex;
@@ -27,6 +34,10 @@ pub(crate) struct Dose {
     pub(crate) products: BTreeSet<ProductCode>,
     /// True if the hospital's own code maps to `products`, of which the patient got only one.
     pub(crate) is_mapped: bool,
+    /// True if one of `products` is on the ledger, and the record's name does not contradict its mapping.
+    pub(crate) has_known_code: bool,
+    /// The generic name that staff have given to the record's name.
+    pub(crate) synonym: Option<String>,
     /// The keys of the medicine's names.
     pub(crate) keys: Vec<String>,
     pub(crate) pack: Option<PackId>,
@@ -71,9 +82,26 @@ impl Dose {
                 }
             }
         }
-        let products = products.iter().map(|code| links::canonical(index, code)).collect::<Result<_, _>>()?;
-        let keys = given.medicine_keys();
-        Ok(Self { products, is_mapped, keys, pack, goods })
+        let products: BTreeSet<_> =
+            products.iter().map(|code| links::canonical(index, code)).collect::<Result<_, _>>()?;
+        let mut keys = given.medicine_keys();
+        let may_contradict = is_mapped && NameKinds::of(&given.names).0.contains(&Some(NameKind::Generic));
+        let mut has_known_code = false;
+        for product in &products {
+            let Some(info) = compared_info(index, member, product)? else { continue };
+            has_known_code |=
+                !may_contradict || !keys_of(product, Some(&info)).is_disjoint(&medicine_keys::counterparts(&keys));
+        }
+        let synonym =
+            if has_known_code { None } else { synonyms::generic_name(index.view(), member, given.stated_name())? };
+        keys.extend(synonym.iter().flat_map(|name| medicine_keys::of_name(name)));
+        keys.extend(products.iter().flat_map(medicine_keys::of_code));
+        Ok(Self { products, is_mapped, has_known_code, synonym, keys, pack, goods })
+    }
+
+    /// Returns the batch number if it may tell the medicine, because neither a code nor a synonym does.
+    pub(crate) fn telling_batch(&self) -> Option<&Lot> {
+        self.goods.lot.as_ref().filter(|_| self.products.is_empty() && self.synonym.is_none())
     }
 
     /// Describes the dose as goods of one product.

@@ -67,7 +67,7 @@ impl RecordTransaction<'_> {
 
 /// The name of the backfill. Change it whenever resources get other terms, for example from new pinyin data, because
 /// entries are removed by computing them again.
-const NAME: &str = "record-index-3";
+const NAME: &str = "record-index-4";
 const EARLIER_NAME: &str = "record-index-1";
 
 /// The last indexed resource, while the index is being built.

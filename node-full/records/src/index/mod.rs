@@ -107,6 +107,24 @@ impl RecordTransaction<'_> {
         Ok(ids)
     }
 
+    /// Returns each search key that starts with `start`, with one record or medication that has it.
+    pub(crate) fn medicine_keys(&self, member: MemberId, start: &str) -> Result<Vec<(String, ResourceId)>> {
+        let mut prefix = medicine_prefix(member, start);
+        prefix.pop();
+        let mut found = Vec::new();
+        let mut next = Some(Vec::new());
+        while let Some(from) = next.take() {
+            SealedSet(self).scan(&prefix, &from, &mut |entry| {
+                let (term, id) = decode(entry)?;
+                let key = term.split(|byte| *byte == 0).next().unwrap_or_default();
+                next = Some([key.get(start.len()..).unwrap_or_default(), &[1]].concat());
+                found.push((String::from_utf8_lossy(key).into(), id));
+                Ok(false)
+            })?;
+        }
+        Ok(found)
+    }
+
     /// Returns one patient's records with a tag.
     pub(crate) fn tagged_about(
         &self,

@@ -7,6 +7,7 @@ use crate::{
 };
 use medproof_ledger::backup_health::BackupScope;
 use medproof_pharmacy::{
+    domain::medicines::types::synonyms::{MedicineSynonym, MedicineSynonyms},
     domain::restrictions::letters::types::{LetterAmendment, NewRecallLetter, RecallLetter},
     domain::restrictions::types::{
         BatchReference, LiftNoticeRequest, NewStockNotice, StockNoticeList, StockNoticeResult,
@@ -90,6 +91,15 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Lists the patients of a recall letter, a batch, a product or a temperature alert")
         .allow(WRITE_RECORDS)
         .returns::<RecipientList>(),
+    Route::get("/v1/recalls/synonyms", |method| on(method, handlers::list_synonyms))
+        .summary("Lists the generic names of the brands and abbreviations in patients' records")
+        .staff(ALL_STAFF)
+        .returns::<MedicineSynonyms>(),
+    Route::post("/v1/recalls/synonyms", |method| on(method, handlers::set_synonym))
+        .summary("Gives a brand or abbreviation in patients' records its generic name")
+        .allow(LINK_CODES)
+        .body::<MedicineSynonym>()
+        .returns::<MedicineSynonym>(),
     Route::get("/v1/recalls/notices", |method| on(method, handlers::list_notices))
         .summary("Lists the member's own recall notices, newest first")
         .staff(ALL_STAFF)

@@ -165,6 +165,11 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/recalls/letters/{id}/close", ["Close a recall letter", "召回函结案"], "Closed a recall letter"],
   ["POST /v1/recalls/letters/{id}/lift", ["Lift a recall letter", "解除召回函"], "Lifted a recall letter"],
   ["GET /v1/recalls/recipients", ["List the patients to contact", "查询待联系患者"], "Listed the patients to contact"],
+  [
+    "POST /v1/recalls/synonyms",
+    ["Identify a brand or abbreviation", "药品名称对照"],
+    "Identified a brand or abbreviation",
+  ],
   ["POST /v1/recalls/notices", ["Enter a recall notice", "录入召回通知"], "Entered a recall notice"],
   ["POST /v1/recalls/notices/{id}/lift", ["Lift a recall notice", "解除召回通知"], "Lifted a recall notice"],
   ["POST /v1/recalls/reports/dismiss", ["Dismiss a recall report", "驳回召回上报"], "Dismissed a recall report"],

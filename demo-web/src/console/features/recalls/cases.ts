@@ -24,6 +24,8 @@ export interface RecallCase {
   progress: { own: Summary; all: Summary } | undefined;
   /** The dispensings whose patients staff must still look for. Only a letter has them, because closing it ends the search. */
   toTrace: number;
+  /** The records whose medicine staff must still identify. */
+  toIdentify: number;
 }
 
 /** Builds the query for the unfinished recalls, the most serious first. */
@@ -62,6 +64,7 @@ function batchCase(row: RecallRow, user: User, language: Language): RecallCase {
     isLetter: false,
     progress: progress && { own: summariseOwn(progress, user.member), all: summarise(progress.holders) },
     toTrace: 0,
+    toIdentify: (progress && summariseOwn(progress, user.member).patients?.unidentified) ?? 0,
   };
 }
 
@@ -75,9 +78,7 @@ function letterCase(details: LetterDetails, rows: RecallRow[], user: User, langu
   const isOpen = letter.status === "open";
   // A patient may have got several of the batches, so their numbers cannot be added up.
   const ofPatients = {
-    patients: patients
-      ? { affected: patients.patients, reached: patients.reached, without_patient: patients.without_patient }
-      : undefined,
+    patients: patients ? { ...patients, affected: patients.patients } : undefined,
     unreached: patients && isOpen ? patients.patients - patients.reached : 0,
   };
   const serials = sum(details.matches.map((line) => line.uncollected_serials));
@@ -98,6 +99,7 @@ function letterCase(details: LetterDetails, rows: RecallRow[], user: User, langu
         ? { own, all: { ...withSerials(summarise(holders)), ...((patients || rows.length > 1) && ofPatients) } }
         : undefined,
     toTrace: patients && isOpen ? patients.without_patient : 0,
+    toIdentify: patients && isOpen ? patients.unidentified : 0,
   };
 }
 
@@ -109,4 +111,5 @@ const unloadedCase = (summary: Schema<"LetterSummary">, language: Language): Rec
   isLetter: true,
   progress: undefined,
   toTrace: 0,
+  toIdentify: 0,
 });

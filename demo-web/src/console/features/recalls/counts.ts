@@ -53,6 +53,7 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
     reached: sum(reports.map(({ reached }) => reached)),
     unknown: sum(reports.map(({ unknown }) => unknown ?? 0)),
     without_patient: sum(reports.map(({ without_patient }) => without_patient ?? 0)),
+    unidentified: sum(reports.map(({ unidentified }) => unidentified ?? 0)),
   };
   const collections = holders.map(collectionOf);
   const open = sum(collections.map((part) => part.uncollected));
@@ -90,4 +91,4 @@ export const isAffected = ({ counts, patients }: Summary): boolean =>
 
 /** Returns true if somebody may have got the goods who is not among the counted patients. */
 export const hasUnlisted = ({ patients, unreported }: Summary): boolean =>
-  Boolean(unreported || patients?.unknown || patients?.without_patient);
+  Boolean(unreported || patients?.unknown || patients?.without_patient || patients?.unidentified);

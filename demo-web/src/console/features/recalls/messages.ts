@@ -127,6 +127,11 @@ export const MESSAGES = defineMessages({
     "{count} dispensing names no patient. Find that patient in the prescriptions.|{count} dispensings name no patient. Find these patients in the prescriptions.",
     "有 {count} 次发药未登记患者，请查阅处方查找。",
   ],
+  unidentified: [
+    "{count} record names an unknown medicine. Its patient may be missing from the list until a pharmacist identifies it.|{count} records name an unknown medicine. Their patients may be missing from the list until a pharmacist identifies it.",
+    "有 {count} 条用药记录无法识别品种，名单可能有遗漏，请药师对照通用名。",
+  ],
+  noPatientsYet: ["No patient found so far. The list is incomplete.", "暂未查到患者，名单尚不完整"],
   listIncomplete: ["Patient list incomplete", "患者名单不全"],
   givenGoods: ["Medicine, batch and quantity", "药品、批号及数量"],
   onlyInRecords: [
@@ -149,6 +154,10 @@ export const MESSAGES = defineMessages({
   todoTrace: [
     "{name}: find the patient of {count} dispensing|{name}: find the patients of {count} dispensings",
     "{name}：{count} 次发药待查找患者",
+  ],
+  todoIdentify: [
+    "{name}: identify the medicine in {count} record|{name}: identify the medicines in {count} records",
+    "{name}：{count} 条用药记录待核对品种",
   ],
   todoBatches: ["{name}: {count} restricted batches need action", "{name}：{count} 个停用批次待处理"],
   todoReturn: [

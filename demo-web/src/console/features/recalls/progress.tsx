@@ -28,6 +28,7 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
   const onRecord = patients?.affected ?? 0;
   const unknown = patients?.unknown ?? 0;
   const withoutPatient = patients?.without_patient ?? 0;
+  const unidentified = patients?.unidentified ?? 0;
   const bars = [
     { text: "collectedOf", done: collected, total: summary.total },
     { text: "reachedOf", done: patients?.reached ?? 0, total: patients?.affected ?? 0 },
@@ -37,6 +38,7 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
     unconfirmed > 0 && t("unconfirmed", { count: unconfirmed }),
     unknown > 0 && t("patientUnknown", { count: unknown }),
     withoutPatient > 0 && t("withoutPatient", { count: withoutPatient }),
+    unidentified > 0 && t("unidentified", { count: unidentified }),
     unreported > 0 && t("untraced", { count: counts.dispensed, patients: onRecord }),
   ].filter((text) => text !== false);
   return (

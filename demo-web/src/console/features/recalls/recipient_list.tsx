@@ -13,10 +13,12 @@ import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { patientName, patientNumber } from "../patients/api.js";
+import { sum } from "./counts.js";
 import { MESSAGES } from "./messages.js";
 import { callStatus, givenGoods, lastDispensed } from "./recipient_labels.js";
 import { RecipientSheet, type SheetHead } from "./recipient_sheet.js";
 import { loadRecipients, type Recipient, type Recipients, type RecipientSubject, recordCall } from "./recipients.js";
+import { Synonyms, UnidentifiedNames } from "./synonyms.js";
 
 interface RecipientListProps {
   subject: RecipientSubject;
@@ -32,10 +34,12 @@ export function RecipientList({ subject, sheet, hasLost = false, isLifted = fals
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const query = useQuery({ queryKey: [RECIPIENTS, subject], queryFn: () => loadRecipients(subject), gcTime: 0 });
-  const content = ({ rows, withoutPatient }: Recipients): ReactNode => {
+  const content = ({ rows, withoutPatient, unidentified }: Recipients): ReactNode => {
+    const names = isLifted ? [] : unidentified;
     const gaps = [
       !isLifted && withoutPatient > 0 && t("withoutPatient", { count: withoutPatient }),
       hasLost && t("sheetIncomplete"),
+      names.length > 0 && t("unidentified", { count: sum(names.map(({ records }) => records)) }),
     ].filter((text) => text !== false);
     const count = rows.filter(({ call }) => !call?.is_reached).length;
     const status = gaps.length === 0 ? "stillToReach" : count > 0 ? "atLeastToReach" : "othersToFind";
@@ -53,7 +57,15 @@ export function RecipientList({ subject, sheet, hasLost = false, isLifted = fals
         {gaps.map((gap) => (
           <Alert key={gap} type="warning" showIcon title={gap} />
         ))}
-        <RecipientTable subject={subject} rows={rows} toolbar={toolbar} hasCalls={!isLifted} />
+        <UnidentifiedNames names={names} />
+        <RecipientTable
+          subject={subject}
+          rows={rows}
+          empty={t(names.length > 0 ? "noPatientsYet" : "noPatients")}
+          toolbar={toolbar}
+          hasCalls={!isLifted}
+        />
+        <Synonyms />
       </Flex>
     );
   };
@@ -63,11 +75,13 @@ export function RecipientList({ subject, sheet, hasLost = false, isLifted = fals
 function RecipientTable({
   subject,
   rows,
+  empty,
   toolbar,
   hasCalls,
 }: {
   subject: RecipientSubject;
   rows: Recipient[];
+  empty: string;
   toolbar: ReactNode;
   hasCalls: boolean;
 }): ReactNode {
@@ -82,7 +96,7 @@ function RecipientTable({
     <DataTable
       rows={rows}
       rowKey={({ patient }) => patient.id}
-      empty={t("noPatients")}
+      empty={empty}
       hasCard={false}
       toolbar={toolbar}
       columns={[

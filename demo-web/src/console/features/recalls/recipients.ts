@@ -3,7 +3,7 @@
 import type { Entry } from "../../../shared/hospital/fhir.js";
 import { api, body, request, type Schema } from "../../api/client.js";
 import type { User } from "../../auth/user.js";
-import type { Patient } from "../patients/api.js";
+import { type Patient, patientName } from "../patients/api.js";
 import type { Scope } from "./api.js";
 
 /** The goods that a list is about. */
@@ -20,6 +20,8 @@ export interface Recipients {
   rows: Recipient[];
   /** The number of dispensings whose patient is not on it. */
   withoutPatient: number;
+  /** The names in records that may be the medicine. */
+  unidentified: Schema<"UnidentifiedMedicine">[];
 }
 
 /** Returns true if the user's organisation has patients, and the user may list them. */
@@ -27,18 +29,23 @@ export const mayListRecipients = (user: User): boolean =>
   user.may("get /v1/recalls/recipients") &&
   user.member_roles.some((role) => role === "hospital" || role === "pharmacy");
 
-/** Loads all pages. Fails if one does, so that a part is never taken for the whole. */
+/** Loads all pages, the certain patients first. Fails if one does, so that a part is never taken for the whole. */
 export async function loadRecipients(subject: RecipientSubject): Promise<Recipients> {
   const load = (after?: string): Promise<Schema<"RecipientList">> =>
     body(api.GET("/v1/recalls/recipients", { params: { query: { ...subject, ...(after && { after }) } } }));
   let page = await load();
-  const { recipients, totals } = page;
+  const { recipients, totals, unidentified } = page;
   if (!totals) throw new TypeError("the first page lacks the totals");
   while (page.next) {
     page = await load(page.next);
     recipients.push(...page.recipients);
   }
-  return { rows: recipients as Recipient[], withoutPatient: totals.without_patient };
+  const rows = (recipients as Recipient[]).toSorted(
+    (a, b) =>
+      Number(a.is_possible) - Number(b.is_possible) ||
+      NAME_ORDER.compare(patientName(a.patient), patientName(b.patient)),
+  );
+  return { rows, withoutPatient: totals.without_patient, unidentified };
 }
 
 /** Returns the IDs of the patients whose records name this pack. */
@@ -64,3 +71,5 @@ export async function recordCall({ patient, topics }: Recipient, isReached: bool
   }
   return { is_reached: isReached, sent: call.sent };
 }
+
+const NAME_ORDER = new Intl.Collator("zh");

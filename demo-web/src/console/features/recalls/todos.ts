@@ -36,7 +36,11 @@ const originOf = ({ isLetter, order, state, path }: RecallCase): string =>
     ? path
     : JSON.stringify([state, order.issuer, order.severity, order.cause, formatDate(order.timeMs)]);
 
-function stepsOf({ name, path, state, order, progress, toTrace }: RecallCase, user: User, language: Language): Todo[] {
+function stepsOf(
+  { name, path, state, order, progress, toTrace, toIdentify }: RecallCase,
+  user: User,
+  language: Language,
+): Todo[] {
   const t = translator(MESSAGES, language);
   const shared = { kind: kindName(t, state), ...(order && { sinceMs: order.timeMs }) };
   const todo = (severity: Todo["severity"], task: keyof typeof MESSAGES, count = 1, to = path): Todo[] =>
@@ -49,6 +53,7 @@ function stepsOf({ name, path, state, order, progress, toTrace }: RecallCase, us
   const calls = [
     ...todo("error", "todoCall", own.unreached, `${path}?tab=patients`),
     ...todo("error", "todoTrace", toTrace),
+    ...todo("warning", "todoIdentify", toIdentify, `${path}?tab=patients`),
   ];
   const urgent = [...todo("error", "todoQuarantine", own.open), ...(mayListRecipients(user) ? calls : [])];
   return [

@@ -3,12 +3,17 @@
 //! Finding them searches all medicines, which is too slow for each dispensing. So they are stored when a recall appears.
 
 use super::{
-    letters::{store as letters, types::RecallLetter},
+    letters::{
+        medicines::MedicineFinder,
+        store as letters,
+        types::{LetterLine, LineRule, RecallLetter},
+    },
     restricted::{self, RestrictedLots},
 };
 use crate::domain::medicines::service::{links, own};
-use medproof_basics::{db::Table, error::Result};
+use medproof_basics::{db::Table, error::Result, identifiers::product_text};
 use medproof_core::{
+    coverage::{Coverage, ItemLabel, RecallScope},
     identity::{Lot, MemberId, ProductCode},
     log::LeafIndex,
 };
@@ -29,16 +34,23 @@ pub(super) struct LookalikeSearch {
 }
 
 impl LookalikeSearch {
-    /// Compares new recalls with all medicines, or all recalls if a hospital has recorded a new medicine.
+    /// Compares new recalls with all medicines, or all recalls if a hospital has recorded a new medicine or batch.
     pub(super) fn refresh(&mut self, node: &Node) -> Result {
         let rows = Projected::read(node, &[&RestrictedLots])?;
-        if !rows.index().of_kinds_since(&[number::PRODUCT_RECORD], LeafIndex(self.position), 1)?.is_empty() {
+        let has_new = |kind| rows.index().of_kinds_since(&[kind], LeafIndex(self.position), 1).map(|it| !it.is_empty());
+        let has_new_batch = has_new(number::LOT_RECORD)?;
+        if has_new(number::PRODUCT_RECORD)? {
             self.compared.clear();
         }
         self.position = rows.position();
         for member in node.author().members() {
+            let finder = MedicineFinder::new(rows.index(), member);
             for key in restricted_batches(&rows, member)?.into_iter().map(|batch| (member, batch)) {
-                if !self.compared.contains(&key) {
+                let is_new = !self.compared.contains(&key);
+                if is_new || has_new_batch {
+                    store_other_names(node, &finder, &key.1)?;
+                }
+                if is_new {
                     store(node, member, &key.1)?;
                     self.compared.insert(key);
                 }
@@ -54,8 +66,32 @@ pub(super) fn store(node: &Node, member: MemberId, (product, lot): &RestrictedBa
     let index = LedgerIndex::new(&view);
     let Some(info) = own::info(&index, member, product)? else { return Ok(()) };
     let Some(other) = links::lookalike(&index, member, (product, &info), lot.as_ref())? else { return Ok(()) };
-    let key = (member, other, product.clone());
-    if LOOKALIKES.contains(&view, &key)? {
+    save(node, member, other, product)
+}
+
+/// Stores the codes that may have a recalled batch under another name. A member's own letter asks about them itself.
+fn store_other_names(node: &Node, finder: &MedicineFinder<'_>, (product, lot): &RestrictedBatch) -> Result {
+    let MedicineFinder { index, member, .. } = finder;
+    let Some(leaf) = lot.as_ref().map(|lot| index.lot(product, lot)).transpose()?.flatten() else { return Ok(()) };
+    if !restricted::is_recalled(leaf.state) {
+        return Ok(());
+    }
+    let label = ItemLabel::of_lot(leaf.lot.as_str());
+    let own = letters::lines_with(index.view(), *member, product_text(product))?;
+    if own.iter().flat_map(|entry| entry.line.scopes()).any(|scope| scope.coverage(&label) == Coverage::Covered) {
+        return Ok(());
+    }
+    let line = LetterLine {
+        rules: vec![LineRule::from(&RecallScope::Lot((&leaf.lot).into()))],
+        profile: finder.profile(&[product.clone()].into(), None, "")?,
+        ..LetterLine::default()
+    };
+    finder.under_other_names(&line)?.into_iter().try_for_each(|other| save(node, *member, other, product))
+}
+
+fn save(node: &Node, member: MemberId, code: ProductCode, restricted: &ProductCode) -> Result {
+    let key = (member, code, restricted.clone());
+    if LOOKALIKES.contains(&node.view(), &key)? {
         return Ok(());
     }
     node.db().write(member, |tx| LOOKALIKES.insert(tx, &key, &()))

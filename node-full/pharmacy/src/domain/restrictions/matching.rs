@@ -4,14 +4,15 @@
 use super::{
     boxes,
     letters::{
-        medicines::{is_decided, keys_of},
+        brands,
+        medicines::{compared_info, is_decided, keys_of},
         store::{self, LineInForce, ORDERED, order_key},
         types::{LetterKind, LineRule},
     },
     stock_holds,
 };
 use crate::domain::{
-    medicines::service::{links, own},
+    medicines::service::{links, own, synonyms},
     pack_history::LOOSE_RETURNS,
 };
 use medproof_basics::{
@@ -110,6 +111,7 @@ impl<'a> Matcher<'a> {
         if !store::has_any(index.view(), *member)? {
             return Ok(lines);
         }
+        let new_info = goods.info.as_ref().map(|info| synonyms::expand(index.view(), *member, info)).transpose()?;
         let mut keys = BTreeSet::new();
         for product in &goods.products {
             // A line may name a code that became an alias later.
@@ -118,17 +120,18 @@ impl<'a> Matcher<'a> {
                     store::lines_with(index.view(), *member, product_text(code))?.into_iter().map(|it| (it, true)),
                 );
             }
-            keys.extend(keys_of(product, own::info(index, *member, product)?.as_ref()));
-            keys.extend(keys_of(product, goods.info.as_ref()));
+            keys.extend(keys_of(product, compared_info(index, *member, product)?.as_ref()));
+            keys.extend(keys_of(product, new_info.as_ref()));
         }
         for key in keys {
             for entry in store::lines_with(index.view(), *member, key.clone())? {
                 lines.extend(
-                    (!is_decided(index, *member, (&entry.line, &key), &goods.products, goods.info.as_ref())?)
+                    (!is_decided(index, *member, (&entry.line, &key), &goods.products, new_info.as_ref())?)
                         .then_some((entry, false)),
                 );
             }
         }
+        lines.extend(brands::lines(index, *member, goods)?.into_iter().map(|entry| (entry, false)));
         Ok(lines)
     }
 

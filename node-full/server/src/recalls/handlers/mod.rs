@@ -17,6 +17,7 @@ use axum::{
     response::Response,
 };
 use medproof_pharmacy::{
+    domain::medicines::service::synonyms,
     domain::restrictions::{
         notices,
         types::{BatchReference, LiftNoticeRequest},
@@ -133,6 +134,24 @@ pub(crate) async fn declare_distinct(
     let (product, lot) = (request::product(&batch.product)?, request::lot(&batch.lot)?);
     block_in_place(|| usability::declare_distinct(&app.node, member, &product, &lot))?;
     Ok(response::json(&batch))
+}
+
+pub(crate) async fn list_synonyms(
+    State(app): State<SharedState>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| synonyms::list(&app.node, member))?))
+}
+
+pub(crate) async fn set_synonym(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let new = request::json(&context, &bytes)?;
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| service::identification::identify(&app.node, &app.records, member, &new))?))
 }
 
 /// Tells a patient what the hospital knows about their batches.

@@ -55,3 +55,8 @@ export const coveredBatch = (
   matches
     .flatMap(({ batches }) => batches)
     .find((batch) => batch.product === product && batch.lot === lot && isWhollyCovered(batch));
+
+/** Returns true if a line blocks no known medicine, although some may be meant. */
+export const hasOnlyOffers = ({ medicines }: Schema<"LineMatches">): boolean =>
+  medicines.some(({ relation }) => relation === "offered") &&
+  !medicines.some(({ relation, info }) => (relation === "named" || relation === "possible") && info);

@@ -26,6 +26,7 @@ export function MedicineDecision({
 }): ReactNode {
   const t = useMessages(MESSAGES);
   const { product, relation } = medicine;
+  const mayRelease = useUser().may("post /v1/recalls/notices/{id}/lift") && letter.kind === "notice";
   const facts = <MedicineFacts medicine={medicine} />;
   return (
     <>
@@ -35,6 +36,14 @@ export function MedicineDecision({
           subject={facts}
           effect={t("include.effect")}
           send={() => amendLetter(letter, { line, included: [product] })}
+        />
+      )}
+      {mayRelease && letter.lines[line]?.products.includes(product) && (
+        <Decision
+          label={t("release")}
+          subject={facts}
+          effect={t("exclude.effect")}
+          send={() => amendLetter(letter, { line, released: [product] })}
         />
       )}
       {relation === "possible" && (

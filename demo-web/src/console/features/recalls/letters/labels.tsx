@@ -19,6 +19,11 @@ export function lineName(
   language: Language,
 ): string {
   const named = matches?.medicines.filter(({ relation }) => relation === "named") ?? [];
+  // Stock that was included under a brand must not replace the letter's own name.
+  const stated = line.medicine.toLowerCase();
+  const isStated = ({ info }: Schema<"MatchedMedicine">): boolean =>
+    [info?.name_zh, info?.name_en].some((name) => name && stated.includes(name.toLowerCase()));
+  if (line.keys.some((key) => key.startsWith("name ")) && !named.every(isStated)) return printable(line.medicine);
   const names = named.filter(({ info }) => info || !line.medicine).map((medicine) => medicineName(medicine, language));
   return [...new Set(names)].join(" / ") || printable(line.medicine);
 }
@@ -92,22 +97,32 @@ export function Publication({ state }: { state: Schema<"LetterPublication"> }): 
 }
 
 /** The numbers of a letter's patients, with the dispensings that name none. */
-export function PatientNumbers({ totals }: { totals: Schema<"RecipientTotals"> }): ReactNode {
+export function PatientNumbers({
+  totals,
+  isUnmatched = false,
+}: {
+  totals: Schema<"RecipientTotals">;
+  isUnmatched?: boolean;
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const recalls = useMessages(RECALLS);
   const language = useLanguage();
-  const { patients, possible, reached, without_patient: count } = totals;
+  const { patients, possible, reached, unidentified, without_patient: count } = totals;
   const sentences = [
     patients > 0 && t("patientCount", { count: patients }),
     possible > 0 && t("possibleCount", { count: possible }),
     patients > reached && recalls("patientsOpen", { count: patients - reached }),
     count > 0 && recalls("withoutPatient", { count }),
+    unidentified > 0 && recalls("unidentified", { count: unidentified }),
   ];
   return (
     <Alert
-      type={patients > reached || count > 0 ? "warning" : "info"}
+      type={patients > reached || count + unidentified > 0 ? "warning" : "info"}
       showIcon
-      title={sentences.filter(Boolean).join(language === "en" ? " " : "") || recalls("noPatients")}
+      title={
+        sentences.filter(Boolean).join(language === "en" ? " " : "") ||
+        recalls(isUnmatched ? "noPatientsYet" : "noPatients")
+      }
     />
   );
 }

@@ -13,7 +13,7 @@ import { COMMON } from "../../../i18n/common.js";
 import { useMessages } from "../../../i18n/messages.js";
 import { FORM_MESSAGES } from "../messages.js";
 import { readScope } from "../scope_fields.js";
-import { allowedKinds, amendLetter, type Letter } from "./api.js";
+import { allowedKinds, amendLetter, hasOnlyOffers, type Letter } from "./api.js";
 import { type DraftLine, isBlank, lineFor, newLine } from "./draft.js";
 import { HeadFields, type HeadValues } from "./head_fields.js";
 import { PatientNumbers } from "./labels.js";
@@ -41,10 +41,13 @@ export function LetterDialog({ letter, firstLine, head, onClose }: LetterDialogP
   const [form] = Form.useForm<HeadValues>();
   const kind = Form.useWatch("kind", form) ?? letter?.kind ?? kinds[0] ?? "notice";
   const date = Form.useWatch("date", form)?.trim() || null;
+  const typedIssuer = Form.useWatch("issuer", form);
+  const issuer = letter?.issuer ?? typedIssuer ?? "";
   const [lines, setLines] = useState(() => [firstLine ?? newLine()]);
   const [table, setTable] = useState("");
-  const preview = usePreview({ kind, date }, lines);
+  const preview = usePreview({ kind, date, issuer }, lines);
   const state = table.trim() ? "unread" : preview.state;
+  const isUnmatched = [...preview.lines.values()].some((read) => read && hasOnlyOffers(read.matches));
   const isBusy = useIsMutating() > 0;
   const saved = useRef<Letter>(undefined);
   const add = (added: DraftLine[]): void => setLines((all) => [...all.filter((line) => !isBlank(line)), ...added]);
@@ -95,7 +98,7 @@ export function LetterDialog({ letter, firstLine, head, onClose }: LetterDialogP
           {t("addLine")}
         </Button>
         <ErrorAlert error={!preview.errorKey && preview.error} onRetry={preview.retry} />
-        {preview.patients && <PatientNumbers totals={preview.patients} />}
+        {preview.patients && <PatientNumbers totals={preview.patients} isUnmatched={isUnmatched} />}
         {state === "ready" ? (
           <Alert type="warning" showIcon title={kind === "notice" ? t("noticeEffect") : measures("recallEffect")} />
         ) : (

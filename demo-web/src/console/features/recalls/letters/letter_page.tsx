@@ -20,7 +20,7 @@ import { MESSAGES as RECALLS } from "../messages.js";
 import { RecipientList } from "../recipient_list.js";
 import type { SheetHead } from "../recipient_sheet.js";
 import { mayListRecipients } from "../recipients.js";
-import { coveredBatch, type Letter, type LetterDetails, loadLetter, stateOf } from "./api.js";
+import { coveredBatch, hasOnlyOffers, type Letter, type LetterDetails, loadLetter, stateOf } from "./api.js";
 import { letterName, LetterStatusTag, lineName, PatientNumbers, Publication, rulesText } from "./labels.js";
 import { LetterActions } from "./letter_actions.js";
 import { LetterLines } from "./letter_lines.js";
@@ -86,6 +86,9 @@ function Content({ details }: { details: LetterDetails }): ReactNode {
     <>
       {letter.status !== "open" && <Alert type="info" showIcon title={t(`status.${letter.status}.detail`)} />}
       {isInForce && hasDoubt && <Alert type="warning" showIcon title={t("undecided")} />}
+      {letter.status === "open" && matches.some(hasOnlyOffers) && (
+        <Alert type="warning" showIcon title={t("unmatched")} />
+      )}
       <Card size="small">
         <Descriptions
           className="spaced"

@@ -12,6 +12,7 @@ import { useLanguage } from "../../../i18n/language.js";
 import { useMessages } from "../../../i18n/messages.js";
 import { quantityColumn } from "../../stock/columns.js";
 import { DOUBTS } from "../messages.js";
+import { hasOnlyOffers } from "./api.js";
 import { joinList, rulesText } from "./labels.js";
 import { MESSAGES } from "./messages.js";
 
@@ -32,7 +33,7 @@ export function LineMatches({ line, matches, medicineActions, batchActions }: Li
   const unknown = matches.unknown_batches.map((text) =>
     text.replace(/^SN:(.+)/, (_, serial: string) => t("rule.serial", { serial })),
   );
-  const isFound = medicines.some(({ relation, info }) => relation === "named" && info);
+  const hasQuestion = medicines.some(({ relation }) => relation === "possible");
   return (
     <Flex vertical gap="small" className="letter-text">
       {line.rules.length > 0 && (
@@ -41,10 +42,8 @@ export function LineMatches({ line, matches, medicineActions, batchActions }: Li
         </div>
       )}
       {line.is_unconfirmed && line.rules.length > 1 && <Alert type="warning" showIcon title={t("several-batches")} />}
-      {line.products.length === 0 && <Alert type="warning" showIcon title={t("noCode")} />}
-      {!isFound && medicines.some(({ relation }) => relation === "offered") && (
-        <Alert type="error" showIcon title={t("checkOffered")} />
-      )}
+      {line.products.length === 0 && <Alert type={hasQuestion ? "info" : "warning"} showIcon title={t("noCode")} />}
+      {hasOnlyOffers(matches) && <Alert type="error" showIcon title={t("checkOffered")} />}
       {medicines.map((medicine) => (
         <Flex key={medicine.product} className="letter-medicine" gap="small" align="center" wrap>
           <StatusTag tone={RELATION_TONES[medicine.relation]}>{t(`relation.${medicine.relation}`)}</StatusTag>
@@ -52,8 +51,8 @@ export function LineMatches({ line, matches, medicineActions, batchActions }: Li
           {medicineActions(medicine)}
         </Flex>
       ))}
-      {batches.length > 0 && <BatchTable batches={batches} actions={batchActions} />}
-      {batches.length === 0 && line.rules.length > 0 && <div>{t("noBatches")}</div>}
+      {batches.length > 0 && <BatchTable batches={batches} medicines={medicines} actions={batchActions} />}
+      {batches.length === 0 && !hasOnlyOffers(matches) && line.rules.length > 0 && <div>{t("noBatches")}</div>}
       {unknown.length > 0 && (
         <div className="secondary">
           {t("unknownBatches", { count: unknown.length, text: joinList(unknown, language) })}
@@ -78,11 +77,20 @@ export function MedicineFacts({ medicine }: { medicine: Schema<"MatchedMedicine"
   );
 }
 
-function BatchTable({ batches, actions }: { batches: Batch[]; actions: LineMatchesProps["batchActions"] }): ReactNode {
+function BatchTable({
+  batches,
+  medicines,
+  actions,
+}: {
+  batches: Batch[];
+  medicines: Schema<"MatchedMedicine">[];
+  actions: LineMatchesProps["batchActions"];
+}): ReactNode {
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const doubts = useMessages(DOUBTS);
   const language = useLanguage();
+  const names = new Map(medicines.map((medicine) => [medicine.product, medicineName(medicine, language)]));
   const rank = ({ doubt, on_hand }: Batch): number => (doubt ? 0 : on_hand.value > 0 ? 1 : 2);
   const match = ({ doubt, serials }: Batch): ReactNode => (
     <>
@@ -109,6 +117,7 @@ function BatchTable({ batches, actions }: { batches: Batch[]; actions: LineMatch
           value: ({ lot }) => lot,
           render: ({ lot, printed_lot }) => <Code>{printed_lot ?? lot}</Code>,
         },
+        names.size > 1 && { title: common("medicine"), value: ({ product }) => names.get(product) },
         { title: common("productCode"), value: ({ product }) => productCode(product) },
         { title: common("expiry"), value: ({ expiry }) => expiry },
         quantityColumn(t("onHand"), ({ on_hand }) => on_hand),

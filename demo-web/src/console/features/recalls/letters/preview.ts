@@ -19,7 +19,10 @@ export interface LivePreview {
 }
 
 /** Previews a draft after each change. */
-export function usePreview(head: Pick<Schema<"NewRecallLetter">, "kind" | "date">, draft: DraftLine[]): LivePreview {
+export function usePreview(
+  head: Pick<Schema<"NewRecallLetter">, "kind" | "date" | "issuer">,
+  draft: DraftLine[],
+): LivePreview {
   const filled = draft.filter((line) => !isBlank(line));
   const keys = filled.map(({ key }) => key);
   const request = { ...head, lines: filled.map(toRequest) };

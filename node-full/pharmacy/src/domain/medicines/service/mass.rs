@@ -22,7 +22,7 @@ pub(crate) fn parse(word: &str) -> Option<u64> {
 }
 
 /// Returns the masses in a lower-case text, in nanograms.
-pub(super) fn find_all(text: &str) -> BTreeSet<u64> {
+pub(crate) fn find_all(text: &str) -> BTreeSet<u64> {
     let (mut masses, mut rest) = (BTreeSet::new(), text);
     while let Some(start) = rest.find(is_digit) {
         let (_, tail) = rest.split_at(start);

@@ -10,6 +10,7 @@ pub mod ownership;
 mod pack_size;
 pub mod plausibility;
 mod search_index;
+pub mod synonyms;
 
 use super::types::links::ChangeResult;
 use crate::domain::medicines::types::{

@@ -3,6 +3,7 @@
 pub mod corrections;
 pub mod links;
 pub mod quantity;
+pub mod synonyms;
 
 use medproof_core::{
     encoding::Message,

@@ -1,11 +1,13 @@
 //! Finds the products that a line is about, or may be about.
 
 use super::{
+    brands::ProfileIndex,
+    profile::MedicineProfile,
     resemblance::{is_typo, may_be_other_pack_size},
     types::{LetterLine, NewLetterLine, RecallLetter},
 };
 use crate::domain::{
-    medicines::service::{links, mass, own},
+    medicines::service::{links, mass, own, synonyms},
     restrictions::{boxes, matching::Matcher},
 };
 use medproof_basics::{
@@ -29,19 +31,29 @@ use std::{
 pub(crate) struct MedicineFinder<'a> {
     pub(crate) index: LedgerIndex<'a>,
     pub(crate) member: MemberId,
+    products: OnceCell<Result<Vec<(ProductCode, ProductInfo)>>>,
+    profiles: OnceCell<ProfileIndex>,
     by_key: OnceCell<Result<HashMap<String, Vec<ProductCode>>>>,
     by_batch: OnceCell<Result<HashMap<LotKey, Vec<ProductCode>>>>,
 }
 
 impl<'a> MedicineFinder<'a> {
     pub(crate) const fn new(index: LedgerIndex<'a>, member: MemberId) -> Self {
-        Self { index, member, by_key: OnceCell::new(), by_batch: OnceCell::new() }
+        Self {
+            index,
+            member,
+            products: OnceCell::new(),
+            profiles: OnceCell::new(),
+            by_key: OnceCell::new(),
+            by_batch: OnceCell::new(),
+        }
     }
 
     /// Reads the medicine of a new line. The result has no rules yet.
     pub(in crate::domain::restrictions) fn identify(
         &self,
         new: &NewLetterLine,
+        issuer: &str,
     ) -> std::result::Result<LetterLine, Problem> {
         let stated = [("medicine", &new.medicine), ("number", &new.number), ("maker", &new.maker)];
         let stated = stated.iter().filter_map(|(name, text)| super::optional_text(name, text).transpose());
@@ -57,7 +69,7 @@ impl<'a> MedicineFinder<'a> {
         }
         let by_number = &self.with_keys(&keys)? - &products;
         products.extend(by_number.iter().cloned());
-        let names = stated_names(new);
+        let names = BTreeSet::from_iter(medicine_keys::of_name(stated_name(new)));
         // A mistyped number may belong to another medicine, or to none. Then a pharmacist chooses.
         let known = self.name_keys(&products)?;
         let is_other_name = known.is_disjoint(&names);
@@ -80,14 +92,26 @@ impl<'a> MedicineFinder<'a> {
         products.retain(|product| !excluded.contains(product));
         // A licence covers every pack size.
         for product in &products {
-            let info = self.info(product)?.unwrap_or_default();
+            let info = compared_info(&self.index, self.member, product)?.unwrap_or_default();
             keys.extend(licence_keys(&info, medicine_keys::counterparts(&name_keys(&info))));
         }
         if products.is_empty() && keys.is_empty() {
             return Err(invalid::parameter("medicine").because("invalid.letter-medicine"));
         }
+        let profile = self.profile(&products, Some(stated_details(new)), issuer)?;
         let [products, excluded] = [products, excluded].map(|codes| codes.iter().map(product_text).collect());
-        Ok(LetterLine { medicine, products, excluded, keys: Vec::from_iter(keys), ..LetterLine::default() })
+        Ok(LetterLine { medicine, products, excluded, keys: Vec::from_iter(keys), profile, ..LetterLine::default() })
+    }
+
+    /// Merges the details of a line's products with those that its letter states.
+    pub(crate) fn profile(
+        &self,
+        products: &BTreeSet<ProductCode>,
+        stated: Option<ProductInfo>,
+        issuer: &str,
+    ) -> Result<Option<MedicineProfile>> {
+        let known = products.iter().map(|product| self.info(product)).collect::<Result<Vec<_>>>()?;
+        Ok(MedicineProfile::of(&Vec::from_iter(known.into_iter().flatten().chain(stated)), issuer))
     }
 
     /// Lists the line's products under all of the member's codes.
@@ -112,7 +136,8 @@ impl<'a> MedicineFinder<'a> {
     /// Lists the other products that the line may mean, and about which nobody has decided.
     pub(crate) fn possible(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
         let mut found = BTreeSet::new();
-        for key in &line.keys {
+        let other_names = Vec::from_iter(self.under_other_names(line)?.iter().map(product_key));
+        for key in line.keys.iter().chain(&other_names) {
             for product in self.with_keys([key])? {
                 let linked = links::products(&self.index, self.member, &product)?;
                 if !is_decided(&self.index, self.member, (line, key), &linked, None)? {
@@ -125,7 +150,10 @@ impl<'a> MedicineFinder<'a> {
 
     /// Returns the keys that find the names and NDCs of these products.
     pub(crate) fn name_keys(&self, products: &BTreeSet<ProductCode>) -> Result<BTreeSet<String>> {
-        let details = products.iter().map(|product| self.info(product)).collect::<Result<Vec<_>>>()?;
+        let details = products
+            .iter()
+            .map(|product| compared_info(&self.index, self.member, product))
+            .collect::<Result<Vec<_>>>()?;
         let mut keys = medicine_keys::counterparts(&Vec::from_iter(details.iter().flatten().flat_map(name_keys)));
         keys.extend(products.iter().flat_map(medicine_keys::of_code));
         Ok(keys)
@@ -242,16 +270,29 @@ impl<'a> MedicineFinder<'a> {
         Ok(found.into_iter().filter(|_| is_one).map(|(product, _)| product).collect())
     }
 
+    /// Lists all products, with the details that the member sees.
+    pub(crate) fn products(&self) -> Result<&[(ProductCode, ProductInfo)]> {
+        let with_own = |(product, info)| {
+            let own =
+                if own::has_info(self.index.view(), self.member, &product)? { self.info(&product)? } else { None };
+            Ok((product, own.unwrap_or(info)))
+        };
+        let read = || self.index.products()?.into_iter().map(with_own).collect();
+        self.products.get_or_init(read).as_deref().map_err(Clone::clone)
+    }
+
+    pub(super) fn profiles(&self) -> Result<&ProfileIndex> {
+        self.products().map(|products| self.profiles.get_or_init(|| ProfileIndex::new(products)))
+    }
+
     fn by_key(&self) -> Result<&HashMap<String, Vec<ProductCode>>> {
         self.by_key.get_or_init(|| self.read_keys()).as_ref().map_err(Clone::clone)
     }
 
     fn read_keys(&self) -> Result<HashMap<String, Vec<ProductCode>>> {
         let mut by_key = HashMap::<_, Vec<_>>::new();
-        for (product, info) in self.index.products()? {
-            let own =
-                if own::has_info(self.index.view(), self.member, &product)? { self.info(&product)? } else { None };
-            for key in keys_of(&product, Some(own.as_ref().unwrap_or(&info))) {
+        for (product, info) in self.products()? {
+            for key in keys_of(product, Some(&synonyms::expand(self.index.view(), self.member, info)?)) {
                 by_key.entry(key).or_default().push(product.clone());
             }
         }
@@ -259,10 +300,24 @@ impl<'a> MedicineFinder<'a> {
     }
 }
 
+/// Returns a product's details, with the generic name that staff have given to its brand.
+pub(crate) fn compared_info(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+) -> Result<Option<ProductInfo>> {
+    own::info(index, member, product)?.map(|info| synonyms::expand(index.view(), member, &info)).transpose()
+}
+
 /// Returns the keys by which a line without its code may mean a product.
 pub(crate) fn keys_of(product: &ProductCode, info: Option<&ProductInfo>) -> BTreeSet<String> {
     let of_details = info.into_iter().flat_map(|info| [name_keys(info), licence_keys(info, name_keys(info))].concat());
-    of_details.chain(medicine_keys::of_code(product)).collect()
+    of_details.chain(medicine_keys::of_code(product)).chain([product_key(product)]).collect()
+}
+
+/// Returns the key by which a line may mean this very product.
+pub(crate) fn product_key(product: &ProductCode) -> String {
+    format!("product {}", product_text(product))
 }
 
 /// Returns true if the line names or rules out one of a medicine's `codes`, or staff have told it from the line's medicine.
@@ -281,10 +336,10 @@ pub(crate) fn is_decided(
     if is_decided || !key.starts_with(SAME_MAKE) {
         return Ok(is_decided);
     }
-    let known = codes.first().map(|code| own::info(index, member, code)).transpose()?.flatten();
+    let known = codes.first().map(|code| compared_info(index, member, code)).transpose()?.flatten();
     let Some(info) = known.as_ref().or(new_info) else { return Ok(true) };
     for code in line.codes() {
-        let Some(named) = own::info(index, member, &code)? else { continue };
+        let Some(named) = compared_info(index, member, &code)? else { continue };
         // Another kind of code for the very same pack is left to the question about linking it.
         let is_lookalike = named.pack_size == info.pack_size
             && links::looks_same(&named, info)
@@ -315,13 +370,23 @@ fn name_keys(info: &ProductInfo) -> Vec<String> {
     [&info.name_zh, &info.name_en].into_iter().flat_map(|name| medicine_keys::of_name(name)).collect()
 }
 
-/// Returns the keys of the names in a line's `medicine`, which may also have numbers.
-fn stated_names(new: &NewLetterLine) -> BTreeSet<String> {
+/// Returns a line's own description of its medicine. Its name may be in any language.
+fn stated_details(new: &NewLetterLine) -> ProductInfo {
+    let is_approval = |part: &&str| is_number(part) && !is_ndc(part) && named_products(part).is_empty();
+    ProductInfo {
+        name_zh: stated_name(new).trim().into(),
+        holder: new.maker.clone(),
+        approval_number: parts(&new.number).chain(parts(&new.medicine)).filter(is_approval).collect(),
+        ..ProductInfo::default()
+    }
+}
+
+/// Returns the name in a line's `medicine`, which may also have numbers.
+fn stated_name(new: &NewLetterLine) -> &str {
     let names: Vec<_> =
         parts(&new.medicine).filter(|part| !is_number(part) && named_products(part).is_empty()).collect();
     let has_number = names.len() < parts(&new.medicine).count();
-    let name = if has_number { names.first().copied().unwrap_or_default() } else { &new.medicine };
-    medicine_keys::of_name(name).into_iter().collect()
+    if has_number { names.first().copied().unwrap_or_default() } else { &new.medicine }
 }
 
 /// Returns true if a text starts like an NDC, which is part of its product's barcode.

@@ -1,12 +1,14 @@
 //! Recall letters. Each line is a rule about one medicine, which also meets later deliveries and records.
 //!
-//! A letter only grows until it is lifted. Closing it ends the work on it, and releases nothing.
+//! A letter only grows until it is lifted, or a product is released from it. Closing it ends the work, and releases nothing.
 
+pub(crate) mod brands;
 pub(crate) mod medicines;
 pub(crate) mod orders;
 pub(crate) mod pack_orders;
+mod profile;
 pub(crate) mod reading;
-mod resemblance;
+pub(crate) mod resemblance;
 mod rule;
 pub(crate) mod store;
 pub mod types;
@@ -76,8 +78,12 @@ pub async fn amend(
     let known = store::require(&node.view(), caller.member, id)?;
     require_permission(node, caller, &known)?;
     let mut lines = block_in_place(|| settled_lines(node, caller.member, &known, &new.lines, node.today()))?;
-    let letter = update(node, caller.member, id, |_, letter| {
+    let letter = update(node, caller.member, id, |tx, letter| {
         require_in_force(letter)?;
+        if !new.released.is_empty() {
+            release(node, caller, letter, new)?;
+            NoticeRelease::PENDING.insert(tx, &caller.member, &letter.id)?;
+        }
         lines.retain(|line| !letter.lines.contains(line));
         if !lines.is_empty() {
             letter.log(node, &caller.subject, LetterChangeKind::Extended, lines.len().to_string());
@@ -88,6 +94,9 @@ pub async fn amend(
         decide(node, caller, letter, new)
     })?;
     enforcement::enforce_letter(submitter, caller.member, &letter).await;
+    if !new.released.is_empty() {
+        enforcement::attempt(enforcement::release(submitter, caller.member)).await;
+    }
     Ok(letter)
 }
 
@@ -227,7 +236,11 @@ fn settled_lines(
         let line = orders::require_authority(&finder, letter, &read.line).and_then(|()| read.settled());
         line.map_err(|problem| problem.extra("item", item))
     };
-    reading::read_lines(&finder, lines, (date, node.today()))?.into_iter().enumerate().map(settle).collect()
+    reading::read_lines(&finder, lines, &letter.issuer, (date, node.today()))?
+        .into_iter()
+        .enumerate()
+        .map(settle)
+        .collect()
 }
 
 /// Adds products to the lines that may mean them, or rules them out.
@@ -255,6 +268,32 @@ fn decide(node: &Node, caller: &Caller, letter: &mut RecallLetter, new: &LetterA
         }
     }
     letter.lines.iter().try_for_each(|line| orders::require_authority(&finder, letter, line))
+}
+
+/// Takes products out of a notice. The rest of it stays in force, with its calls to patients.
+fn release(node: &Node, caller: &Caller, letter: &mut RecallLetter, new: &LetterAmendment) -> Result<(), Problem> {
+    if letter.kind != LetterKind::Notice {
+        return Err(invalid::parameter("released").because("invalid.letter-regulator-lifts"));
+    }
+    if !caller.staff.contains(&StaffRole::Qa) {
+        return Err(Problem::new(Code::AccessStaffRole));
+    }
+    let products = MedicineFinder::new(LedgerIndex::new(&node.view()), caller.member).parse_codes(&new.released)?;
+    for code in products.iter().map(product_text) {
+        let mut is_found = false;
+        for (at, line) in letter.lines.iter_mut().enumerate() {
+            if new.line.is_none_or(|chosen| chosen == at) && line.products.contains(&code) {
+                line.products.retain(|other| *other != code);
+                line.excluded.push(code.clone());
+                is_found = true;
+            }
+        }
+        if !is_found {
+            return Err(invalid::value("released", &code, "invalid.letter-not-named"));
+        }
+        letter.log(node, &caller.subject, LetterChangeKind::Excluded, code);
+    }
+    Ok(())
 }
 
 fn mark_lifted(node: &Node, member: MemberId, id: &str, (by, reason): (&str, String)) -> Result<RecallLetter, Problem> {

@@ -29,6 +29,7 @@ pub(crate) struct ReadLine {
 pub(crate) fn read_lines(
     finder: &MedicineFinder<'_>,
     lines: &[NewLetterLine],
+    issuer: &str,
     (date, today): (Day, Day),
 ) -> Result<Vec<ReadLine>, Problem> {
     require_size(lines.len(), 0)?;
@@ -36,7 +37,7 @@ pub(crate) fn read_lines(
     let mut read = |new: &NewLetterLine| {
         // Counting words refuses a huge text before it is read.
         require_size(0, word_count(&new.text) / MAX_WORDS_PER_RULE)?;
-        let read = read_line(finder, new, (date, today))?;
+        let read = read_line(finder, new, issuer, (date, today))?;
         size += read.line.rules.len() + read.questions.iter().filter(|question| question.answer.is_none()).count();
         require_size(0, size).map(|()| read)
     };
@@ -49,8 +50,10 @@ pub(crate) fn read_unattended(
     product: &str,
     text: Option<&str>,
 ) -> Result<LetterLine, Problem> {
-    let line = finder.identify(&NewLetterLine { products: vec![product.into()], ..NewLetterLine::default() })?;
-    let Some(text) = text.map(str::trim) else { return Ok(LetterLine { rules: vec![LineRule::All], ..line }) };
+    let line = finder.identify(&NewLetterLine { products: vec![product.into()], ..NewLetterLine::default() }, "")?;
+    let Some(text) = text.map(str::trim) else {
+        return Ok(finder.note_other_names(LetterLine { rules: vec![LineRule::All], ..line })?);
+    };
     let whole = names::lot(text).map(|lot| LotKey::from(&lot));
     let known = known_batches(finder, &line)?;
     let mut scopes = Vec::from_iter(whole.clone().map(RecallScope::Lot));
@@ -72,12 +75,12 @@ pub(crate) fn read_unattended(
     if scopes.is_empty() {
         scopes.push(RecallScope::Lot(whole?));
     }
-    Ok(LetterLine {
+    Ok(finder.note_other_names(LetterLine {
         text: text.into(),
         is_unconfirmed: true,
         rules: distinct(scopes.iter().map(LineRule::from).collect()),
         ..line
-    })
+    })?)
 }
 
 impl ReadLine {
@@ -123,10 +126,15 @@ pub(crate) fn require_size(lines: usize, rules: usize) -> Result<(), Problem> {
     Err(invalid::parameter("lines").because("invalid.letter-size").with("max", MAX_LINES).with("most", MAX_RULES))
 }
 
-fn read_line(finder: &MedicineFinder<'_>, new: &NewLetterLine, (date, today): (Day, Day)) -> Result<ReadLine, Problem> {
+fn read_line(
+    finder: &MedicineFinder<'_>,
+    new: &NewLetterLine,
+    issuer: &str,
+    (date, today): (Day, Day),
+) -> Result<ReadLine, Problem> {
     require_fitting_fields(new)?;
     require_printable(&new.text)?;
-    let mut read = ReadLine { line: finder.identify(new)?, ..ReadLine::default() };
+    let mut read = ReadLine { line: finder.identify(new, issuer)?, ..ReadLine::default() };
     let affixes = || {
         let affix = |part: BatchPart| match LotKey::new(part.text.trim_matches('*')) {
             key if part.has_prose
@@ -158,7 +166,7 @@ fn read_line(finder: &MedicineFinder<'_>, new: &NewLetterLine, (date, today): (D
     read.line.rules = distinct(rules);
     read.line.keys.extend(finder.corrected_names(&read.line)?);
     read.line.text = new.text.trim().into();
-    Ok(read)
+    Ok(ReadLine { line: finder.note_other_names(read.line)?, ..read })
 }
 
 /// Refuses a field that the scope would ignore.

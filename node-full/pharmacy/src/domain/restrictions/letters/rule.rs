@@ -7,7 +7,7 @@ use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
 };
 use medproof_platform::api::names;
-use std::fmt;
+use std::{collections::BTreeSet, fmt};
 
 impl LetterLine {
     pub(crate) fn scopes(&self) -> Vec<RecallScope> {
@@ -24,6 +24,16 @@ impl LetterLine {
             LineRule::Serial { serial, .. } => Serial::new(serial).ok(),
             _ => None,
         })
+    }
+
+    /// Returns the [hints](super::profile) by which goods under another name find the line.
+    pub(super) fn hints(&self) -> BTreeSet<String> {
+        let ends = self.rules.iter().map(|rule| match rule {
+            LineRule::Batch { lot: text } | LineRule::Prefix { text } => Some([text, text]),
+            LineRule::Range { first, last } => Some([first, last]),
+            _ => None,
+        });
+        self.profile.as_ref().map(|profile| profile.line_hints(ends)).unwrap_or_default()
     }
 
     pub(crate) fn codes(&self) -> impl Iterator<Item = ProductCode> {

@@ -25,16 +25,23 @@ pub(crate) struct LineInForce {
 pub(in crate::domain::restrictions) fn save(tx: &Transaction<'_>, member: MemberId, letter: &RecallLetter) -> Result {
     let key = (member, letter.id.clone());
     let is_in_force = letter.status != LetterStatus::Lifted;
-    // Lines only gain products, so this replaces or removes every earlier entry.
+    // A product only leaves a line by being excluded, so this replaces or removes every earlier entry.
     for (number, line) in (0..).zip(&letter.lines) {
         let entry = LineInForce {
             letter: letter.id.clone(),
             kind: letter.kind,
             line: LetterLine { text: String::new(), ..line.clone() },
         };
+        for code in &line.excluded {
+            LINES.remove(tx, &(member, Terminated(code.clone()), Terminated(letter.id.clone()), number))?;
+        }
         for name in line.products.iter().chain(&line.keys) {
             let key = (member, Terminated(name.clone()), Terminated(letter.id.clone()), number);
             LINES.set(tx, &key, is_in_force.then_some(&entry))?;
+        }
+        for hint in line.hints() {
+            let key = (member, Terminated(hint), Terminated(letter.id.clone()), number);
+            HINTS.set(tx, &key, line.products.iter().chain(&line.keys).next().filter(|_| is_in_force))?;
         }
         for lot in line.batches() {
             let key = (member, Terminated(LotKey::from(&lot).as_str().into()), letter.id.clone());
@@ -86,6 +93,16 @@ pub(crate) fn lines_with(rows: &impl Readable, member: MemberId, name: String) -
     LINES.under(rows, &(member, Terminated(name))).values().collect()
 }
 
+/// Lists the lines in force that have a [hint](super::profile).
+pub(super) fn lines_with_hint(rows: &impl Readable, member: MemberId, hint: String) -> Result<Vec<LineInForce>> {
+    let mut lines = Vec::new();
+    for row in HINTS.under(rows, &(member, Terminated(hint))) {
+        let ((_, _, letter, number), name) = row?;
+        lines.push(LINES.require(rows, &(member, Terminated(name), letter, number))?);
+    }
+    Ok(lines)
+}
+
 /// Lists the letters in force that name a batch of this number, of any medicine.
 pub(crate) fn naming_batch(rows: &impl Readable, member: MemberId, lot: &LotKey) -> Result<Vec<String>> {
     BATCHES.under(rows, &(member, Terminated(lot.as_str().into()))).keys().map(|key| Ok(key?.2)).collect()
@@ -111,5 +128,7 @@ const LETTERS: Table<(MemberId, String), Json<RecallLetter>> = Table::new("lette
 const IN_FORCE: Table<(MemberId, String), bool> = Table::new("letter-in-force");
 /// The lines in force by product code or medicine key, letter and position.
 const LINES: Table<(MemberId, Terminated, Terminated, u32), Json<LineInForce>> = Table::new("letter-line");
+/// The lines in force by hint, letter and position, each with one of its names in [`LINES`].
+const HINTS: Table<(MemberId, Terminated, Terminated, u32), String> = Table::new("letter-hint");
 /// The letters in force by the batches that they name.
 const BATCHES: Table<(MemberId, Terminated, String), ()> = Table::new("letter-batch");

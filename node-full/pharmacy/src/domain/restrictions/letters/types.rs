@@ -1,5 +1,6 @@
 //! Recall letters and their lines.
 
+use super::profile::MedicineProfile;
 use clap::ValueEnum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -188,6 +189,10 @@ pub struct LetterLine {
     pub is_unconfirmed: bool,
     /// The rules. Goods are covered if they meet any.
     pub rules: Vec<LineRule>,
+    /// The details by which the node recognises the medicine under another name. Clients ignore them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<serde_json::Value>")]
+    pub(crate) profile: Option<MedicineProfile>,
 }
 
 /// A rule of a line. Batch numbers are in GS1 form and upper case.
@@ -247,7 +252,7 @@ pub enum LetterChangeKind {
     Reopened,
 }
 
-/// Additions to a letter. They release nothing that it covers.
+/// Changes to a letter. Only `released` frees anything that it covers.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
@@ -260,6 +265,8 @@ pub struct LetterAmendment {
     pub included: Vec<String>,
     /// Possibly covered products that it is not about.
     pub excluded: Vec<String>,
-    /// The index of the line that `included` and `excluded` are for. Defaults to each line that may mean the product.
+    /// Products that a notice covers by mistake. Only quality staff can release them.
+    pub released: Vec<String>,
+    /// The index of the line that these products are for. Defaults to each line that may mean the product.
     pub line: Option<usize>,
 }

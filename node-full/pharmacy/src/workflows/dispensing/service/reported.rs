@@ -32,13 +32,14 @@ pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, 
     let dose = Dose::read(&index, member, given)?;
     let lot = &dose.goods.lot;
     let mut products = dose.products.clone();
-    if products.is_empty() && (lot.is_some() || letters::store::has_any(&view, member)?) {
-        products = by_name(&index, member, &dose)?;
+    if !dose.has_known_code && (lot.is_some() || letters::store::has_any(&view, member)?) {
+        products.extend(by_name(&index, member, &dose)?);
     }
     reopen_letters(node, index, member, &dose, &products)?;
     for product in &products {
         // A record without a known code counts as the medicines of its name that have its batch.
-        if dose.products.is_empty() && lot.as_ref().map(|lot| index.lot(product, lot)).transpose()?.flatten().is_none()
+        if !dose.products.contains(product)
+            && lot.as_ref().map(|lot| index.lot(product, lot)).transpose()?.flatten().is_none()
         {
             continue;
         }
@@ -84,12 +85,12 @@ fn reopen_letters(
     for product in products {
         ids.extend(matcher.hits(&dose.as_goods(&index, member, product)?)?.into_iter().map(|hit| hit.letter));
     }
-    for key in dose.keys.iter().filter(|_| dose.products.is_empty()) {
+    for key in dose.keys.iter().filter(|_| !dose.has_known_code) {
         for entry in letters::store::lines_with(index.view(), member, key.clone())? {
             ids.extend(matcher.best(&dose.goods, &entry.line.scopes())?.map(|_| entry.letter));
         }
     }
-    if let Some(lot) = dose.goods.lot.as_ref().filter(|_| dose.products.is_empty()) {
+    if let Some(lot) = dose.telling_batch() {
         ids.extend(letters::store::naming_batch(index.view(), member, &lot.into())?);
     }
     ids.iter().try_for_each(|id| letters::reopen(node, member, id))

@@ -11,7 +11,7 @@ use crate::{
             boxes,
             letters::{
                 self,
-                medicines::MedicineFinder,
+                medicines::{MedicineFinder, product_key},
                 orders, pack_orders, reading, store,
                 types::{LetterKind, LetterLine, LetterStatus, LineRule, NewRecallLetter, RecallLetter},
             },
@@ -63,7 +63,8 @@ pub fn preview(
     letters::require_permission(node, caller, &letter)?;
     let book = StockBook::open(node, caller.member)?;
     let finder = MedicineFinder::new(book.index(), caller.member);
-    let read = reading::read_lines(&finder, &new.lines, (letters::date_of(node, &letter)?, node.today()))?;
+    let read =
+        reading::read_lines(&finder, &new.lines, &letter.issuer, (letters::date_of(node, &letter)?, node.today()))?;
     letter.lines = read.iter().map(|read| read.line.clone()).collect();
     let survey = Survey { node, book: &book, finder, letter: &letter };
     let mut lines = Vec::new();
@@ -120,7 +121,11 @@ pub fn warnings(node: &Node, member: MemberId, id: &str) -> Result<Vec<Warning>,
 pub fn list(node: &Node, member: MemberId, before: Option<&str>, only_open: bool) -> Result<LetterList, Problem> {
     let view = node.view();
     let names = |line: &LetterLine| -> Result<_, Problem> {
-        let info = line.codes().next().map(|code| own::info(&LedgerIndex::new(&view), member, &code)).transpose()?;
+        let info = line
+            .codes()
+            .find(|code| !line.keys.contains(&product_key(code)))
+            .map(|code| own::info(&LedgerIndex::new(&view), member, &code))
+            .transpose()?;
         let stated = if line.medicine.is_empty() { line.products.join(", ") } else { line.medicine.clone() };
         let info = info.flatten().filter(|info| !(info.name_zh.is_empty() && info.name_en.is_empty()));
         Ok(info.as_ref().map_or_else(|| BilingualNames { name_zh: stated.clone(), name_en: stated }, Into::into))
@@ -228,6 +233,7 @@ impl Survey<'_> {
         let mut offered = self.finder.with_keys(&selection.keys)?;
         if offered.is_empty() {
             offered = &self.finder.with_batches(line)? | &self.finder.with_keys(&self.finder.near_names(line)?)?;
+            offered.extend(self.finder.resembling(line)?);
         }
         let groups = [
             (MedicineRelation::Named, selection.named.clone()),

@@ -2,6 +2,7 @@
 
 pub mod alerts;
 mod collection;
+pub mod identification;
 pub(crate) mod journeys;
 pub mod letters;
 pub mod patients;
@@ -11,6 +12,7 @@ pub mod reports;
 pub mod review;
 pub(crate) mod selection;
 pub mod single;
+mod unidentified;
 pub mod unseen;
 
 use crate::{

@@ -68,32 +68,43 @@ pub fn answer(
 /// Combines the findings for each product that a dose may be.
 fn of_dose(node: &Node, finder: &MedicineFinder<'_>, given: &GivenBatch) -> Result<HospitalFinding, Problem> {
     let dose = Dose::read(&finder.index, finder.member, given)?;
-    let is_by_name = dose.products.is_empty();
-    let mut products = if is_by_name { finder.meant_by(&dose.keys)? } else { dose.products.clone() };
+    let all = dose.products.iter().map(|it| of_product(node, finder, &dose, it)).collect::<Result<Vec<_>, _>>()?;
+    let is_nameless = dose.is_mapped && given.names.is_empty();
+    let info = dose.products.first().filter(|_| is_nameless).map(|product| finder.info(product)).transpose()?.flatten();
+    let names = info.as_ref().map(Into::into);
+    let mut worst = if dose.is_mapped && all.len() > 1 && !all.iter().all(|found| found.is_recalled) {
+        HospitalFinding { is_possibly_recalled: all.iter().any(warns), ..HospitalFinding::default() }
+    } else {
+        all.into_iter().max_by_key(|found| (found.is_recalled, found.is_possibly_recalled)).unwrap_or_default()
+    };
+    if !dose.has_known_code && !warns(&worst) {
+        worst.is_possibly_recalled = may_be_recalled(node, finder, &dose)?;
+    }
+    Ok(HospitalFinding { names, ..worst })
+}
+
+/// Matches a dose without a known code.
+fn may_be_recalled(node: &Node, finder: &MedicineFinder<'_>, dose: &Dose) -> Result<bool, Problem> {
+    let mut products = finder.meant_by(&dose.keys)?;
     let mut is_in_letter = false;
     // The list of recipients also goes by the batch number alone, if nothing else tells the medicine.
-    if let Some(lot) = dose.goods.lot.as_ref().filter(|_| is_by_name)
+    if let Some(lot) = dose.telling_batch()
         && !finder.has_batch(&products, lot)?
     {
         products.extend(finder.with_batch(lot)?);
         is_in_letter = !store::naming_batch(finder.index.view(), finder.member, &lot.into())?.is_empty();
     }
-    for key in dose.keys.iter().filter(|_| is_by_name) {
+    for key in &dose.keys {
         for entry in store::lines_with(finder.index.view(), finder.member, key.clone())? {
             is_in_letter |=
                 Matcher::new(finder.index, finder.member).best(&dose.goods, &entry.line.scopes())?.is_some();
         }
     }
-    let all = products.iter().map(|product| of_product(node, finder, &dose, product)).collect::<Result<Vec<_>, _>>()?;
-    let is_nameless = dose.is_mapped && given.names.is_empty();
-    let info = dose.products.first().filter(|_| is_nameless).map(|product| finder.info(product)).transpose()?.flatten();
-    let names = info.as_ref().map(Into::into);
-    if is_by_name || (dose.is_mapped && all.len() > 1 && !all.iter().all(|found| found.is_recalled)) {
-        let is_possibly_recalled = is_in_letter || all.iter().any(|it| it.is_recalled || it.is_possibly_recalled);
-        return Ok(HospitalFinding { is_possibly_recalled, names, ..HospitalFinding::default() });
-    }
-    let worst = all.into_iter().max_by_key(|found| (found.is_recalled, found.is_possibly_recalled));
-    Ok(HospitalFinding { names, ..worst.unwrap_or_default() })
+    products.iter().try_fold(is_in_letter, |is_any, it| Ok(is_any || warns(&of_product(node, finder, dose, it)?)))
+}
+
+const fn warns(finding: &HospitalFinding) -> bool {
+    finding.is_recalled || finding.is_possibly_recalled
 }
 
 fn of_product(

@@ -64,10 +64,7 @@ pub fn progress(
     let mut patients =
         count_patients(node, records, &index, (product, lot), |member| sees_all || member == caller.member)?;
     let without_serials = count_without_serials(node, caller.member, &scope)?;
-    for (member, _) in patients
-        .iter()
-        .filter(|(_, patients)| patients.affected > 0 || patients.unknown.or(patients.without_patient).is_some())
-    {
+    for (member, _) in patients.iter().filter(|(_, patients)| patients.affected > 0 || patients.is_incomplete()) {
         packs.entry(*member).or_default();
     }
     if !sees_all || without_serials != RecallCounts::default() {
@@ -197,9 +194,19 @@ fn count_patients(
         }
         .totals()?;
         let lost = lost::list(index, member, product, lot.map(Lot::as_str))?.len() as u64;
-        let [unknown, without_patient] =
-            [lost, totals.without_patient.saturating_sub(lost)].map(|count| (count > 0).then_some(count));
-        Ok((member, PatientProgress { affected: totals.patients, reached: totals.reached, unknown, without_patient }))
+        let [unknown, without_patient, unidentified] =
+            [lost, totals.without_patient.saturating_sub(lost), totals.unidentified]
+                .map(|count| (count > 0).then_some(count));
+        Ok((
+            member,
+            PatientProgress {
+                affected: totals.patients,
+                reached: totals.reached,
+                unknown,
+                without_patient,
+                unidentified,
+            },
+        ))
     };
     members.into_iter().map(progress).collect()
 }

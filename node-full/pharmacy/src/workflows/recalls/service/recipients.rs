@@ -1,6 +1,9 @@
 //! Lists and counts the patients who got the selected goods. Every list and every count of patients comes from here.
 
-use super::selection::{Inclusion, Selection};
+use super::{
+    selection::{Inclusion, Selection},
+    unidentified::UncodedRecords,
+};
 use crate::{
     domain::{
         doses::Dose,
@@ -13,7 +16,7 @@ use crate::{
         },
     },
     workflows::recalls::types::recipients::{
-        Doubt, Recipient, RecipientCall, RecipientDose, RecipientList, RecipientTotals,
+        Doubt, Recipient, RecipientCall, RecipientDose, RecipientList, RecipientTotals, UnidentifiedMedicine,
     },
 };
 use medproof_basics::{
@@ -22,7 +25,7 @@ use medproof_basics::{
     identifiers::{named_products, parse_product, product_text},
 };
 use medproof_core::{
-    coverage::{Coverage, ItemLabel, RecallScope},
+    coverage::RecallScope,
     header::UnixMillis,
     identity::{Lot, PackId, ProductCode, ProductCodeScheme},
     scan::write::with_check_digit,
@@ -34,7 +37,7 @@ use medproof_records::{
 };
 use medproof_rules::ItemId;
 use serde_json::{Value, json};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 /// The last patient of the previous page, and the size of this one.
 pub type RecipientPage = (Option<ResourceId>, usize);
@@ -57,8 +60,12 @@ struct FoundDose {
     last_call: Option<Call>,
 }
 
-/// Each patient's records to examine, with the positions of the selections that may include them.
-type Candidates = BTreeMap<ResourceId, BTreeMap<ResourceId, Vec<usize>>>;
+/// The result of searching the index.
+struct Candidates<'a> {
+    /// Each patient's records to examine, with the positions of the selections that may include them.
+    by_patient: BTreeMap<ResourceId, BTreeMap<ResourceId, Vec<usize>>>,
+    uncoded: UncodedRecords<'a>,
+}
 
 /// Lists the patients of a letter. Each read is in the patient's access log.
 pub fn of_letter(
@@ -101,10 +108,16 @@ pub fn of_batch(
 impl RecipientSearch<'_> {
     /// Counts the patients. The result names none, so it leaves no entry in their access logs.
     pub(crate) fn totals(&self) -> Result<RecipientTotals, Problem> {
+        self.count(&self.candidates()?).map(|(totals, _)| totals)
+    }
+
+    fn count(&self, candidates: &Candidates<'_>) -> Result<(RecipientTotals, Vec<UnidentifiedMedicine>), Problem> {
         let mut totals = RecipientTotals::default();
+        let mut listed = HashSet::new();
         let mut recorded = HashMap::<PackId, u64>::new();
-        for (patient, records) in self.candidates()? {
-            let doses = self.doses(patient, &records)?;
+        for (patient, records) in &candidates.by_patient {
+            let doses = self.doses(*patient, records)?;
+            listed.extend(doses.iter().map(|found| found.record));
             if !doses.is_empty() {
                 totals.patients += 1;
                 totals.possible += u64::from(is_possible(&doses));
@@ -115,12 +128,15 @@ impl RecipientSearch<'_> {
                 .filter_map(|found| found.dose.pack)
                 .for_each(|pack| *recorded.entry(pack).or_default() += 1);
         }
-        Ok(RecipientTotals { without_patient: self.without_patient(&recorded)?, ..totals })
+        let unidentified = candidates.uncoded.unidentified(self.selections, &listed)?;
+        totals.unidentified = unidentified.iter().map(|medicine| medicine.records).sum();
+        totals.without_patient = self.without_patient(&recorded)?;
+        Ok((totals, unidentified))
     }
 
     /// Returns true if nobody has tried to call one of the patients.
     pub(super) fn has_uncalled(&self) -> Result<bool, Problem> {
-        for (patient, records) in self.candidates()? {
+        for (patient, records) in self.candidates()?.by_patient {
             if self.doses(patient, &records)?.iter().any(|found| found.last_call.is_none()) {
                 return Ok(true);
             }
@@ -131,8 +147,9 @@ impl RecipientSearch<'_> {
     pub(crate) fn list(&self, caller: &Caller, (after, limit): RecipientPage) -> Result<RecipientList, Problem> {
         let mut page = Vec::<(ResourceId, Vec<FoundDose>)>::new();
         let mut next = None;
-        for (patient, records) in self.candidates()?.into_iter().filter(|(patient, _)| Some(*patient) > after) {
-            let doses = self.doses(patient, &records)?;
+        let candidates = self.candidates()?;
+        for (&patient, records) in candidates.by_patient.iter().filter(|(patient, _)| Some(**patient) > after) {
+            let doses = self.doses(patient, records)?;
             if !doses.is_empty() && page.len() >= limit {
                 next = page.last().map(|(last, _)| last.to_string());
                 break;
@@ -155,20 +172,26 @@ impl RecipientSearch<'_> {
                 doses: doses.into_iter().map(|found| self.describe(found, &mut stored)).collect::<Result<_, _>>()?,
             });
         }
-        Ok(RecipientList { recipients, totals: after.is_none().then(|| self.totals()).transpose()?, next })
+        let (totals, unidentified) = after.is_none().then(|| self.count(&candidates)).transpose()?.unzip();
+        Ok(RecipientList { recipients, totals, unidentified: unidentified.unwrap_or_default(), next })
     }
 
-    fn candidates(&self) -> Result<Candidates, Problem> {
+    fn candidates(&self) -> Result<Candidates<'_>, Problem> {
         let MedicineFinder { index, member, .. } = self.finder;
         let mut mapped = HashMap::<ProductCode, Vec<String>>::new();
-        for mapping in codes::list(self.node, *member)?.mappings {
+        let mappings = codes::list(self.node, *member)?.mappings;
+        for mapping in &mappings {
             for product in mapping.products.iter().filter_map(|it| parse_product(&it.product)) {
                 mapped.entry(product).or_default().push(code_key(&mapping.code));
             }
         }
-        let mut candidates = Candidates::new();
+        let mut candidates = Candidates {
+            by_patient: BTreeMap::new(),
+            uncoded: UncodedRecords::read(self.records, self.finder, &mappings)?,
+        };
         for (position, selection) in self.selections.iter().enumerate() {
             let mut keys = selection.keys.clone();
+            keys.extend(candidates.uncoded.keys_for(selection));
             let named =
                 |scope: &RecallScope| if let RecallScope::Lot(lot) = scope { Some(lot.as_str().into()) } else { None };
             let mut lots: BTreeSet<String> = selection.scopes.iter().filter_map(named).collect();
@@ -183,15 +206,11 @@ impl RecipientSearch<'_> {
                     lots.extend(covered.iter().map(|lot| lot.as_str().into()));
                 }
             }
-            let is_wanted = |lot: &str| {
-                let label = ItemLabel::of_lot(lot);
-                selection.has_serials() || selection.scopes.iter().any(|it| it.coverage(&label) != Coverage::NotCovered)
-            };
-            let found = self.records.find_given(*member, (&keys, &lots), &is_wanted)?;
+            let found = self.records.find_given(*member, (&keys, &lots), &|lot| selection.may_cover(lot))?;
             for (patient, record) in
                 found.iter().flat_map(|(patient, records)| records.iter().map(|it| (*patient, *it)))
             {
-                candidates.entry(patient).or_default().entry(record).or_default().push(position);
+                candidates.by_patient.entry(patient).or_default().entry(record).or_default().push(position);
             }
         }
         Ok(candidates)

@@ -1,4 +1,4 @@
-//! Reopens closed letters that have gained patients through a link, a mapping or a correction.
+//! Reopens closed letters that have gained patients through a link, a mapping, a synonym or a correction.
 
 use super::{recipients::RecipientSearch, selection::Selection};
 use crate::domain::{
@@ -33,23 +33,25 @@ pub async fn run(node: &Node, records: &PatientRecordStore) {
     }
 }
 
-impl Review<'_> {
-    fn reopen_letters(&self, member: MemberId, product: &ProductCode) -> Result<(), Problem> {
-        let Self { node, records } = *self;
-        let view = node.view();
-        let finder = &MedicineFinder::new(LedgerIndex::new(&view), member);
-        let matcher = Matcher::new(finder.index, member);
-        for (entry, _) in matcher.lines(&matcher.goods(product, None)?)? {
-            if store::is_closed(&node.view(), member, &entry.letter)? {
-                let news_ms = store::require(&view, member, &entry.letter)?.news_ms();
-                let selections = &[Selection { news_ms, ..Selection::of_line(finder, &entry.line)? }];
-                if (RecipientSearch { node, records, finder, selections }).has_uncalled()? {
-                    letters::reopen(node, member, &entry.letter)?;
-                }
+/// Reopens the closed letters whose `lines` have a patient whom nobody has called.
+pub(super) fn reopen_letters(
+    node: &Node,
+    records: &PatientRecordStore,
+    member: MemberId,
+    lines: impl IntoIterator<Item = store::LineInForce>,
+) -> Result<(), Problem> {
+    let view = node.view();
+    let finder = &MedicineFinder::new(LedgerIndex::new(&view), member);
+    for entry in lines {
+        if store::is_closed(&node.view(), member, &entry.letter)? {
+            let news_ms = store::require(&view, member, &entry.letter)?.news_ms();
+            let selections = &[Selection { news_ms, ..Selection::of_line(finder, &entry.line)? }];
+            if (RecipientSearch { node, records, finder, selections }).has_uncalled()? {
+                letters::reopen(node, member, &entry.letter)?;
             }
         }
-        Ok(())
     }
+    Ok(())
 }
 
 impl Job for Review<'_> {
@@ -64,7 +66,12 @@ impl Job for Review<'_> {
     }
 
     async fn advance(&self, (member, product): &Self::Key, _: &u64) -> Result<Option<()>, Problem> {
-        block_in_place(|| self.reopen_letters(*member, product)).map(Some)
+        block_in_place(|| {
+            let view = self.node.view();
+            let matcher = Matcher::new(LedgerIndex::new(&view), *member);
+            let lines = matcher.lines(&matcher.goods(product, None)?)?.into_iter().map(|(entry, _)| entry);
+            reopen_letters(self.node, self.records, *member, lines).map(Some)
+        })
     }
 }
 

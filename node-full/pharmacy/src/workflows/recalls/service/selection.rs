@@ -3,9 +3,10 @@
 use crate::{
     domain::{
         doses::Dose,
-        medicines::service::links,
+        medicines::service::{links, synonyms},
         restrictions::{
             letters::{
+                brands::HintedLine,
                 medicines::MedicineFinder,
                 store,
                 types::{LetterLine, LineRule, RecallLetter},
@@ -16,9 +17,15 @@ use crate::{
     },
     workflows::recalls::types::recipients::Doubt,
 };
-use medproof_basics::{identifiers::product_text, search::medicine_keys};
+use medproof_basics::{
+    identifiers::product_text,
+    search::{
+        medicine_keys,
+        name_kind::{NameKind, NameKinds},
+    },
+};
 use medproof_core::{
-    coverage::{Coverage, RecallScope},
+    coverage::{Coverage, ItemLabel, RecallScope},
     identity::{Lot, PackId, ProductCode},
 };
 use medproof_platform::api::problem::Problem;
@@ -32,6 +39,10 @@ pub(crate) struct Selection<'a> {
     pub(super) possible: BTreeSet<ProductCode>,
     /// The keys of its names, for records without a known code.
     pub(super) keys: BTreeSet<String>,
+    /// The name to ask staff about, if records cannot be compared with it.
+    pub(super) name: String,
+    pub(super) kinds: NameKinds,
+    pub(super) line: HintedLine,
     pub(super) scopes: Vec<RecallScope>,
     /// A further condition on the pack and the time of a dose.
     pub(crate) filter: Option<DoseFilter<'a>>,
@@ -62,7 +73,17 @@ impl Selection<'_> {
         }
         let mut keys = finder.name_keys(&(&named | &possible))?;
         keys.extend(line.keys.iter().cloned());
+        let profile = if line.profile.is_some() { line.profile.clone() } else { finder.profile(&named, None, "")? };
+        let unnamed = || (line.products.first().unwrap_or(&line.medicine).clone(), NameKinds::default());
+        let (name, mut kinds) = profile.map_or_else(unnamed, |profile| (profile.name, profile.kinds));
+        if let Some(generic) = synonyms::generic_name(finder.index.view(), finder.member, &name)? {
+            keys.extend(medicine_keys::counterparts(&medicine_keys::of_name(&generic)));
+            kinds.confirm(NameKinds::of([&generic]), NameKind::Brand);
+        }
         Ok(Self {
+            name,
+            kinds,
+            line: HintedLine::new(line),
             possible: &possible - &named,
             named,
             keys,
@@ -88,7 +109,15 @@ impl Selection<'_> {
                 selection.news_ms =
                     selection.news_ms.max(store::require(finder.index.view(), finder.member, &hit.letter)?.news_ms());
             }
+            // A batch's list must not look complete while its letter still asks about another code.
+            let goods = matcher.goods(code, lot)?;
+            for (entry, is_named) in matcher.lines(&goods)? {
+                if is_named && matches!(matcher.best(&goods, &entry.line.scopes())?, Some((Coverage::Covered, _))) {
+                    selection.possible.extend(&finder.possible(&entry.line)? - &selection.named);
+                }
+            }
         }
+        selection.keys.extend(finder.name_keys(&selection.possible)?);
         Ok(selection)
     }
 
@@ -100,7 +129,13 @@ impl Selection<'_> {
         self.named.iter().chain(&self.possible)
     }
 
-    pub(super) fn has_serials(&self) -> bool {
+    /// Returns false if a record's batch number alone rules it out.
+    pub(super) fn may_cover(&self, lot: &str) -> bool {
+        let label = ItemLabel::of_lot(lot);
+        self.has_serials() || self.scopes.iter().any(|scope| scope.coverage(&label) != Coverage::NotCovered)
+    }
+
+    fn has_serials(&self) -> bool {
         self.scopes.iter().any(|scope| matches!(scope, RecallScope::Serial(..)))
     }
 
@@ -138,17 +173,19 @@ impl Selection<'_> {
                 found
             }));
         }
-        let mut keys = dose.keys.clone();
         for product in &dose.products {
-            if finder.info(product)?.is_some() || self.named.contains(product) {
-                return Ok(None);
+            let goods = as_goods(product)?;
+            if self.line.may_mean(&finder.index, finder.member, &goods)? {
+                return self.include(matcher, &goods);
             }
-            keys.extend(medicine_keys::of_code(product));
+        }
+        if dose.has_known_code || !dose.products.is_disjoint(&self.named) {
+            return Ok(None);
         }
         let goods = self.products().next().map_or_else(|| Ok(dose.goods.clone()), as_goods)?;
-        let mut is_likely = keys.iter().any(|key| self.keys.contains(key));
+        let mut is_likely = dose.keys.iter().any(|key| self.keys.contains(key));
         // The name may be a brand. It rules the batch number out only if a medicine of that name has such a batch.
-        if let Some(lot) = goods.lot.as_ref().filter(|_| !is_likely && dose.products.is_empty())
+        if let Some(lot) = dose.telling_batch().filter(|_| !is_likely)
             && !finder.has_batch(&finder.meant_by(&dose.keys)?, lot)?
         {
             is_likely = self.scopes.contains(&RecallScope::Lot(lot.into()))

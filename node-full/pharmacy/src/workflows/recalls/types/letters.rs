@@ -98,9 +98,9 @@ pub struct MatchedMedicine {
 pub enum MedicineRelation {
     /// The line is about it.
     Named,
-    /// It has the line's name or approval number. Its matching batches are blocked until somebody decides.
+    /// It has the line's name or approval number, or may be its brand. Its matching batches are blocked until somebody decides.
     Possible,
-    /// It has a similar name, as another pack size does, or one of the line's batches.
+    /// It has a similar name, as another pack size does, or a name that may be a brand, or one of the line's batches.
     /// It is not blocked.
     Offered,
     /// Staff have ruled it out.

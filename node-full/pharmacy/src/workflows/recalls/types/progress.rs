@@ -85,4 +85,14 @@ pub struct PatientProgress {
     /// The dispensings that were booked without a patient, if any. They are not part of `affected` or `unknown`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub without_patient: Option<u64>,
+    /// The records whose medicine the node cannot tell, if any. They are not part of `affected`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unidentified: Option<u64>,
+}
+
+impl PatientProgress {
+    /// Returns true if somebody may have got the medicine who is not among the `affected`.
+    pub fn is_incomplete(&self) -> bool {
+        self.unknown.or(self.without_patient).or(self.unidentified).is_some()
+    }
 }

@@ -13,6 +13,8 @@ pub struct RecipientList {
     pub recipients: Vec<Recipient>,
     /// The numbers for all pages. Only the first page has them.
     pub totals: Option<RecipientTotals>,
+    /// The names in the records that the totals count as `unidentified`. Only the first page has them.
+    pub unidentified: Vec<UnidentifiedMedicine>,
     /// The `after` value for the next page; null if there is none.
     pub next: Option<String>,
 }
@@ -29,6 +31,19 @@ pub struct RecipientTotals {
     pub reached: u64,
     /// The dispensings for which this node knows no patient.
     pub without_patient: u64,
+    /// The records that are not on the list because the node cannot tell their medicine.
+    pub unidentified: u64,
+}
+
+/// A name in patients' records that may be the list's medicine. A synonym or a mapping of its code settles that.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct UnidentifiedMedicine {
+    /// The name, or else the code, as one of the records states it. It is that of the list's own medicine if that
+    /// is only a brand, or lacks the records' language.
+    pub name: String,
+    /// The number of records whose batch does not rule them out.
+    pub records: u64,
 }
 
 /// A patient to contact.

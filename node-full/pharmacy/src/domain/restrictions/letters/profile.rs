@@ -1,0 +1,202 @@
+//! Recognises a line's medicine in stock that has another name, such as its brand.
+//!
+//! There are three signs: the same maker, a batch number of the line, and a name that looks like a brand. Any two make
+//! the stock a question, unless a detail differs. A *hint* encodes such a pair, so that goods find these lines without
+//! reading others.
+
+use super::resemblance::{maker_key, may_be_same_maker};
+use crate::domain::medicines::service::mass;
+use medproof_basics::search::{
+    medicine_keys,
+    name_kind::{
+        NameKind::{self, Brand, Generic, Unclear},
+        NameKinds,
+    },
+};
+use medproof_core::{coverage::LotKey, info::ProductInfo};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// The comparable details of a product, or of all products of a line.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub(crate) struct MedicineProfile {
+    /// The first name, as it is written.
+    pub(crate) name: String,
+    pub(crate) kinds: NameKinds,
+    /// The key of each name's start.
+    names: BTreeSet<String>,
+    makers: BTreeSet<String>,
+    /// The keys of the makers or, without any, of the letter's issuer.
+    maker_keys: BTreeSet<String>,
+    strengths_ng: BTreeSet<u64>,
+    /// The first word of each group in [`FORMS`] that the details have.
+    forms: BTreeSet<String>,
+    /// The digits of the approval numbers.
+    numbers: BTreeSet<String>,
+}
+
+/// A hint without its batch number.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Signs {
+    /// The script and the kind of the line's name.
+    name: (usize, NameKind),
+    maker: Option<String>,
+    pub(super) has_batch: bool,
+}
+
+impl MedicineProfile {
+    /// Merges descriptions of one medicine. Returns `None` if none has a name.
+    pub(crate) fn of(details: &[ProductInfo], issuer: &str) -> Option<Self> {
+        let names = || details.iter().flat_map(|info| [&info.name_zh, &info.name_en]).filter(|name| !name.is_empty());
+        let name = names().next()?.clone();
+        let stated = |field: fn(&ProductInfo) -> String| -> BTreeSet<_> {
+            details.iter().map(field).filter(|text| !text.is_empty()).collect()
+        };
+        let makers = stated(|info| info.holder.trim().into());
+        let likely_makers = makers.iter().map(String::as_str).chain(makers.is_empty().then_some(issuer));
+        let strengths = names().chain(details.iter().map(|info| &info.strength));
+        let text = names().chain(details.iter().map(|info| &info.form)).cloned().collect::<String>().to_lowercase();
+        let forms = FORMS.into_iter().filter(|words| words.split(' ').any(|word| text.contains(word)));
+        Some(Self {
+            forms: forms.filter_map(|words| words.split(' ').next()).map(Into::into).collect(),
+            name,
+            kinds: NameKinds::of(names()),
+            names: names().filter_map(|name| medicine_keys::of_name(name).into_iter().next()).collect(),
+            maker_keys: likely_makers.filter_map(maker_key).take(MAX_MAKERS).collect(),
+            makers,
+            strengths_ng: strengths.flat_map(|text| mass::find_all(&text.to_lowercase())).collect(),
+            numbers: stated(|info| info.approval_number.replace(|c: char| !c.is_ascii_digit(), "")),
+        })
+    }
+
+    /// Returns true if a line with this profile may mean a product. `has_batch` says that it has one of the line's batches.
+    pub(super) fn may_mean(&self, product: &Self, has_batch: bool) -> bool {
+        let kinds = self.kinds.beside(product.kinds);
+        let has_strength = !self.strengths_ng.is_disjoint(&product.strengths_ng);
+        let has_maker = self.has_maker_of(product);
+        // The strength of a combination or a salt can be stated in several ways.
+        let outweighs_strength = has_maker && has_batch && kinds.0 != kinds.1;
+        self.is_compatible(product)
+            && (outweighs_strength || self.may_have_strength_of(product))
+            && is_enough(kinds, [has_maker, has_batch, has_strength])
+    }
+
+    /// Returns true if a product differs only in a name that may be a brand or a translation.
+    pub(super) fn resembles(&self, product: &Self) -> bool {
+        let (stated, own) = self.kinds.beside(product.kinds);
+        (self.has_maker_of(product) || stated.min(own) == Brand)
+            && self.is_compatible(product)
+            && self.may_have_strength_of(product)
+            && stated.min(own) != Generic
+    }
+
+    fn may_have_strength_of(&self, other: &Self) -> bool {
+        may_overlap(&self.strengths_ng, &other.strengths_ng, PartialEq::eq)
+    }
+
+    /// Returns true if the names differ, but not the form, the approval number or the maker.
+    fn is_compatible(&self, other: &Self) -> bool {
+        self.names.is_disjoint(&other.names)
+            && may_overlap(&self.forms, &other.forms, PartialEq::eq)
+            && may_overlap(&self.numbers, &other.numbers, |one, other| one.len() != other.len() || one == other)
+            && may_overlap(&self.makers, &other.makers, |one, other| may_be_same_maker(one, other))
+    }
+
+    fn has_maker_of(&self, other: &Self) -> bool {
+        !self.maker_keys.is_disjoint(&other.maker_keys)
+    }
+
+    /// Lists the signs of a line with this profile.
+    pub(super) fn line_signs(&self) -> impl Iterator<Item = Signs> {
+        let name = (0..).zip(self.kinds.0).find_map(|(script, kind)| Some((script, kind?)));
+        self.signs(name.unwrap_or((0, Brand)))
+    }
+
+    /// Returns the hints of a line, given the first and last batch number of each rule that has them.
+    pub(super) fn line_hints<'a>(&self, rules: impl Iterator<Item = Option<[&'a String; 2]>>) -> BTreeSet<String> {
+        let starts: BTreeSet<_> = rules.map(|ends| ends.and_then(common_start)).collect();
+        let mut hints = BTreeSet::new();
+        for signs in self.line_signs() {
+            let starts = starts.iter().filter(|start| start.is_some() == signs.has_batch);
+            hints.extend(starts.map(|start| signs.hint(start.as_deref().unwrap_or_default())));
+        }
+        hints
+    }
+
+    /// Lists the signs of the lines that may mean a product with this profile.
+    pub(super) fn wanted_signs(&self) -> Vec<Signs> {
+        let mut wanted = Vec::new();
+        for (script, own) in self.kinds.0.into_iter().enumerate() {
+            for stated in [Brand, Unclear, Generic] {
+                let kinds = (stated, own.unwrap_or(Brand));
+                let signs = self.signs((script, stated));
+                wanted.extend(signs.filter(|it| is_enough(kinds, [it.maker.is_some(), it.has_batch, true])));
+            }
+        }
+        wanted
+    }
+
+    fn signs(&self, name: (usize, NameKind)) -> impl Iterator<Item = Signs> {
+        let with_maker = self.maker_keys.iter().flat_map(|key| [(Some(key.clone()), true), (Some(key.clone()), false)]);
+        with_maker.chain([(None, true)]).map(move |(maker, has_batch)| Signs { name, maker, has_batch })
+    }
+}
+
+impl Signs {
+    /// Lists the hints under which goods of a batch look for lines.
+    pub(super) fn hints(&self, lot: Option<&LotKey>) -> Vec<String> {
+        if !self.has_batch {
+            return vec![self.hint("")];
+        }
+        let number = lot.map(|lot| bare_number(lot.as_str())).unwrap_or_default();
+        START_LENS.into_iter().filter_map(|len| number.get(..len)).map(|start| self.hint(start)).collect()
+    }
+
+    fn hint(&self, start: &str) -> String {
+        let (script, kind) = self.name;
+        format!("{script}{} {} {start}", kind as u8, self.maker.as_deref().unwrap_or_default())
+    }
+}
+
+/// Weighs the signs, given the kinds of the line's name and of the product's.
+fn is_enough(kinds: (NameKind, NameKind), [has_maker, has_batch, has_strength]: [bool; 3]) -> bool {
+    match kinds {
+        // A substance can have two generic names, or a mistyped one.
+        (Generic, Generic) => has_maker && has_batch && has_strength,
+        (Brand, _) | (_, Brand) => has_maker || has_batch,
+        // An unclear name counts as a brand if the strength fits too.
+        (Generic, Unclear) if has_strength => has_maker || has_batch,
+        _ => has_maker && has_batch,
+    }
+}
+
+fn may_overlap<T>(own: &BTreeSet<T>, other: &BTreeSet<T>, is_same: fn(&T, &T) -> bool) -> bool {
+    own.is_empty() || other.is_empty() || own.iter().any(|own| other.iter().any(|other| is_same(own, other)))
+}
+
+/// Returns the start that the batches between two numbers share, unless many medicines would have them by chance.
+fn common_start(ends: [&String; 2]) -> Option<String> {
+    let [first, last] = ends.map(|text| bare_number(text));
+    let mut starts = START_LENS.into_iter().filter_map(|len| first.get(..len));
+    starts.rfind(|start| last.starts_with(start) && first.len() >= MIN_BATCH_LEN).map(Into::into)
+}
+
+/// Removes what people add to a batch number or leave out: signs, leading zeros and the century.
+fn bare_number(lot: &str) -> String {
+    let number = lot.replace(|c: char| !c.is_ascii_alphanumeric(), "").replace('O', "0").replace('I', "1");
+    number.trim_start_matches('0').trim_start_matches("20").into()
+}
+
+/// Groups of dosage forms that staff do not confuse with each other.
+const FORMS: [&str; 6] = [
+    "片 胶囊 丸 錠 膠囊 tablet capsule",
+    "注射 针 输液 injection infusion",
+    "颗粒 冲剂 混悬 口服液 口服溶液 糖浆 granules syrup",
+    "乳膏 软膏 凝胶 cream ointment",
+    "滴眼 眼药水 ophthalmic",
+    "吸入 气雾 inhal",
+];
+/// The lengths at which hints cut a batch number.
+const START_LENS: [usize; 4] = [1, 4, 6, 8];
+const MIN_BATCH_LEN: usize = 4;
+const MAX_MAKERS: usize = 4;

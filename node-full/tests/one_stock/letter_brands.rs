@@ -1,0 +1,248 @@
+//! Stock and records that share no name with a recall letter: brands and abbreviations.
+
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, gtin,
+    letters::{LETTERS, counted},
+    pack_code, region,
+};
+use crate::supply_chain::eventually;
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+const QUESTION: &str = "node.stock.similar-medicine";
+const SYNONYMS: &str = "/v1/recalls/synonyms";
+const GENERIC: &str = "阿托伐他汀钙片";
+
+fn details(name: &str, strength: &str, holder: &str) -> Value {
+    let field = if name.is_ascii() { "name_en" } else { "name_zh" };
+    json!({ field: name, "strength": strength, "holder": holder, "pack_size": "10 tablets" })
+}
+
+fn query(path: &str) -> String {
+    path.replace("/v1/recalls/letters/", "letter=")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stock_under_a_brand_is_a_question_and_other_medicines_are_not() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let stock = [
+        ("立普妥", "20mg", "大连示例制药", QUESTION),
+        ("阿乐片", "0.02g", "示例", QUESTION),
+        ("感冒灵颗粒", "", "示例制药", "ok"),
+        ("可定", "20mg", "大连另一制药", "ok"),
+        ("辛伐他汀片", "10mg", "示例制药", "ok"),
+    ];
+    for (number, (name, strength, holder, _)) in (1..).zip(stock) {
+        let lines = ["250611", "250702"].map(|lot| counted(number, lot, &details(name, strength, holder)));
+        staff.receive(json!(lines)).await;
+    }
+    for (mut line, neighbour) in [
+        (json!({ "text": "250611" }), "ok"),
+        (json!({ "text": "20250611" }), "ok"),
+        (json!({ "text": "241201~250630" }), "ok"),
+        (json!({ "scope": "prefix", "text": "2506" }), "ok"),
+        (json!({ "scope": "suffix", "text": "11" }), "ok"),
+        (json!({ "scope": "all" }), QUESTION),
+    ] {
+        line["medicine"] = json!(format!("{GENERIC} 20mg"));
+        line["maker"] = json!("示例制药有限公司");
+        let path = staff.letter(line.clone()).await;
+        for (number, (name, .., expected)) in (1..).zip(stock) {
+            assert_eq!(staff.try_batch(&gtin(number), "250611").await, expected, "{name} {line}");
+        }
+        assert_eq!(staff.try_batch(&gtin(1), "250702").await, neighbour, "{line}");
+        let later = json!({ "lines": [counted(9, "250611", &details("美达信", "", "示例药业"))] });
+        assert_eq!(staff.refusal("/v1/goods-in", later).await, QUESTION, "{line}");
+        staff.post(&format!("{path}/amend"), json!({ "included": [gtin(1)], "excluded": [gtin(2)] })).await;
+        let refusal = if line["text"] == "20250611" { "node.stock.similar-lot" } else { "node.notice.recalled" };
+        assert_eq!(staff.try_batch(&gtin(1), "250611").await, refusal);
+        assert_eq!(staff.try_batch(&gtin(2), "250611").await, "ok");
+        staff.post(&format!("{path}/lift"), json!({ "reason": "Withdrawn" })).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn any_two_signs_question_a_later_delivery() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    for (number, (line, name, holder, lot)) in (1..).zip([
+        (json!({ "medicine": "Atorvastatin", "text": "DK1234" }), "Lipitor", "", "dk-1234"),
+        (json!({ "medicine": "Co-amoxiclav powder", "text": "EL2345" }), "Augmentin", "Example Ltd", "EL2345"),
+        (json!({ "medicine": "Carbamazepine", "text": "GN4567" }), "Tegretol", "Example Ltd", "GN4567"),
+        (json!({ "medicine": "Valsartan", "text": "FM3456" }), "缬沙坦胶囊", "示例制药", "FM3456"),
+        (json!({ "medicine": "Clopidogrel", "scope": "all" }), "Plavix", "Example Ltd", "X1"),
+        (json!({ "medicine": "利伐沙班片", "maker": "拜耳医药", "scope": "all" }), "Rivaroxaban", "Bayer", "X2"),
+        (json!({ "medicine": "注射用头孢曲松钠", "text": "260407" }), "头孢三嗪", "", "260407"),
+        (
+            json!({ "medicine": "注射用亚胺培南西司他丁钠 1.0g", "maker": "示例", "text": "T8802" }),
+            "泰能针 0.5g",
+            "示例",
+            "T8802",
+        ),
+        (json!({ "medicine": "Acetaminophen 500 mg", "text": "HP5678" }), "Paracetamol 0.5 g", "Example", "HP5678"),
+    ]) {
+        let path = staff.letter(line).await;
+        let lines = json!([counted(number, lot, &details(name, "", holder))]);
+        assert_eq!(staff.refusal("/v1/goods-in", json!({ "lines": lines })).await, QUESTION, "{name}");
+        staff.post("/v1/goods-in", json!({ "lines": lines, "confirmed": true })).await;
+        assert_eq!(staff.units(&gtin(number), "usable").await, 0, "{name}");
+        staff.post(&format!("{path}/amend"), json!({ "excluded": [gtin(number)] })).await;
+        assert_eq!(staff.try_batch(&gtin(number), lot).await, "ok", "{name}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_brands_patients_are_listed_and_warned_whoever_recalls() {
+    for recaller in [HOSPITAL, REGULATOR] {
+        let node = region().await;
+        let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+        let staff = Staff::of(&node, HOSPITAL);
+        let lines =
+            [(1, GENERIC), (2, "立普妥")].map(|(it, name)| counted(it, "250611", &details(name, "20mg", "示例")));
+        staff.receive(json!(lines)).await;
+        assert_eq!(staff.try_batch(&gtin(2), "250611").await, "ok");
+        for lot in ["250611", "250612"] {
+            staff.report(&staff.patient().await, json!({ "text": "立普妥" }), lot).await;
+        }
+        Staff::of(&node, recaller).letter(json!({ "medicine": gtin(1), "text": "250611" })).await;
+        eventually(async || staff.units(&gtin(2), "usable").await == 0).await;
+        let found = staff.recipients(&format!("product={}&lot=250611", gtin(1))).await;
+        assert_eq!(found.len(), 2);
+        for recipient in found.values() {
+            assert_eq!(staff.finding(recipient).await["is_possibly_recalled"], true, "{recipient}");
+        }
+        staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": gtin(2), "is_same": false })).await;
+        assert_eq!(staff.try_batch(&gtin(2), "250611").await, "ok");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_list_is_incomplete_until_every_name_is_identified() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.receive(json!([counted(1, "250611", &details("氯化钠注射液", "0.9%", "示例"))])).await;
+    let coding = |system: &str, code: &str| json!([{ "system": system, "code": code }]);
+    for (code, lot) in [
+        (json!({ "text": "NS" }), ""),
+        (json!({ "text": "0.9%ns 250ml", "coding": coding("urn:example:his", "YP1") }), "250611-2"),
+        (json!({ "text": "NS" }), "250612"),
+        (json!({ "text": "拜新同" }), ""),
+        (json!({ "text": "硝苯地平控释片" }), ""),
+        (json!({ "coding": coding("urn:example:his", "YP2") }), ""),
+    ] {
+        staff.report(&staff.patient().await, code, lot).await;
+    }
+    let path = staff.letter(json!({ "medicine": gtin(1), "text": "250611" })).await;
+    let counts = async || {
+        let totals = &staff.get(&path).await["patients"];
+        ["patients", "unidentified"].map(|name| totals[name].as_u64().unwrap())
+    };
+    assert_eq!(counts().await, [0, 4]);
+    assert_eq!(staff.progress(&gtin(1), "250611").await["patients"]["unidentified"], 4);
+    let names = &staff.get(&format!("/v1/recalls/recipients?{}", query(&path))).await["unidentified"];
+    assert_eq!(
+        (&names[0]["records"], &names[1]["name"], &names[2]["name"]),
+        (&json!(2), &json!("YP2"), &json!("拜新同"))
+    );
+    staff.post(&format!("{path}/close"), json!({ "reason": "Done" })).await;
+
+    staff.refusal(SYNONYMS, json!({ "name": "NS", "generic_name": "氯化纳" })).await;
+    staff.post(SYNONYMS, json!({ "name": "拜新同", "generic_name": "硝苯地平", "confirmed": true })).await;
+    let saline = json!({ "name": "NS", "generic_name": "氯化钠" });
+    Staff::of(&node, OTHER_HOSPITAL).post(SYNONYMS, saline.clone()).await;
+    assert_eq!(counts().await, [0, 3]);
+    staff.post(SYNONYMS, saline).await;
+    eventually(async || staff.get(&path).await["letter"]["status"] == "open").await;
+    staff.map_code("YP2", &gtin(1)).await;
+    let other_size = json!({ "text": "氯化钠注射液", "coding": coding("https://www.gs1.org/gtin", &gtin(7)) });
+    staff.report(&staff.patient().await, other_size, "").await;
+    assert_eq!(counts().await, [4, 0]);
+    for recipient in staff.recipients(&query(&path)).await.values() {
+        assert_eq!(staff.finding(recipient).await["is_possibly_recalled"], true, "{recipient}");
+    }
+    staff.post(SYNONYMS, json!({ "name": "ns", "generic_name": "" })).await;
+    assert_eq!(counts().await, [2, 2]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_synonym_also_finds_stock_and_a_wrong_mapping_hides_nobody() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let stock = [(1, GENERIC), (2, "阿乐片"), (3, "盐酸二甲双胍片")];
+    staff.receive(json!(stock.map(|(it, name)| counted(it, "A1", &details(name, "", ""))))).await;
+    staff.map_code("YP3", &gtin(3)).await;
+    for text in [GENERIC, "二甲双胍"] {
+        let code = json!({ "text": text, "coding": [{ "system": "urn:example:his", "code": "YP3" }] });
+        staff.report(&staff.patient().await, code, "A1").await;
+    }
+    staff.report(&staff.patient().await, json!({ "text": "阿拖伐他汀钙片" }), "").await;
+    let path = staff.letter(json!({ "medicine": gtin(1), "scope": "all" })).await;
+    assert_eq!(staff.get(&path).await["patients"]["unidentified"], 1);
+    assert_eq!(staff.try_batch(&gtin(2), "A1").await, "ok");
+    staff.post(SYNONYMS, json!({ "name": "阿乐", "generic_name": "阿托伐他汀" })).await;
+    assert_eq!(staff.try_batch(&gtin(2), "A1").await, QUESTION);
+    let found = staff.recipients(&query(&path)).await;
+    assert_eq!(found.len(), 2);
+    for recipient in found.values() {
+        assert_eq!(staff.finding(recipient).await["is_possibly_recalled"], true, "{recipient}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_medicine_in_another_language_is_offered_and_must_be_identified() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.receive(json!([counted(1, "A1", &details("Atorvastatin", "", "Sample"))])).await;
+    let lines = json!([{ "medicine": GENERIC, "maker": "示例", "scope": "all" }]);
+    let preview = staff.post("/v1/recalls/preview", json!({ "lines": lines })).await;
+    assert_eq!(preview["lines"][0]["matches"]["medicines"][0]["relation"], "offered");
+    for text in ["立普妥", "硝苯地平片"] {
+        staff.report(&staff.patient().await, json!({ "text": text }), "").await;
+    }
+    staff.post(SYNONYMS, json!({ "name": "立普妥", "generic_name": GENERIC, "confirmed": true })).await;
+    let path = staff.letter(json!({ "medicine": gtin(1), "scope": "all" })).await;
+    let list = staff.get(&format!("/v1/recalls/recipients?{}", query(&path))).await;
+    assert_eq!(list["unidentified"], json!([{ "name": "Atorvastatin", "records": 2 }]));
+    staff.post(SYNONYMS, json!({ "name": "Atorvastatin", "generic_name": GENERIC, "confirmed": true })).await;
+    let totals = &staff.get(&path).await["patients"];
+    assert_eq!([&totals["patients"], &totals["unidentified"]], [1, 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_product_that_was_included_by_mistake_is_released_alone() {
+    let node = region().await;
+    let [staff, regulator] = [HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    let line = |(it, name)| json!({ "code": pack_code(&gtin(it), "A1", "S1"), "medicine": details(name, "", "") });
+    staff.receive(json!([(1, GENERIC), (2, "波立维")].map(line))).await;
+    let amend = format!("{}/amend", staff.letter(json!({ "medicine": gtin(1), "text": "A1" })).await);
+    staff.refusal(&amend, json!({ "released": [gtin(2)] })).await;
+    staff.post(&amend, json!({ "included": [gtin(2)], "line": 0 })).await;
+    assert_eq!(staff.units(&gtin(2), "usable").await, 0);
+    staff.post(&amend, json!({ "released": [gtin(2)] })).await;
+    assert_eq!([staff.units(&gtin(1), "usable").await, staff.units(&gtin(2), "usable").await], [0, 10]);
+    staff.post(&amend, json!({ "released": [gtin(1)] })).await;
+    assert_eq!(staff.get("/v1/recalls/notices").await["notices"], json!([]));
+    let order = regulator.letter(json!({ "medicine": gtin(2), "text": "A1" })).await;
+    regulator.refusal(&format!("{order}/amend"), json!({ "released": [gtin(2)] })).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_makers_lines_about_other_batches_cost_its_brand_nothing() {
+    let mut node = region().await;
+    let lines = [(1, "立普妥"), (2, "络活喜")].map(|(it, name)| counted(it, "250611", &details(name, "20mg", "示例")));
+    Staff::of(&node, HOSPITAL).receive(json!(lines)).await;
+    node.stop_consensus().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let mut rows = Vec::new();
+    for (product, count) in [(1, 10), (2, 500)] {
+        let lines = (0..count).map(|it| json!({ "medicine": GENERIC, "text": format!("251{it:03}") }));
+        staff.post(LETTERS, json!({ "issuer": "示例", "lines": Vec::from_iter(lines) })).await;
+        assert_eq!(staff.try_batch(&gtin(product), "250611").await, "ok");
+        let before = node.node.ledger().store().rows_read();
+        assert_eq!(staff.try_batch(&gtin(product), "250611").await, "ok");
+        rows.push(node.node.ledger().store().rows_read() - before);
+    }
+    assert!((1..=rows[0]).contains(&rows[1]), "{rows:?}");
+}
