@@ -142,9 +142,14 @@ test("a letter is one recall on the dashboard, and is not done while a dispensin
   await page.route("**/v1/recalls/recipients?*", (route) => route.continue({ url: `${route.request().url()}&most=1` }));
   await page.getByRole("link", { name: "contact 3 patients" }).click();
   await shows(page, "Still to reach: at least 3");
-  for (const name of ["TwoBatches", "NoBatch", "Reported"]) await press(row(page, name), "Reached");
+  // The menu is still loading the numbers after the first call when the others are recorded.
+  const held = [];
+  await page.route("**/v1/recalls/progress?*", (route) => void held.push(route), { times: 1 });
+  await Promise.all([page.waitForRequest("**/v1/recalls/progress?*"), press(row(page, "TwoBatches"), "Reached")]);
+  for (const name of ["NoBatch", "Reported"]) await press(row(page, name), "Reached");
   await shows(page, "The listed patients are reached, but the list is incomplete");
   await goTo(page, "/");
+  await held[0].continue();
   await shows(page, "Patients reached: 3 of 3");
   await shows(page, "find the patient of 1 dispensing");
   await assertAbsent(page.getByText("100%"));

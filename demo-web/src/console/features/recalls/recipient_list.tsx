@@ -1,4 +1,4 @@
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { type QueryFilters, useMutation, useQuery } from "@tanstack/react-query";
 import { Alert, Button, Flex } from "antd";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
@@ -150,7 +150,9 @@ function CallButtons({ subject, recipient }: { subject: RecipientSubject; recipi
         [RECIPIENTS, subject],
         (list) => list && { ...list, rows: list.rows.map(update) },
       );
-      void queryClient.invalidateQueries({ predicate: ({ queryKey }) => queryKey[0] !== RECIPIENTS });
+      // A reload would otherwise join the one after the previous call, and miss this call.
+      const others: QueryFilters = { predicate: ({ queryKey }) => queryKey[0] !== RECIPIENTS };
+      void queryClient.cancelQueries(others).then(() => queryClient.invalidateQueries(others));
     },
   });
   return (
