@@ -198,6 +198,8 @@ async fn a_medicine_in_another_language_is_offered_and_must_be_identified() {
     let lines = json!([{ "medicine": GENERIC, "maker": "示例", "scope": "all" }]);
     let preview = staff.post("/v1/recalls/preview", json!({ "lines": lines })).await;
     assert_eq!(preview["lines"][0]["matches"]["medicines"][0]["relation"], "offered");
+    let preview = staff.post("/v1/recalls/preview", json!({ "lines": [{ "medicine": GENERIC, "text": "B7" }] })).await;
+    assert_eq!(preview["lines"][0]["matches"]["medicines"], json!([]));
     for text in ["立普妥", "硝苯地平片"] {
         staff.report(&staff.patient().await, json!({ "text": text }), "").await;
     }

@@ -9,7 +9,7 @@ use super::{
 use crate::domain::{medicines::service::own, restrictions::matching::Goods};
 use medproof_basics::error::Result;
 use medproof_core::{
-    coverage::{Coverage, ItemLabel, LotKey},
+    coverage::{Coverage, ItemLabel, LotKey, RecallScope},
     identity::{Lot, MemberId, ProductCode},
     info::ProductInfo,
 };
@@ -28,6 +28,12 @@ struct Candidate {
     product: ProductCode,
     profile: MedicineProfile,
     lots: OnceCell<Result<Vec<Lot>>>,
+}
+
+impl Candidate {
+    fn lots(&self, index: &LedgerIndex<'_>) -> Result<&[Lot]> {
+        self.lots.get_or_init(|| index.lot_numbers_of(&self.product)).as_deref().map_err(Clone::clone)
+    }
 }
 
 impl ProfileIndex {
@@ -64,13 +70,9 @@ impl MedicineFinder<'_> {
         let scopes = line.scopes();
         for signs in stated.line_signs() {
             let is_hinted = |lot: Option<&LotKey>| signs.hints(lot).iter().any(|hint| hints.contains(hint));
-            let is_met = |lot: &Lot| {
-                let label = ItemLabel::of_lot(lot.as_str());
-                is_hinted(label.lot.as_ref()) && scopes.iter().any(|it| it.coverage(&label) != Coverage::NotCovered)
-            };
+            let is_met = |lot: &Lot| is_hinted(Some(&lot.into())) && may_cover(&scopes, lot);
             for candidate in self.profiles()?.with(&signs).filter(|it| stated.may_mean(&it.profile, signs.has_batch)) {
-                let lots = candidate.lots.get_or_init(|| self.index.lot_numbers_of(&candidate.product));
-                if is_hinted(None) || lots.as_ref().map_err(Clone::clone)?.iter().any(is_met) {
+                if is_hinted(None) || candidate.lots(&self.index)?.iter().any(is_met) {
                     found.insert(candidate.product.clone());
                 }
             }
@@ -78,14 +80,19 @@ impl MedicineFinder<'_> {
         Ok(found)
     }
 
-    /// Lists the products that no detail tells from the line's medicine. One sign is only worth an offer.
+    /// Lists the products with a batch in the line's scope that no detail tells from its medicine. They are only offered.
     pub(crate) fn resembling(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
-        let Some(stated) = &line.profile else { return Ok(BTreeSet::new()) };
-        let profiles = self.profiles()?;
-        let signs = Vec::from_iter(stated.line_signs());
-        let all = signs.iter().flat_map(|signs| profiles.with(signs));
-        let alike = all.filter(|it| stated.resembles(&it.profile));
-        Ok(alike.map(|it| it.product.clone()).collect())
+        let mut found = BTreeSet::new();
+        let Some(stated) = &line.profile else { return Ok(found) };
+        let scopes = line.scopes();
+        for signs in stated.line_signs() {
+            for candidate in self.profiles()?.with(&signs).filter(|it| stated.resembles(&it.profile)) {
+                if candidate.lots(&self.index)?.iter().any(|lot| may_cover(&scopes, lot)) {
+                    found.insert(candidate.product.clone());
+                }
+            }
+        }
+        Ok(found)
     }
 }
 
@@ -137,4 +144,9 @@ fn hinted<T>(
         }
     }
     Ok(found)
+}
+
+fn may_cover(scopes: &[RecallScope], lot: &Lot) -> bool {
+    let label = ItemLabel::of_lot(lot.as_str());
+    scopes.iter().any(|scope| scope.coverage(&label) != Coverage::NotCovered)
 }
