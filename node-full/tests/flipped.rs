@@ -109,7 +109,8 @@ struct BitFlipTotals {
 /// A node with a damaged ledger.
 struct DamagedNode {
     node: Arc<Node>,
-    router: Router,
+    /// `None` if the server found the damage at its start.
+    router: Option<Router>,
     /// `None` if consensus failed to start.
     consensus: Option<ConsensusHandle>,
     anchor: Vec<u8>,
@@ -120,13 +121,10 @@ impl DamagedNode {
     async fn start(node: Node) -> Self {
         let node = Arc::new(node);
         let started = node.start().await;
-        let has_refused = started.is_err();
         let consensus = started.inspect_err(|error| assert_names_a_record(error.code().as_str())).ok();
         let router = AppState::new(Arc::clone(&node)).map(|app| app.router());
-        let router = router.unwrap_or_else(|error| {
-            assert_names_a_record(error.code().as_str());
-            Router::new()
-        });
+        let router = router.inspect_err(|error| assert_names_a_record(error.code().as_str())).ok();
+        let has_refused = consensus.is_none() || router.is_none();
         Self { anchor: node.anchor().to_bytes(), node, router, consensus, has_refused }
     }
 
@@ -207,7 +205,7 @@ impl DamagedNode {
         let peer = ConnectInfo(SocketAddr::from(([127, 0, 0, 1], 50_000)));
         let request = request.header("accept", "application/vnd.medproof.proof, application/vnd.medproof.update");
         let request = request.extension(peer).body(Body::from(body)).expect("a request");
-        let response = self.router.clone().oneshot(request).await.expect("an answer");
+        let response = self.router.clone()?.oneshot(request).await.expect("an answer");
         let (status, body) = (response.status(), response.into_body().collect().await.expect("a body").to_bytes());
         if status.is_success() {
             assert!(!self.has_refused || self.consensus.is_some(), "it proved after it had refused to start");
