@@ -19,8 +19,8 @@ const skip = !existsSync(ARCHIVE) && "no outside data: released-pharmacy";
 // The recorded batch expires on 30 June 2031. An expired batch needs no public warning, so none is pending after that.
 const RECALL_TEXT =
   Date.now() < Date.parse("2031-07-01")
-    ? /has recalled this batch.*not yet published/
-    : /has recalled this batch.*has expired/;
+    ? /reports that this medicine is recalled.*not yet published/
+    : /reports that this medicine is recalled.*has expired/;
 
 const command = (data, ...words) =>
   execFileSync(process.env.MEDPROOF_NODE, ["--data", data, ...words], { stdio: "pipe" });
