@@ -120,9 +120,12 @@ test("after logging out of the console, a link leads back to the roles", TIMEOUT
   await page.getByRole("button", { name: "demo-pharmacist" }).click();
   await page.getByRole("menuitem", { name: "Log out" }).click();
   await page.getByRole("link", { name: "Back to the demonstration" }).click();
+  await page.locator("#role-regulator").waitFor();
+  // The node rightly refuses the dashboard's requests that the logout overtook.
+  const earlier = page.complaints.splice(0).filter((text) => !text.includes("status of 401"));
   await page.locator("#role-regulator").click();
   await page.getByRole("button", { name: "demo-regulator" }).waitFor();
-  assert.deepEqual(page.complaints, []);
+  assert.deepEqual([...earlier, ...page.complaints], []);
   await page.context().close();
 });
 
