@@ -5,18 +5,31 @@ use crate::resume::Batch;
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun, TestStage};
 use crate::stages::{self, Tier};
-use crate::{Result, all_passed, command, deadline};
+use crate::{Result, all_passed, command, deadline, paths};
+use std::fs::{self, File};
 use std::time::Duration;
 
 /// Runs the selected stages. A failing stage does not stop the others.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let options = TestOptions::parse(arguments)?;
+    let _lock = lock_target()?;
     let mut run = TestRun::begin()?;
     let result = all_passed([run_first(&mut run, &options), run_rest(&mut run, &options)]);
     let is_complete = run.cache.not_run().is_empty() || deadline::has_passed();
     run.print_summary()?;
     result?;
     if is_complete { Ok(()) } else { Err("some suites reported no result".into()) }
+}
+
+/// Waits for any other check in the same target folder, which would rebuild the demo data and pages under this one's tests.
+fn lock_target() -> Result<File> {
+    fs::create_dir_all(paths::target())?;
+    let lock = File::create(paths::target().join("check.lock"))?;
+    if lock.try_lock().is_err() {
+        println!("waiting for another check in {}", paths::target().display());
+        lock.lock()?;
+    }
+    Ok(lock)
 }
 
 /// The command line of `cargo xtask test`.
