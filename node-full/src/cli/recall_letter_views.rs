@@ -126,6 +126,11 @@ fn line(output: &Printer, number: usize, line: &LetterLine, matches: &LineMatche
     if !matches.medicines.is_empty() {
         lines.extend(table(output, "columns.letter-medicines", matches.medicines.iter().map(medicine)));
     }
+    let unidentified = matches.medicines.iter().filter(|found| found.is_unidentified);
+    let codes: Vec<_> = unidentified.map(|found| found.product.clone()).collect();
+    if !codes.is_empty() {
+        lines.push(output.phrase("letter.check-stock", &[("text", &output.list(&codes)), ("number", &number)]));
+    }
     if !matches.batches.is_empty() {
         lines.extend(table(output, "columns.letter-batches", matches.batches.iter().map(batch)));
     }

@@ -1,7 +1,7 @@
 //! Stock and records that share no name with a recall letter: brands and abbreviations.
 
 use super::{
-    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, gtin,
+    HOSPITAL, MemberId, OTHER_HOSPITAL, PurposeOfUse, REGULATOR, Staff, StaffRole, gtin,
     letters::{LETTERS, counted},
     pack_code, region,
 };
@@ -94,7 +94,7 @@ async fn any_two_signs_question_a_later_delivery() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_brands_patients_are_listed_and_warned_whoever_recalls() {
-    for recaller in [HOSPITAL, REGULATOR] {
+    for (recaller, scope) in [(HOSPITAL, "batches"), (REGULATOR, "batches"), (REGULATOR, "all")] {
         let node = region().await;
         let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
         let staff = Staff::of(&node, HOSPITAL);
@@ -105,7 +105,8 @@ async fn a_brands_patients_are_listed_and_warned_whoever_recalls() {
         for lot in ["250611", "250612"] {
             staff.report(&staff.patient().await, json!({ "text": "立普妥" }), lot).await;
         }
-        Staff::of(&node, recaller).letter(json!({ "medicine": gtin(1), "text": "250611" })).await;
+        let text = if scope == "all" { "" } else { "250611" };
+        Staff::of(&node, recaller).letter(json!({ "medicine": gtin(1), "scope": scope, "text": text })).await;
         eventually(async || staff.units(&gtin(2), "usable").await == 0).await;
         let found = staff.recipients(&format!("product={}&lot=250611", gtin(1))).await;
         assert_eq!(found.len(), 2);
@@ -222,7 +223,10 @@ async fn a_product_that_was_included_by_mistake_is_released_alone() {
     staff.refusal(&amend, json!({ "released": [gtin(2)] })).await;
     staff.post(&amend, json!({ "included": [gtin(2)], "line": 0 })).await;
     assert_eq!(staff.units(&gtin(2), "usable").await, 0);
-    staff.post(&amend, json!({ "released": [gtin(2)] })).await;
+    let pharmacist = node.token_of(MemberId(HOSPITAL), &[StaffRole::Pharmacist], PurposeOfUse::Treat);
+    let release = json!({ "released": [gtin(2)] });
+    assert_eq!(node.call("POST", &amend, Some(&pharmacist), &release.to_string()).await.status, 403);
+    staff.post(&amend, release).await;
     assert_eq!([staff.units(&gtin(1), "usable").await, staff.units(&gtin(2), "usable").await], [0, 10]);
     staff.post(&amend, json!({ "released": [gtin(1)] })).await;
     assert_eq!(staff.get("/v1/recalls/notices").await["notices"], json!([]));
@@ -247,4 +251,54 @@ async fn a_makers_lines_about_other_batches_cost_its_brand_nothing() {
         rows.push(node.node.ledger().store().rows_read() - before);
     }
     assert!((1..=rows[0]).contains(&rows[1]), "{rows:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_letter_asks_about_stock_with_one_sign_until_staff_decide() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let stock = [
+        (1, GENERIC, "20mg", "示例制药", "250611"),
+        (2, "立普妥", "20mg", "另一制药", "250611"),
+        (3, "阿乐片", "", "", "250611"),
+        (4, "尤佳片", "", "", "250611"),
+        (5, "美达信", "20mg", "另一制药", "250612"),
+        (6, "辛伐他汀片", "20mg", "", "250611"),
+        (7, "复方丹参片", "", "另一制药", "250611"),
+    ];
+    let lines = stock.map(|(it, name, strength, maker, lot)| counted(it, lot, &details(name, strength, maker)));
+    staff.receive(json!(lines)).await;
+    Staff::of(&node, OTHER_HOSPITAL).receive(json!([counted(8, "250611", &details("京舒片", "", ""))])).await;
+    let path = staff.letter(json!({ "medicine": gtin(1), "text": "250611" })).await;
+    let open = async || {
+        let found = staff.get(&path).await;
+        let medicines = found["matches"][0]["medicines"].as_array().unwrap().iter();
+        Vec::from_iter(medicines.filter(|it| it["is_unidentified"] == true).map(|it| it["info"]["name_zh"].clone()))
+    };
+    assert_eq!(open().await, ["立普妥", "阿乐片", "尤佳片"]);
+    staff.post(&format!("{path}/amend"), json!({ "line": 0, "included": [gtin(2)], "excluded": [gtin(3)] })).await;
+    assert_eq!(open().await, ["尤佳片"]);
+    assert_eq!(staff.try_batch(&gtin(2), "250611").await, "node.notice.recalled");
+    staff.post(SYNONYMS, json!({ "name": "尤佳", "generic_name": "辛伐他汀" })).await;
+    assert!(open().await.is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_letter_under_a_brand_or_a_second_name_finds_the_generic_name() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    for (number, stated, name) in [(1, "立普妥", GENERIC), (2, "Acetaminophen", "Paracetamol")] {
+        staff.receive(json!([counted(number, "A1", &details(name, "", ""))])).await;
+        staff.report(&staff.patient().await, json!({ "text": name }), "").await;
+        let path = staff.letter(json!({ "medicine": stated, "scope": "all" })).await;
+        staff.post(SYNONYMS, json!({ "name": "立普妥", "generic_name": GENERIC })).await;
+        assert_eq!(staff.try_batch(&gtin(number), "A1").await, QUESTION, "{name}");
+        let found = staff.recipients(&query(&path)).await;
+        assert_eq!(found.len(), 1, "{name}");
+        for recipient in found.values() {
+            assert_eq!(staff.finding(recipient).await["is_possibly_recalled"], true, "{recipient}");
+        }
+    }
+    staff.post(SYNONYMS, json!({ "name": "立普妥", "generic_name": "" })).await;
+    assert_eq!(staff.try_batch(&gtin(1), "A1").await, "ok");
 }

@@ -187,7 +187,7 @@ test("a pharmacist decides on a similar batch and on a pack size that arrives la
   await press(row(page, /M-2605.*similar batch/), "Rule out");
   await confirm(page, "Rule out");
   await assertStock(METFORMIN, "M-2605: 50 / 50");
-  await page.getByText("Some batches below are possibly covered").waitFor({ state: "detached" });
+  await page.getByText("Some batches are possibly covered").waitFor({ state: "detached" });
 });
 
 test("closing releases nothing, extending reopens, and only lifting releases", async (t) => {

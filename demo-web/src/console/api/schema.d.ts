@@ -7277,6 +7277,8 @@ export interface components {
         MatchedMedicine: {
             /** @description Its details, if it is on the ledger. */
             info: components["schemas"]["MedicineInfo"] | null;
+            /** @description Whether it is an offered product of yours that may be the medicine for all that the node knows. Staff must check it. */
+            is_unidentified: boolean;
             /** @description Its code. */
             product: string;
             /** @description Its relation to the line. */

@@ -2,6 +2,9 @@
 //!
 //! Recall letters and the index of patients' records store these keys, so a change needs a migration of both.
 
+use super::vocabulary::{
+    CHINESE_ENDINGS, COMMON_WORDS, FORMS, PREFIXES, ROUTES, UNITS, VEHICLES, VITAMINS, has_ending, with_standard_name,
+};
 use medproof_core::{
     coverage::narrow,
     identity::{ProductCode, ProductCodeScheme},
@@ -14,13 +17,17 @@ use std::collections::BTreeSet;
 /// the substance, so each later place where it could start gives a [`PART`] key.
 pub fn of_name(name: &str) -> Vec<String> {
     let mut name = normalise(name);
+    if let Some(standard) = with_standard_name(&name) {
+        name = format!("{name}({standard})");
+    }
     let (mut names, mut parts) = (Vec::from_iter(take_vitamin(&mut name)), Vec::new());
     for text in name.split(['(', ')', '[', ']', '【', '】', '“', '”', '"']) {
         for (at, word) in chinese_words(text).enumerate() {
             let (stem, has_form) = chinese_stem(word);
             if at == 0 || has_form { &mut names } else { &mut parts }.push(start(without_salt(stem)));
             // One character makes another substance, as in 左氧氟沙星.
-            let tails = stem.char_indices().skip(MIN_BRAND_CHARS).filter_map(|(at, _)| stem.get(at..));
+            let tails = stem.char_indices().skip(MIN_BRAND_CHARS).filter_map(|(at, _)| stem.split_at_checked(at));
+            let tails = tails.filter(|(head, tail)| !is_infusion_of(head, tail)).map(|(_, tail)| tail);
             parts.extend(tails.filter(|tail| tail.chars().count() > 1).map(without_salt).map(start));
         }
         let mut words = latin_words(text).into_iter().map(String::from);
@@ -145,6 +152,11 @@ pub(super) fn chinese_stem(word: &str) -> (&str, bool) {
     (stem, end.is_some() && stem.chars().count() > MIN_BRAND_CHARS)
 }
 
+/// Returns true if a name's tail is only the solution that its head is dissolved in, as in 甲硝唑氯化钠.
+fn is_infusion_of(head: &str, tail: &str) -> bool {
+    VEHICLES.contains(&tail) && has_ending(head, CHINESE_ENDINGS)
+}
+
 fn substance(word: &str) -> &str {
     without_salt(chinese_stem(word).0)
 }
@@ -172,17 +184,8 @@ pub const NAME: &str = "name ";
 /// The prefix of a key for a later part of a name.
 pub const PART: &str = "part ";
 
-const ROUTES: [&str; 2] = ["注射用", "吸入用"];
-const VITAMINS: [&str; 6] = ["维生素", "維生素", "維他命", "vitamin", "vit", "维"];
 const MIN_BRAND_CHARS: usize = 2;
 const MAX_PARTS: usize = 24;
-pub(super) const FORMS: &str = "片 胶囊 软胶囊 注射 针 輸液 输液 颗粒 口服 缓释 控释 肠溶 分散 咀嚼 滴 乳膏 软膏 糖浆 混悬 干混悬 丸 錠 \
-    膜衣 膠囊 眼膏 凝胶 泡腾 含片 粉针 冻干 气雾 喷雾 溶液 冲剂";
-const PREFIXES: &str =
-    "国采 集采 复方 盐酸 硫酸氢 硫酸 磷酸 醋酸 马来酸 苯磺酸 甲磺酸 酒石酸 琥珀酸 枸橼酸 富马酸 氢溴酸";
-const COMMON_WORDS: &str =
-    "sodium potassium calcium magnesium sterile compound tablet tablets capsule capsules injection";
-const UNITS: &str = "mg g ml l mcg ug iu 毫克 克 毫升 片 粒 支 袋 瓶 盒";
 const MAX_CHARS: usize = 300;
 const MIN_DIGITS: usize = 5;
 const MAX_LETTERS: usize = 4;
@@ -216,6 +219,11 @@ mod tests {
             ("华法林钠片", "华法林", true),
             ("青霉素粉针", "注射用青霉素钠", true),
             ("红霉素眼膏", "红霉素", true),
+            ("Acetaminophen 500 mg", "Paracetamol tablets", true),
+            ("羟氨苄青霉素胶囊", "阿莫西林胶囊", true),
+            ("科伦氯化钠注射液", "氯化钠注射液", true),
+            ("葡萄糖氯化钠注射液", "氯化钠注射液", false),
+            ("甲硝唑葡萄糖注射液", "5%葡萄糖注射液", false),
             ("氯化钠注射液", "氯化钾注射液", false),
             ("维生素B1片", "维生素B12片", false),
             ("维生素B1注射液", "维生素C注射液", false),

@@ -4,3 +4,4 @@ pub mod initials;
 pub mod medicine_keys;
 pub mod name_kind;
 pub mod spelling;
+pub mod vocabulary;

@@ -2,7 +2,12 @@
 //!
 //! Generic names have reserved endings, which brands should not use. The lists are incomplete, so many names stay unclear.
 
-use super::medicine_keys::{FORMS, chinese_stem, chinese_words, latin_words, normalise, take_vitamin};
+use super::{
+    medicine_keys::{chinese_stem, chinese_words, latin_words, normalise, take_vitamin},
+    vocabulary::{
+        CHEMICAL_ENDINGS, CHINESE_ENDINGS, FORMS, LATIN_ENDINGS, OTHER_FORMS, has_ending, with_standard_name,
+    },
+};
 use serde::{Deserialize, Serialize};
 
 /// The certainty with which a name states its substance, in ascending order.
@@ -57,7 +62,7 @@ fn has_form(name: &str, form: &str) -> bool {
 
 fn of_chinese(word: &str, has_form: bool) -> NameKind {
     let (stem, _) = chinese_stem(word);
-    if FORMER_NAMES.split(' ').any(|former| stem.contains(former)) {
+    if with_standard_name(stem).is_some() {
         NameKind::Brand
     } else if stem.chars().count() > 2 && (stem.starts_with("头孢") || has_ending(stem, CHINESE_ENDINGS)) {
         NameKind::Generic
@@ -78,23 +83,7 @@ fn of_latin(word: &str) -> NameKind {
     }
 }
 
-fn has_ending(word: &str, endings: &str) -> bool {
-    endings.split(' ').any(|ending| word.ends_with(ending))
-}
-
 const MAX_BRAND_CHARS: usize = 3;
-/// Superseded names that staff still use, and that are spelt like generic ones.
-const FORMER_NAMES: &str = "头孢三嗪 氟哌酸 氟嗪酸 苄青霉素 先锋霉素 洁霉素 强力霉素 丁胺卡那 阿霉素 甲氰咪胍 病毒唑 止血芳酸 \
-    止血环酸 硝苯吡啶 乙酰水杨酸 乙胺碘呋酮 抗坏血酸 安体舒通 鲁米那";
-const OTHER_FORMS: &str = "剂 劑 液 膏 散 栓 贴 酊 疫苗";
-const CHINESE_ENDINGS: &str = "钠 钾 钙 镁 酸 酯 醇 酚 酮 胺 碱 唑 嗪 啶 胍 脲 苷 酶 肽 铂 铵 霉素 环素 岛素 腺素 肝素 萄糖 波糖 \
-    西林 匹林 他汀 沙坦 普利 地平 洛尔 沙星 洛芬 格雷 替丁 卡因 西泮 唑仑 米松 尼松 单抗 替尼 沙班 列汀 列净 司琼 培南 洛韦 他韦 \
-    卡韦 他定 西汀 昔布 塞米 太尼 吗啡 溴索 蛋白";
-const LATIN_ENDINGS: &str = "statin sartan pril dipine olol azole oxacin cillin mycin micin cycline profen fenac coxib grel \
-    tidine tadine tirizine azepam zolam methasone nisone nisolone mab tinib xaban parin farin formin gliptin gliflozin \
-    setron penem clovir oxetine triptan semide thiazide lukast terol platin taxel insulin cetamol minophen morphine codone";
-/// Endings that most generic names have, and some brands.
-const CHEMICAL_ENDINGS: &str = "ol ole in ine one ide ate ite il yl an ane am en ene ir ib ac ium ime ose ase acid";
 
 #[cfg(test)]
 mod tests {

@@ -18,7 +18,7 @@ use medproof_core::{
     log::LeafIndex,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::projection::Projected;
+use medproof_platform::{history, projection::Projected};
 use medproof_rules::body::number;
 use std::collections::{BTreeSet, HashSet};
 
@@ -29,6 +29,8 @@ pub(crate) type RestrictedBatch = (ProductCode, Option<Lot>);
 #[derive(Default)]
 pub(super) struct LookalikeSearch {
     compared: HashSet<(MemberId, RestrictedBatch)>,
+    /// The products that have had a recall or withdrawal of all batches.
+    products: BTreeSet<ProductCode>,
     /// The size of the log at the last run.
     position: u64,
 }
@@ -42,10 +44,17 @@ impl LookalikeSearch {
         if has_new(number::PRODUCT_RECORD)? {
             self.compared.clear();
         }
+        let kinds = [number::PRODUCT_WITHDRAW, number::PRODUCT_RECALL, number::PRODUCT_RECALL_REASON];
+        for position in rows.index().of_kinds_since(&kinds, LeafIndex(self.position), MAX_PRODUCT_RECALLS)? {
+            let act = history::act_at(&rows.index(), position)?;
+            self.products.extend(history::product_and_lot(&act).map(|(product, _)| product.clone()));
+            self.compared.retain(|(_, (_, lot))| lot.is_some());
+        }
         self.position = rows.position();
         for member in node.author().members() {
             let finder = MedicineFinder::new(rows.index(), member);
-            for key in restricted_batches(&rows, member)?.into_iter().map(|batch| (member, batch)) {
+            let whole = self.products.iter().map(|product| (product.clone(), None));
+            for key in restricted_batches(&rows, member)?.into_iter().chain(whole).map(|batch| (member, batch)) {
                 let is_new = !self.compared.contains(&key);
                 if is_new || has_new_batch {
                     store_other_names(node, &finder, &key.1)?;
@@ -72,17 +81,20 @@ pub(super) fn store(node: &Node, member: MemberId, (product, lot): &RestrictedBa
 /// Stores the codes that may have a recalled batch under another name. A member's own letter asks about them itself.
 fn store_other_names(node: &Node, finder: &MedicineFinder<'_>, (product, lot): &RestrictedBatch) -> Result {
     let MedicineFinder { index, member, .. } = finder;
-    let Some(leaf) = lot.as_ref().map(|lot| index.lot(product, lot)).transpose()?.flatten() else { return Ok(()) };
-    if !restricted::is_recalled(leaf.state) {
+    let state = match lot {
+        Some(lot) => index.lot(product, lot)?.map(|leaf| leaf.state),
+        None => index.product(product)?.map(|(_, leaf)| leaf.state),
+    };
+    if !state.is_some_and(restricted::is_recalled) {
         return Ok(());
     }
-    let label = ItemLabel::of_lot(leaf.lot.as_str());
+    let label = ItemLabel::of_lot(lot.as_ref().map_or("", Lot::as_str));
     let own = letters::lines_with(index.view(), *member, product_text(product))?;
     if own.iter().flat_map(|entry| entry.line.scopes()).any(|scope| scope.coverage(&label) == Coverage::Covered) {
         return Ok(());
     }
     let line = LetterLine {
-        rules: vec![LineRule::from(&RecallScope::Lot((&leaf.lot).into()))],
+        rules: vec![lot.as_ref().map_or(LineRule::All, |lot| LineRule::from(&RecallScope::Lot(lot.into())))],
         profile: finder.profile(&[product.clone()].into(), None, "")?,
         ..LetterLine::default()
     };
@@ -134,5 +146,6 @@ pub(super) fn of_letter(letter: &RecallLetter) -> Vec<RestrictedBatch> {
     batches
 }
 
+const MAX_PRODUCT_RECALLS: usize = 1_000_000;
 /// A member, a code, and the restricted medicine that it looks like.
 const LOOKALIKES: Table<(MemberId, ProductCode, ProductCode), ()> = Table::new("recall-lookalike");

@@ -123,7 +123,7 @@ impl<'a> Matcher<'a> {
             keys.extend(keys_of(product, compared_info(index, *member, product)?.as_ref()));
             keys.extend(keys_of(product, new_info.as_ref()));
         }
-        for key in keys {
+        for key in synonyms::with_brands(index.view(), *member, keys)? {
             for entry in store::lines_with(index.view(), *member, key.clone())? {
                 lines.extend(
                     (!is_decided(index, *member, (&entry.line, &key), &goods.products, new_info.as_ref())?)

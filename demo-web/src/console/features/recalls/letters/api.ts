@@ -56,7 +56,8 @@ export const coveredBatch = (
     .flatMap(({ batches }) => batches)
     .find((batch) => batch.product === product && batch.lot === lot && isWhollyCovered(batch));
 
-/** Returns true if a line blocks no known medicine, although some may be meant. */
-export const hasOnlyOffers = ({ medicines }: Schema<"LineMatches">): boolean =>
-  medicines.some(({ relation }) => relation === "offered") &&
-  !medicines.some(({ relation, info }) => (relation === "named" || relation === "possible") && info);
+/** Returns true if a line may mean a medicine that it does not block: an unidentified one or, if it blocks none, any offered one. */
+export const hasOpenOffers = ({ medicines }: Schema<"LineMatches">): boolean =>
+  medicines.some(({ is_unidentified }) => is_unidentified) ||
+  (medicines.some(({ relation }) => relation === "offered") &&
+    !medicines.some(({ relation, info }) => (relation === "named" || relation === "possible") && info));

@@ -46,7 +46,7 @@ export function MedicineDecision({
           send={() => amendLetter(letter, { line, released: [product] })}
         />
       )}
-      {relation === "possible" && (
+      {(relation === "possible" || relation === "offered") && (
         <Decision
           label={t("exclude")}
           subject={facts}

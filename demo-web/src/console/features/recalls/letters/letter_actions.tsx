@@ -14,6 +14,7 @@ import { amendLetter, type Letter, type LetterDetails, mayChange } from "./api.j
 import { joinList, medicineNames, PatientNumbers } from "./labels.js";
 import { LetterDialog } from "./letter_dialog.js";
 import { MESSAGES } from "./messages.js";
+import { OpenQuestions } from "./open_questions.js";
 
 type Action = "extend" | "raise" | "close" | "lift";
 
@@ -84,6 +85,7 @@ function EndDialog({
         <strong>{joinList(medicineNames(details, language), language)}</strong>
         <Alert type={isLift ? "error" : "info"} showIcon title={t(`${ending}.effect`)} />
         {isLift && t(letter.kind === "notice" ? "lift.notice" : "lift.ledger")}
+        {!isLift && <OpenQuestions details={details} />}
         {!isLift && hasStock && <Alert type="warning" showIcon title={t("stockLeft")} />}
         {!isLift && patients && <PatientNumbers totals={patients} />}
       </Flex>

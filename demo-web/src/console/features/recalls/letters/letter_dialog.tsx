@@ -13,7 +13,7 @@ import { COMMON } from "../../../i18n/common.js";
 import { useMessages } from "../../../i18n/messages.js";
 import { FORM_MESSAGES } from "../messages.js";
 import { readScope } from "../scope_fields.js";
-import { allowedKinds, amendLetter, hasOnlyOffers, type Letter } from "./api.js";
+import { allowedKinds, amendLetter, hasOpenOffers, type Letter } from "./api.js";
 import { type DraftLine, isBlank, lineFor, newLine } from "./draft.js";
 import { HeadFields, type HeadValues } from "./head_fields.js";
 import { PatientNumbers } from "./labels.js";
@@ -47,7 +47,7 @@ export function LetterDialog({ letter, firstLine, head, onClose }: LetterDialogP
   const [table, setTable] = useState("");
   const preview = usePreview({ kind, date, issuer }, lines);
   const state = table.trim() ? "unread" : preview.state;
-  const isUnmatched = [...preview.lines.values()].some((read) => read && hasOnlyOffers(read.matches));
+  const isUnmatched = [...preview.lines.values()].some((read) => read && hasOpenOffers(read.matches));
   const isBusy = useIsMutating() > 0;
   const saved = useRef<Letter>(undefined);
   const add = (added: DraftLine[]): void => setLines((all) => [...all.filter((line) => !isBlank(line)), ...added]);

@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { useParams } from "react-router";
 import { printable } from "../../../../shared/printable.js";
 import type { Schema } from "../../../api/client.js";
-import { productCode } from "../../../api/queries.js";
+import { medicineName, productCode } from "../../../api/queries.js";
 import { useUser } from "../../../auth/user.js";
 import { DataTable } from "../../../components/data_table.js";
 import { Loaded } from "../../../components/error_alert.js";
@@ -20,11 +20,12 @@ import { MESSAGES as RECALLS } from "../messages.js";
 import { RecipientList } from "../recipient_list.js";
 import type { SheetHead } from "../recipient_sheet.js";
 import { mayListRecipients } from "../recipients.js";
-import { coveredBatch, hasOnlyOffers, type Letter, type LetterDetails, loadLetter, stateOf } from "./api.js";
+import { type LetterDetails, loadLetter, stateOf } from "./api.js";
 import { letterName, LetterStatusTag, lineName, PatientNumbers, Publication, rulesText } from "./labels.js";
 import { LetterActions } from "./letter_actions.js";
 import { LetterLines } from "./letter_lines.js";
 import { MESSAGES } from "./messages.js";
+import { OpenQuestions } from "./open_questions.js";
 
 /** One letter: its status, patients, lines and history. */
 export function LetterPage(): ReactNode {
@@ -60,7 +61,6 @@ function Content({ details }: { details: LetterDetails }): ReactNode {
   const language = useLanguage();
   const { letter, publication, matches, patients } = details;
   const isInForce = letter.status !== "lifted";
-  const hasDoubt = matches.some(({ batches }) => batches.some((batch) => batch.doubt && !coveredBatch(details, batch)));
   const facts: SheetHead["facts"] = [
     [recalls("issuer"), letter.issuer],
     [t("reference"), letter.reference],
@@ -85,10 +85,7 @@ function Content({ details }: { details: LetterDetails }): ReactNode {
   return (
     <>
       {letter.status !== "open" && <Alert type="info" showIcon title={t(`status.${letter.status}.detail`)} />}
-      {isInForce && hasDoubt && <Alert type="warning" showIcon title={t("undecided")} />}
-      {letter.status === "open" && matches.some(hasOnlyOffers) && (
-        <Alert type="warning" showIcon title={t("unmatched")} />
-      )}
+      {isInForce && <OpenQuestions details={details} />}
       <Card size="small">
         <Descriptions
           className="spaced"
@@ -111,20 +108,23 @@ function Content({ details }: { details: LetterDetails }): ReactNode {
       )}
       <LetterLines details={details} />
       <Section title={t("history")}>
-        <History letter={letter} />
+        <History details={details} />
       </Section>
     </>
   );
 }
 
-function History({ letter }: { letter: Letter }): ReactNode {
+function History({ details: { letter, matches } }: { details: LetterDetails }): ReactNode {
   const t = useMessages(MESSAGES);
   const recalls = useMessages(RECALLS);
   const common = useMessages(COMMON);
+  const language = useLanguage();
+  const known = matches.flatMap(({ medicines }) => medicines).filter(({ info }) => info);
+  const names = new Map(known.map((medicine) => [medicine.product, medicineName(medicine, language)]));
   const describe = ({ kind, detail }: Schema<"LetterChange">): string =>
     t(`change.${kind}`, {
       detail: kind === "raised" ? className(recalls, Number(detail)) : detail,
-      code: productCode(detail),
+      code: [productCode(detail), names.get(detail)].filter(Boolean).join(" · "),
     });
   const rows = [
     { time_ms: letter.time_ms, by: letter.entered_by, text: t("change.entered") },

@@ -12,7 +12,7 @@ import { useLanguage } from "../../../i18n/language.js";
 import { useMessages } from "../../../i18n/messages.js";
 import { quantityColumn } from "../../stock/columns.js";
 import { DOUBTS } from "../messages.js";
-import { hasOnlyOffers } from "./api.js";
+import { hasOpenOffers } from "./api.js";
 import { joinList, rulesText } from "./labels.js";
 import { MESSAGES } from "./messages.js";
 
@@ -43,16 +43,16 @@ export function LineMatches({ line, matches, medicineActions, batchActions }: Li
       )}
       {line.is_unconfirmed && line.rules.length > 1 && <Alert type="warning" showIcon title={t("several-batches")} />}
       {line.products.length === 0 && <Alert type={hasQuestion ? "info" : "warning"} showIcon title={t("noCode")} />}
-      {hasOnlyOffers(matches) && <Alert type="error" showIcon title={t("checkOffered")} />}
+      {hasOpenOffers(matches) && <Alert type="error" showIcon title={t("checkOffered")} />}
       {medicines.map((medicine) => (
         <Flex key={medicine.product} className="letter-medicine" gap="small" align="center" wrap>
-          <StatusTag tone={RELATION_TONES[medicine.relation]}>{t(`relation.${medicine.relation}`)}</StatusTag>
+          <StatusTag tone={RELATION_TONES[medicine.relation]}>{t(medicine.is_unidentified ? "unidentified" : `relation.${medicine.relation}`)}</StatusTag>
           <MedicineFacts medicine={medicine} />
           {medicineActions(medicine)}
         </Flex>
       ))}
       {batches.length > 0 && <BatchTable batches={batches} medicines={medicines} actions={batchActions} />}
-      {batches.length === 0 && !hasOnlyOffers(matches) && line.rules.length > 0 && <div>{t("noBatches")}</div>}
+      {batches.length === 0 && !hasOpenOffers(matches) && line.rules.length > 0 && <div>{t("noBatches")}</div>}
       {unknown.length > 0 && (
         <div className="secondary">
           {t("unknownBatches", { count: unknown.length, text: joinList(unknown, language) })}

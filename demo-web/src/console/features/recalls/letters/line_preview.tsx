@@ -24,7 +24,7 @@ export function LinePreview({
   const { rules, products } = preview.line;
   const isCountable = rules.every(({ kind }) => kind === "batch");
   const isCountEqual = isCountable && stated === rules.length;
-  const actions = ({ product, relation }: Schema<"MatchedMedicine">): ReactNode => {
+  const actions = ({ product, relation, is_unidentified }: Schema<"MatchedMedicine">): ReactNode => {
     const button = (answer: "include" | "exclude"): ReactNode => (
       <Button
         size="small"
@@ -35,7 +35,7 @@ export function LinePreview({
       </Button>
     );
     // A linked code follows its medicine, and cannot be ruled out by itself.
-    const mayExclude = relation === "possible" || products.includes(product);
+    const mayExclude = relation === "possible" || is_unidentified || products.includes(product);
     return (
       <>
         {relation !== "named" && button("include")}

@@ -76,13 +76,14 @@ export const MESSAGES = defineMessages({
     "请核对下列药品是否为召回品种。标有“未停用”的，不纳入召回则仍可发药。",
   ],
   unmatched: [
-    "A line matches none of your medicines. Check the similar ones below: they are not blocked, and their patients are not listed.",
-    "有明细未对应到本单位药品，请核对下方信息相近的品种：这些品种尚未停用，其患者也未列入名单。",
+    "A line may mean a medicine that is not blocked, and whose patients are not listed. Check the similar medicines.",
+    "有品种与召回明细信息相近，请逐一核对：这些品种尚未停用，其患者也未列入名单。",
   ],
   unknownCode: ["Unknown code", "未登记的编码"],
   "relation.named": ["Covered", "涉及"],
   "relation.possible": ["Possibly: needs a decision", "可能涉及，待判定"],
   "relation.offered": ["Similar, not blocked", "信息相近，未停用"],
+  unidentified: ["To be checked, not blocked", "待核对，未停用"],
   "relation.excluded": ["Ruled out", "已排除"],
   someSerials: ["Single packs", "仅涉及个别药盒"],
   onHand: ["Our stock of the batch", "本单位该批库存"],
@@ -101,8 +102,8 @@ export const MESSAGES = defineMessages({
   collect: ["Collection and progress", "下架及进度"],
   openBatch: ["Open the batch", "查看批次"],
   undecided: [
-    "Some batches below are possibly covered. Compare the goods with the letter, then include them or rule them out.",
-    "下方有批次可能涉及本次召回，请对照实物和召回函，判定纳入召回或排除。",
+    "Some batches are possibly covered. Compare the goods with the letter, then include them or rule them out.",
+    "有批次可能涉及本次召回，请对照实物和召回函，判定纳入召回或排除。",
   ],
   include: ["Include", "纳入召回"],
   "include.effect": [

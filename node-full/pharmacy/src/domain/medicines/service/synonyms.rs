@@ -2,12 +2,13 @@
 
 use super::super::types::synonyms::{MedicineSynonym, MedicineSynonyms};
 use medproof_basics::{
-    db::{Json, Readable, Table, Transaction},
+    db::{IndexEntries, Json, Readable, Table, Terminated, Transaction},
     error::Result,
-    search::medicine_keys::{bare_label, label},
+    search::medicine_keys::{NAME, bare_label, label, of_name},
 };
 use medproof_core::{identity::MemberId, info::ProductInfo};
 use medproof_ledger::node::Node;
+use std::collections::BTreeSet;
 
 /// Lists the member's synonyms.
 pub fn list(node: &Node, member: MemberId) -> Result<MedicineSynonyms> {
@@ -35,8 +36,28 @@ pub(crate) fn expand(rows: &impl Readable, member: MemberId, info: &ProductInfo)
     Ok(expanded)
 }
 
+/// Adds the keys of the brands that staff have given one of these generic names, for a letter that states only the brand.
+pub(crate) fn with_brands(rows: &impl Readable, member: MemberId, keys: BTreeSet<String>) -> Result<BTreeSet<String>> {
+    let mut found = BTreeSet::new();
+    for key in keys.iter().filter(|key| key.starts_with(NAME)) {
+        for row in BY_GENERIC_NAME.under(rows, &(member, Terminated(key.clone()))).keys() {
+            found.extend(of_name(&row?.2).into_iter().next());
+        }
+    }
+    found.extend(keys);
+    Ok(found)
+}
+
 pub(crate) fn save(tx: &Transaction<'_>, member: MemberId, synonym: &MedicineSynonym) -> Result {
     SYNONYMS.set(tx, &(member, label(&synonym.name)), Some(synonym).filter(|it| !it.generic_name.is_empty()))
 }
 
-const SYNONYMS: Table<(MemberId, String), Json<MedicineSynonym>> = Table::new("medicine-synonym");
+fn index_synonym((member, label): &(MemberId, String), synonym: &MedicineSynonym, entries: &mut IndexEntries) {
+    for key in of_name(&synonym.generic_name).into_iter().filter(|key| key.starts_with(NAME)) {
+        entries.add(BY_GENERIC_NAME, &(*member, Terminated(key), label.clone()), &());
+    }
+}
+
+const SYNONYMS: Table<(MemberId, String), Json<MedicineSynonym>> =
+    Table::new("medicine-synonym").with_indexes(index_synonym);
+const BY_GENERIC_NAME: Table<(MemberId, Terminated, String), ()> = Table::new("medicine-synonym-generic");

@@ -1,8 +1,8 @@
 //! Finds the products that a line is about, or may be about.
 
 use super::{
-    brands::ProfileIndex,
     profile::MedicineProfile,
+    profile_index::ProfileIndex,
     resemblance::{is_typo, may_be_other_pack_size},
     types::{LetterLine, NewLetterLine, RecallLetter},
 };
@@ -148,6 +148,32 @@ impl<'a> MedicineFinder<'a> {
         Ok(found)
     }
 
+    /// Completes a line that has its rules. It keeps the products that it may mean now, because a record without a batch
+    /// would not find it by a hint.
+    pub(super) fn note_other_names(&self, mut line: LetterLine) -> Result<LetterLine> {
+        line.keys.extend(self.under_other_names(&line)?.iter().map(product_key));
+        Ok(line)
+    }
+
+    /// Lists the products that may be the line's medicine under another name.
+    pub(crate) fn under_other_names(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
+        self.profiles()?.likely(&self.index, line)
+    }
+
+    /// Lists the products that neither their details nor staff have told from the line's medicine.
+    pub(crate) fn unidentified(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
+        let Self { index, member, .. } = self;
+        let mut found = BTreeSet::new();
+        for product in self.profiles()?.resembling(index, line)? {
+            let has_synonym = self.info(&product)? != compared_info(index, *member, &product)?;
+            let linked = links::products(index, *member, &product)?;
+            if !has_synonym && !is_decided(index, *member, (line, ""), &linked, None)? {
+                found.insert(product);
+            }
+        }
+        Ok(found)
+    }
+
     /// Returns the keys that find the names and NDCs of these products.
     pub(crate) fn name_keys(&self, products: &BTreeSet<ProductCode>) -> Result<BTreeSet<String>> {
         let details = products
@@ -281,7 +307,7 @@ impl<'a> MedicineFinder<'a> {
         self.products.get_or_init(read).as_deref().map_err(Clone::clone)
     }
 
-    pub(super) fn profiles(&self) -> Result<&ProfileIndex> {
+    fn profiles(&self) -> Result<&ProfileIndex> {
         self.products().map(|products| self.profiles.get_or_init(|| ProfileIndex::new(products)))
     }
 
@@ -292,7 +318,8 @@ impl<'a> MedicineFinder<'a> {
     fn read_keys(&self) -> Result<HashMap<String, Vec<ProductCode>>> {
         let mut by_key = HashMap::<_, Vec<_>>::new();
         for (product, info) in self.products()? {
-            for key in keys_of(product, Some(&synonyms::expand(self.index.view(), self.member, info)?)) {
+            let keys = keys_of(product, Some(&synonyms::expand(self.index.view(), self.member, info)?));
+            for key in synonyms::with_brands(self.index.view(), self.member, keys)? {
                 by_key.entry(key).or_default().push(product.clone());
             }
         }

@@ -7,9 +7,10 @@ pub(crate) mod medicines;
 pub(crate) mod orders;
 pub(crate) mod pack_orders;
 mod profile;
+mod profile_index;
 pub(crate) mod reading;
 pub(crate) mod resemblance;
-mod rule;
+pub(crate) mod rule;
 pub(crate) mod store;
 pub mod types;
 

@@ -12,6 +12,7 @@ use medproof_basics::search::{
         NameKind::{self, Brand, Generic, Unclear},
         NameKinds,
     },
+    vocabulary::FORM_GROUPS,
 };
 use medproof_core::{coverage::LotKey, info::ProductInfo};
 use serde::{Deserialize, Serialize};
@@ -29,7 +30,7 @@ pub(crate) struct MedicineProfile {
     /// The keys of the makers or, without any, of the letter's issuer.
     maker_keys: BTreeSet<String>,
     strengths_ng: BTreeSet<u64>,
-    /// The first word of each group in [`FORMS`] that the details have.
+    /// The first word of each group in [`FORM_GROUPS`] that the details have.
     forms: BTreeSet<String>,
     /// The digits of the approval numbers.
     numbers: BTreeSet<String>,
@@ -56,7 +57,7 @@ impl MedicineProfile {
         let likely_makers = makers.iter().map(String::as_str).chain(makers.is_empty().then_some(issuer));
         let strengths = names().chain(details.iter().map(|info| &info.strength));
         let text = names().chain(details.iter().map(|info| &info.form)).cloned().collect::<String>().to_lowercase();
-        let forms = FORMS.into_iter().filter(|words| words.split(' ').any(|word| text.contains(word)));
+        let forms = FORM_GROUPS.into_iter().filter(|words| words.split(' ').any(|word| text.contains(word)));
         Some(Self {
             forms: forms.filter_map(|words| words.split(' ').next()).map(Into::into).collect(),
             name,
@@ -81,16 +82,18 @@ impl MedicineProfile {
             && is_enough(kinds, [has_maker, has_batch, has_strength])
     }
 
-    /// Returns true if a product differs only in a name that may be a brand or a translation.
-    pub(super) fn resembles(&self, product: &Self) -> bool {
+    /// Returns true if a product has one sign, and its name does not tell it from the line's medicine.
+    pub(super) fn resembles(&self, product: &Self, has_batch: bool) -> bool {
         let (stated, own) = self.kinds.beside(product.kinds);
-        (self.has_maker_of(product) || stated.min(own) == Brand)
-            && self.is_compatible(product)
-            && self.may_have_strength_of(product)
-            && stated.min(own) != Generic
+        let is_brand = stated.min(own) == Brand;
+        let has_sign = has_batch || is_brand || self.has_maker_of(product);
+        // A letter may name the licence holder, and the stock list the factory.
+        stated.min(own) != Generic
+            && has_sign
+            && ((is_brand && has_batch && self.names.is_disjoint(&product.names)) || self.is_compatible(product))
     }
 
-    fn may_have_strength_of(&self, other: &Self) -> bool {
+    pub(super) fn may_have_strength_of(&self, other: &Self) -> bool {
         may_overlap(&self.strengths_ng, &other.strengths_ng, PartialEq::eq)
     }
 
@@ -187,15 +190,6 @@ fn bare_number(lot: &str) -> String {
     number.trim_start_matches('0').trim_start_matches("20").into()
 }
 
-/// Groups of dosage forms that staff do not confuse with each other.
-const FORMS: [&str; 6] = [
-    "片 胶囊 丸 錠 膠囊 tablet capsule",
-    "注射 针 输液 injection infusion",
-    "颗粒 冲剂 混悬 口服液 口服溶液 糖浆 granules syrup",
-    "乳膏 软膏 凝胶 cream ointment",
-    "滴眼 眼药水 ophthalmic",
-    "吸入 气雾 inhal",
-];
 /// The lengths at which hints cut a batch number.
 const START_LENS: [usize; 4] = [1, 4, 6, 8];
 const MIN_BATCH_LEN: usize = 4;

@@ -1,7 +1,7 @@
 //! Compares medicines' details as staff type them: shortened, incomplete, or with one wrong character.
 
 use crate::domain::medicines::service::links::{fold, is_same_strength};
-use medproof_basics::search::medicine_keys::is_same_substance;
+use medproof_basics::search::{medicine_keys::is_same_substance, vocabulary::with_standard_name};
 use medproof_core::info::ProductInfo;
 
 /// Returns true unless a detail other than the pack size clearly differs.
@@ -54,7 +54,7 @@ pub(crate) fn is_typo(one: &str, other: &str) -> bool {
 }
 
 fn may_be_same(one: &str, other: &str) -> bool {
-    let [one, other] = [one, other].map(fold);
+    let [one, other] = [one, other].map(fold).map(|text| with_standard_name(&text).unwrap_or(text));
     one.contains(&other) || other.contains(&one) || is_typo(&one, &other)
 }
 

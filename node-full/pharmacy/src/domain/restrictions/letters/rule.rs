@@ -3,7 +3,7 @@
 use super::types::{LetterLine, LineRule};
 use medproof_basics::{clock::format_day, identifiers::parse_product};
 use medproof_core::{
-    coverage::{LotKey, LotRange, RecallScope},
+    coverage::{Coverage, ItemLabel, LotKey, LotRange, RecallScope},
     identity::{Day, Lot, ProductCode, Serial},
 };
 use medproof_platform::api::names;
@@ -97,6 +97,12 @@ impl fmt::Display for LineRule {
             Self::All => write!(out, "*"),
         }
     }
+}
+
+/// Returns false if a batch number alone puts goods outside all scopes.
+pub(crate) fn may_cover(scopes: &[RecallScope], lot: &str) -> bool {
+    let label = ItemLabel::of_lot(lot);
+    scopes.iter().any(|scope| scope.coverage(&label) != Coverage::NotCovered)
 }
 
 const FIRST_DAY: Day = Day(0);

@@ -37,8 +37,12 @@ pub fn identify(
     if products.is_empty() && lines.is_empty() && !stated.is_empty() && !new.confirmed {
         return Err(invalid::value("generic_name", stated, "invalid.synonym-unknown").extra("is_confirmable", true));
     }
-    // The name may be that of a recalled product.
-    products.extend(finder.meant_by(&medicine_keys::of_name(&synonym.name))?);
+    // The name may be that of a recalled product, or the only one in a letter.
+    let keys = medicine_keys::of_name(&synonym.name);
+    products.extend(finder.meant_by(&keys)?);
+    for key in keys {
+        lines.extend(store::lines_with(&view, member, key)?);
+    }
     node.db().write(member, |tx| {
         products.iter().try_for_each(|product| changes::note(tx, member, product))?;
         synonyms::save(tx, member, &synonym)

@@ -20,7 +20,7 @@ use crate::{
             restricted::is_recalled,
             types::Publication,
         },
-        stock::inventory::service::book::StockBook,
+        stock::{has_had, inventory::service::book::StockBook},
     },
     workflows::recalls::types::{
         letters::{
@@ -230,23 +230,30 @@ impl Survey<'_> {
         selection: &Selection<'_>,
         further: BTreeSet<ProductCode>,
     ) -> Result<Vec<MatchedMedicine>, Problem> {
+        let resembling = &self.finder.unidentified(line)? - &selection.possible;
         let mut offered = self.finder.with_keys(&selection.keys)?;
         if offered.is_empty() {
             offered = &self.finder.with_batches(line)? | &self.finder.with_keys(&self.finder.near_names(line)?)?;
-            offered.extend(self.finder.resembling(line)?);
+            offered.extend(resembling.iter().cloned());
         }
+        let mut unidentified = BTreeSet::new();
+        for product in resembling {
+            unidentified.extend(has_had(&self.finder.index, self.finder.member, &product, None)?.then_some(product));
+        }
+        let offered = unidentified.iter().cloned().chain(offered).chain(further);
         let groups = [
             (MedicineRelation::Named, selection.named.clone()),
             (MedicineRelation::Possible, selection.possible.clone()),
             (MedicineRelation::Excluded, line.excluded.iter().filter_map(|code| parse_product(code)).collect()),
-            (MedicineRelation::Offered, offered.into_iter().chain(further).take(MAX_OFFERED).collect()),
+            (MedicineRelation::Offered, offered.take(MAX_OFFERED).collect()),
         ];
         let mut seen = BTreeSet::new();
         let mut medicines = Vec::new();
         for (relation, products) in groups {
             for product in products.into_iter().filter(|product| seen.insert(product.clone())) {
                 let info = self.finder.info(&product)?.as_ref().map(MedicineInfo::from);
-                medicines.push(MatchedMedicine { product: product_text(&product), info, relation });
+                let is_unidentified = relation == MedicineRelation::Offered && unidentified.contains(&product);
+                medicines.push(MatchedMedicine { product: product_text(&product), info, relation, is_unidentified });
             }
         }
         Ok(medicines)

@@ -3,7 +3,7 @@
 use crate::{
     domain::{
         doses::Dose,
-        medicines::service::own,
+        medicines::service::{own, synonyms},
         restrictions::{
             boxes,
             letters::{medicines::MedicineFinder, store},
@@ -94,8 +94,8 @@ fn may_be_recalled(node: &Node, finder: &MedicineFinder<'_>, dose: &Dose) -> Res
         products.extend(finder.with_batch(lot)?);
         is_in_letter = !store::naming_batch(finder.index.view(), finder.member, &lot.into())?.is_empty();
     }
-    for key in &dose.keys {
-        for entry in store::lines_with(finder.index.view(), finder.member, key.clone())? {
+    for key in synonyms::with_brands(finder.index.view(), finder.member, dose.keys.iter().cloned().collect())? {
+        for entry in store::lines_with(finder.index.view(), finder.member, key)? {
             is_in_letter |=
                 Matcher::new(finder.index, finder.member).best(&dose.goods, &entry.line.scopes())?.is_some();
         }

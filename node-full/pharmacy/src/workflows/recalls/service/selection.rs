@@ -8,7 +8,7 @@ use crate::{
             letters::{
                 brands::HintedLine,
                 medicines::MedicineFinder,
-                store,
+                rule, store,
                 types::{LetterLine, LineRule, RecallLetter},
             },
             lookalikes,
@@ -25,7 +25,7 @@ use medproof_basics::{
     },
 };
 use medproof_core::{
-    coverage::{Coverage, ItemLabel, RecallScope},
+    coverage::{Coverage, RecallScope},
     identity::{Lot, PackId, ProductCode},
 };
 use medproof_platform::api::problem::Problem;
@@ -131,8 +131,7 @@ impl Selection<'_> {
 
     /// Returns false if a record's batch number alone rules it out.
     pub(super) fn may_cover(&self, lot: &str) -> bool {
-        let label = ItemLabel::of_lot(lot);
-        self.has_serials() || self.scopes.iter().any(|scope| scope.coverage(&label) != Coverage::NotCovered)
+        self.has_serials() || rule::may_cover(&self.scopes, lot)
     }
 
     fn has_serials(&self) -> bool {

@@ -89,6 +89,8 @@ pub struct MatchedMedicine {
     pub info: Option<MedicineInfo>,
     /// Its relation to the line.
     pub relation: MedicineRelation,
+    /// Whether it is an offered product of yours that may be the medicine for all that the node knows. Staff must check it.
+    pub is_unidentified: bool,
 }
 
 /// The relation of a product to a line.

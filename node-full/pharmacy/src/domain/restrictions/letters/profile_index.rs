@@ -1,0 +1,87 @@
+//! Finds the products that a line may mean although they share no name, by their [profiles](super::profile).
+
+use super::{
+    profile::{MedicineProfile, Signs},
+    rule::may_cover,
+    types::LetterLine,
+};
+use medproof_basics::error::Result;
+use medproof_core::{coverage::LotKey, identity::ProductCode, info::ProductInfo};
+use medproof_ledger::index::LedgerIndex;
+use std::{
+    cell::OnceCell,
+    collections::{BTreeMap, BTreeSet},
+    rc::Rc,
+    slice,
+};
+
+/// The products, also by the signs of the lines that may mean them.
+#[derive(Default)]
+pub(super) struct ProfileIndex {
+    all: Vec<Rc<Candidate>>,
+    by_signs: BTreeMap<Signs, Vec<Rc<Candidate>>>,
+}
+
+struct Candidate {
+    product: ProductCode,
+    profile: MedicineProfile,
+    lots: OnceCell<Result<BTreeSet<LotKey>>>,
+}
+
+impl ProfileIndex {
+    pub(super) fn new(products: &[(ProductCode, ProductInfo)]) -> Self {
+        let mut index = Self::default();
+        for (product, info) in products {
+            let Some(profile) = MedicineProfile::of(slice::from_ref(info), "") else { continue };
+            let candidate = Rc::new(Candidate { product: product.clone(), profile, lots: OnceCell::new() });
+            for signs in candidate.profile.wanted_signs() {
+                index.by_signs.entry(signs).or_default().push(Rc::clone(&candidate));
+            }
+            index.all.push(candidate);
+        }
+        index
+    }
+
+    /// Lists the products with two signs of the line's medicine.
+    pub(super) fn likely(&self, index: &LedgerIndex<'_>, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
+        let mut found = BTreeSet::new();
+        let Some(stated) = &line.profile else { return Ok(found) };
+        let hints = line.hints();
+        let scopes = line.scopes();
+        for signs in stated.line_signs() {
+            let is_hinted = |lot: Option<&LotKey>| signs.hints(lot).iter().any(|hint| hints.contains(hint));
+            let is_met = |lot: &LotKey| is_hinted(Some(lot)) && may_cover(&scopes, lot.as_str());
+            let candidates = self.by_signs.get(&signs).into_iter().flatten();
+            for candidate in candidates.filter(|it| stated.may_mean(&it.profile, signs.has_batch)) {
+                if is_hinted(None) || candidate.lots(index)?.iter().any(is_met) {
+                    found.insert(candidate.product.clone());
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    /// Lists the products with one sign and a batch in the line's scope.
+    pub(super) fn resembling(&self, index: &LedgerIndex<'_>, line: &LetterLine) -> Result<Vec<ProductCode>> {
+        let mut found = Vec::new();
+        let Some(stated) = &line.profile else { return Ok(found) };
+        let scopes = line.scopes();
+        let batches: BTreeSet<_> = line.batches().map(|lot| LotKey::from(&lot)).collect();
+        for candidate in self.all.iter().filter(|it| stated.may_have_strength_of(&it.profile)) {
+            let lots = candidate.lots(index)?;
+            if stated.resembles(&candidate.profile, !lots.is_disjoint(&batches))
+                && lots.iter().any(|lot| may_cover(&scopes, lot.as_str()))
+            {
+                found.push(candidate.product.clone());
+            }
+        }
+        Ok(found)
+    }
+}
+
+impl Candidate {
+    fn lots(&self, index: &LedgerIndex<'_>) -> Result<&BTreeSet<LotKey>> {
+        let read = || Ok(index.lot_numbers_of(&self.product)?.iter().map(LotKey::from).collect());
+        self.lots.get_or_init(read).as_ref().map_err(Clone::clone)
+    }
+}
