@@ -30,7 +30,7 @@ async fn stock_under_a_brand_is_a_question_and_other_medicines_are_not() {
         ("立普妥", "20mg", "大连示例制药", QUESTION),
         ("阿乐片", "0.02g", "示例", QUESTION),
         ("感冒灵颗粒", "", "示例制药", "ok"),
-        ("可定", "20mg", "大连另一制药", "ok"),
+        ("可定", "10mg", "大连另一制药", "ok"),
         ("辛伐他汀片", "10mg", "示例制药", "ok"),
     ];
     for (number, (name, strength, holder, _)) in (1..).zip(stock) {
@@ -80,6 +80,13 @@ async fn any_two_signs_question_a_later_delivery() {
             "示例",
             "T8802",
         ),
+        (
+            json!({ "medicine": "阿托伐他汀钙片 20mg", "maker": "辉瑞", "text": "AT2601~AT2620" }),
+            "立普妥 20mg",
+            "晖致",
+            "AT2611",
+        ),
+        (json!({ "medicine": "布洛芬片", "maker": "东北制药集团", "text": "260315" }), "芬必得", "东药", "260315"),
         (json!({ "medicine": "Acetaminophen 500 mg", "text": "HP5678" }), "Paracetamol 0.5 g", "Example", "HP5678"),
     ]) {
         let path = staff.letter(line).await;
@@ -259,7 +266,7 @@ async fn a_letter_asks_about_stock_with_one_sign_until_staff_decide() {
     let staff = Staff::of(&node, HOSPITAL);
     let stock = [
         (1, GENERIC, "20mg", "示例制药", "250611"),
-        (2, "立普妥", "20mg", "另一制药", "250611"),
+        (2, "立普妥", "", "另一制药", "250611"),
         (3, "阿乐片", "", "", "250611"),
         (4, "尤佳片", "", "", "250611"),
         (5, "美达信", "20mg", "另一制药", "250612"),
@@ -275,6 +282,7 @@ async fn a_letter_asks_about_stock_with_one_sign_until_staff_decide() {
         let medicines = found["matches"][0]["medicines"].as_array().unwrap().iter();
         Vec::from_iter(medicines.filter(|it| it["is_unidentified"] == true).map(|it| it["info"]["name_zh"].clone()))
     };
+    staff.post(SYNONYMS, json!({ "name": "立普妥", "generic_name": GENERIC })).await;
     assert_eq!(open().await, ["立普妥", "阿乐片", "尤佳片"]);
     staff.post(&format!("{path}/amend"), json!({ "line": 0, "included": [gtin(2)], "excluded": [gtin(3)] })).await;
     assert_eq!(open().await, ["尤佳片"]);
@@ -301,4 +309,23 @@ async fn a_letter_under_a_brand_or_a_second_name_finds_the_generic_name() {
     }
     staff.post(SYNONYMS, json!({ "name": "立普妥", "generic_name": "" })).await;
     assert_eq!(staff.try_batch(&gtin(1), "A1").await, "ok");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_patients_of_unidentified_stock_keep_a_list_incomplete() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    for (number, generic, name, strength, maker) in
+        [(1, "硝苯地平片", "心痛定片", "10mg", ""), (2, "氨氯地平片", "络活喜", "5mg", "另一制药")]
+    {
+        staff.receive(json!([counted(number, "A1", &details(name, strength, maker))])).await;
+        assert_eq!(staff.try_batch(&gtin(number), "A1").await, "ok");
+        staff.report(&staff.patient().await, json!({ "text": name }), "").await;
+        let line = json!({ "medicine": format!("{generic} {strength}"), "maker": "示例制药", "scope": "all" });
+        let list = format!("/v1/recalls/recipients?{}", query(&staff.letter(line).await));
+        assert_eq!(staff.get(&list).await["unidentified"], json!([{ "name": name, "records": 2 }]));
+        staff.post(SYNONYMS, json!({ "name": name, "generic_name": generic })).await;
+        let totals = &staff.get(&list).await["totals"];
+        assert_eq!([&totals["patients"], &totals["unidentified"]], [2, 0]);
+    }
 }

@@ -53,7 +53,7 @@ pub fn bare_label(name: &str) -> String {
 
 /// Returns true if two Chinese names have the same whole substance, apart from a brand before it, its salt and its form.
 pub fn is_same_substance(one: &str, other: &str) -> bool {
-    let [one, other] = [one, other].map(normalise);
+    let [one, other] = [one, other].map(normalise).map(|name| with_standard_name(&name).unwrap_or(name));
     let stems = |name| chinese_words(name).map(substance);
     let has = |long: &str, short: &str| {
         short.chars().count() > 1 && long.strip_suffix(short).is_some_and(|brand| brand.chars().count() != 1)

@@ -5,7 +5,8 @@
 use super::{
     medicine_keys::{chinese_stem, chinese_words, latin_words, normalise, take_vitamin},
     vocabulary::{
-        CHEMICAL_ENDINGS, CHINESE_ENDINGS, FORMS, LATIN_ENDINGS, OTHER_FORMS, has_ending, with_standard_name,
+        CHEMICAL_ENDINGS, CHINESE_ENDINGS, FORMS, LATIN_ENDINGS, OTHER_FORMS, has_ending, is_second_name,
+        with_standard_name,
     },
 };
 use serde::{Deserialize, Serialize};
@@ -13,7 +14,7 @@ use serde::{Deserialize, Serialize};
 /// The certainty with which a name states its substance, in ascending order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
 pub enum NameKind {
-    /// It looks like a brand, or is a superseded name.
+    /// It looks like a brand, or contains a superseded name.
     Brand,
     /// It may be either.
     Unclear,
@@ -63,7 +64,7 @@ fn has_form(name: &str, form: &str) -> bool {
 fn of_chinese(word: &str, has_form: bool) -> NameKind {
     let (stem, _) = chinese_stem(word);
     if with_standard_name(stem).is_some() {
-        NameKind::Brand
+        if is_second_name(stem) { NameKind::Generic } else { NameKind::Brand }
     } else if stem.chars().count() > 2 && (stem.starts_with("头孢") || has_ending(stem, CHINESE_ENDINGS)) {
         NameKind::Generic
     } else if has_form || stem.chars().count() > MAX_BRAND_CHARS {
@@ -92,9 +93,12 @@ mod tests {
     #[test]
     fn only_a_reserved_ending_makes_a_name_generic() {
         for (names, expected) in [
-            ("阿托伐他汀钙片|立普妥（阿托伐他汀钙）|注射用头孢曲松|0.9%氯化钠针|VitB1|Metformin HCl tablets", Generic),
+            (
+                "阿托伐他汀钙片|立普妥（阿托伐他汀钙）|注射用头孢曲松|0.9%氯化钠针|氟哌酸|VitB1|Metformin HCl tablets",
+                Generic,
+            ),
             ("立普妥片|芬必得缓释胶囊|生理盐水|蒙脱石散|Augmentin|Tylenol", Unclear),
-            ("立普妥|立普妥 20mg*7片|诺和灵30R|氟哌酸胶囊|头孢|Lipitor 20 mg tablets|Plavix", Brand),
+            ("立普妥|立普妥 20mg*7片|诺和灵30R|甲氟哌酸胶囊|先锋霉素|头孢|Lipitor 20 mg tablets|Plavix", Brand),
         ] {
             for name in names.split('|') {
                 assert_eq!(NameKinds::of([&name.into()]).0.into_iter().max(), Some(Some(expected)), "{name}");

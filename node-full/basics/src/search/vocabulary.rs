@@ -8,6 +8,11 @@ pub fn with_standard_name(name: &str) -> Option<String> {
     Some(name.replace(second, standard))
 }
 
+/// Returns true if a word is the second name of one substance. 先锋霉素 names a whole class.
+pub(super) fn is_second_name(word: &str) -> bool {
+    word != "先锋霉素" && SECOND_NAMES.iter().any(|(second, _)| word == *second)
+}
+
 pub(super) fn has_ending(word: &str, endings: &str) -> bool {
     endings.split(' ').any(|ending| word.ends_with(ending))
 }

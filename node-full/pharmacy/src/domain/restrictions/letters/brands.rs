@@ -47,10 +47,10 @@ fn hinted<T>(
     for info in known.iter().flatten().chain(&goods.info) {
         let Some(profile) = MedicineProfile::of(slice::from_ref(info), "") else { continue };
         for signs in profile.wanted_signs() {
-            for hint in signs.hints(goods.label.lot.as_ref()) {
+            for (hint, batch_len) in signs.hints(goods.label.lot.as_ref()) {
                 for entry in find(hint)? {
                     let line = line_of(&entry);
-                    if line.profile.as_ref().is_some_and(|stated| stated.may_mean(&profile, signs.has_batch))
+                    if line.profile.as_ref().is_some_and(|stated| stated.may_mean(&profile, batch_len))
                         && !is_decided(index, member, (line, ""), &goods.products, None)?
                     {
                         found.push(entry);

@@ -166,8 +166,9 @@ impl<'a> MedicineFinder<'a> {
         let mut found = BTreeSet::new();
         for product in self.profiles()?.resembling(index, line)? {
             let has_synonym = self.info(&product)? != compared_info(index, *member, &product)?;
+            let is_other = has_synonym && !self.with_keys(&line.keys)?.contains(&product);
             let linked = links::products(index, *member, &product)?;
-            if !has_synonym && !is_decided(index, *member, (line, ""), &linked, None)? {
+            if !is_other && !is_decided(index, *member, (line, ""), &linked, None)? {
                 found.insert(product);
             }
         }

@@ -70,39 +70,53 @@ impl MedicineProfile {
         })
     }
 
-    /// Returns true if a line with this profile may mean a product. `has_batch` says that it has one of the line's batches.
-    pub(super) fn may_mean(&self, product: &Self, has_batch: bool) -> bool {
+    /// Returns true if a line with this profile may mean a product whose batch shares `batch_len` characters with it.
+    pub(super) fn may_mean(&self, product: &Self, batch_len: usize) -> bool {
         let kinds = self.kinds.beside(product.kinds);
-        let has_strength = !self.strengths_ng.is_disjoint(&product.strengths_ng);
+        let has_strength = self.has_strength_of(product);
         let has_maker = self.has_maker_of(product);
+        let has_batch = batch_len > 0;
         // The strength of a combination or a salt can be stated in several ways.
         let outweighs_strength = has_maker && has_batch && kinds.0 != kinds.1;
-        self.is_compatible(product)
+        // A letter may name the licence holder, and the stock list the factory or a former owner.
+        let outweighs_maker = has_strength && batch_len >= MIN_BATCH_LEN;
+        self.names.is_disjoint(&product.names)
+            && self.is_compatible(product)
             && (outweighs_strength || self.may_have_strength_of(product))
             && is_enough(kinds, [has_maker, has_batch, has_strength])
+            && (outweighs_maker || self.may_have_maker_of(product))
     }
 
-    /// Returns true if a product has one sign, and its name does not tell it from the line's medicine.
+    /// Returns true if a product has one sign or the same strength, and its name does not tell it from the line's medicine.
     pub(super) fn resembles(&self, product: &Self, has_batch: bool) -> bool {
+        if !self.names.is_disjoint(&product.names) {
+            return has_batch && self.is_compatible(product);
+        }
         let (stated, own) = self.kinds.beside(product.kinds);
         let is_brand = stated.min(own) == Brand;
-        let has_sign = has_batch || is_brand || self.has_maker_of(product);
-        // A letter may name the licence holder, and the stock list the factory.
-        stated.min(own) != Generic
-            && has_sign
-            && ((is_brand && has_batch && self.names.is_disjoint(&product.names)) || self.is_compatible(product))
+        let has_strength = self.has_strength_of(product);
+        let has_sign = has_batch || is_brand || (has_strength && own != Generic) || self.has_maker_of(product);
+        let may_have_maker = || (own == Brand && has_strength) || self.may_have_maker_of(product);
+        (is_brand && has_batch)
+            || (stated.min(own) != Generic && has_sign && self.is_compatible(product) && may_have_maker())
+    }
+
+    fn has_strength_of(&self, other: &Self) -> bool {
+        !self.strengths_ng.is_disjoint(&other.strengths_ng)
     }
 
     pub(super) fn may_have_strength_of(&self, other: &Self) -> bool {
         may_overlap(&self.strengths_ng, &other.strengths_ng, PartialEq::eq)
     }
 
-    /// Returns true if the names differ, but not the form, the approval number or the maker.
+    /// Returns true unless the form or the approval number differs.
     fn is_compatible(&self, other: &Self) -> bool {
-        self.names.is_disjoint(&other.names)
-            && may_overlap(&self.forms, &other.forms, PartialEq::eq)
+        may_overlap(&self.forms, &other.forms, PartialEq::eq)
             && may_overlap(&self.numbers, &other.numbers, |one, other| one.len() != other.len() || one == other)
-            && may_overlap(&self.makers, &other.makers, |one, other| may_be_same_maker(one, other))
+    }
+
+    fn may_have_maker_of(&self, other: &Self) -> bool {
+        may_overlap(&self.makers, &other.makers, |one, other| may_be_same_maker(one, other))
     }
 
     fn has_maker_of(&self, other: &Self) -> bool {
@@ -146,13 +160,17 @@ impl MedicineProfile {
 }
 
 impl Signs {
-    /// Lists the hints under which goods of a batch look for lines.
-    pub(super) fn hints(&self, lot: Option<&LotKey>) -> Vec<String> {
+    /// Lists the hints under which goods of a batch look for lines, each with the length of its batch number.
+    pub(super) fn hints(&self, lot: Option<&LotKey>) -> Vec<(String, usize)> {
         if !self.has_batch {
-            return vec![self.hint("")];
+            return vec![(self.hint(""), 0)];
         }
         let number = lot.map(|lot| bare_number(lot.as_str())).unwrap_or_default();
-        START_LENS.into_iter().filter_map(|len| number.get(..len)).map(|start| self.hint(start)).collect()
+        START_LENS
+            .into_iter()
+            .filter_map(|len| number.get(..len))
+            .map(|start| (self.hint(start), start.len()))
+            .collect()
     }
 
     fn hint(&self, start: &str) -> String {

@@ -49,10 +49,13 @@ impl ProfileIndex {
         let hints = line.hints();
         let scopes = line.scopes();
         for signs in stated.line_signs() {
-            let is_hinted = |lot: Option<&LotKey>| signs.hints(lot).iter().any(|hint| hints.contains(hint));
-            let is_met = |lot: &LotKey| is_hinted(Some(lot)) && may_cover(&scopes, lot.as_str());
+            let max_len = if signs.has_batch { usize::MAX } else { 0 };
             let candidates = self.by_signs.get(&signs).into_iter().flatten();
-            for candidate in candidates.filter(|it| stated.may_mean(&it.profile, signs.has_batch)) {
+            for candidate in candidates.filter(|it| stated.may_mean(&it.profile, max_len)) {
+                let fits =
+                    |(hint, len): &(String, usize)| hints.contains(hint) && stated.may_mean(&candidate.profile, *len);
+                let is_hinted = |lot: Option<&LotKey>| signs.hints(lot).iter().any(fits);
+                let is_met = |lot: &LotKey| is_hinted(Some(lot)) && may_cover(&scopes, lot.as_str());
                 if is_hinted(None) || candidate.lots(index)?.iter().any(is_met) {
                     found.insert(candidate.product.clone());
                 }

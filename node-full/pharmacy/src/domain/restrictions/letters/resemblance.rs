@@ -31,6 +31,14 @@ pub(super) fn may_be_same_maker(one: &str, other: &str) -> bool {
         || maker_key(one) == maker_key(other)
         || has_key_of(one, other)
         || has_key_of(other, one)
+        || is_abbreviation(one, other)
+        || is_abbreviation(other, one)
+}
+
+/// Returns true if a Chinese name has some of another's characters in their order, as 东药 has of 东北制药.
+fn is_abbreviation(short: &str, long: &str) -> bool {
+    let mut rest = long.chars();
+    !short.is_ascii() && short.chars().all(|wanted| rest.any(|found| found == wanted))
 }
 
 /// Returns the part of a maker's name that survives shortening: six letters, or two Chinese characters after the place.

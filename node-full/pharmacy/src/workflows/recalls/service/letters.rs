@@ -70,8 +70,7 @@ pub fn preview(
     let mut lines = Vec::new();
     for (item, reading::ReadLine { line, questions, remarks, stated_count }) in read.into_iter().enumerate() {
         orders::require_authority(&survey.finder, &letter, &line).map_err(|problem| problem.extra("item", item))?;
-        // The same goods may be in stock under a brand that shares nothing with the letter's name.
-        let matches = survey.matches_offering(&line, survey.finder.with_batches(&line)?)?;
+        let matches = survey.matches(&line)?;
         lines.push(LetterLinePreview { matches, line, questions, remarks, stated_count });
     }
     let is_settled =
@@ -182,15 +181,10 @@ impl Survey<'_> {
     }
 
     fn matches(&self, line: &LetterLine) -> Result<LineMatches, Problem> {
-        self.matches_offering(line, BTreeSet::new())
-    }
-
-    fn matches_offering(&self, line: &LetterLine, offered: BTreeSet<ProductCode>) -> Result<LineMatches, Problem> {
         let MedicineFinder { index, member, .. } = self.finder;
         let matcher = Matcher::new(index, member);
         let selection = Selection::of_line(&self.finder, line)?;
-        let mut matches =
-            LineMatches { medicines: self.medicines(line, &selection, offered)?, ..LineMatches::default() };
+        let mut matches = LineMatches { medicines: self.medicines(line, &selection)?, ..LineMatches::default() };
         let mut known = BTreeSet::new();
         for product in selection.products() {
             let amounts = self.book.amounts(Some(product))?;
@@ -224,23 +218,17 @@ impl Survey<'_> {
         Ok(matches)
     }
 
-    fn medicines(
-        &self,
-        line: &LetterLine,
-        selection: &Selection<'_>,
-        further: BTreeSet<ProductCode>,
-    ) -> Result<Vec<MatchedMedicine>, Problem> {
-        let resembling = &self.finder.unidentified(line)? - &selection.possible;
+    fn medicines(&self, line: &LetterLine, selection: &Selection<'_>) -> Result<Vec<MatchedMedicine>, Problem> {
         let mut offered = self.finder.with_keys(&selection.keys)?;
         if offered.is_empty() {
             offered = &self.finder.with_batches(line)? | &self.finder.with_keys(&self.finder.near_names(line)?)?;
-            offered.extend(resembling.iter().cloned());
+            offered.extend(selection.unidentified.iter().cloned());
         }
         let mut unidentified = BTreeSet::new();
-        for product in resembling {
+        for product in selection.unidentified.iter().cloned() {
             unidentified.extend(has_had(&self.finder.index, self.finder.member, &product, None)?.then_some(product));
         }
-        let offered = unidentified.iter().cloned().chain(offered).chain(further);
+        let offered = unidentified.iter().cloned().chain(offered);
         let groups = [
             (MedicineRelation::Named, selection.named.clone()),
             (MedicineRelation::Possible, selection.possible.clone()),

@@ -65,6 +65,8 @@ struct Candidates<'a> {
     /// Each patient's records to examine, with the positions of the selections that may include them.
     by_patient: BTreeMap<ResourceId, BTreeMap<ResourceId, Vec<usize>>>,
     uncoded: UncodedRecords<'a>,
+    /// The records of unidentified products, with their names.
+    unidentified: BTreeMap<ResourceId, String>,
 }
 
 /// Lists the patients of a letter. Each read is in the patient's access log.
@@ -128,7 +130,8 @@ impl RecipientSearch<'_> {
                 .filter_map(|found| found.dose.pack)
                 .for_each(|pack| *recorded.entry(pack).or_default() += 1);
         }
-        let unidentified = candidates.uncoded.unidentified(self.selections, &listed)?;
+        let unidentified =
+            candidates.uncoded.unidentified(self.selections, candidates.unidentified.clone(), &listed)?;
         totals.unidentified = unidentified.iter().map(|medicine| medicine.records).sum();
         totals.without_patient = self.without_patient(&recorded)?;
         Ok((totals, unidentified))
@@ -185,22 +188,35 @@ impl RecipientSearch<'_> {
                 mapped.entry(product).or_default().push(code_key(&mapping.code));
             }
         }
+        let code_keys = |product| -> Result<_, Problem> {
+            let mut keys = BTreeSet::new();
+            for code in index.aliases(product)?.iter().chain([product]) {
+                keys.extend(printed_codes(code).map(|text| code_key(&text)));
+                keys.extend(mapped.get(code).into_iter().flatten().cloned());
+            }
+            Ok(keys)
+        };
         let mut candidates = Candidates {
             by_patient: BTreeMap::new(),
+            unidentified: BTreeMap::new(),
             uncoded: UncodedRecords::read(self.records, self.finder, &mappings)?,
         };
         for (position, selection) in self.selections.iter().enumerate() {
+            for product in &selection.unidentified {
+                let Some(profile) = self.finder.profile(&[product.clone()].into(), None, "")? else { continue };
+                let mut keys = code_keys(product)?;
+                keys.extend(candidates.uncoded.keys_for(&self.finder.name_keys(&[product.clone()].into())?));
+                let found = candidates.uncoded.in_scope(&keys, &[selection])?;
+                candidates.unidentified.extend(found.into_iter().map(|record| (record, profile.name.clone())));
+            }
             let mut keys = selection.keys.clone();
-            keys.extend(candidates.uncoded.keys_for(selection));
+            keys.extend(candidates.uncoded.keys_for(&selection.keys));
             let named =
                 |scope: &RecallScope| if let RecallScope::Lot(lot) = scope { Some(lot.as_str().into()) } else { None };
             let mut lots: BTreeSet<String> = selection.scopes.iter().filter_map(named).collect();
             let is_wide = lots.len() < selection.scopes.len();
             for product in selection.products() {
-                for code in index.aliases(product)?.iter().chain([product]) {
-                    keys.extend(printed_codes(code).map(|text| code_key(&text)));
-                    keys.extend(mapped.get(code).into_iter().flatten().cloned());
-                }
+                keys.extend(code_keys(product)?);
                 if is_wide {
                     let covered = Matcher::new(*index, *member).covered_lots(product, &selection.scopes)?;
                     lots.extend(covered.iter().map(|lot| lot.as_str().into()));

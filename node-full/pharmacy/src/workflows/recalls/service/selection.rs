@@ -37,6 +37,8 @@ pub(crate) struct Selection<'a> {
     pub(super) named: BTreeSet<ProductCode>,
     /// The codes that may be the same medicine.
     pub(super) possible: BTreeSet<ProductCode>,
+    /// The other codes that nobody has told from it.
+    pub(super) unidentified: BTreeSet<ProductCode>,
     /// The keys of its names, for records without a known code.
     pub(super) keys: BTreeSet<String>,
     /// The name to ask staff about, if records cannot be compared with it.
@@ -84,6 +86,7 @@ impl Selection<'_> {
             name,
             kinds,
             line: HintedLine::new(line),
+            unidentified: &finder.unidentified(line)? - &(&possible | &named),
             possible: &possible - &named,
             named,
             keys,
@@ -114,6 +117,7 @@ impl Selection<'_> {
             for (entry, is_named) in matcher.lines(&goods)? {
                 if is_named && matches!(matcher.best(&goods, &entry.line.scopes())?, Some((Coverage::Covered, _))) {
                     selection.possible.extend(&finder.possible(&entry.line)? - &selection.named);
+                    selection.unidentified.extend(finder.unidentified(&entry.line)?);
                 }
             }
         }

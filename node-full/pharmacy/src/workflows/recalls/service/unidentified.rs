@@ -68,33 +68,52 @@ impl<'a> UncodedRecords<'a> {
         Ok(Self { records, member: *member, groups })
     }
 
-    /// Returns the search keys of the records that have a selection's name, themselves or by a synonym.
-    pub(super) fn keys_for(&self, selection: &Selection<'_>) -> impl Iterator<Item = String> {
-        self.groups.iter().filter(|group| group.has_name_of(selection)).map(|group| group.key.clone())
+    /// Returns the search keys of the records that have one of these names, themselves or by a synonym.
+    pub(super) fn keys_for(&self, names: &BTreeSet<String>) -> impl Iterator<Item = String> {
+        self.groups.iter().filter(|group| group.has_name_in(names)).map(|group| group.key.clone())
     }
 
     /// Counts the records outside `listed` that may be of the selected goods for all that the node knows, by name.
+    /// `open` has those of unidentified products.
     pub(super) fn unidentified(
         &self,
         selections: &[Selection<'_>],
+        mut open: BTreeMap<ResourceId, String>,
         listed: &HashSet<ResourceId>,
     ) -> Result<Vec<UnidentifiedMedicine>, Problem> {
-        let mut by_name = BTreeMap::new();
         for group in &self.groups {
             let (names, selections): (Vec<_>, Vec<_>) =
                 selections.iter().filter_map(|selection| Some((group.open_name(selection)?, selection))).unzip();
             let Some(&name) = names.first() else { continue };
-            let is_wanted = |lot: &str| selections.iter().any(|selection| selection.may_cover(lot));
-            let keys = BTreeSet::from([group.key.clone()]);
-            let found = self.records.find_given(self.member, (&keys, &BTreeSet::new()), &is_wanted)?;
-            for record in found.into_values().flatten().filter(|record| !listed.contains(record)) {
-                if self.is_given_in_time(record, &selections)? {
-                    let first = || UnidentifiedMedicine { name: name.into(), records: 0 };
-                    by_name.entry(medicine_keys::label(name)).or_insert_with(first).records += 1;
-                }
+            for record in self.in_scope(&[group.key.clone()].into(), &selections)? {
+                open.entry(record).or_insert_with(|| name.into());
             }
         }
+        let mut names: Vec<_> = open.into_iter().filter(|it| !listed.contains(&it.0)).map(|it| it.1).collect();
+        // The shortest spelling stands for those with amounts.
+        names.sort_by_key(String::len);
+        let mut by_name = BTreeMap::new();
+        for name in names {
+            by_name.entry(medicine_keys::label(&name)).or_insert(UnidentifiedMedicine { name, records: 0 }).records +=
+                1;
+        }
         Ok(by_name.into_values().collect())
+    }
+
+    /// Lists the records with one of the search keys whose batch and time do not rule them out.
+    pub(super) fn in_scope(
+        &self,
+        keys: &BTreeSet<String>,
+        selections: &[&Selection<'_>],
+    ) -> Result<Vec<ResourceId>, Problem> {
+        let is_wanted = |lot: &str| selections.iter().any(|selection| selection.may_cover(lot));
+        let mut found = Vec::new();
+        for record in
+            self.records.find_given(self.member, (keys, &BTreeSet::new()), &is_wanted)?.into_values().flatten()
+        {
+            found.extend(self.is_given_in_time(record, selections)?.then_some(record));
+        }
+        Ok(found)
     }
 
     fn is_given_in_time(&self, record: ResourceId, selections: &[&Selection<'_>]) -> Result<bool, Problem> {
@@ -107,15 +126,15 @@ impl<'a> UncodedRecords<'a> {
 }
 
 impl UncodedGroup {
-    fn has_name_of(&self, selection: &Selection<'_>) -> bool {
-        self.name_keys.iter().any(|key| selection.keys.contains(key))
+    fn has_name_in(&self, names: &BTreeSet<String>) -> bool {
+        self.name_keys.iter().any(|key| names.contains(key))
     }
 
     /// Returns the name that staff must identify before the records can be compared with a selection: theirs or its own.
     fn open_name<'a>(&'a self, selection: &'a Selection<'_>) -> Option<&'a str> {
         let (own, selected) = self.kinds.beside(selection.kinds);
         let NameKinds([selected_chinese, _]) = selection.kinds;
-        if self.has_name_of(selection) {
+        if self.has_name_in(&selection.keys) {
             None
         } else if own == NameKind::Generic && selected != NameKind::Brand {
             let mut names = self.name_keys.iter().filter(|key| key.starts_with(medicine_keys::NAME));
