@@ -76,6 +76,9 @@ impl Genesis {
             (paths.parameters(), Leaf::Parameters(self.parameters.clone())),
             (paths.rules(), Leaf::Rules(self.rules_version)),
         ];
+        if self.rules_version >= leaf::SafetyDirectory::RULES_VERSION {
+            leaves.push((paths.safety_directory(), Leaf::SafetyDirectory(leaf::SafetyDirectory::new(None))));
+        }
         for first in &self.members {
             let newest_key = KeyNumber(1);
             let member = leaf::Member { state: 1, roles: first.roles, newest_key, info_hash: first.info_hash };

@@ -44,6 +44,7 @@ pub mod proof;
 #[cfg(feature = "prove")]
 pub mod prove;
 mod recalls;
+pub mod safety;
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
 mod sample;

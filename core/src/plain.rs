@@ -36,6 +36,7 @@ use crate::{
     identity::{ProductCode, ascii},
     leaf::{MemberState, StateCode},
     recalls::RecallMemory,
+    safety::NoticeMemory,
     scan,
     succession::RivalSuccessions,
     text, verdict,
@@ -316,26 +317,32 @@ pub struct Reading {
 
 /// A light client whose methods take plain bytes, text and numbers.
 #[derive(Clone, Debug)]
-pub struct Client(client::Client, RecallMemory);
+pub struct Client(client::Client, RecallMemory, NoticeMemory);
 
 impl Client {
     /// Creates a client that trusts only the anchor.
     pub fn new(anchor: &[u8]) -> Result<Self, Problem> {
-        Ok(Self(client::Client::new(anchor::Anchor::from_bytes(anchor)?), RecallMemory::default()))
+        Ok(Self(
+            client::Client::new(anchor::Anchor::from_bytes(anchor)?),
+            RecallMemory::default(),
+            NoticeMemory::default(),
+        ))
     }
 
     /// Restores the saved state if it belongs to the anchor. Verified recalls also outlast a new anchor of their chain.
     pub fn resume(anchor: &[u8], memory: &[u8]) -> Result<Self, Problem> {
         let anchor = anchor::Anchor::from_bytes(anchor)?;
+        let (notices, memory) = NoticeMemory::split(memory)?;
         let (recalls, memory) = RecallMemory::split(memory)?;
         let saved = client::Client::from_bytes(memory)?;
-        let recalls = if saved.anchor().chain_id() == anchor.chain_id() { recalls } else { RecallMemory::default() };
-        Ok(Self(saved.under(anchor), recalls))
+        let is_same_chain = saved.anchor().chain_id() == anchor.chain_id();
+        let (recalls, notices) = if is_same_chain { (recalls, notices) } else { Default::default() };
+        Ok(Self(saved.under(anchor), recalls, notices))
     }
 
     /// Returns the serialized client state. Save it before showing a result.
     pub fn memory(&self) -> Vec<u8> {
-        self.1.join(self.0.to_bytes())
+        self.2.join(self.1.join(self.0.to_bytes()))
     }
 
     pub(crate) const fn recalls(&self) -> &RecallMemory {

@@ -7,7 +7,7 @@ use crate::{
     answers,
     honest::HonestChainFixture,
     rng::Rng,
-    seeded,
+    safety, seeded,
     stock::{gtin, pack_scan, unit_scan},
 };
 use medproof_core::{
@@ -63,6 +63,7 @@ pub const TARGETS: &[(&str, FuzzTargetKind)] = &[
     ("advance", FuzzTargetKind::Custom(|update| HONEST.check_update(update), || vec![HONEST.update.to_bytes()])),
     ("verify", FuzzTargetKind::Custom(check_verify, proof_seeds)),
     ("plain", FuzzTargetKind::Custom(check_plain, plain_seeds)),
+    ("safety", FuzzTargetKind::Custom(safety::check_parts, safety::seed_parts)),
     ("answer", FuzzTargetKind::Custom(answers::fuzz::check, answers::fuzz::seeds)),
 ];
 

@@ -142,7 +142,7 @@ impl Ledger {
         self.tree.insert(path, value).expect("values are short");
     }
 
-    /// Removes a leaf, which no honest chain does.
+    /// Removes a leaf.
     pub fn remove(&mut self, path: &Path) {
         self.values.remove(path);
         self.tree.remove(path);

@@ -13,6 +13,7 @@ pub mod liar;
 pub mod naive;
 pub mod report;
 pub mod rng;
+pub mod safety;
 pub mod scanner_faults;
 pub mod scans;
 pub mod seeded;

@@ -2,6 +2,7 @@
 
 mod answer;
 mod answer_batches;
+mod answer_listed;
 mod api;
 mod client_absence;
 mod client_basic;
@@ -16,6 +17,7 @@ mod client_many;
 mod client_memory;
 mod client_required;
 mod client_required_qr;
+mod client_safety;
 mod client_single_reading;
 mod client_support;
 mod client_upgrade;

@@ -2,8 +2,8 @@
 
 use medproof_core::{
     anchor, answer, bucket, bundle, certificate, client, coverage, custody, disclosure, encoding, event, facts, fork,
-    genesis, handover, hash, header, identity, info, keys, leaf, leaflet, log, notice, plain, proof, prove, scan,
-    state, succession, validators, verdict,
+    genesis, handover, hash, header, identity, info, keys, leaf, leaflet, log, notice, plain, proof, prove, safety,
+    scan, state, succession, validators, verdict,
 };
 use std::{
     collections::BTreeSet,
@@ -140,6 +140,21 @@ fn every_public_type_has_its_name() {
     values::<certificate::VoteKind>();
     values::<hash::DomainTag>();
     values::<verdict::ProofOrigin>();
+}
+
+#[test]
+fn every_type_of_the_safety_list_has_its_name() {
+    values::<leaf::SafetyDirectory>();
+    values::<leaf::SafetyEntry>();
+    values::<leaf::SafetyKey>();
+    values::<leaf::SafetyMeasure>();
+    values::<leaf::SafetyScope>();
+    values::<leaf::SafetySlice>();
+    values::<leaf::SafetyStatus>();
+    values::<safety::SafetyCheck<'static>>();
+    values::<safety::SafetyGap>();
+    values::<safety::SafetyList>();
+    values::<safety::SafetyProof>();
 }
 
 #[test]

@@ -123,8 +123,8 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
     (
         "answer.",
         &[
-            "age", "cause", "count", "day", "found", "lot", "lots", "medicine", "pack", "problems", "sold", "value",
-            "why",
+            "age", "cause", "count", "day", "first", "found", "last", "lot", "lots", "medicine", "pack", "problems",
+            "sold", "value", "why",
         ],
     ),
     ("approval.", &["cause", "found", "key", "known", "missing", "path"]),

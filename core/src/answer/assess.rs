@@ -31,7 +31,7 @@ pub fn assess(
 pub(super) fn render(situation: &Situation<'_>, decision: &Decision, catalogue: &dyn Catalogue) -> Assessment {
     let facts = situation.facts;
     let outcome = situation.outcome(situation.purpose());
-    let other_batches = facts.recalls.iter().filter(|recall| !situation.is_covered_by(recall));
+    let other_batches = situation.recalls.iter().filter(|recall| !situation.is_covered_by(recall));
     Assessment {
         tone: decision.tone,
         code: decision.code.clone(),

@@ -1,9 +1,10 @@
 //! The verified facts about one scan, in a form that a device can store.
 
-use super::{Tone, reasons};
+use super::{Tone, listed::ListedFacts, reasons};
 use crate::{
     coverage::LotKey,
     encoding::Reader,
+    leaf::SafetyEntry,
     plain::{self, Problem, Reading, Verdict},
     recalls::KnownRecall,
     stored::{Stored, stored},
@@ -38,6 +39,8 @@ stored! {
         was_reported: bool,
         /// The product's other recalled batches, if only a batch was proved that a hospital can still correct.
         other_lots: Vec<String>,
+        /// The entries of the safety list, on a chain that keeps one.
+        listed: Option<ListedFacts>,
     }
 
     /// The result of verifying one proof.
@@ -95,8 +98,9 @@ pub struct SavedVerdict {
 impl Facts {
     /// Encodes the facts as text.
     pub fn encode(&self) -> String {
-        let mut bytes = TAG.to_vec();
+        let mut bytes = self.tag().to_vec();
         self.store(&mut bytes);
+        bytes.pop_if(|_| self.listed.is_none());
         text::to_fragment(&bytes)
     }
 
@@ -104,11 +108,16 @@ impl Facts {
     ///
     /// Fails with `argument.facts`.
     pub fn decode(encoded: &str) -> Result<Self, Problem> {
-        let bytes = text::from_fragment(encoded).unwrap_or_default();
-        let mut reader = Reader::new(bytes.strip_prefix(TAG).unwrap_or_default());
+        let mut bytes = text::from_fragment(encoded).unwrap_or_default();
+        bytes.extend(bytes.starts_with(FIRST_TAG).then_some(0));
+        let mut reader = Reader::new(bytes.get(TAG.len()..).unwrap_or_default());
         let facts = Self::load(&mut reader);
-        let is_whole = reader.check(()).is_ok() && reader.rest().is_empty();
+        let is_whole = reader.check(()).is_ok() && reader.rest().is_empty() && bytes.starts_with(facts.tag());
         if is_whole { Ok(facts) } else { Err(Problem::new("argument.facts")) }
+    }
+
+    const fn tag(&self) -> &'static [u8] {
+        if self.listed.is_some() { TAG } else { FIRST_TAG }
     }
 
     pub(super) fn unchecked(scan: &str) -> Self {
@@ -122,6 +131,30 @@ impl Facts {
 
     pub(super) fn ledger_lot(&self) -> Option<&str> {
         self.item.as_ref()?.lot.as_deref()
+    }
+
+    /// Returns true if the item is of a batch that its manufacturer has registered.
+    pub(super) fn has_makers_lot(&self) -> bool {
+        self.item
+            .as_ref()
+            .is_some_and(|it| it.lot.is_some() && !it.has(codes::RECORDED) && !it.has(codes::NOT_RECORDED))
+    }
+
+    /// Returns the recalls from the leaves of lots and from the safety list.
+    pub(super) fn all_recalls(&self) -> Vec<KnownRecall> {
+        let mut recalls = self.recalls.clone();
+        if let Some(listed) = &self.listed {
+            listed.add_recalls(self.reading().as_ref().and_then(|reading| self.lot(reading)), &mut recalls);
+        }
+        recalls
+    }
+
+    pub(super) fn possible_notices(&self) -> impl Iterator<Item = &SafetyEntry> {
+        self.listed.iter().flat_map(|listed| &listed.possible).map(|notice| &notice.entry)
+    }
+
+    pub(super) fn has_dismissed_report(&self) -> bool {
+        self.listed.as_ref().is_some_and(ListedFacts::has_dismissed)
     }
 
     /// Returns the item's batch: the register's, or else the printed one.
@@ -234,5 +267,7 @@ fn fold_look_alikes(text: &str) -> Vec<u8> {
     text.bytes().filter(u8::is_ascii_alphanumeric).map(fold).collect()
 }
 
-const TAG: &[u8] = b"MPF1";
+const TAG: &[u8] = b"MPF2";
+/// The tag of the first version, which ends before the flag of `listed`.
+const FIRST_TAG: &[u8] = b"MPF1";
 const MAX_REASONS: usize = 64;

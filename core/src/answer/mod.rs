@@ -34,6 +34,7 @@ mod check;
 mod date;
 mod decision;
 mod facts;
+mod listed;
 mod message;
 mod overview;
 mod reasons;

@@ -12,8 +12,14 @@ pub(super) const POSSIBLE_RECALL: &str = "answer.hospital-possible-recall";
 /// The reason for a pack that the dispensing hospital has marked under its recall notice.
 pub(super) const PACK_RECALL: &str = "state.recalled-pack";
 
+/// The reason for a pack whose serial an order in the safety list names.
+pub(super) const SERIAL_RECALL: &str = "answer.serial-recall";
+
 /// The reason for a pack whose batch is no longer reported. The hospital's mark on the pack can outlast its report.
 pub(super) const REPORT_ENDED: &str = "answer.report-ended";
+
+/// The reason for an item whose report a regulator has dismissed in the safety list.
+pub(super) const REPORT_DISMISSED: &str = "answer.report-dismissed";
 
 /// The failure of a check that needs the product's recalled batches, and got them from no node.
 pub(super) const BATCHES_UNCHECKED: &str = "answer.batches.unchecked";
@@ -97,7 +103,7 @@ pub(super) fn recall_cause(code: &str) -> Option<u8> {
 }
 
 pub(super) fn recall_kind(code: &str) -> Option<RecallKind> {
-    if is_state(code, "recalled") || code == HOSPITAL_RECALL {
+    if is_state(code, "recalled") || [HOSPITAL_RECALL, SERIAL_RECALL].contains(&code) {
         Some(RecallKind::Recalled)
     } else if is_state(code, "withdrawn") {
         Some(RecallKind::Withdrawn)
@@ -111,7 +117,8 @@ pub(super) fn forbids_use(code: &str) -> bool {
     Tone::of_reason(code) == Tone::Bad && recall_cause(code).is_none()
 }
 
-const WARNINGS: [&str; 8] = [
+const WARNINGS: [&str; 9] = [
+    REPORT_DISMISSED,
     REPORT_ENDED,
     codes::LOT_ONLY,
     codes::PRODUCT_ONLY,

@@ -21,6 +21,7 @@ pub(super) struct Situation<'a> {
     pub(super) facts: &'a Facts,
     pub(super) replies: &'a Replies,
     pub(super) reading: Option<Reading>,
+    pub(super) recalls: Vec<KnownRecall>,
     pub(super) now_ms: u64,
     pub(super) hospital_expiry_day: Option<u32>,
     hospital_day: Option<u32>,
@@ -45,6 +46,7 @@ impl<'a> Situation<'a> {
             hospital_day: parse(hospital.and_then(|record| record.dispensed_date.as_ref()))?,
             confirmed_day: parse(replies.confirmed_date.as_ref())?,
             reading: facts.reading(),
+            recalls: facts.all_recalls(),
             facts,
             replies,
             now_ms,
@@ -127,13 +129,20 @@ impl<'a> Situation<'a> {
         if let Some(batch) = &self.facts.batch {
             outcome.update_batch(batch);
         }
-        for recall in self.facts.recalls.iter().filter(|recall| self.is_covered_by(recall)) {
+        for recall in self.recalls.iter().filter(|recall| self.is_covered_by(recall)) {
             outcome.add_recall(&recall.code, recall.reason);
         }
         match self.replies.hospital.as_ref().and_then(|record| record.recall_reason) {
             Some(super::HospitalRecord::POSSIBLE_RECALL) => outcome.add(reasons::POSSIBLE_RECALL),
             Some(reason) => outcome.add_recall(HOSPITAL_RECALL, reason),
             None => {}
+        }
+        // Only a pack's own leaf shows whether the hospital that reported it still marks it.
+        let has_own_leaf = self.is_level("pack")
+            && self.source() == ProofSource::Node
+            && self.facts.item.as_ref().is_some_and(|it| it.is_registered);
+        if self.facts.has_dismissed_report() && !has_own_leaf {
+            outcome.add(reasons::REPORT_DISMISSED);
         }
         if self.facts.was_reported && outcome.find(&|code| reasons::recall_kind(code).is_some()).is_none() {
             outcome.add(reasons::REPORT_ENDED);

@@ -20,6 +20,7 @@ mod memory;
 mod notice;
 mod ranges;
 mod recovery;
+mod safety;
 mod seller;
 mod settle;
 mod trust;

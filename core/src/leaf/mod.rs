@@ -15,6 +15,8 @@ pub mod path;
 mod record;
 mod recorded;
 mod reported;
+mod safety;
+mod safety_key;
 mod state_code;
 mod unit;
 
@@ -29,6 +31,8 @@ pub use path::{LeafFamily, LeafPathBuilder, LotRef};
 pub use record::PatientRecordLeaf;
 pub use recorded::RecordedProduct;
 pub use reported::ReportedLot;
+pub use safety::{SafetyDirectory, SafetyEntry, SafetySlice, SafetyStatus};
+pub use safety_key::{SafetyKey, SafetyMeasure, SafetyScope};
 pub use state_code::{State, StateCode};
 pub use unit::{
     ExcursionInterval, LogisticUnitLeaf, MAX_INTERVALS, MAX_UNIT_DEPTH, PackLocation, ParentUnitId,
@@ -115,6 +119,12 @@ pub enum Leaf {
     ReportedLot(ReportedLot),
     /// Bytes that only the rules and members' nodes read, such as the list of members that reported a recall.
     RuleData(Vec<u8>),
+    /// A notice in the safety list.
+    SafetyEntry(SafetyEntry),
+    /// An alias and its canonical code, in the safety list.
+    SafetyAlias(ProductCode, ProductCode),
+    /// The summary of the safety list.
+    SafetyDirectory(SafetyDirectory),
 }
 
 /// An error in decoding a leaf.
@@ -177,6 +187,9 @@ impl Leaf {
             Self::ContractValue(text) => put_bytes16(&mut out, text.as_bytes()),
             Self::ContractData(data) | Self::RuleData(data) => put_bytes16(&mut out, data),
             Self::ReportedLot(lot) => lot.put(&mut out),
+            Self::SafetyEntry(entry) => entry.put(&mut out),
+            Self::SafetyAlias(alias, canonical) => [alias, canonical].iter().for_each(|code| code.put(&mut out)),
+            Self::SafetyDirectory(directory) => directory.put(&mut out),
         }
         out
     }
@@ -210,6 +223,9 @@ impl Leaf {
             Self::LeafletFile(_) => 25,
             Self::ReportedLot(_) => 26,
             Self::RuleData(_) => 27,
+            Self::SafetyEntry(_) => 28,
+            Self::SafetyAlias(..) => 29,
+            Self::SafetyDirectory(_) => 30,
         }
     }
 
@@ -246,6 +262,9 @@ impl Leaf {
             25 => Self::LeafletFile(reader.bit()),
             26 => Self::ReportedLot(ReportedLot::read(reader)),
             27 => Self::RuleData(reader.vector(2, 0, 1_020).to_vec()),
+            28 => Self::SafetyEntry(SafetyEntry::read(reader)),
+            29 => Self::SafetyAlias(ProductCode::read(reader), ProductCode::read(reader)),
+            30 => Self::SafetyDirectory(SafetyDirectory::read(reader)),
             _ => return None,
         })
     }
@@ -265,7 +284,7 @@ mod tests {
             assert_eq!(Leaf::from_value(&[version]), Err(LeafError::Newer));
             assert_eq!(Leaf::from_value(&[version, 15, 1]), Err(LeafError::Newer));
         }
-        for leaf_type in (0..=255).filter(|number| !(1..=27).contains(number)) {
+        for leaf_type in (0..=255).filter(|number| !(1..=30).contains(number)) {
             assert_eq!(Leaf::from_value(&[LEAF_VERSION, leaf_type, 1, 2, 3]), Err(LeafError::Newer));
         }
     }

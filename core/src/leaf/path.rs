@@ -25,16 +25,21 @@
 //! | 3 records | 0 record | record id 32 | record id 32 |
 //! | 4 chain | 0 validators, 1 parameters, 2 rules | empty | empty |
 //! | | 3 counter | member u32 | member u32 ‖ key number u16 ‖ lane u16 |
+//! | | 4 directory of the safety list | empty | empty |
+//! | | 5 supporters of an entry | product code | key |
+//! | | 6 quota of reports | member u32 | member u32 |
 //! | 5 contracts | 0 frozen flag of code | code hash 32 | code hash 32 |
 //! | | 1 contract | contract u32 | contract u32 |
 //! | | 2 public value | contract u32 | contract u32 ‖ key |
 //! | | 3 data | set by the rules | set by the rules |
 //! | 6 leaflets | 0 list | product code | product code |
 //! | | 1 file | file hash 32 | file hash 32 |
+//! | 7 safety list | 0 entry | product code | key |
+//! | | 1 alias | product code | product code |
 //!
 //! A product or pack code has only one path. It therefore cannot be both a canonical code and an alias.
 
-use super::{ContractId, ParentUnitId};
+use super::{ContractId, ParentUnitId, SafetyKey, SafetySlice};
 #[doc(hidden)]
 pub use crate::compat::in_leaf_path::*;
 use crate::{
@@ -65,6 +70,8 @@ pub enum LeafFamily {
     Contracts = 5,
     /// Leaflets.
     Leaflets = 6,
+    /// The safety list, all of which is public.
+    Safety = 7,
 }
 
 /// The value of a path's `kind` field for a product or product alias.
@@ -267,6 +274,38 @@ impl<'a> LeafPathBuilder<'a> {
     /// Returns the path of the marker for a leaflet's file with this hash.
     pub fn leaflet_file(&self, file: &Digest) -> Path {
         self.path(LeafFamily::Leaflets, 1, &file.0, &file.0)
+    }
+
+    /// Returns the path of an entry of the safety list.
+    pub fn safety_entry(&self, key: &SafetyKey) -> Path {
+        self.path(LeafFamily::Safety, 0, &key.product.to_wire(), &key.to_wire())
+    }
+
+    /// Returns the path of an alias in the safety list.
+    pub fn safety_alias(&self, alias: &ProductCode) -> Path {
+        let identity = alias.to_wire();
+        self.path(LeafFamily::Safety, 1, &identity, &identity)
+    }
+
+    /// Returns the slice of the safety list that has everything about a product code.
+    pub fn safety_slice(&self, product: &ProductCode) -> SafetySlice {
+        SafetySlice::of(&self.safety_alias(product))
+    }
+
+    /// Returns the path of the safety list's directory.
+    pub fn safety_directory(&self) -> Path {
+        self.path(LeafFamily::Chain, 4, &[], &[])
+    }
+
+    /// Returns the path of the members that support an entry of the safety list.
+    pub fn safety_supporters(&self, key: &SafetyKey) -> Path {
+        self.path(LeafFamily::Chain, 5, &key.product.to_wire(), &key.to_wire())
+    }
+
+    /// Returns the path of the number of reports that a member has recently added to the safety list.
+    pub fn safety_quota(&self, member: MemberId) -> Path {
+        let identity = member.0.to_be_bytes();
+        self.path(LeafFamily::Chain, 6, &identity, &identity)
     }
 
     fn path(&self, family: LeafFamily, kind: u8, owner: &[u8], identity: &[u8]) -> Path {

@@ -14,6 +14,7 @@ mod leaflet;
 mod lots;
 mod purposes;
 mod question;
+mod safety;
 mod scan_lookup;
 mod subject;
 

@@ -121,7 +121,7 @@ impl StateProof {
     }
 
     /// Returns the encoded bitmap and siblings.
-    pub(super) fn siblings_bytes(&self) -> &[u8] {
+    pub(crate) fn siblings_bytes(&self) -> &[u8] {
         self.from(self.bitmap_at)
     }
 

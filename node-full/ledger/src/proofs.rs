@@ -14,9 +14,10 @@ use medproof_core::{
     handover::{MAX_HAND_OVERS, ValidatorSetChange},
     header::{Header, Height},
     identity::ProductCode,
-    leaf::LeafPathBuilder,
+    leaf::{LeafPathBuilder, SafetySlice},
     log::TreeSize,
     proof::{LookupKey, MAX_KEYS, Proof},
+    safety::{SafetyProof, prove_slices},
     scan::{ParseMode, Scan, parse},
     state::{BucketProof, Path, Prefix},
 };
@@ -103,6 +104,15 @@ pub fn bucket(view: &StoreView, product: &ProductCode, prefix: Prefix, known_hei
     })
 }
 
+/// Proves the directory of the safety list, and as many of the `slices` as fit one response.
+pub fn safety_list(view: &StoreView, slices: &[SafetySlice], known_height: Option<Height>) -> Result<SafetyProof> {
+    let (header, certificate) = newest(view)?;
+    let directory = view.prove(&[LeafPathBuilder::new(chain_id(view)).safety_directory()])?;
+    let parts = prove_slices(slices, MAX_SAFETY_LEAVES, |prefix| view.prove_bucket(prefix, &[]))?;
+    let (directory, parts) = directory.zip(parts).ok_or_else(|| NodeError::new(Code::ProofSize))?;
+    Ok(SafetyProof { hand_overs: hand_overs(view, known_height)?, header, certificate, directory, parts })
+}
+
 /// Builds the update that brings a client to the newest header. The client's newest header is at `from` and its log has
 /// `size` entries.
 pub fn update(view: &StoreView, from: Height, size: Option<TreeSize>) -> Result<Update> {
@@ -161,6 +171,9 @@ fn packs_in(bucket: &BucketProof, prefix: &Prefix) -> usize {
 /// Target number of packs in a bucket, which hides the queried pack. A bucket has between half and twice this number.
 /// Each pack adds about 370 bytes.
 const ANONYMITY_SET_SIZE: usize = 64;
+
+/// The number of leaves after which a response starts no further slice.
+const MAX_SAFETY_LEAVES: usize = 4_000;
 
 fn malformed(cause: DecodeError) -> NodeError {
     NodeError::new(Code::ProofSize).with("cause", cause.code())

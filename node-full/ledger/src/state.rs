@@ -15,6 +15,11 @@ impl StateReader for StoreViewAdapter<'_> {
     fn value(&self, path: &Path) -> std::result::Result<Option<Vec<u8>>, ReadError> {
         self.0.leaf(path).map_err(|cause| ReadError::Store(Box::new(cause)))
     }
+
+    fn first_path(&self, from: &Path) -> std::result::Result<Option<Path>, ReadError> {
+        let leaves = self.0.leaves_from(from, 1).map_err(|cause| ReadError::Store(Box::new(cause)))?;
+        Ok(leaves.first().map(|(path, _)| *path))
+    }
 }
 
 /// Returns the newest header. Fails if the chain has no genesis yet.

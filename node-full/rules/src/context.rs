@@ -99,6 +99,9 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         parameters_at -> Parameters(ChainParameters),
         leaflets_at -> Leaflets(Digest),
         leaflet_file_at -> LeafletFile(bool),
+        safety_entry_at -> SafetyEntry(leaf::SafetyEntry),
+        safety_directory_at -> SafetyDirectory(leaf::SafetyDirectory),
+        rule_data_at -> RuleData(Vec<u8>),
         rules_at -> Rules(u32),
         validators_at -> Validators(Digest)
     }

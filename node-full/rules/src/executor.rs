@@ -12,6 +12,7 @@ use crate::{
     },
     overlay::{ReadError, StateOverlay, StateReader},
     refusal::ExecutionError,
+    safety,
     table::LotColumn,
 };
 use medproof_core::{
@@ -63,7 +64,7 @@ pub struct AppliedEvent {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StateChanges {
-    /// New values by path. `None` removes a leaf, which no version of the rules does yet.
+    /// New values by path. `None` removes a leaf.
     pub leaves: BTreeMap<Path, Option<Vec<u8>>>,
 }
 
@@ -168,6 +169,7 @@ impl<'s> BlockExecutor<'s> {
         let outcome = run_contracts(&mut context, &body.act, &attachment);
         self.contract_refusal = context.contract_refusal.take();
         outcome?;
+        safety::mirror(&mut context, &body.act)?;
         Ok(AppliedEvent { entry, body, effects: std::mem::take(&mut context.effects) })
     }
 }
@@ -254,6 +256,10 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::PackRecallLift(fields) => reports::mark_packs(context, fields, false),
         Act::Reading(fields) => cold_chain::apply_reading(context, fields),
         Act::RecordCommit(fields) => records::commit(context, body, fields),
+        Act::NoticeSet(fields) => safety::notices::set(context, fields),
+        Act::NoticeEnd(fields) => safety::notices::end(context, fields),
+        Act::ListSweep(fields) => safety::upkeep::sweep(context, fields),
+        Act::ListPrune(fields) => safety::upkeep::prune(context, fields),
         Act::ContractPublish(fields) => contracts::publish(context, body, fields),
         Act::ContractCreate(fields) => contracts::create(context, fields),
         Act::ContractFollow(fields) => contracts::follow(context, fields),

@@ -7,6 +7,7 @@
 //! * [`BlockExecutor`] applies events in sequence on top of a [`StateReader`] and returns the block's [`StateChanges`].
 //! * [`contract`] runs members' contracts through an engine that the caller provides.
 //! * [`effect`] describes the changes for projections, including identifiers that leaves do not store.
+//! * [`safety`] keeps the list of all notices.
 //! * [`table`] has the state tables, [`kind`] the kinds and their permitted senders, and [`nmvs`] the
 //!   mapping of refusals to the European verification system.
 
@@ -31,6 +32,7 @@ mod kinds;
 pub mod nmvs;
 mod overlay;
 mod refusal;
+pub mod safety;
 pub mod table;
 
 #[doc(hidden)]
@@ -46,5 +48,8 @@ pub use kinds::{
 pub use overlay::{ReadError, StateReader};
 pub use refusal::{CODES, ExecutionError, Refusal, RefusedObjectKind, Rule};
 
-/// The newest rules version that this crate implements. New chains start with it.
-pub const RULES_VERSION: u32 = 4;
+/// The newest rules version that this crate implements.
+pub const RULES_VERSION: u32 = 5;
+
+/// The rules version with which new chains start. Later ones are not final.
+pub const DEFAULT_RULES_VERSION: u32 = 4;

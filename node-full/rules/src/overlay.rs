@@ -13,6 +13,11 @@ use std::{
 pub trait StateReader {
     /// Returns the value at `path`, or `None` if there is no leaf.
     fn value(&self, path: &Path) -> Result<Option<Vec<u8>>, ReadError>;
+
+    /// Returns the lowest path with a leaf, starting at `from`. Only the sweep of the safety list needs it.
+    fn first_path(&self, from: &Path) -> Result<Option<Path>, ReadError> {
+        Err(ReadError::Store(format!("it cannot iterate from {}", hex::encode(from.as_bytes())).into()))
+    }
 }
 
 /// An error in reading the state: the store failed or contains data that these rules cannot decode.
@@ -84,8 +89,18 @@ impl<'s> StateOverlay<'s> {
 
     /// Writes the leaf at `path`.
     pub(crate) fn put(&mut self, path: Path, leaf: Leaf) {
-        let before = self.slots.insert(path, CachedLeaf { leaf: Some(leaf), is_changed: true });
+        self.set(path, Some(leaf));
+    }
+
+    /// Writes or removes the leaf at `path`.
+    pub(crate) fn set(&mut self, path: Path, leaf: Option<Leaf>) {
+        let before = self.slots.insert(path, CachedLeaf { leaf, is_changed: true });
         self.overwritten.push((path, before));
+    }
+
+    /// Returns the state before the block.
+    pub(crate) fn base(&self) -> &'s dyn StateReader {
+        self.state
     }
 
     /// Returns the number of leaves the block has read or written.

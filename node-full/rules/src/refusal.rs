@@ -273,6 +273,9 @@ rules! {
     LeafletFile = "rules.leaflet.file",
     LeafletTooMany = "rules.leaflet.too-many",
     LeafletAbsent = "rules.leaflet.absent",
+    SafetyQuota = "rules.safety.quota",
+    SafetyState = "rules.safety.state",
+    SafetyUpkeep = "rules.safety.upkeep",
     ;
     "rules.state.active-pack",
     "rules.state.in-transit-pack",

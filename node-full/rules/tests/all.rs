@@ -20,6 +20,7 @@ mod recorded;
 mod refusals;
 mod reports;
 mod returns;
+mod safety;
 mod spec;
 mod spec_conformance;
 mod state_tables;

@@ -54,7 +54,7 @@ impl TriggeredRefusalCodes {
 #[test]
 fn every_code_is_reached() {
     let mut coverage = TriggeredRefusalCodes::default();
-    let scenarios: [fn(&mut TriggeredRefusalCodes); 22] = [
+    let scenarios: [fn(&mut TriggeredRefusalCodes); 23] = [
         envelope,
         numbers,
         members,
@@ -77,12 +77,30 @@ fn every_code_is_reached() {
         trade_and_records,
         contracts::contracts,
         leaflets::leaflets,
+        safety_list,
     ];
     scenarios.iter().for_each(|scenario| scenario(&mut coverage));
     let missing: Vec<_> = CODES.iter().filter(|code| !coverage.0.contains(*code)).collect();
     // Ignore the `rules.state.*` refusal codes, because the state table tests cover them.
     let missing: Vec<_> = missing.into_iter().filter(|code| !code.starts_with("rules.state.")).collect();
     assert_eq!(missing, Vec::<&&str>::new());
+}
+
+fn safety_list(coverage: &mut TriggeredRefusalCodes) {
+    use crate::safety::{activated, end, prune, reports, set};
+    let mut ledger = activated(TestLedger::stocked(&[]));
+    let report = |numbers| set(reports(numbers), medproof_rules::body::RecallReason::Quality);
+    ledger.apply_ok(HOSPITAL, report(0..1_000));
+    ledger.apply_ok(HOSPITAL, report(1_000..2_000));
+    ledger.pass_days(29);
+    coverage.expect_refusal("rules.safety.quota", ledger.act(HOSPITAL, report(2_000..2_001)));
+    ledger.apply_ok(CLINIC, report(2_000..2_001));
+    ledger.apply_ok(HOSPITAL, report(2_000..2_001));
+    ledger.pass_days(1);
+    ledger.apply_ok(HOSPITAL, report(2_001..2_002));
+    coverage.expect_refusal("rules.safety.upkeep", ledger.act(CLINIC, prune(reports(0..1))));
+    ledger.apply_ok(HOSPITAL, crate::reports::report());
+    coverage.expect_refusal("rules.safety.state", ledger.act(REGULATOR, end(reports(1..2), true)));
 }
 
 /// Builds an event in which the hospital receives pack S1. Lets `change` modify the event's header, then applies the

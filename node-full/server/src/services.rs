@@ -14,7 +14,7 @@ use medproof_pharmacy::{
     automation::{contracts, contracts::service::alerts::ContractAlerts},
     domain::{
         medicines::service::goods_events::GoodsEvents,
-        restrictions::{enforcement, notices, restricted::RestrictedLots},
+        restrictions::{enforcement, notices, restricted::RestrictedLots, safety_list},
         stock::{
             counted as bulk,
             inventory::service::{book, holds::HoldNotes, opened::OpenedPackList},
@@ -217,6 +217,7 @@ impl Services {
         let alerts = HospitalAlerts(&self.node);
         tokio::join!(
             enforcement::run(self.submitter()),
+            safety_list::run(self.submitter()),
             review::run(&self.node, &self.records),
             projection::follow(&self.node, &alerts, Duration::from_secs(1))
         );

@@ -16,6 +16,7 @@ mod prescription_suite;
 mod prescriptions;
 mod public_recalls;
 mod routes;
+mod safety_list;
 mod sales;
 mod temperature;
 

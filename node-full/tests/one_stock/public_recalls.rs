@@ -20,7 +20,7 @@ use serde_json::json;
 use std::sync::Arc;
 
 /// Checks a scan on a new device.
-async fn check(node: &TestNode, scan: &str) -> Assessment {
+pub(super) async fn check(node: &TestNode, scan: &str) -> Assessment {
     let mut client = Client::new(&node.call("GET", "/v1/anchor", None, "").await.body).unwrap();
     let items = vec![CheckItem { scan: scan.into(), ..CheckItem::default() }];
     let mut run = CheckRun::new(items, CheckMode::Exact).unwrap();

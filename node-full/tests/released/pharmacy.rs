@@ -6,7 +6,14 @@ use super::{
     read,
 };
 use crate::testnet::wait_until;
-use medproof_core::identity::Day;
+use medproof_core::{
+    anchor::Anchor,
+    client::Client,
+    coverage::ItemLabel,
+    encoding::Message,
+    identity::{Day, ProductCode},
+    leaf::SafetySlice,
+};
 use medproof_tests::{calendar, suites};
 use serde_json::{Value, json};
 use std::fs;
@@ -78,10 +85,7 @@ fn a_pharmacist_repairs_the_two_codes_and_the_mistaken_import() {
     let findings = api.post("/v1/my/batches", "findings", &batches);
     assert!(findings["findings"].as_array().unwrap().iter().all(|found| found["is_recalled"] == true), "{findings}");
 
-    let request = fixture.file("rules.json");
-    fixture.json(&["parameters", "change", "--rules-version", "4", "--for-approval", &request]);
-    fixture.json(&["approval", "sign", &request, "--yes"]);
-    fixture.json(&["approval", "send", &request]);
+    activate(&fixture, "4");
     let imported = text(&task("owned-by-mistake").expect("a task")["product"]);
     let regulator = ApiClient::with_token(&fixture, &["--member", "1", "--staff", "regulator"]);
     regulator.post("/v1/medicines/consent", "consent", &json!({ "product": imported, "member": 13 }));
@@ -104,6 +108,38 @@ fn the_continuous_backup_brings_the_patient_back() {
     let fixture = ReleaseFixture::recover(release).expect("a backup");
     let _node = fixture.upgrade_and_run();
     assert_eq!(dispensings(&ApiClient::new(&fixture), KILLED_PATIENT), Some(1));
+}
+
+#[test]
+fn a_whole_product_notice_reaches_an_unknown_batch_after_a_kill_between_activation_and_sweep() {
+    let Some(release) = suites::find(WITH_PRESCRIPTIONS) else { return };
+    let fixture = ReleaseFixture::unpack(release);
+    let node = fixture.upgrade_and_run();
+    activate(&fixture, "5");
+    drop(node);
+    fs::remove_file(fixture.data().join("run.json")).unwrap();
+    let node = fixture.run();
+    let api = ApiClient::new(&fixture);
+    let check = |gtin, lot| {
+        let mut client = Client::new(Anchor::from_bytes(&api.get_bytes("/v1/anchor")).unwrap());
+        let list = client.verify_safety_list(&api.get_bytes("/v1/safety?slices=all"), client.newest().time()).unwrap();
+        let check = list.check(&ProductCode::from_gtin14(gtin).unwrap(), &ItemLabel::of_lot(lot), list.as_of().time);
+        let mut entries = SafetySlice::all().flat_map(|slice| list.entries(slice));
+        check.gap.is_none().then(|| (!check.matches.is_empty(), entries.any(|entry| !entry.key.is_report)))
+    };
+    wait_until("the list has the notice and the year's orders", || {
+        check("09504000059101", "UNSEEN") == Some((true, true))
+    });
+    assert_eq!(["m5", "M6"].map(|lot| check("09504000059118", lot)), [Some((true, true)), Some((false, true))]);
+    node.stop();
+    fixture.assert_fsck_clean();
+}
+
+fn activate(fixture: &ReleaseFixture, version: &str) {
+    let request = fixture.file("rules.json");
+    fixture.json(&["parameters", "change", "--rules-version", version, "--for-approval", &request]);
+    fixture.json(&["approval", "sign", &request, "--yes"]);
+    fixture.json(&["approval", "send", &request]);
 }
 
 fn patient(api: &ApiClient, number: &str) -> String {

@@ -99,9 +99,9 @@ impl ThreeNodeFixture {
             .map(|row| row.path)
         {
             match &path[4..] {
-                // Skip node-specific routes and streaming routes. Also skip the bucket route, which reads only the
+                // Skip node-specific routes and streaming routes. Also skip the routes that read only the
                 // state tree and not the index.
-                "anchor" | "node" | "audit" | "events/stream" | "buckets/{bits}/{hex}" => {}
+                "anchor" | "node" | "audit" | "events/stream" | "buckets/{bits}/{hex}" | "safety" => {}
                 "audit/entries" | "ledger/blocks" | "ledger/blocks/{block}" => {}
                 // Only the writer node has the patients and the staff's names.
                 "prescriptions" | "sales" | "sales/export" | "stock/transfers" => {}

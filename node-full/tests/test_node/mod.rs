@@ -91,14 +91,18 @@ impl TestNode {
 
     /// Creates a node whose chain starts with the given rules version.
     pub(crate) async fn with_rules_version(rules_version: u32) -> Self {
+        Self::with_rules_and_clock(rules_version, jiff::Timestamp::now(), Clock::wall()).await
+    }
+
+    pub(crate) async fn with_rules_and_clock(rules_version: u32, genesis: jiff::Timestamp, clock: Clock) -> Self {
         let temp_dir = tempfile::tempdir().expect("a folder");
         let folder = DataFolder::new(temp_dir.path().join("data"));
-        let mut file = genesis_file::GenesisFile::new("Hospital", jiff::Timestamp::now());
+        let mut file = genesis_file::GenesisFile::new("Hospital", genesis);
         file.rules_version = rules_version;
         let (key, _) = node::founding_keys(&folder, ME).expect("keys");
         file.members.push(genesis_file::MemberEntry::new(&key, &Role::ALL, "Hospital"));
         node::init_with(&folder, file).expect("made");
-        let mut this = Self::opened(temp_dir, Clock::wall(), &RateLimits::default());
+        let mut this = Self::opened(temp_dir, clock, &RateLimits::default());
         this.start_consensus().await;
         this.product(GTIN, false).await;
         this

@@ -15,7 +15,7 @@ use medproof_core::{
 };
 
 /// The leaf types of the state tree, ordered by type number starting at 1.
-pub const LEAVES: [WireFormatCase; 25] = [
+pub const LEAVES: [WireFormatCase; 28] = [
     leaf::<1>("leaf-product"),
     leaf::<2>("leaf-product-alias"),
     leaf::<3>("leaf-lot"),
@@ -41,6 +41,9 @@ pub const LEAVES: [WireFormatCase; 25] = [
     leaf::<23>("leaf-contract-data"),
     leaf::<24>("leaf-leaflets"),
     leaf::<25>("leaf-leaflet-file"),
+    leaf::<28>("leaf-safety-entry"),
+    leaf::<29>("leaf-safety-alias"),
+    leaf::<30>("leaf-safety-directory"),
 ];
 
 const fn leaf<const TYPE: u8>(name: &'static str) -> WireFormatCase {
@@ -79,6 +82,9 @@ fn of_type(number: u8, rng: &mut Rng) -> Leaf {
         23 => Leaf::ContractData(rng.list(32, 1_020, |rng| rng.number())),
         24 => Leaf::Leaflets(GenerateFromSeed::seeded(rng)),
         25 => Leaf::LeafletFile(rng.flag()),
+        28 => Leaf::SafetyEntry(GenerateFromSeed::seeded(rng)),
+        29 => Leaf::SafetyAlias(GenerateFromSeed::seeded(rng), GenerateFromSeed::seeded(rng)),
+        30 => Leaf::SafetyDirectory(GenerateFromSeed::seeded(rng)),
         _ => unreachable!("23 types"),
     }
 }

@@ -25,6 +25,7 @@ use medproof_core::{
     log::{LeafIndex, TreeSize},
     notice::RecallNotice,
     proof::{LookupKey, Proof, QrProof},
+    safety::SafetyProof,
     scan::{ParseMode as Reading, parse},
     state::{Prefix, StateProof},
     succession::{RecoveryCommitment, RivalSuccessions, Succession, SuccessionStep},
@@ -34,7 +35,7 @@ use medproof_core::{
 
 /// The top-level message types. Each starts with the magic bytes, the message type, the format version and the
 /// cryptographic suite.
-pub const MESSAGES: [WireFormatCase; 19] = [
+pub const MESSAGES: [WireFormatCase; 20] = [
     WireFormatCase::message::<Genesis>("genesis"),
     HEADER,
     WireFormatCase::message::<Anchor>("anchor"),
@@ -54,6 +55,7 @@ pub const MESSAGES: [WireFormatCase; 19] = [
     WireFormatCase::message::<LeafletProof>("leaflet-proof"),
     WireFormatCase::message::<RecoveryUpdate>("recovery-update"),
     WireFormatCase::message::<RivalSuccessions>("rivals"),
+    WireFormatCase::message::<SafetyProof>("safety-proof"),
 ];
 
 const HEADER: WireFormatCase = WireFormatCase {

@@ -6,6 +6,7 @@ mod leaflets;
 mod leaves;
 mod messages;
 mod parts;
+mod safety;
 
 pub use leaves::LEAVES;
 pub use messages::MESSAGES;

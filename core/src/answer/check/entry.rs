@@ -1,6 +1,6 @@
 //! The state of one item during a check: what was known before, and what the lookups add.
 
-use super::{CheckItem, CheckReport, learn};
+use super::{CheckItem, CheckReport, learn, lists::SafetyLists};
 use crate::{
     answer::{
         Change, CheckMode, Facts, RecallKind, Replies, Tone,
@@ -9,6 +9,7 @@ use crate::{
         situation::Situation,
     },
     coverage::{Coverage, LotKey},
+    leaf::SafetyScope,
     plain::{Attempt, Client, Contents, Inquiry, Reading, parse_scan, scan_codes},
     recalls::{KnownRecall, Measure},
     verdict::{ListedLots, Purpose, codes},
@@ -75,10 +76,8 @@ impl Entry {
     pub(super) fn may_be_of(&self, recalled: &str) -> bool {
         let Some(lot) = self.lot() else { return true };
         let coverage = LotKey::new(recalled).coverage(&LotKey::new(lot));
-        let is_makers =
-            self.facts.ledger_lot().is_some() && !self.has(codes::RECORDED) && !self.has(codes::NOT_RECORDED);
         let is_listed = self.listed.lots.iter().any(|(_, listed)| listed.as_str() == recalled);
-        if !is_makers || is_listed {
+        if !self.facts.has_makers_lot() || is_listed {
             return coverage != Coverage::NotCovered || self.facts.may_name_lot(recalled);
         }
         // A manufacturer that registers two similar numbers means two batches.
@@ -147,9 +146,19 @@ impl Entry {
         }
     }
 
-    pub(super) fn report(&self, client: &Client, header: &CheckReport, now_ms: u64) -> CheckReport {
+    pub(super) fn report(
+        &self,
+        client: &Client,
+        header: &CheckReport,
+        lists: &SafetyLists,
+        now_ms: u64,
+    ) -> CheckReport {
         let mut facts = self.facts.clone();
         facts.recalls = learn::recalls_for(client, self).cloned().collect();
+        let proved_ms = |facts: &Facts| {
+            facts.batch.as_ref().or(facts.item.as_ref()).and_then(|it| Some((it.time_ms?, it.checked_ms)))
+        };
+        facts.listed = lists.facts(client, &facts, proved_ms(&facts) != self.earlier.as_ref().and_then(proved_ms));
         let is_printed = self.reading.as_ref().is_some_and(|reading| reading.lot.is_some());
         let may_be_corrected = facts.batch.is_some() && self.has(codes::RECORDED) && !is_printed;
         let others =
@@ -314,17 +323,21 @@ fn change(earlier: &Facts, facts: &Facts, now_ms: u64) -> Option<Change> {
     let (tone_before, recall_before) = state(earlier)?;
     let (tone, recall) = state(facts)?;
     let is_worse = recall.is_some() && (recall_before.is_none() || recall < recall_before);
-    let is_new = |new: &&KnownRecall| earlier.recalls.iter().all(|old| old.lot != new.lot || old.code != new.code);
-    let has_new =
-        |is_block| facts.recalls.iter().filter(is_new).any(|new| (new.measure() == Measure::Block) == is_block);
-    if is_worse || (recall.is_none() && has_new(false)) {
+    let [old_recalls, recalls] = [earlier, facts].map(Facts::all_recalls);
+    let mut wide = facts.possible_notices().filter(|new| !matches!(new.key.scope, SafetyScope::Lot(_)));
+    let has_new_scope = wide.any(|new| earlier.possible_notices().all(|old| old.key != new.key));
+    let is_new = |new: &&KnownRecall| old_recalls.iter().all(|old| old.lot != new.lot || old.code != new.code);
+    let has_new = |is_block| recalls.iter().filter(is_new).any(|new| (new.measure() == Measure::Block) == is_block);
+    if is_worse || (recall.is_none() && (has_new(false) || has_new_scope)) {
         Some(Change::Recalled)
     } else if tone == Tone::Bad {
         (tone_before != Tone::Bad).then_some(Change::Blocked)
     } else if tone_before != Tone::Bad && has_new(true) {
         Some(Change::Blocked)
     } else {
-        ((tone_before == Tone::Bad || recall_before.is_some()) && recall.is_none() && !facts.was_reported)
+        let is_open = facts.was_reported
+            || facts.listed.as_ref().is_some_and(|it| !it.may_be_lifted(earlier.listed.as_ref(), now_ms));
+        ((tone_before == Tone::Bad || recall_before.is_some()) && recall.is_none() && !is_open)
             .then_some(Change::Lifted)
     }
 }

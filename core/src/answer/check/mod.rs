@@ -4,10 +4,12 @@
 //! newest header ──► verdicts ──► recalled batches ──► liftings after a recovery ──► names and recall orders
 //! ```
 //!
-//! The requests of one stage run side by side. A node that fails to respond is not asked again.
+//! The requests of one stage run side by side, and those for the safety list beside the verdicts.
+//! A node that fails to respond is not asked again.
 
 mod entry;
 mod learn;
+mod lists;
 mod plan;
 
 pub use plan::{MAX_NAMED_LOTS, MAX_PROVED_LOTS};
@@ -17,6 +19,7 @@ use crate::plain::{Attempt, Client, Contents, Finding, Inquiry, Problem, Questio
 use alloc::{string::String, vec::Vec};
 use core::mem;
 use entry::Entry;
+use lists::SafetyLists;
 use plan::{Job, Task};
 
 /// A scan to check, with whatever the device has stored about it.
@@ -66,6 +69,7 @@ pub struct CheckRun {
     /// The jobs with outstanding requests.
     running: Vec<(Job, Vec<Question>)>,
     header: CheckReport,
+    lists: Option<SafetyLists>,
     contents: Vec<Contents>,
 }
 
@@ -93,6 +97,7 @@ impl CheckRun {
             waiting: Vec::new(),
             running: Vec::new(),
             header: CheckReport::default(),
+            lists: None,
             contents: Vec::new(),
         })
     }
@@ -142,7 +147,9 @@ impl CheckRun {
 
     /// Returns one report per item. Call this once the check [is decided](Self::is_decided).
     pub fn reports(&self, client: &Client, now_ms: u64) -> Vec<CheckReport> {
-        self.entries.iter().map(|entry| entry.report(client, &self.header, now_ms)).collect()
+        let none = SafetyLists::default();
+        let lists = self.lists.as_ref().unwrap_or(&none);
+        self.entries.iter().map(|entry| entry.report(client, &self.header, lists, now_ms)).collect()
     }
 
     /// Returns how much of each scanned case or pallet was scanned too, in the mode `Together`.
@@ -176,7 +183,17 @@ impl CheckRun {
             Stage::Liftings => (Stage::Details, plan::details(&self.entries, client)),
             Stage::Details | Stage::Finished => (Stage::Finished, Vec::new()),
         };
+        self.plan_safety_list(client);
         self.waiting.reverse();
+    }
+
+    /// Plans the next lookup of the safety list. Any proof may be the first to show that the chain keeps one.
+    fn plan_safety_list(&mut self, client: &Client) {
+        if client.expects_safety_list() && !self.is_decided() {
+            let scans = self.entries.iter().map(|entry| entry.item.scan.as_str());
+            let inquiry = self.lists.get_or_insert_with(|| SafetyLists::new(scans)).plan(client);
+            self.waiting.extend(inquiry.map(|inquiry| Job::new(Task::SafetyList, inquiry)));
+        }
     }
 
     fn track(&mut self, client: &mut Client, job: Job, questions: Vec<Question>, now_ms: u64) {
@@ -198,6 +215,10 @@ impl CheckRun {
                 }
             }
             Task::AllVerdicts => self.contents = entry::take_verdicts(&mut self.entries, client, inquiry, now_ms),
+            Task::SafetyList => {
+                self.lists.iter_mut().for_each(|lists| lists.take(client, inquiry));
+                self.plan_safety_list(client);
+            }
             Task::Batches(product) => {
                 let lots = learn::from_lots(client, product, inquiry, now_ms);
                 let listed = inquiry.listed_lots(0);

@@ -30,6 +30,7 @@ pub(super) enum Task {
     Header,
     Verdict(usize),
     AllVerdicts,
+    SafetyList,
     Batches(String),
     Lifting(String, Option<String>, Measure),
     Names(String),

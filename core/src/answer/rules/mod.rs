@@ -1,6 +1,7 @@
 //! The rules of an answer, in the order in which they apply.
 
 mod expiry;
+mod listed;
 mod questions;
 mod recalls;
 mod shop;
@@ -17,6 +18,7 @@ pub(super) fn apply(situation: &Situation<'_>) -> Decision {
     let outcome = situation.outcome(situation.purpose());
     let mut decision = questions::ask(situation, &outcome).unwrap_or_else(|| summary::summarize(situation, &outcome));
     recalls::add_batches(situation, &mut decision);
+    listed::add_possible(situation, &mut decision);
     expiry::apply(situation, &outcome, &mut decision);
     recalls::require_list(situation, &outcome, &mut decision);
     add_denial(situation, &mut decision);

@@ -26,7 +26,7 @@ pub(in crate::answer) struct RecallMessages<'a> {
 pub(in crate::answer) fn own_recall<'a>(situation: &'a Situation<'_>, outcome: &Outcome) -> Option<RecallMessages<'a>> {
     let kind = outcome.reasons.iter().filter_map(|code| reasons::recall_kind(code)).min()?;
     let is_same = |code: &str| reasons::recall_kind(code) == Some(kind) && code != reasons::PACK_RECALL;
-    let known = situation.facts.recalls.iter().find(|recall| situation.is_covered_by(recall) && is_same(&recall.code));
+    let known = situation.recalls.iter().find(|recall| situation.is_covered_by(recall) && is_same(&recall.code));
     Some(known.map_or_else(
         || RecallMessages {
             kind: Some(kind),
@@ -80,6 +80,7 @@ pub(super) fn add_batches(situation: &Situation<'_>, decision: &mut Decision) {
 pub(super) fn require_list(situation: &Situation<'_>, outcome: &Outcome, decision: &mut Decision) {
     let facts = situation.facts;
     let is_missing = facts.failure.as_deref() == Some(reasons::BATCHES_UNCHECKED)
+        || facts.listed.as_ref().is_some_and(|listed| listed.is_unchecked)
         || (situation.is_level("product") && decision.tone.is_calm() && !facts.has_batch_list);
     if is_missing && decision.tone > Tone::CannotTell {
         *decision = Decision::whole(Tone::CannotTell, reasons::BATCHES_UNCHECKED);
@@ -91,7 +92,7 @@ pub(super) fn require_list(situation: &Situation<'_>, outcome: &Outcome, decisio
 
 /// Returns the current and the expired batches that may be the item's, each under its most serious measure.
 fn other_batches<'a>(situation: &'a Situation<'_>) -> (Vec<RecallMessages<'a>>, Vec<RecallMessages<'a>>) {
-    let all = &situation.facts.recalls;
+    let all = &situation.recalls;
     let mut current = Vec::new();
     let mut expired = Vec::new();
     for recall in all.iter().filter(|recall| !situation.is_covered_by(recall)) {

@@ -211,9 +211,10 @@ fn overall_code(situation: &Situation<'_>, tone: Tone) -> String {
 }
 
 /// The prefixes of the reasons that have a short name, the most urgent first.
-const CAUSES: [(&str, &str); 12] = [
+const CAUSES: [(&str, &str); 13] = [
     ("state.recalled-", "answer.cause.recalled"),
     (HOSPITAL_RECALL, "answer.cause.recalled"),
+    (reasons::SERIAL_RECALL, "answer.cause.recalled"),
     ("state.withdrawn-", "answer.cause.withdrawn"),
     ("state.stolen-", "answer.cause.stolen"),
     ("identifier.absent-", "answer.cause.not-registered"),

@@ -4,6 +4,7 @@ use super::{Finding, InquiryDetails};
 use crate::{
     encoding::MessageType,
     plain::{Client, Opened, Reading, Settled, Verdict, read_scan, scan_codes, scan_parts},
+    safety::SafetyList,
     verdict::{self, Freshness, IdentifierStatus, ListedLots, Policy, ProofOrigin, codes, fits},
 };
 use alloc::{string::String, vec::Vec};
@@ -104,6 +105,7 @@ pub(super) struct Findings {
     pub(super) lots: Vec<(Option<String>, Verdict)>,
     /// The lots that the product's leaf lists, for each scan.
     pub(super) listed: Vec<ListedLots>,
+    pub(super) safety: Option<SafetyList>,
 }
 
 impl From<Finding> for Findings {

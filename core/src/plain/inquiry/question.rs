@@ -53,6 +53,8 @@ pub(super) enum NodeQuery {
     Names { code: String },
     /// One proof about a product, its recalled lots, and the lots in `lots`.
     Lots { product: String, lots: String },
+    /// Slices of the safety list.
+    Safety { slices: Vec<u8> },
     /// The recall notice for a lot or product, or the notice of the event that ended a measure.
     Notice { product: String, lot: Option<String>, ended: Option<Measure> },
     /// A request for the proof and information of the member that sells at a domain.
@@ -96,7 +98,7 @@ impl NodeQuery {
             Self::Bucket { .. } => "bucket",
             Self::Proof { .. } | Self::Proofs { .. } | Self::Lots { .. } | Self::ContractValue { .. } => "proof",
             Self::Bundle { .. } | Self::Names { .. } | Self::Leaflet { .. } | Self::LeafletPicture { .. } => "bundle",
-            Self::Notice { .. } => "notice",
+            Self::Notice { .. } | Self::Safety { .. } => "notice",
             Self::Seller { .. } => "seller",
         }
     }
@@ -126,6 +128,7 @@ impl NodeQuery {
             Self::Lots { product, lots } => {
                 Question::get(node, "v1/proofs", &[("product", product), ("lots", lots), have])
             }
+            Self::Safety { slices } => Question::get(node, "v1/safety", &[("slices", &hex(slices)), have]),
             Self::Notice { product, lot, ended } => {
                 let mut parameters = alloc::vec![("product", product.as_str())];
                 parameters.extend(lot.as_deref().map(|lot| ("lot", lot)));

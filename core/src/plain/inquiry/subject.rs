@@ -6,11 +6,12 @@ use super::{
     leaflet::{LeafletLookup, judge_picture},
     lots::judge_lots,
     question::NodeQuery,
+    safety::judge_list,
     scan_lookup::ScanLookup,
 };
 use crate::{
     client::{ContractFailureReason, ContractVerdict},
-    header::UnixMillis,
+    header::{Height, UnixMillis},
     info::is_domain,
     leaf::ContractId,
     plain::{
@@ -30,6 +31,8 @@ pub(super) enum InquiryTarget {
     Header,
     /// The recalled lots of a product, and those in `lots`, which are separated by spaces.
     Lots { product: String, lots: String },
+    /// Slices of the safety list.
+    Safety { slices: Vec<u8>, min_height: Height },
     /// One scan.
     Scan(ScanLookup),
     /// Several scans under one proof.
@@ -106,6 +109,7 @@ impl InquiryTarget {
         match self {
             Self::Header => None,
             Self::Lots { product, lots } => Some(NodeQuery::Lots { product: product.clone(), lots: lots.clone() }),
+            Self::Safety { slices, .. } => Some(NodeQuery::Safety { slices: slices.clone() }),
             Self::Scan(scan) => scan.first_query(client),
             Self::Scans(scans) => Some(NodeQuery::Proofs { codes: scans.codes.clone() }),
             Self::Product { code } => Some(NodeQuery::Bundle { code: code.clone() }),
@@ -134,6 +138,7 @@ impl InquiryTarget {
         match self {
             Self::Header => ResponseEvaluation::all_or_nothing(Ok(Findings::default())),
             Self::Lots { product, .. } => judge_lots(client, product, response, now_ms),
+            Self::Safety { slices, min_height } => judge_list(client, (slices, *min_height), response, now_ms),
             Self::Scan(scan) => scan.judge(client, query, response, now_ms),
             Self::Scans(scans) => scans.judge(client, response, now_ms),
             Self::Product { code } => judge_product(client, code, response, now_ms),
@@ -199,7 +204,7 @@ impl ScanList {
         let listed = verdicts.iter().map(|verdict| verdict.listed.clone()).collect();
         ResponseEvaluation {
             rank: Rank::of(worst.map_or(ResponseQuality::Newest, ResponseQuality::of)),
-            findings: Some(Findings { finding, details, lots: Vec::new(), listed }),
+            findings: Some(Findings { finding, details, listed, ..Findings::default() }),
             problem: worst.and_then(problem),
             retry_reason: worst.and_then(retry_reason),
         }

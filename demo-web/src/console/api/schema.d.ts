@@ -3234,6 +3234,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/safety": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns slices of the safety list, with a proof that no entry is missing */
+        get: operations["get_safety"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/sales": {
         parameters: {
             query?: never;
@@ -20034,6 +20051,41 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ReportReceipt"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_safety: {
+        parameters: {
+            query?: {
+                /** @description The client's newest height. */
+                have?: string;
+                /** @description `all`, or two hexadecimal digits for each slice. Without it, the response has only the directory. */
+                slices?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/vnd.medproof.safety": unknown;
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/vnd.medproof.safety": unknown;
                 };
             };
             default: components["responses"]["Problem"];

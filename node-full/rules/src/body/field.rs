@@ -10,8 +10,9 @@ use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
     info::{MemberInfo, ProductInfo},
     keys::{KeyNumber, PublicKey, Signature},
-    leaf::{ContractId, ParentUnitId},
+    leaf::{ContractId, ParentUnitId, SafetyKey},
     leaflet::{Edition, LeafletList, LeafletVersion},
+    state::Path,
     validators::ValidatorSet,
 };
 
@@ -95,7 +96,7 @@ macro_rules! by_wire {
     )*};
 }
 by_wire!(Digest, ProductCode, PackId, Lot, Serial, PublicKey, Signature, ParentUnitId, ValidatorSet, SignerSet);
-by_wire!(Edition, LeafletList, LeafletOriginal);
+by_wire!(Edition, LeafletList, LeafletOriginal, SafetyKey, Path);
 
 macro_rules! number {
     ($($type:ident: $read:ident),*) => {$(
@@ -260,5 +261,23 @@ impl ListEntry for Digest {
 
     fn before(&self, other: &Self) -> bool {
         self < other
+    }
+}
+
+impl ListEntry for ProductCode {
+    const MIN_LEN_BYTES: usize = 3;
+    const MAX_COUNT: usize = 2_000;
+
+    fn before(&self, other: &Self) -> bool {
+        self.to_wire() < other.to_wire()
+    }
+}
+
+impl ListEntry for SafetyKey {
+    const MIN_LEN_BYTES: usize = 6;
+    const MAX_COUNT: usize = crate::safety::MAX_KEYS;
+
+    fn before(&self, other: &Self) -> bool {
+        self.to_wire() < other.to_wire()
     }
 }

@@ -48,6 +48,10 @@ pub use crate::kinds::{
     trade::{TradeId, TradeStep},
     units::{AggregationBody, DisaggregationBody, Dissolve},
 };
+pub use crate::safety::{
+    notices::{NoticeEnd, NoticeSet},
+    upkeep::{ListPrune, ListSweep},
+};
 use crate::{
     contract::{ContractAttachment, TRIGGERS},
     kind,
@@ -287,6 +291,10 @@ acts! {
     1301 DOCUMENT_STORE DocumentStore(DocumentStore),
     1302 AUDIT_ANCHOR AuditAnchor(AuditLogCommitment),
     1303 SUSPICION Suspicion(Suspicion),
+    1400 NOTICE_SET NoticeSet(NoticeSet),
+    1401 NOTICE_END NoticeEnd(NoticeEnd),
+    1402 LIST_SWEEP ListSweep(ListSweep),
+    1403 LIST_PRUNE ListPrune(ListPrune),
     32768 CONTRACT_PUBLISH ContractPublish(ContractPublish),
     32769 CONTRACT_CREATE ContractCreate(ContractCreate),
     32770 CONTRACT_FOLLOW ContractFollow(ContractFollow),

@@ -89,7 +89,7 @@ impl RecallReports {
         self.0.iter().filter(|report| !report.is_dismissed)
     }
 
-    pub(super) fn load(context: &mut ExecutionContext<'_, '_>, lot: &Path) -> Result<Self, ExecutionError> {
+    pub(crate) fn load(context: &mut ExecutionContext<'_, '_>, lot: &Path) -> Result<Self, ExecutionError> {
         let path = LeafPathBuilder::lot_reports(lot);
         Ok(Self::from_leaf(context.leaves.leaf(&path)?).ok_or(ReadError::Tree(path))?)
     }

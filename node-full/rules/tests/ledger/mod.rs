@@ -105,6 +105,10 @@ impl StateReader for TestLedger {
     fn value(&self, path: &Path) -> Result<Option<Vec<u8>>, ReadError> {
         Ok(self.values.get(path).cloned())
     }
+
+    fn first_path(&self, from: &Path) -> Result<Option<Path>, ReadError> {
+        Ok(self.values.range(from..).next().map(|(path, _)| *path))
+    }
 }
 
 impl TestLedger {

@@ -1,5 +1,6 @@
 //! Gzip compression of responses and files for clients that accept it.
 
+use super::response::SAFETY;
 use axum::{
     body::{Body, HttpBody},
     http::{HeaderMap, HeaderValue, header},
@@ -26,10 +27,10 @@ pub(crate) fn gzip(contents: &[u8], level: Compression) -> Option<Bytes> {
     encoder.finish().ok().filter(|compressed| compressed.len() < contents.len()).map(Bytes::from)
 }
 
-/// Returns true if a media type compresses well. Proofs compress poorly, because they consist of hashes.
+/// Returns true if a media type compresses well. Most proofs compress poorly, because they consist of hashes.
 pub(crate) fn is_compressible(media_type: &str) -> bool {
     let name = media_type.split(';').next().unwrap_or_default();
-    let kinds = ["text/", "application/json", "application/javascript", "application/wasm", "image/svg"];
+    let kinds = ["text/", "application/json", "application/javascript", "application/wasm", "image/svg", SAFETY];
     name.ends_with("+json") || name != "text/event-stream" && kinds.iter().any(|kind| name.starts_with(kind))
 }
 

@@ -115,6 +115,7 @@ pub(crate) const PROOF: &str = "application/vnd.medproof.proof";
 pub(crate) const BUCKET: &str = "application/vnd.medproof.bucket";
 pub(crate) const REFUSAL: &str = "application/vnd.medproof.refusal+json";
 pub(crate) const BUNDLE: &str = "application/vnd.medproof.bundle";
+pub(crate) const SAFETY: &str = "application/vnd.medproof.safety";
 pub(crate) const NOTICE: &str = "application/vnd.medproof.notice";
 pub(crate) const LEAFLET: &str = "application/vnd.medproof.leaflet";
 pub(crate) const DISCLOSURE: &str = "application/vnd.medproof.disclosure";

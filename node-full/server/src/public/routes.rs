@@ -5,7 +5,7 @@ use crate::{
     http::{
         handler::on,
         openapi,
-        response::{ANCHOR, BUCKET, BUNDLE, JSON, NOTICE, PROOF, REFUSAL, UPDATE},
+        response::{ANCHOR, BUCKET, BUNDLE, JSON, NOTICE, PROOF, REFUSAL, SAFETY, UPDATE},
         route::{MIB, Route},
     },
     public::handlers::{bundle, chain, link, notice, page, product, proof, tile, timeline, verification},
@@ -95,6 +95,10 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns the recall notice for a lot or product, with its proof")
         .public(RateLimitClass::Query)
         .produces(&[NOTICE]),
+    Route::get("/v1/safety", |method| on(method, notice::safety_list))
+        .summary("Returns slices of the safety list, with a proof that no entry is missing")
+        .public(RateLimitClass::Query)
+        .produces(&[SAFETY]),
     Route::get("/v1/recalled-lots", |method| on(method, product::recalled_lots))
         .summary("Lists a product's recalled or withdrawn lots, without proof")
         .public(RateLimitClass::Query)

@@ -10,6 +10,7 @@ pub(crate) mod matching;
 pub mod notices;
 pub(crate) mod publication;
 pub mod restricted;
+pub mod safety_list;
 pub(crate) mod spoiled;
 pub mod stock_holds;
 pub mod types;

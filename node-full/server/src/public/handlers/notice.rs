@@ -1,17 +1,18 @@
-//! Recall notices for people who hold a recalled pack.
+//! Recall notices and the safety list.
 
 use crate::http::{
     app_state::SharedState,
     params::{HaveParams, TargetParams},
     query::Query,
     response,
-    response::NOTICE,
+    response::{NOTICE, SAFETY},
 };
 use axum::{extract::State, response::Response};
 use medproof_pharmacy::queries::public::service::proofs;
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tokio::task::block_in_place;
 
 /// The choice of the event to prove.
 #[derive(Deserialize, JsonSchema)]
@@ -39,4 +40,21 @@ pub(crate) async fn notice(
         (false, false) => proofs::notice,
     };
     Ok(response::message(&prove(&app.node, product, lot, client_height)?, NOTICE))
+}
+
+/// The choice of slices.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct SafetyParams {
+    /// `all`, or two hexadecimal digits for each slice. Without it, the response has only the directory.
+    slices: Option<String>,
+}
+
+/// Returns slices of the safety list. The request names no product.
+pub(crate) async fn safety_list(
+    State(app): State<SharedState>,
+    have: Query<HaveParams>,
+    query: Query<SafetyParams>,
+) -> Result<Response, Problem> {
+    let slices = query.slices.as_deref().unwrap_or_default();
+    Ok(response::message(&block_in_place(|| proofs::safety_list(&app.node, slices, have.height()))?, SAFETY))
 }

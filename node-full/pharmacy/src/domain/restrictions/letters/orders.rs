@@ -255,7 +255,7 @@ async fn order(
     Ok(submitter.node.db().write(member, |tx| ORDERED.insert(tx, &key(member, letter, target), &()))?)
 }
 
-pub(super) async fn send(
+pub(in crate::domain::restrictions) async fn send(
     submitter: Submitter<'_>,
     member: MemberId,
     letter: &RecallLetter,
@@ -276,7 +276,7 @@ impl RecallLetter {
     }
 }
 
-pub(super) fn is_issuer(index: &LedgerIndex<'_>, member: MemberId, (product, lot): &Target) -> error::Result<bool> {
+pub(crate) fn is_issuer(index: &LedgerIndex<'_>, member: MemberId, (product, lot): &Target) -> error::Result<bool> {
     Ok(match lot {
         Some(lot) if index.lot(product, lot)?.is_some_and(|leaf| leaf.issuer == member) => true,
         _ => index.product(product)?.is_some_and(|(_, leaf)| leaf.issuer == member),

@@ -1,14 +1,15 @@
-//! Builds proofs for scans, patient records and contract values, buckets (all packs under a path prefix), and recall
-//! notices.
+//! Builds proofs for scans, patient records and contract values, buckets (all packs under a path prefix), recall
+//! notices and the safety list.
 
-use medproof_basics::{code::Code, error::NodeError};
+use medproof_basics::{code::Code, error::NodeError, keyring::bytes_from_hex};
 use medproof_core::{
     bucket::Bucket,
     header::Height,
     identity::{Lot, ProductCode},
-    leaf::{LeafPathBuilder, path::KIND_PACK},
+    leaf::{LeafPathBuilder, SafetySlice, path::KIND_PACK},
     notice::RecallNotice,
     proof::{ContractValueKey, LookupKey, Proof},
+    safety::SafetyProof,
     state::Prefix,
 };
 use medproof_ledger::{chain::chain_id, index::LedgerIndex, node::Node, notices, proofs};
@@ -79,6 +80,17 @@ pub fn prove_contract_value(
     client_height: Option<Height>,
 ) -> Result<Proof, Problem> {
     Ok(proofs::prove(&node.view(), &[vec![LookupKey::ContractValue(key)]], client_height)?)
+}
+
+/// Proves slices of the safety list: `all`, or two hexadecimal digits for each.
+pub fn safety_list(node: &Node, slices: &str, client_height: Option<Height>) -> Result<SafetyProof, Problem> {
+    let slices: Vec<_> = if slices == "all" {
+        SafetySlice::all().collect()
+    } else {
+        let numbers = bytes_from_hex(slices).filter(|numbers| numbers.len() <= SafetySlice::all().count());
+        numbers.ok_or_else(|| parameter("slices"))?.into_iter().map(SafetySlice).collect()
+    };
+    Ok(proofs::safety_list(&node.view(), &slices, client_height)?)
 }
 
 /// Returns the recall notice of a product or lot.

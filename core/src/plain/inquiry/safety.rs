@@ -1,0 +1,80 @@
+//! The lookup of slices of the safety list.
+
+use super::{
+    Inquiry,
+    judge::{Findings, Rank, ResponseEvaluation, ResponseQuality},
+    subject::InquiryTarget,
+};
+use crate::{
+    facts::ProofCoverageError,
+    header::{Height, UnixMillis},
+    identity::{Day, ProductCode},
+    leaf::{LeafPathBuilder, SafetyDirectory, SafetySlice},
+    plain::{Client, Reading, parse_product_and_lot},
+    safety::{NoticeMemory, SafetyGap, SafetyList},
+    verdict::codes,
+};
+use alloc::vec::Vec;
+
+impl Inquiry {
+    /// Creates an inquiry for ascending slices. Lookups beside it may advance the client, so it fixes the height now.
+    pub(crate) fn safety_list(client: &Client, slices: Vec<u8>) -> Self {
+        Self::new(InquiryTarget::Safety { slices, min_height: client.0.newest().height() })
+    }
+
+    /// Returns the best list, and whether it is current and has at least the first slice.
+    pub(crate) fn proved_list(&self) -> Option<(SafetyList, bool)> {
+        self.best.as_ref().and_then(|(rank, best)| Some((best.safety.clone()?, rank.is_final())))
+    }
+}
+
+impl Client {
+    /// Returns true if the newest trusted header says that the chain keeps a safety list.
+    pub(crate) fn expects_safety_list(&self) -> bool {
+        self.0.newest().fields().is_some_and(|header| header.rules_version >= SafetyDirectory::RULES_VERSION)
+    }
+
+    pub(crate) fn safety_slice(&self, code: &ProductCode) -> SafetySlice {
+        LeafPathBuilder::new(self.0.anchor().chain_id()).safety_slice(code)
+    }
+
+    /// Returns the day of the newest trusted header, which no wrong clock affects.
+    pub(crate) fn certified_day(&self) -> Day {
+        Day((self.0.newest().time().0 / Day(0).end_ms()) as u32)
+    }
+
+    pub(crate) const fn notices(&self) -> &NoticeMemory {
+        &self.2
+    }
+
+    pub(crate) const fn notices_mut(&mut self) -> &mut NoticeMemory {
+        &mut self.2
+    }
+}
+
+impl Reading {
+    pub(crate) fn product_codes(&self) -> impl Iterator<Item = ProductCode> {
+        self.products.iter().filter_map(|product| Some(parse_product_and_lot(product, None).ok()?.0))
+    }
+}
+
+pub(super) fn judge_list(
+    client: &mut Client,
+    (slices, min_height): (&[u8], Height),
+    proof: &[u8],
+    now_ms: u64,
+) -> ResponseEvaluation {
+    let list = match client.0.check_safety_list(proof, UnixMillis(now_ms), min_height) {
+        Ok(list) => list,
+        Err(error) => return ResponseEvaluation::all_or_nothing(Err(error.code())),
+    };
+    let is_complete = slices.first().is_some_and(|slice| list.has_slice(SafetySlice(*slice)));
+    let problem = match list.gap_at(UnixMillis(now_ms)) {
+        Some(SafetyGap::Stale) => Some(codes::STALE),
+        Some(SafetyGap::Future) => Some(codes::FUTURE),
+        _ => (!is_complete).then(|| ProofCoverageError::Incomplete.code()),
+    };
+    let quality = if problem.is_none() { ResponseQuality::Newest } else { ResponseQuality::Old };
+    let findings = Some(Findings { safety: Some(list), ..Findings::default() });
+    ResponseEvaluation { rank: Rank { is_complete, ..Rank::of(quality) }, findings, problem, retry_reason: problem }
+}

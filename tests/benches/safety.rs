@@ -1,0 +1,56 @@
+//! Measures the downloads of a synthetic safety list of 25,000 entries, and the time to verify them.
+
+use flate2::{Compression, write::GzEncoder};
+use medproof_core::{
+    encoding::Message,
+    header::UnixMillis,
+    identity::Day,
+    leaf::{SafetyEntry, SafetySlice},
+};
+use medproof_tests::{
+    ledger::GENESIS_MS,
+    rng::Rng,
+    safety::{ListedChain, NOW, recall},
+};
+use std::{io::Write, time::Instant};
+
+fn main() {
+    let mut rng = Rng(1);
+    let mut chain = ListedChain::new(std::iter::repeat_with(|| letter(&mut rng)).flatten().take(25_000));
+    let block = chain.seal();
+    let measure = |slices: &[SafetySlice]| {
+        let bytes = chain.prove(&block, slices, usize::MAX).to_bytes();
+        // The node compresses at this level.
+        let mut gzip = GzEncoder::new(Vec::new(), Compression::fast());
+        gzip.write_all(&bytes).expect("memory");
+        let start = Instant::now();
+        chain.client.clone().verify_safety_list(&bytes, NOW).expect("honest");
+        let elapsed = start.elapsed();
+        (gzip.finish().expect("memory").len(), elapsed)
+    };
+    let mut slices: Vec<_> = SafetySlice::all().map(|slice| measure(&[slice])).collect();
+    slices.sort_unstable();
+    println!("download\tbytes after gzip\tverifying\ttimes the median slice");
+    for (name, (len_bytes, elapsed)) in [
+        ("median slice", slices[128]),
+        ("largest slice", slices[255]),
+        ("four slices", measure(&[10, 80, 150, 220].map(SafetySlice))),
+        ("whole list", measure(&Vec::from_iter(SafetySlice::all()))),
+    ] {
+        println!("{name}\t{len_bytes}\t{elapsed:.1?}\t{:.1}", elapsed.div_duration_f64(slices[128].1));
+    }
+}
+
+/// Returns one product's entries: two lots at the median, about twenty at the 95th percentile, and at most 600.
+fn letter(rng: &mut Rng) -> Vec<SafetyEntry> {
+    let product = rng.below(100_000) as u32;
+    let time = GENESIS_MS - rng.below(4 * 365 * 86_400_000);
+    let series = rng.below(1_000);
+    let count = (10_000 / (1 + rng.below(10_000))).min(600);
+    let entry = |number| SafetyEntry {
+        changed: UnixMillis(time + number * 250 + rng.below(250)),
+        keep_until: Day(21_000 + 30 * rng.below(36) as u32),
+        ..recall(product, &format!("A{series:03}{:04}", number * 16 + rng.below(16)))
+    };
+    (0..count).map(entry).collect()
+}

@@ -1,0 +1,213 @@
+//! Answers on a chain with a safety list, for a product that nobody has registered.
+
+use medproof_core::{
+    answer::{Assessment, Change, CheckItem, CheckMode, CheckRun, Facts, Replies, Timestamp, Tone, assess},
+    encoding::Message,
+    header::UnixMillis,
+    identity::{Day, Lot, Serial},
+    leaf::{Leaf, SafetyEntry, SafetyScope, SafetySlice, SafetyStatus},
+    plain::{Client, Reply},
+};
+use medproof_tests::{
+    answers::{CHINESE, ENGLISH},
+    rng::Rng,
+    safety::{ListedChain, recall},
+    stock::{gtin, product_code},
+};
+
+/// The way in which the node answers for the list.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Network {
+    Honest,
+    Offline,
+    Refusing,
+    Replaying,
+    Withholding,
+}
+
+/// A chain, and a device that restarts before each check.
+struct Scene {
+    chain: ListedChain,
+    anchor: Vec<u8>,
+    memory: Vec<u8>,
+    first_list: Vec<u8>,
+}
+
+impl Scene {
+    fn new() -> Self {
+        let mut chain = ListedChain::new([]);
+        let block = chain.seal();
+        let anchor = chain.ledger.anchor().to_bytes();
+        let first_list = chain.prove(&block, &Vec::from_iter(SafetySlice::all()), 1).to_bytes();
+        Self { memory: Client::new(&anchor).unwrap().memory(), chain, anchor, first_list }
+    }
+
+    fn put(&mut self, entry: &SafetyEntry, status: SafetyStatus) {
+        let changed = UnixMillis(self.chain.ledger.newest.time().0 + 1_000);
+        let path = self.chain.ledger.paths().safety_entry(&entry.key);
+        self.chain.ledger.put(path, &Leaf::SafetyEntry(SafetyEntry { status, changed, ..entry.clone() }));
+    }
+
+    fn check(&mut self, scan: &str, facts: Option<String>, network: Network) -> (Assessment, Option<Change>) {
+        let block = self.chain.seal();
+        let now_ms = block.header.time().0;
+        let respond = |url: &str| match (url.split_once("slices="), network) {
+            (_, Network::Offline) | (Some(_), Network::Refusing) => None,
+            (Some(_), Network::Replaying) => Some(self.first_list.clone()),
+            (Some(_), Network::Withholding) => Some(self.chain.prove(&block, &[], 1).to_bytes()),
+            (Some((_, hex)), _) => {
+                let first = SafetySlice(u8::from_str_radix(&hex[..2], 16).unwrap());
+                Some(self.chain.prove(&block, &[first], 1).to_bytes())
+            }
+            _ if url.contains("updates") => Some(self.chain.ledger.update(Vec::new(), &block, None).to_bytes()),
+            _ => url.contains("code=").then(|| self.chain.ledger.prove(&block, &[scan]).to_bytes()),
+        };
+        let mut client = Client::resume(&self.anchor, &self.memory).unwrap();
+        let item = CheckItem { scan: scan.into(), facts, ..CheckItem::default() };
+        let mut run = CheckRun::new(vec![item], CheckMode::Exact).unwrap();
+        let nodes = vec!["https://node.example".to_owned()];
+        let mut questions = run.begin(&mut client, &nodes, nodes.clone(), now_ms);
+        while !questions.is_empty() {
+            let refused = || Reply::Refused { status: 404, code: None, bits: None };
+            let replies =
+                questions.iter().map(|it| respond(&it.url).map_or_else(refused, |body| Reply::Answered { body }));
+            questions = run.next(&mut client, replies.collect(), now_ms);
+        }
+        self.memory = client.memory();
+        let report = run.reports(&client, now_ms).remove(0);
+        let facts = Facts::decode(&report.facts).unwrap();
+        let [answer, _] =
+            [&*ENGLISH, &*CHINESE].map(|it| assess(&facts, &Replies::default(), Timestamp(now_ms), it).unwrap());
+        (answer, report.change)
+    }
+
+    fn tone(&mut self, scan: &str, network: Network) -> Tone {
+        self.check(scan, None, network).0.tone
+    }
+}
+
+fn pack(product: u32, lot: &str) -> String {
+    format!("]d201{}1728063010{lot}\u{1d}21S1", gtin(product))
+}
+
+fn entry(scope: SafetyScope, is_report: bool) -> SafetyEntry {
+    let mut entry = recall(1, "A1");
+    entry.key.scope = scope;
+    entry.key.is_report = is_report;
+    entry
+}
+
+fn lot(text: &str) -> Lot {
+    Lot::new(text).unwrap()
+}
+
+#[test]
+fn an_order_is_red_a_report_is_amber_and_a_barcode_names_the_goods() {
+    let day = Day::from_date(2028, 6, 30).unwrap();
+    for (scope, words) in [
+        (SafetyScope::Lot(lot("K15")), "K15"),
+        (SafetyScope::Range(lot("K10"), lot("K20")), "Batches K10 to K20"),
+        (SafetyScope::Prefix(lot("K1")), "start with K1"),
+        (SafetyScope::Suffix(lot("15")), "end with 15"),
+        (SafetyScope::Expiry(Day(0), day), "or before June 30, 2028"),
+        (SafetyScope::Expiry(day, Day(u32::MAX)), "or after June 30, 2028"),
+        (SafetyScope::Expiry(day, day), "to June 30, 2028"),
+        (SafetyScope::Serial(Serial::new("S1").unwrap(), None), "S1"),
+    ] {
+        for (is_report, tone) in [(false, Tone::Bad), (true, Tone::Warn)] {
+            let mut scene = Scene::new();
+            scene.put(&entry(scope.clone(), is_report), SafetyStatus::Active);
+            let (barcode, _) = scene.check(&gtin(1), None, Network::Honest);
+            assert!(barcode.tone == Tone::Warn && barcode.lines.concat().contains(words), "{barcode:?}");
+            for network in [Network::Offline, Network::Honest] {
+                assert_eq!(scene.tone(&pack(1, "k15"), network), tone, "{scope:?} {network:?}");
+            }
+            assert_eq!(scene.tone(&pack(2, "K15"), Network::Honest), Tone::Unknown);
+        }
+    }
+}
+
+#[test]
+fn a_similar_number_and_an_alias_warn_and_a_neighbour_does_not() {
+    let mut scene = Scene::new();
+    scene.put(&recall(1, "AB12"), SafetyStatus::Active);
+    let path = scene.chain.ledger.paths().safety_alias(&product_code(2));
+    scene.chain.ledger.put(path, &Leaf::SafetyAlias(product_code(2), product_code(1)));
+    let tones = ["AB12", "AB-12", "AB13"].map(|lot| scene.tone(&pack(2, lot), Network::Honest));
+    assert_eq!(tones, [Tone::Bad, Tone::Warn, Tone::Unknown]);
+    scene.put(&entry(SafetyScope::Serial(Serial::new("S2").unwrap(), None), false), SafetyStatus::Active);
+    assert_eq!([1, 2].map(|code| scene.tone(&pack(code, "AB13"), Network::Honest)), [Tone::Unknown, Tone::Warn]);
+}
+
+#[test]
+fn many_reports_do_not_displace_a_remembered_order() {
+    let mut scene = Scene::new();
+    scene.put(&recall(2, "A1"), SafetyStatus::Active);
+    for number in 0..1_100 {
+        scene.put(&entry(SafetyScope::Lot(lot(&format!("R{number}"))), true), SafetyStatus::Active);
+    }
+    assert_eq!([2, 1].map(|code| scene.tone(&gtin(code), Network::Honest)), [Tone::Warn; 2]);
+    assert_eq!(scene.tone(&pack(2, "A1"), Network::Offline), Tone::Bad);
+}
+
+#[test]
+fn a_proof_without_a_current_list_stays_grey_until_one_arrives() {
+    for network in [Network::Refusing, Network::Replaying, Network::Withholding] {
+        let mut scene = Scene::new();
+        let mut facts = None;
+        for (network, tone) in [
+            (Network::Honest, Tone::Unknown),
+            (network, Tone::CannotTell),
+            (Network::Offline, Tone::CannotTell),
+            (Network::Honest, Tone::Unknown),
+        ] {
+            let (answer, _) = scene.check(&pack(1, "K15"), facts, network);
+            assert_eq!(answer.tone, tone, "{network:?}");
+            facts = Some(answer.facts);
+        }
+    }
+}
+
+#[test]
+fn a_saved_item_is_lifted_exactly_when_it_has_seen_the_lifting() {
+    use SafetyStatus::{Active, Dismissed, Lifted};
+    let entries = [entry(SafetyScope::Prefix(lot("K")), false), entry(SafetyScope::All, true)];
+    let networks = [Network::Honest, Network::Honest, Network::Offline, Network::Refusing, Network::Replaying];
+    let mut liftings = 0;
+    for seed in 0..10 {
+        let mut rng = Rng(seed);
+        let mut scene = Scene::new();
+        let mut facts = None;
+        let [mut on_chain, mut seen] = [[None; 2]; 2];
+        for _ in 0..60 {
+            // `None` stands for an entry that the chain has lost.
+            let at = rng.below(2) as usize;
+            on_chain[at] = [None, Some(Active), Some(Lifted), Some(Dismissed)][rng.below(3 + at as u64) as usize];
+            match on_chain[at] {
+                Some(status) => scene.put(&entries[at], status),
+                None => scene.chain.ledger.remove(&scene.chain.ledger.paths().safety_entry(&entries[at].key)),
+            }
+            if rng.below(10) == 0 {
+                scene.anchor = scene.chain.ledger.anchor().to_bytes();
+                scene.memory = Client::new(&scene.anchor).unwrap().memory();
+            }
+            let network = networks[rng.below(5) as usize];
+            let was_warned = seen.contains(&Some(Active));
+            for (seen, now) in seen.iter_mut().zip(on_chain).filter(|_| network == Network::Honest) {
+                *seen = now.filter(|it| *it == Active || seen.is_some()).or(*seen).filter(|it| *it != Lifted);
+            }
+            let (answer, change) = scene.check(&pack(1, "K15"), facts, network);
+            match (seen, network) {
+                ([Some(_), _], _) => assert_eq!(answer.tone, Tone::Bad, "{seed}"),
+                ([_, Some(_)], _) => assert_eq!(answer.tone, Tone::Warn, "{seed}"),
+                (_, Network::Honest) => assert_eq!(answer.tone, Tone::Unknown, "{seed}"),
+                (_, Network::Offline) => assert!(answer.tone > Tone::Warn, "{seed}"),
+                _ => assert_eq!(answer.tone, Tone::CannotTell, "{seed}"),
+            }
+            assert_eq!(change == Some(Change::Lifted), was_warned && seen == [None; 2], "{seed}");
+            liftings += u32::from(change == Some(Change::Lifted));
+            facts = Some(answer.facts);
+        }
+    }
+    assert!(liftings > 5, "{liftings}");
+}
