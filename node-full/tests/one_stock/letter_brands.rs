@@ -87,6 +87,7 @@ async fn any_two_signs_question_a_later_delivery() {
             "AT2611",
         ),
         (json!({ "medicine": "布洛芬片", "maker": "东北制药集团", "text": "260315" }), "芬必得", "东药", "260315"),
+        (json!({ "medicine": "呋塞米片", "maker": "白川药业", "scope": "all" }), "速尿片", "白川", "X3"),
         (json!({ "medicine": "Acetaminophen 500 mg", "text": "HP5678" }), "Paracetamol 0.5 g", "Example", "HP5678"),
     ]) {
         let path = staff.letter(line).await;
@@ -189,6 +190,7 @@ async fn a_synonym_also_finds_stock_and_a_wrong_mapping_hides_nobody() {
     let path = staff.letter(json!({ "medicine": gtin(1), "scope": "all" })).await;
     assert_eq!(staff.get(&path).await["patients"]["unidentified"], 1);
     assert_eq!(staff.try_batch(&gtin(2), "A1").await, "ok");
+    assert_eq!(staff.get(&path).await["patients"]["unidentified"], 2);
     staff.post(SYNONYMS, json!({ "name": "阿乐", "generic_name": "阿托伐他汀" })).await;
     assert_eq!(staff.try_batch(&gtin(2), "A1").await, QUESTION);
     let found = staff.recipients(&query(&path)).await;
@@ -268,10 +270,10 @@ async fn a_letter_asks_about_stock_with_one_sign_until_staff_decide() {
         (1, GENERIC, "20mg", "示例制药", "250611"),
         (2, "立普妥", "", "另一制药", "250611"),
         (3, "阿乐片", "", "", "250611"),
-        (4, "尤佳片", "", "", "250611"),
+        (4, "尤佳片", "", "另一制药", "250611"),
         (5, "美达信", "20mg", "另一制药", "250612"),
         (6, "辛伐他汀片", "20mg", "", "250611"),
-        (7, "复方丹参片", "", "另一制药", "250611"),
+        (7, "感冒灵颗粒", "", "另一制药", "250611"),
     ];
     let lines = stock.map(|(it, name, strength, maker, lot)| counted(it, lot, &details(name, strength, maker)));
     staff.receive(json!(lines)).await;
@@ -315,9 +317,11 @@ async fn a_letter_under_a_brand_or_a_second_name_finds_the_generic_name() {
 async fn the_patients_of_unidentified_stock_keep_a_list_incomplete() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
-    for (number, generic, name, strength, maker) in
-        [(1, "硝苯地平片", "心痛定片", "10mg", ""), (2, "氨氯地平片", "络活喜", "5mg", "另一制药")]
-    {
+    for (number, generic, name, strength, maker) in [
+        (1, "硝苯地平片", "心痛定片", "10mg", ""),
+        (2, "氨氯地平片", "络活喜", "5mg", "另一制药"),
+        (3, "呋塞米片", "速尿片", "", ""),
+    ] {
         staff.receive(json!([counted(number, "A1", &details(name, strength, maker))])).await;
         assert_eq!(staff.try_batch(&gtin(number), "A1").await, "ok");
         staff.report(&staff.patient().await, json!({ "text": name }), "").await;

@@ -46,7 +46,9 @@ export function LineMatches({ line, matches, medicineActions, batchActions }: Li
       {hasOpenOffers(matches) && <Alert type="error" showIcon title={t("checkOffered")} />}
       {medicines.map((medicine) => (
         <Flex key={medicine.product} className="letter-medicine" gap="small" align="center" wrap>
-          <StatusTag tone={RELATION_TONES[medicine.relation]}>{t(medicine.is_unidentified ? "unidentified" : `relation.${medicine.relation}`)}</StatusTag>
+          <StatusTag tone={RELATION_TONES[medicine.relation]}>
+            {t(medicine.is_unidentified ? "unidentified" : `relation.${medicine.relation}`)}
+          </StatusTag>
           <MedicineFacts medicine={medicine} />
           {medicineActions(medicine)}
         </Flex>

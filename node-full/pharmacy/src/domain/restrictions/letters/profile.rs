@@ -80,14 +80,15 @@ impl MedicineProfile {
         let outweighs_strength = has_maker && has_batch && kinds.0 != kinds.1;
         // A letter may name the licence holder, and the stock list the factory or a former owner.
         let outweighs_maker = has_strength && batch_len >= MIN_BATCH_LEN;
+        let lacks_strength = has_maker && kinds.1 == Unclear && product.strengths_ng.is_empty();
         self.names.is_disjoint(&product.names)
             && self.is_compatible(product)
             && (outweighs_strength || self.may_have_strength_of(product))
-            && is_enough(kinds, [has_maker, has_batch, has_strength])
+            && is_enough(kinds, [has_maker, has_batch, has_strength || lacks_strength])
             && (outweighs_maker || self.may_have_maker_of(product))
     }
 
-    /// Returns true if a product has one sign or the same strength, and its name does not tell it from the line's medicine.
+    /// Returns true if a product has one sign, the same strength or no maker, and its name does not rule it out.
     pub(super) fn resembles(&self, product: &Self, has_batch: bool) -> bool {
         if !self.names.is_disjoint(&product.names) {
             return has_batch && self.is_compatible(product);
@@ -95,8 +96,10 @@ impl MedicineProfile {
         let (stated, own) = self.kinds.beside(product.kinds);
         let is_brand = stated.min(own) == Brand;
         let has_strength = self.has_strength_of(product);
-        let has_sign = has_batch || is_brand || (has_strength && own != Generic) || self.has_maker_of(product);
-        let may_have_maker = || (own == Brand && has_strength) || self.may_have_maker_of(product);
+        let is_open = own != Generic && (has_strength || product.makers.is_empty());
+        let has_sign = has_batch || is_brand || is_open || self.has_maker_of(product);
+        let may_have_maker =
+            || (own != Generic && has_batch) || (own == Brand && has_strength) || self.may_have_maker_of(product);
         (is_brand && has_batch)
             || (stated.min(own) != Generic && has_sign && self.is_compatible(product) && may_have_maker())
     }
