@@ -46,6 +46,20 @@ test("an own pack takes one question, and Reload keeps the reply but checks agai
   assert.equal(await headline(page), RECALLED);
 });
 
+test("a page that is left ends its worker, and checks again when it comes back", OPTIONS, async (context) => {
+  const scan = await dispensedPack("LEFT");
+  const page = await open(context);
+  await check(page, scan, "holder");
+  const send = (name) => page.evaluate((type) => dispatchEvent(new Event(type)), name);
+  const workers = page.workers().length;
+  await send("pagehide");
+  await expect.poll(() => page.workers().length).toBe(workers - 1);
+  await recall(node, gtin, "LEFT");
+  await send("pageshow");
+  await type(page, scan);
+  assert.equal(await headline(page), RECALLED);
+});
+
 test("a saved pack takes no question, but the same code on offer stays red", OPTIONS, async (context) => {
   const scan = await dispensedPack("SAVED");
   const page = await open(context);

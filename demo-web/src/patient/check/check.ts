@@ -15,6 +15,7 @@ export class Check {
   readonly #waiting = new Map<number, { resolve: (value: unknown) => void; reject: (cause: Error) => void; onVerdict: OnVerdict }>();
   readonly #wording: () => Promise<Wording>;
   #worker: Promise<Worker> | undefined;
+  #shown: Promise<unknown> | undefined;
   #last = 0;
 
   /** `start` gets the trust file and the nodes' addresses. */
@@ -66,14 +67,23 @@ export class Check {
   }
 
   async #begin(): Promise<Worker> {
+    await this.#shown;
     const start = await this.#start();
     const worker = new Worker(new URL("./check_worker.ts", import.meta.url), { type: "module" });
     const end = (why: string) => {
+      removeEventListener("pagehide", leave);
       worker.terminate();
       this.#worker = undefined;
       for (const { reject } of this.#waiting.values()) reject(new NotStarted(why));
       this.#waiting.clear();
     };
+    // Firefox freezes the worker of a page in its back/forward cache even within a transaction, which then blocks the saved
+    // medicines for every later page. Interrupted calls are repeated if this page comes back.
+    const leave = () => {
+      this.#shown = new Promise((resolve) => addEventListener("pageshow", resolve, { once: true }));
+      end("the page was left");
+    };
+    addEventListener("pagehide", leave);
     worker.addEventListener("message", ({ data }: MessageEvent<Told>) => {
       if ("fault" in data && !data.isStarted) return end(data.fault);
       const waiting = this.#waiting.get(data.id);
