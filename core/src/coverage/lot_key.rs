@@ -30,7 +30,7 @@ impl LotKey {
     /// its long number without the letters before it.
     pub fn is_similar(&self, other: &Self) -> bool {
         let has_stem = |long: &Self, short: &Self| {
-            long.without_letters() == Some(&short.0) || long.stems().into_iter().any(|stem| looks_alike(stem, &short.0))
+            long.short_form() == Some(&short.0) || long.stems().into_iter().any(|stem| looks_alike(stem, &short.0))
         };
         self != other && (has_stem(self, other) || has_stem(other, self))
     }
@@ -50,10 +50,13 @@ impl LotKey {
         })
     }
 
-    /// Returns the number after the leading letters, if it is long enough to identify a batch by itself.
-    pub(super) fn without_letters(&self) -> Option<&str> {
+    /// Returns the number after its leading letters or its year, if that is long enough to identify a batch by itself.
+    pub(super) fn short_form(&self) -> Option<&str> {
+        if ["YYMMDD".len(), "YYYYMMDD".len()].contains(&self.0.len()) && self.0.bytes().all(|it| it.is_ascii_digit()) {
+            return self.0.get(self.0.len() - "MMDD".len()..);
+        }
         let number = self.0.trim_start_matches(|c: char| c.is_ascii_alphabetic());
-        (LONG_STEM_LEN..self.0.len()).contains(&number.len()).then_some(number)
+        (MIN_BARE_LEN..self.0.len()).contains(&number.len()).then_some(number)
     }
 
     pub(super) fn is_placeholder(&self) -> bool {
@@ -189,4 +192,5 @@ fn unpadded(text: &str) -> String {
 }
 
 const MAX_SUFFIX_LEN: usize = 3;
+const MIN_BARE_LEN: usize = 4;
 const LONG_STEM_LEN: usize = 6;

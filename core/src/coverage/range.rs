@@ -34,8 +34,8 @@ impl LotRange {
         grade(has_length && is_between(first, lot.as_str(), last) && self.has_common_ending(lot), || {
             let [low, high] = [first, last].map(skeleton);
             let is_near = |stem| is_between(first, stem, last) || is_between(&low, &skeleton(stem), &high);
-            let bare_ends = self.first.without_letters().zip(self.last.without_letters());
-            lot.stems().into_iter().chain(lot.without_letters()).any(is_near)
+            let bare_ends = self.first.short_form().zip(self.last.short_form());
+            lot.stems().into_iter().chain(lot.short_form()).any(is_near)
                 || bare_ends.is_some_and(|(first, last)| is_between(first, lot.as_str(), last))
                 || self.ends().iter().any(|end| end.is_similar(lot))
         })

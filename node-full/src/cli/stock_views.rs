@@ -13,7 +13,7 @@ use clap::Subcommand;
 use medproof_basics::messages::Language;
 use medproof_pharmacy::{
     domain::medicines::types::BilingualNames,
-    queries::stock::types::{CardEntry, StockCard, StockLineView, StockLines, StockTask, StockTasks},
+    queries::stock::types::{CardEntry, StockCard, StockLineView, StockLines, StockTask, StockTasks, TaskKind},
 };
 use serde_json::json;
 
@@ -113,7 +113,11 @@ fn tasks(output: &Printer, node: &NodeClient) -> Result<CommandOutput> {
     let row = |task: StockTask| {
         let [product, lot, other] = [task.product, task.lot, task.other].map(Option::unwrap_or_default);
         let key = format!("stock-task.{}", json!(task.kind).as_str().unwrap_or_default());
-        [name(output, task.names), output.phrase(&key, &[("product", &product), ("lot", &lot), ("other", &other)])]
+        let mut text = output.phrase(&key, &[("product", &product), ("lot", &lot), ("other", &other)]);
+        let has_letter = task.kind == TaskKind::UnidentifiedMedicine && !other.is_empty();
+        text.extend(has_letter.then(|| output.phrase("stock-task.letter", &[("other", &other)])));
+        text.extend(task.unidentified_name.map(|name| output.phrase("stock-task.generic-name", &[("name", &name)])));
+        [name(output, task.names), text]
     };
     Ok(CommandOutput::lines(
         table(output, "stock-report.tasks", typed::<StockTasks>(&view)?.tasks.into_iter().map(row)),

@@ -72,14 +72,17 @@ impl Stock {
 
 pub(super) async fn arrive(node: &TestNode, arrival: Arrival, number: u32) -> Stock {
     let hospital = Staff::of(node, HOSPITAL);
-    let (mut product, lot, details) = (gtin(number), "AB12", tablets(&format!("Examplol {number}-")));
+    let (mut product, lot, mut details) = (gtin(number), "AB12", tablets(&format!("Examplol {number}-")));
+    // Without it, a recall would question the other products of this name, maker and batch.
+    let approval = format!("H2099{number:04}");
+    details["approval_number"] = json!(approval);
     let serials: Vec<_> = (0..PACKS).map(|position| format!("S{position}X")).collect();
     let mut packs: Vec<_> = serials.iter().map(|serial| pack_code(&product, lot, serial)).collect();
     let is_of_member = matches!(arrival, Arrival::Shipment | Arrival::Case | Arrival::Epcis);
     match arrival {
         Arrival::Shipment | Arrival::Case | Arrival::Epcis => {
             let maker = Staff::of(node, MANUFACTURER);
-            let info = json!({ "product": product, "name_zh": "示例片", "name_en": details["name_en"], "holder": "Maker", "form": "tablet", "strength": "5 mg", "pack_size": "10 tablets" });
+            let info = json!({ "product": product, "name_zh": "示例片", "name_en": details["name_en"], "approval_number": approval, "holder": "Maker", "form": "tablet", "strength": "5 mg", "pack_size": "10 tablets" });
             maker.post("/v1/medicines", info).await;
             maker.post("/v1/lots", json!({ "product": product, "lot": lot, "expiry": calendar::expiry_date() })).await;
             maker.post("/v1/packs/register", json!({ "product": product, "lot": lot, "serials": serials })).await;
@@ -117,7 +120,7 @@ pub(super) async fn arrive(node: &TestNode, arrival: Arrival, number: u32) -> St
             packs.clear();
             let (name, expiry) = (details["name_en"].as_str().unwrap(), calendar::expiry_date());
             let list = format!(
-                "GTIN,Name,Holder,Pack size,Lot,Expiry,Qty,Unit\n{product},{name},Outside Pharma,10 tablets,{lot},{expiry},{},tablet\n",
+                "GTIN,Name,Approval number,Holder,Pack size,Lot,Expiry,Qty,Unit\n{product},{name},{approval},Outside Pharma,10 tablets,{lot},{expiry},{},tablet\n",
                 PACKS * 10
             );
             let imported = hospital.send_bytes("/v1/import", "text/csv", list.into_bytes()).await;

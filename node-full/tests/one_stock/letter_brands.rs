@@ -3,13 +3,14 @@
 use super::{
     HOSPITAL, MemberId, OTHER_HOSPITAL, PurposeOfUse, REGULATOR, Staff, StaffRole, gtin,
     letters::{LETTERS, counted},
-    pack_code, region,
+    pack_code, region, warnings,
 };
 use crate::supply_chain::eventually;
 use serde_json::{Value, json};
 use std::sync::Arc;
 
 const QUESTION: &str = "node.stock.similar-medicine";
+const UNIDENTIFIED: &str = "unidentified-medicine";
 const SYNONYMS: &str = "/v1/recalls/synonyms";
 const GENERIC: &str = "阿托伐他汀钙片";
 
@@ -332,4 +333,139 @@ async fn the_patients_of_unidentified_stock_keep_a_list_incomplete() {
         let totals = &staff.get(&list).await["totals"];
         assert_eq!([&totals["patients"], &totals["unidentified"]], [2, 0]);
     }
+}
+
+/// Lists the name to identify in each task about unidentified stock.
+async fn names_to_identify(staff: &Staff<'_>) -> Vec<Value> {
+    let tasks = staff.get("/v1/stock/tasks").await;
+    let tasks = tasks["tasks"].as_array().unwrap().iter();
+    tasks.filter(|it| it["kind"] == UNIDENTIFIED).map(|it| it["unidentified_name"].clone()).collect()
+}
+
+async fn counter_warns(staff: &Staff<'_>, mut request: Value) -> bool {
+    request["patient"] = json!(staff.patient().await);
+    request["quantity"] = json!({ "value": 1, "unit": "tablet" });
+    let given = staff.send("/v1/dispensings", &request).await;
+    assert_eq!(given.status, 201, "{request}");
+    warnings(&given).contains(UNIDENTIFIED)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn goods_in_the_counter_and_a_task_ask_about_a_brand_that_arrives_after_a_letter_is_closed() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let staff = Staff::of(&node, HOSPITAL);
+    let path = staff.letter(json!({ "medicine": GENERIC, "maker": "示例制药", "scope": "prefix", "text": "A" })).await;
+    staff.letter(json!({ "medicine": "缬沙坦片", "maker": "示例制药", "scope": "prefix", "text": "A" })).await;
+    staff.post(&format!("{path}/close"), json!({ "reason": "No stock" })).await;
+    let batch = |number, lot| json!({ "product": gtin(number), "lot": lot });
+    let scan = |number, serial| json!({ "code": pack_code(&gtin(number), "A1", serial) });
+    let mut pack = json!({ "code": pack_code(&gtin(2), "A1", "S1"), "medicine": details("拜新同", "", "") });
+    pack["medicine"]["name_en"] = json!("Nifedipine");
+    for (line, request, is_warned) in [
+        (counted(1, "A1", &details("立普妥", "", "")), batch(1, "A1"), true),
+        (counted(1, "B1", &details("立普妥", "", "")), batch(1, "B1"), false),
+        (pack, scan(2, "S1"), true),
+        (counted(3, "A1", &details("硝苯地平片", "", "")), batch(3, "A1"), false),
+    ] {
+        let received = staff.send("/v1/goods-in", &json!({ "lines": [line] })).await;
+        assert_eq!(warnings(&received).contains(UNIDENTIFIED), is_warned, "{line}");
+        assert_eq!(counter_warns(&staff, request).await, is_warned, "{line}");
+    }
+    assert!(counter_warns(&staff, scan(1, "COUNTED")).await);
+    assert_eq!(names_to_identify(&staff).await, ["拜新同", "立普妥"]);
+
+    staff.post(SYNONYMS, json!({ "name": "拜新同", "generic_name": "硝苯地平" })).await;
+    assert!(!counter_warns(&staff, scan(2, "S1")).await);
+    staff.post(SYNONYMS, json!({ "name": "立普妥", "generic_name": GENERIC })).await;
+    assert_eq!(staff.try_batch(&gtin(1), "A1").await, QUESTION);
+    eventually(async || staff.get(&path).await["letter"]["status"] == "open").await;
+    assert!(names_to_identify(&staff).await.is_empty());
+    staff.post(SYNONYMS, json!({ "name": "拜新同", "generic_name": "" })).await;
+    assert!(counter_warns(&staff, scan(2, "S1")).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_answer_about_a_letters_brand_settles_all_other_medicines() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let stock = [(1, "立普妥"), (2, GENERIC), (3, "硝苯地平片"), (4, "缬沙坦片")];
+    staff.receive(json!(stock.map(|(it, name)| counted(it, "A1", &details(name, "", ""))))).await;
+    let path = staff.letter(json!({ "medicine": gtin(1), "scope": "all" })).await;
+    assert_eq!(names_to_identify(&staff).await, ["立普妥"]);
+    staff.post(SYNONYMS, json!({ "name": "立普妥", "generic_name": GENERIC })).await;
+    let warns = async |number| counter_warns(&staff, json!({ "product": gtin(number), "lot": "A1" })).await;
+    assert_eq!([warns(2).await, warns(3).await], [true, false]);
+    assert_eq!(names_to_identify(&staff).await, [Value::Null]);
+    staff.post(&format!("{path}/amend"), json!({ "excluded": [gtin(2)] })).await;
+    assert!(!warns(2).await && names_to_identify(&staff).await.is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_brand_with_the_batch_and_a_mistyped_strength_is_offered() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let stock = [(1, GENERIC, "20mg"), (2, "立普妥", "200mg"), (3, "硝苯地平片", "10mg")];
+    staff.receive(json!(stock.map(|(it, name, strength)| counted(it, "250611", &details(name, strength, ""))))).await;
+    let found = staff.get(&staff.letter(json!({ "medicine": gtin(1), "text": "250611" })).await).await;
+    let medicines = found["matches"][0]["medicines"].as_array().unwrap();
+    assert_eq!(Vec::from_iter(medicines.iter().map(|it| &it["info"]["name_zh"])), [GENERIC, "立普妥"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_total_strength_a_former_maker_and_a_shortened_name_are_not_silent() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let all = |medicine| json!({ "medicine": medicine, "maker": "示例制药", "scope": "all" });
+    staff.receive(json!([counted(9, "A1", &details("泰能针", "1g", "示例"))])).await;
+    staff.letter(all("注射用亚胺培南西司他丁钠 0.5g/0.5g")).await;
+    assert_eq!(staff.try_batch(&gtin(9), "A1").await, QUESTION);
+    for (number, (line, name, lot, is_warned)) in (1..).zip([
+        (all("塞来昔布胶囊"), "西乐葆", "A1", true),
+        (json!({ "medicine": GENERIC, "text": "250611" }), "阿伐他汀", "250611", true),
+        (json!({ "medicine": "厄贝沙坦氢氯噻嗪片", "text": "260301~260320" }), "厄贝氢氯噻嗪", "260310", true),
+        (json!({ "medicine": GENERIC, "text": "FK2609" }), "辛伐他汀", "FK2609", true),
+        (json!({ "medicine": GENERIC, "text": "250612" }), "硝苯地平", "250612", false),
+    ]) {
+        staff.receive(json!([counted(number, lot, &details(name, "0.2g", "另一制药"))])).await;
+        let path = staff.letter(line).await;
+        assert_eq!(counter_warns(&staff, json!({ "product": gtin(number), "lot": lot })).await, is_warned, "{name}");
+        assert_eq!(staff.get(&path).await["patients"]["unidentified"], u64::from(is_warned), "{name}");
+    }
+    staff.report(&staff.patient().await, json!({ "text": "替米氢氯噻嗪" }), "").await;
+    let path = staff.letter(json!({ "medicine": "替米沙坦氢氯噻嗪片", "text": "C9" })).await;
+    assert_eq!(staff.get(&path).await["patients"]["unidentified"], 1);
+    staff.refusal(SYNONYMS, json!({ "name": "西乐葆", "generic_name": "西乐葆" })).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_record_with_an_unknown_brand_reopens_a_letter() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let path = staff.letter(json!({ "medicine": "缬沙坦胶囊", "text": "250611" })).await;
+    staff.post(&format!("{path}/close"), json!({ "reason": "No stock" })).await;
+    for (name, lot, status) in [("硝苯地平片", "", "closed"), ("Diovan", "250612", "closed"), ("Diovan", "", "open")]
+    {
+        staff.report(&staff.patient().await, json!({ "text": name }), lot).await;
+        assert_eq!(staff.get(&path).await["letter"]["status"], status, "{name} {lot}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_regulators_recall_asks_about_a_brand_without_a_maker() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let staff = Staff::of(&node, HOSPITAL);
+    let stock = [(1, GENERIC, "示例"), (2, "立普妥", "")];
+    staff.receive(json!(stock.map(|(it, name, maker)| counted(it, "A1", &details(name, "", maker))))).await;
+    Staff::of(&node, REGULATOR).letter(json!({ "medicine": gtin(1), "scope": "all" })).await;
+    eventually(async || names_to_identify(&staff).await == ["立普妥"]).await;
+    assert!(counter_warns(&staff, json!({ "product": gtin(2), "lot": "A1" })).await);
+    staff.post(SYNONYMS, json!({ "name": "立普妥", "generic_name": GENERIC })).await;
+    assert_eq!(staff.get("/v1/stock/tasks").await["tasks"][0]["kind"], "duplicate");
+    let list = format!("/v1/recalls/recipients?product={}", gtin(1));
+    assert_eq!(staff.get(&list).await["totals"]["unidentified"], 1);
+    staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": gtin(2), "is_same": true })).await;
+    assert_eq!(staff.try_batch(&gtin(2), "A1").await, "rules.state.recalled-product");
+    assert_eq!(staff.get(&list).await["totals"]["patients"], 1);
 }

@@ -145,8 +145,9 @@ async fn a_call_that_cannot_ask_blocks_both_meanings() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
     for (number, text) in (1..).zip(["250611-250613", "250611,250612", "250611、250612", "250611/250612"]) {
-        let name = format!("Medicine {number}");
-        staff.receive(json!(["250612", "250614"].map(|lot| counted(number, lot, &tablets(&name))))).await;
+        let mut medicine = tablets(&format!("Medicine {number}"));
+        medicine["strength"] = json!(format!("{number} mg"));
+        staff.receive(json!(["250612", "250614"].map(|lot| counted(number, lot, &medicine)))).await;
         let notice = json!({ "product": gtin(number), "lot": text, "issuer": "Example Pharma" });
         let entered = staff.send("/v1/recalls/notices", &notice).await;
         assert_eq!(warnings(&entered), "several-batches", "{}", entered.text());

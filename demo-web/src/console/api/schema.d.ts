@@ -9715,7 +9715,7 @@ export interface components {
             reports: components["schemas"]["ReportedRecall"][];
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine";
         /** @description A quantity in a request. */
         RequestedQuantity: {
             /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
@@ -10211,9 +10211,11 @@ export interface components {
             other: string | null;
             /** @description The product's code. */
             product: string | null;
+            /** @description The name, of the product or in the letter, whose generic name settles the task. */
+            unidentified_name?: string | null;
         };
         /** @description The kind of a task, with the call that settles it. */
-        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall";
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine";
         /** @description The questions that wait for a pharmacist. */
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */

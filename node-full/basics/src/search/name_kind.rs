@@ -42,6 +42,11 @@ impl NameKinds {
         Self([chinese, latin])
     }
 
+    /// Returns true if there is a name, and each looks like a brand.
+    pub fn is_only_brand(self) -> bool {
+        self.0.into_iter().max() == Some(Some(NameKind::Brand))
+    }
+
     /// Takes the name as generic in each script in which `source` has a name of at least the kind `least`.
     pub fn confirm(&mut self, source: Self, least: NameKind) {
         for (own, _) in self.0.iter_mut().zip(source.0).filter(|(_, kind)| *kind >= Some(least)) {

@@ -55,6 +55,8 @@ pub enum Warning {
     SeveralBatches,
     /// A recall may cover other stock too, such as another pack size. It is blocked until a pharmacist decides the task.
     PossiblyRecalled,
+    /// The node cannot tell some goods from the medicine of a recall letter. They are not blocked; a task has the question.
+    UnidentifiedMedicine,
 }
 
 impl Warning {

@@ -168,6 +168,10 @@ export const WARNINGS: Partial<Record<Schema<"RequestWarning">, Text>> = {
     "Part of this batch is on hold here. Check that you took none of that part.",
     "本库位该批号有部分药品已隔离，请确认未从隔离药品中取药。",
   ],
+  "unidentified-medicine": [
+    "This may be a recalled medicine under another name. Check the stock tasks before you hand it over.",
+    "本品可能是被召回品种的其他名称，交给患者前请先在库存的“待核实”中核对。",
+  ],
   "prescription-overridden": [
     "The prescription check objected. Your reason is in the patient's record.",
     "处方核对未通过，所填原因已记入用药记录。",

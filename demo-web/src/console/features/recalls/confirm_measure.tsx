@@ -91,5 +91,5 @@ function Impact({ scope }: { scope: Scope }): ReactNode {
   return <Loaded query={query}>{(impact) => <p>{describe(impact)}</p>}</Loaded>;
 }
 
-const WARNINGS = ["several-batches", "possibly-recalled"] as const;
+const WARNINGS = ["several-batches", "possibly-recalled", "unidentified-medicine"] as const;
 const WARNING_SECONDS = 15;

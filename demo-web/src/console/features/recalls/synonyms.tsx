@@ -35,6 +35,21 @@ export function Synonyms(): ReactNode {
   );
 }
 
+/** Asks for the generic name of one name. */
+export function IdentifyButton({ name }: { name: string }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const [isOpen, setOpen] = useState(false);
+  if (!useUser().may("post /v1/recalls/synonyms")) return null;
+  return (
+    <>
+      <Button size="small" onClick={() => setOpen(true)}>
+        {t("identify")}
+      </Button>
+      {isOpen && <SynonymDialog synonym={{ name, generic_name: "" }} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
 type Row = Synonym & { detail: string | number };
 
 function NameTable({ rows, detailTitle }: { rows: Row[]; detailTitle: string }): ReactNode {
@@ -113,8 +128,8 @@ const MESSAGES = defineMessages({
   identified: ["Brands and abbreviations already identified: {count}", "已对照的商品名和缩写（{count} 个）"],
   question: ["Which medicine is “{name}”?", "“{name}”是哪种药品？"],
   identifyHint: [
-    "This and later recalls use it. If letter and records differ in language, give it in both.",
-    "本次及今后的召回均按此通用名查找。召回函与用药记录语种不同的，请同时填写中英文通用名。",
+    "This and later recalls use it. Repeat a name that is already generic. If letter and records differ in language, give it in both.",
+    "本次及今后的召回均按此通用名查找，本身即为通用名的照填即可。召回函与用药记录语种不同的，请同时填写中英文通用名。",
   ],
   changeHint: ["Leave it empty to remove the entry.", "清空后保存即删除此对照。"],
   confirmed: ["The name is spelt correctly", "已核对，名称无误"],

@@ -145,4 +145,10 @@ const dayText = (day: number | null): string =>
   day === null ? "" : new Date(day * 86_400_000).toISOString().slice(0, 10);
 
 const PAGE_SIZE = 10;
-const WARNINGS = ["possibly-recalled", "details-disputed", "details-not-saved", "open-order"] as const;
+const WARNINGS = [
+  "possibly-recalled",
+  "unidentified-medicine",
+  "details-disputed",
+  "details-not-saved",
+  "open-order",
+] as const;

@@ -98,6 +98,10 @@ export const MESSAGES = defineMessages({
     "A recall letter may cover these goods. They are blocked until a pharmacist decides.",
     "该药品可能涉及召回，入库后先行停用，待药师判定。",
   ],
+  "warning.unidentified-medicine": [
+    "These details cannot be told from a recalled medicine. Enter the generic name and approval number, or check the stock tasks afterwards.",
+    "凭现有信息无法判断是否为被召回的品种。请填写通用名和批准文号，或入库后在库存的“待核实”中核对。",
+  ],
   "warning.details-disputed": [
     "Another hospital recorded other details. Yours apply to your stock, and the earlier expiry date counts. That hospital and the regulator get an alert.",
     "与其他医院录入的信息不一致。本院库存以本次填写为准，有效期取较早者，系统将提醒对方医院和监管部门。",

@@ -156,8 +156,17 @@ export const TASK_MESSAGES = defineMessages({
     "{name}（{code}）：该品种是否为召回函所指的药品（批号 {lot} 等）？",
   ],
   "possible-recall.advice": [
-    "It has the letter's name or approval number, and is blocked until you decide.",
-    "药品名称或批准文号与召回函相同，判定前暂停使用。",
+    "Its name, approval number, maker or batch fits the letter. It is blocked until you decide.",
+    "名称、批准文号、生产企业或批号与召回函相符，判定前暂停使用。",
+  ],
+  "unidentified-medicine": ["Check against a recall", "召回待核对"],
+  "unidentified-medicine.task": [
+    "{name} ({code}), batch {lot}: is it a recalled medicine under other details?",
+    "{name}（{code}，批号 {lot}）：无法判断是否为被召回的品种",
+  ],
+  "unidentified-medicine.advice": [
+    "It is not blocked. The counter warns about it until you answer.",
+    "目前未停用；核对前，每次发药都会提醒。",
   ],
   openLetter: ["Open the letter", "查看召回函"],
   "similar-lot": ["Similar batch", "批号相近"],

@@ -17,6 +17,7 @@ import { COMMON } from "../../i18n/common.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
 import { translate, translator, useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
+import { IdentifyButton } from "../recalls/synonyms.js";
 import { TASK_MESSAGES } from "./messages.js";
 import { medicineQuery } from "./queries.js";
 
@@ -141,7 +142,13 @@ function TaskActions({ task }: { task: Task }): ReactNode {
         </>
       );
     case "possible-recall":
-      return link("get /v1/recalls/letters/{id}", t("openLetter"), paths.letter(other));
+    case "unidentified-medicine":
+      return (
+        <>
+          {task.unidentified_name && <IdentifyButton name={task.unidentified_name} />}
+          {other && link("get /v1/recalls/letters/{id}", t("openLetter"), paths.letter(other))}
+        </>
+      );
     case "owned-by-mistake":
       return link("post /v1/medicines/give-up", t("giveUp"), `${paths.medicine(product)}?action=give-up`);
     case "unknown-pack-size":
@@ -199,6 +206,7 @@ function MedicineFacts({ product }: { product: string }): ReactNode {
 
 const SEVERITIES: Record<Task["kind"], Todo["severity"]> = {
   "possible-recall": "error",
+  "unidentified-medicine": "error",
   "similar-lot": "error",
   duplicate: "warning",
   "owned-by-mistake": "warning",

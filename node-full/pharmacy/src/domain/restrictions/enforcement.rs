@@ -10,6 +10,7 @@ use super::{
         medicines::MedicineFinder,
         orders, pack_orders, store,
         types::{LetterKind, LetterStatus, RecallLetter},
+        unidentified,
     },
     lookalikes::{self, LookalikeSearch},
     notices,
@@ -86,6 +87,7 @@ pub(crate) async fn enforce_letter(submitter: Submitter<'_>, member: MemberId, l
     let Submitter { node, .. } = submitter;
     attempt(async {
         block_in_place(|| lookalikes::of_letter(letter).iter().try_for_each(|it| lookalikes::store(node, member, it)))?;
+        find_unidentified(node, member, letter)?;
         let mut is_done = enforce_packs_and_orders(submitter, member, letter).await?;
         for (batch, details) in block_in_place(|| noticed(node, member, std::slice::from_ref(letter)))? {
             is_done &= enforce(submitter, &batch, details).await?;
@@ -93,6 +95,13 @@ pub(crate) async fn enforce_letter(submitter: Submitter<'_>, member: MemberId, l
         Ok::<_, Problem>(is_done)
     })
     .await
+}
+
+/// Compares a new or changed letter with all products.
+pub(super) fn find_unidentified(node: &Node, member: MemberId, letter: &RecallLetter) -> Result {
+    let view = node.view();
+    let finder = MedicineFinder::new(LedgerIndex::new(&view), member);
+    block_in_place(|| unidentified::refresh(node, &finder, std::slice::from_ref(letter)))
 }
 
 /// Quarantines or marks the packs that a letter recalls by their serials, and publishes the letter of an issuer or regulator.

@@ -3,17 +3,12 @@
 //! Finding them searches all medicines, which is too slow for each dispensing. So they are stored when a recall appears.
 
 use super::{
-    letters::{
-        medicines::MedicineFinder,
-        store as letters,
-        types::{LetterLine, LineRule, RecallLetter},
-    },
+    letters::{foreign, medicines::MedicineFinder, store as letters, types::RecallLetter, unidentified},
     restricted::{self, RestrictedLots},
 };
 use crate::domain::medicines::service::{links, own};
-use medproof_basics::{db::Table, error::Result, identifiers::product_text};
+use medproof_basics::{db::Table, error::Result};
 use medproof_core::{
-    coverage::{Coverage, ItemLabel, RecallScope},
     identity::{Lot, MemberId, ProductCode},
     log::LeafIndex,
 };
@@ -50,22 +45,54 @@ impl LookalikeSearch {
             self.products.extend(history::product_and_lot(&act).map(|(product, _)| product.clone()));
             self.compared.retain(|(_, (_, lot))| lot.is_some());
         }
+        let changed = self.changed_products(&rows.index())?;
         self.position = rows.position();
         for member in node.author().members() {
             let finder = MedicineFinder::new(rows.index(), member);
+            let has_changed = changed.as_ref().is_none_or(|products| !products.is_empty());
             let whole = self.products.iter().map(|product| (product.clone(), None));
+            let (mut new, mut old) = (Vec::new(), Vec::new());
             for key in restricted_batches(&rows, member)?.into_iter().chain(whole).map(|batch| (member, batch)) {
                 let is_new = !self.compared.contains(&key);
-                if is_new || has_new_batch {
-                    store_other_names(node, &finder, &key.1)?;
+                if is_new || has_changed {
+                    let letter = foreign::letter(&finder, &key.1)?;
+                    for line in letter.lines.iter().filter(|_| is_new || has_new_batch) {
+                        finder
+                            .under_other_names(line)?
+                            .into_iter()
+                            .try_for_each(|other| save(node, member, other, &key.1.0))?;
+                    }
+                    if is_new { &mut new } else { &mut old }.push(letter);
                 }
                 if is_new {
                     store(node, member, &key.1)?;
                     self.compared.insert(key);
                 }
             }
+            unidentified::refresh(node, &finder, &new)?;
+            if has_changed {
+                old.extend(letters::in_force(&rows, member)?);
+                let among = changed.clone().map(|products| MedicineFinder::among(rows.index(), member, products));
+                unidentified::refresh(node, &among.unwrap_or(finder), &old)?;
+            }
         }
         Ok(())
+    }
+
+    /// Lists the products with a new batch or new details. Returns `None` if there are many.
+    fn changed_products(&self, index: &LedgerIndex<'_>) -> Result<Option<BTreeSet<ProductCode>>> {
+        let kinds = [number::LOT_RECORD, number::LOT_RELEASE, number::PRODUCT_CHANGE];
+        let positions = index.of_kinds_since(&kinds, LeafIndex(self.position), MAX_NEW_BATCHES)?;
+        if positions.len() >= MAX_NEW_BATCHES {
+            return Ok(None);
+        }
+        let mut products = BTreeSet::new();
+        for position in positions {
+            if let Some((product, _)) = history::product_and_lot(&history::act_at(index, position)?) {
+                products.insert(links::canonical(index, product)?);
+            }
+        }
+        Ok(Some(products))
     }
 }
 
@@ -76,29 +103,6 @@ pub(super) fn store(node: &Node, member: MemberId, (product, lot): &RestrictedBa
     let Some(info) = own::info(&index, member, product)? else { return Ok(()) };
     let Some(other) = links::lookalike(&index, member, (product, &info), lot.as_ref())? else { return Ok(()) };
     save(node, member, other, product)
-}
-
-/// Stores the codes that may have a recalled batch under another name. A member's own letter asks about them itself.
-fn store_other_names(node: &Node, finder: &MedicineFinder<'_>, (product, lot): &RestrictedBatch) -> Result {
-    let MedicineFinder { index, member, .. } = finder;
-    let state = match lot {
-        Some(lot) => index.lot(product, lot)?.map(|leaf| leaf.state),
-        None => index.product(product)?.map(|(_, leaf)| leaf.state),
-    };
-    if !state.is_some_and(restricted::is_recalled) {
-        return Ok(());
-    }
-    let label = ItemLabel::of_lot(lot.as_ref().map_or("", Lot::as_str));
-    let own = letters::lines_with(index.view(), *member, product_text(product))?;
-    if own.iter().flat_map(|entry| entry.line.scopes()).any(|scope| scope.coverage(&label) == Coverage::Covered) {
-        return Ok(());
-    }
-    let line = LetterLine {
-        rules: vec![lot.as_ref().map_or(LineRule::All, |lot| LineRule::from(&RecallScope::Lot(lot.into())))],
-        profile: finder.profile(&[product.clone()].into(), None, "")?,
-        ..LetterLine::default()
-    };
-    finder.under_other_names(&line)?.into_iter().try_for_each(|other| save(node, *member, other, product))
 }
 
 fn save(node: &Node, member: MemberId, code: ProductCode, restricted: &ProductCode) -> Result {
@@ -146,6 +150,7 @@ pub(super) fn of_letter(letter: &RecallLetter) -> Vec<RestrictedBatch> {
     batches
 }
 
+const MAX_NEW_BATCHES: usize = 1_000;
 const MAX_PRODUCT_RECALLS: usize = 1_000_000;
 /// A member, a code, and the restricted medicine that it looks like.
 const LOOKALIKES: Table<(MemberId, ProductCode, ProductCode), ()> = Table::new("recall-lookalike");

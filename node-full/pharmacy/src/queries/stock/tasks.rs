@@ -8,6 +8,10 @@ use crate::{
             types::BilingualNames,
         },
         restrictions::{
+            letters::{
+                foreign,
+                unidentified::{self, Question},
+            },
             lookalikes,
             matching::Matcher,
             restricted::RestrictedLots,
@@ -19,8 +23,11 @@ use crate::{
     workflows::lists::import::origin::Importer,
 };
 use medproof_basics::identifiers::product_text;
-use medproof_core::identity::{Lot, MemberId, ProductCode};
-use medproof_ledger::node::Node;
+use medproof_core::{
+    identity::{Lot, MemberId, ProductCode},
+    info::ProductInfo,
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{api::problem::Problem, projection::Projected};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,14 +59,7 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
     for (product, lots) in &stock {
         let Some(info) = own::info(&index, member, product)? else { continue };
         let mut add = |kind, lot: Option<&Lot>, other| {
-            let lot = lot.map(|lot| lot.as_str().to_owned());
-            tasks.push(StockTask {
-                kind,
-                product: Some(product_text(product)),
-                names: Some(BilingualNames::from(&info)),
-                lot,
-                other,
-            });
+            tasks.push(StockTask::new(kind, other).about(product, &info, lot));
         };
         for lot in lots {
             for restriction in Usability::new(node, index, member).restrictions(product, lot)? {
@@ -90,11 +90,60 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
             add(TaskKind::UnknownPackSize, None, None);
         }
     }
-    let overdue =
-        |number| StockTask { kind: TaskKind::OverdueOrder, product: None, names: None, lot: None, other: Some(number) };
+    let overdue = |number| StockTask::new(TaskKind::OverdueOrder, Some(number));
     tasks.extend(orders::overdue(node, member)?.into_iter().map(overdue));
-    tasks.sort_by_key(|task| (task.kind != TaskKind::PossibleRecall, task.kind));
+    tasks.extend(unidentified_medicines(node, index, member)?);
+    tasks.sort_by_key(|task| {
+        (!matches!(task.kind, TaskKind::PossibleRecall | TaskKind::UnidentifiedMedicine), task.kind)
+    });
     Ok(StockTasks { tasks })
+}
+
+impl StockTask {
+    const fn new(kind: TaskKind, other: Option<String>) -> Self {
+        Self { kind, product: None, names: None, lot: None, other, unidentified_name: None }
+    }
+
+    fn about(self, product: &ProductCode, info: &ProductInfo, lot: Option<&Lot>) -> Self {
+        let lot = lot.map(|lot| lot.as_str().to_owned());
+        Self { product: Some(product_text(product)), names: Some(BilingualNames::from(info)), lot, ..self }
+    }
+}
+
+/// Lists one task for each name to identify, however many letters and products wait for it. It outlasts the stock.
+fn unidentified_medicines(node: &Node, index: LedgerIndex<'_>, member: MemberId) -> Result<Vec<StockTask>, Problem> {
+    let matcher = Matcher::new(index, member);
+    let mut tasks = BTreeMap::new();
+    for product in unidentified::products(index.view(), member)? {
+        let info = own::info(&index, member, &product)?.unwrap_or_default();
+        let letters = unidentified::letters_of(index, member, &product).collect::<Result<Vec<_>, _>>()?;
+        for lot in index.lot_numbers_of(&product)? {
+            let goods = matcher.goods(&product, Some(&lot))?;
+            let questions = unidentified::questions(index, member, &goods, &letters)?;
+            // A blocked batch has its own task first.
+            if questions.is_empty()
+                || Usability::new(node, index, member)
+                    .restrictions_of(&goods)?
+                    .iter()
+                    .any(|it| it.is_question() || it.is_recall())
+                || !has_had(&index, member, &product, Some(&lot))?
+            {
+                continue;
+            }
+            for (letter, question) in questions {
+                let recalled = foreign::parse_id(&letter).map(|(product, _)| product_text(&product));
+                let own = StockTask::new(TaskKind::UnidentifiedMedicine, recalled.is_none().then_some(letter));
+                let task = match question {
+                    Question::GenericName(name) => StockTask { unidentified_name: Some(name), ..own },
+                    Question::Decision if recalled.is_some() => StockTask::new(TaskKind::Duplicate, recalled),
+                    Question::Decision => own,
+                };
+                let subject = task.unidentified_name.clone().ok_or_else(|| (product.clone(), task.other.clone()));
+                tasks.entry(subject).or_insert_with(|| task.about(&product, &info, Some(&lot)));
+            }
+        }
+    }
+    Ok(tasks.into_values().collect())
 }
 
 /// Returns the letters that may be about a product, each with a batch that it would cover.

@@ -112,6 +112,9 @@ pub struct StockTask {
     pub lot: Option<String>,
     /// The other code, the similar batch number, the manufacturer's name, the order's number or the letter's ID.
     pub other: Option<String>,
+    /// The name, of the product or in the letter, whose generic name settles the task.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unidentified_name: Option<String>,
 }
 
 /// The kind of a task, with the call that settles it.
@@ -132,6 +135,9 @@ pub enum TaskKind {
     UnknownPackSize,
     /// A recall letter may be about this product too: `POST /v1/recalls/letters/{id}/amend`.
     PossibleRecall,
+    /// A product cannot be told from a letter's medicine. Give the generic name of `unidentified_name` with
+    /// `POST /v1/recalls/synonyms`, or amend the letter.
+    UnidentifiedMedicine,
 }
 
 /// The moves between a member's locations in a period.

@@ -63,6 +63,10 @@ export const MESSAGES = defineMessages({
     "The text may be one batch, or a range or list. The recall covers both meanings.",
     "所填内容可能是一个批号，也可能是区间或多个批号，已按两种含义一并停用。",
   ],
+  "unidentified-medicine": [
+    "Other stock may be this medicine under another name, and is not blocked. Check the stock tasks.",
+    "另有库存可能是本品种的其他名称，目前未停用，请在库存的“待核实”中核对。",
+  ],
   "possibly-recalled": [
     "Other stock may be covered too. It is blocked until a pharmacist decides under Stock.",
     "另有库存可能涉及召回，已停用，请药师在库存页面判定。",
@@ -94,8 +98,8 @@ export const MESSAGES = defineMessages({
     "已登记的批次中未找到相符的，本行对今后到货的药品同样生效。",
   ],
   unknownBatches: [
-    "Not received so far, so check the spelling ({count}): {text}",
-    "以下 {count} 项尚无收货记录，请核对是否输错：{text}",
+    "Not received so far ({count}). If you expected one, check its spelling: {text}",
+    "以下 {count} 项尚无收货记录；如确曾购进，请核对是否输错：{text}",
   ],
   patientCount: ["Patients on record: {count}.", "有用药记录的患者 {count} 人。"],
   possibleCount: ["Of these, possibly affected: {count}.", "其中 {count} 人为可能涉及。"],
@@ -157,7 +161,10 @@ export const MESSAGES = defineMessages({
   "change.included": ["Included {code}", "纳入品种 {code}"],
   "change.excluded": ["Ruled out {code}", "排除品种 {code}"],
   "change.closed": ["Closed: {detail}", "结案：{detail}"],
-  "change.reopened": ["Reopened, because there is a patient to call", "有患者需要联系，已自动重新开启"],
+  "change.reopened": [
+    "Reopened, because there is a patient to call or a name to identify",
+    "有患者需要联系或药名需要对照，已自动重新开启",
+  ],
   "change.lifted": ["Lifted: {detail}", "解除：{detail}"],
 });
 

@@ -1,7 +1,5 @@
 //! Masses in search words and strengths, so that `0.5g` finds `500 mg`.
 
-use std::collections::BTreeSet;
-
 /// Splits a lower-case query into words. A mass is one word, also in `0.5 g` and `阿莫西林0.5g`.
 pub(super) fn query_words(query: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
@@ -22,8 +20,8 @@ pub(crate) fn parse(word: &str) -> Option<u64> {
 }
 
 /// Returns the masses in a lower-case text, in nanograms.
-pub(crate) fn find_all(text: &str) -> BTreeSet<u64> {
-    let (mut masses, mut rest) = (BTreeSet::new(), text);
+pub(crate) fn find_all(text: &str) -> Vec<u64> {
+    let (mut masses, mut rest) = (Vec::new(), text);
     while let Some(start) = rest.find(is_digit) {
         let (_, tail) = rest.split_at(start);
         let (number, after) = tail.split_at(number_len(tail));

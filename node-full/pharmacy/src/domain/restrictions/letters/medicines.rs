@@ -5,6 +5,7 @@ use super::{
     profile_index::ProfileIndex,
     resemblance::{is_typo, may_be_other_pack_size},
     types::{LetterLine, NewLetterLine, RecallLetter},
+    unidentified::ComparedProduct,
 };
 use crate::domain::{
     medicines::service::{links, mass, own, synonyms},
@@ -31,6 +32,8 @@ use std::{
 pub(crate) struct MedicineFinder<'a> {
     pub(crate) index: LedgerIndex<'a>,
     pub(crate) member: MemberId,
+    /// The only products to search, if not all.
+    only: Option<BTreeSet<ProductCode>>,
     products: OnceCell<Result<Vec<(ProductCode, ProductInfo)>>>,
     profiles: OnceCell<ProfileIndex>,
     by_key: OnceCell<Result<HashMap<String, Vec<ProductCode>>>>,
@@ -42,11 +45,21 @@ impl<'a> MedicineFinder<'a> {
         Self {
             index,
             member,
+            only: None,
             products: OnceCell::new(),
             profiles: OnceCell::new(),
             by_key: OnceCell::new(),
             by_batch: OnceCell::new(),
         }
+    }
+
+    /// Creates a finder that searches only these products.
+    pub(crate) fn among(index: LedgerIndex<'a>, member: MemberId, products: BTreeSet<ProductCode>) -> Self {
+        Self { only: Some(products), ..Self::new(index, member) }
+    }
+
+    pub(super) fn searches(&self, product: &ProductCode) -> bool {
+        self.only.as_ref().is_none_or(|only| only.contains(product))
     }
 
     /// Reads the medicine of a new line. The result has no rules yet.
@@ -157,19 +170,20 @@ impl<'a> MedicineFinder<'a> {
 
     /// Lists the products that may be the line's medicine under another name.
     pub(crate) fn under_other_names(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
-        self.profiles()?.likely(&self.index, line)
+        if line.profile.is_none() { Ok(BTreeSet::new()) } else { self.profiles()?.likely(&self.index, line) }
     }
 
     /// Lists the products that neither their details nor staff have told from the line's medicine.
     pub(crate) fn unidentified(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
         let Self { index, member, .. } = self;
         let mut found = BTreeSet::new();
-        for product in self.profiles()?.resembling(index, line)? {
-            let has_synonym = self.info(&product)? != compared_info(index, *member, &product)?;
-            let is_other = has_synonym && !self.with_keys(&line.keys)?.contains(&product);
+        if line.profile.is_none() {
+            return Ok(found);
+        }
+        for (product, batch) in self.profiles()?.resembling(index, line)? {
             let linked = links::products(index, *member, &product)?;
-            if !is_other && !is_decided(index, *member, (line, ""), &linked, None)? {
-                found.insert(product);
+            if let Some(compared) = ComparedProduct::read(*index, *member, linked, None)? {
+                found.extend(compared.question(line, batch)?.map(|_| product));
             }
         }
         Ok(found)
@@ -304,7 +318,10 @@ impl<'a> MedicineFinder<'a> {
                 if own::has_info(self.index.view(), self.member, &product)? { self.info(&product)? } else { None };
             Ok((product, own.unwrap_or(info)))
         };
-        let read = || self.index.products()?.into_iter().map(with_own).collect();
+        let read = || match &self.only {
+            Some(only) => only.iter().map(|it| Ok((it.clone(), self.info(it)?.unwrap_or_default()))).collect(),
+            None => self.index.products()?.into_iter().map(with_own).collect(),
+        };
         self.products.get_or_init(read).as_deref().map_err(Clone::clone)
     }
 

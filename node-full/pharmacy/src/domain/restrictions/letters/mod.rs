@@ -3,6 +3,7 @@
 //! A letter only grows until it is lifted, or a product is released from it. Closing it ends the work, and releases nothing.
 
 pub(crate) mod brands;
+pub(crate) mod foreign;
 pub(crate) mod medicines;
 pub(crate) mod orders;
 pub(crate) mod pack_orders;
@@ -13,6 +14,7 @@ pub(crate) mod resemblance;
 pub(crate) mod rule;
 pub(crate) mod store;
 pub mod types;
+pub(crate) mod unidentified;
 
 use super::enforcement::{self, NoticeRelease};
 use medicines::MedicineFinder;
@@ -145,6 +147,7 @@ pub async fn lift(
     pack_orders::lift(submitter, caller.member, &letter).await?;
     let letter = mark_lifted(node, caller.member, id, (&caller.subject, reason))?;
     drop(guard);
+    enforcement::find_unidentified(node, caller.member, &letter)?;
     Ok((letter, enforcement::attempt(enforcement::release(submitter, caller.member)).await))
 }
 
@@ -252,8 +255,12 @@ fn decide(node: &Node, caller: &Caller, letter: &mut RecallLetter, new: &LetterA
         for product in finder.parse_codes(codes)? {
             let code = product_text(&product);
             let mut is_found = false;
+            // An unidentified product resembles many lines, and belongs to at most one.
+            let may_be_unidentified = kind == LetterChangeKind::Excluded || letter.lines.len() == 1;
             for (at, line) in letter.lines.iter_mut().enumerate() {
-                let may_mean = line.excluded.contains(&code) || finder.possible(line)?.contains(&product);
+                let may_mean = line.excluded.contains(&code)
+                    || finder.possible(line)?.contains(&product)
+                    || (may_be_unidentified && finder.unidentified(line)?.contains(&product));
                 if new.line.map_or(may_mean, |chosen| chosen == at) && !finder.named(line)?.contains(&product) {
                     line.excluded.retain(|other| *other != code);
                     if kind == LetterChangeKind::Included { &mut line.products } else { &mut line.excluded }

@@ -4,7 +4,7 @@
 //! the stock a question, unless a detail differs. A *hint* encodes such a pair, so that goods find these lines without
 //! reading others.
 
-use super::resemblance::{maker_key, may_be_same_maker};
+use super::resemblance::{is_contraction, maker_key, may_be_same_maker};
 use crate::domain::medicines::service::mass;
 use medproof_basics::search::{
     medicine_keys,
@@ -45,6 +45,26 @@ pub(super) struct Signs {
     pub(super) has_batch: bool,
 }
 
+/// The weight of a batch number that a line shares with a product.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum SharedBatch {
+    #[default]
+    None,
+    /// A date or a short number, which many medicines have.
+    Common,
+    Rare,
+}
+
+impl SharedBatch {
+    pub(super) fn of<'a>(lots: impl IntoIterator<Item = &'a LotKey>) -> Self {
+        let is_rare = |lot: &str| lot.len() >= MIN_RARE_LEN && lot.contains(|c: char| c.is_ascii_alphabetic());
+        lots.into_iter()
+            .map(|lot| if is_rare(lot.as_str()) { Self::Rare } else { Self::Common })
+            .max()
+            .unwrap_or_default()
+    }
+}
+
 impl MedicineProfile {
     /// Merges descriptions of one medicine. Returns `None` if none has a name.
     pub(crate) fn of(details: &[ProductInfo], issuer: &str) -> Option<Self> {
@@ -65,7 +85,7 @@ impl MedicineProfile {
             names: names().filter_map(|name| medicine_keys::of_name(name).into_iter().next()).collect(),
             maker_keys: likely_makers.filter_map(maker_key).take(MAX_MAKERS).collect(),
             makers,
-            strengths_ng: strengths.flat_map(|text| mass::find_all(&text.to_lowercase())).collect(),
+            strengths_ng: strengths.flat_map(|text| masses(text)).collect(),
             numbers: stated(|info| info.approval_number.replace(|c: char| !c.is_ascii_digit(), "")),
         })
     }
@@ -81,7 +101,7 @@ impl MedicineProfile {
         // A letter may name the licence holder, and the stock list the factory or a former owner.
         let outweighs_maker = has_strength && batch_len >= MIN_BATCH_LEN;
         let lacks_strength = has_maker && kinds.1 == Unclear && product.strengths_ng.is_empty();
-        self.names.is_disjoint(&product.names)
+        !self.has_name_of(product)
             && self.is_compatible(product)
             && (outweighs_strength || self.may_have_strength_of(product))
             && is_enough(kinds, [has_maker, has_batch, has_strength || lacks_strength])
@@ -89,8 +109,23 @@ impl MedicineProfile {
     }
 
     /// Returns true if a product has one sign, the same strength or no maker, and its name does not rule it out.
-    pub(super) fn resembles(&self, product: &Self, has_batch: bool) -> bool {
-        if !self.names.is_disjoint(&product.names) {
+    pub(super) fn resembles(&self, product: &Self, batch: SharedBatch) -> bool {
+        let has_batch = batch != SharedBatch::None;
+        let shortens = |one: &Self, other: &Self| one.names.iter().any(|key| is_contraction(key, &other.name));
+        // Brands change hands, and their strengths are typed in many ways. Staff identify each one only once.
+        if (product.kinds.is_only_brand()
+            || batch == SharedBatch::Rare
+            || shortens(product, self)
+            || shortens(self, product))
+            && !self.has_name_of(product)
+            && self.is_compatible(product)
+        {
+            return true;
+        }
+        if !self.may_have_strength_of(product) {
+            return false;
+        }
+        if self.has_name_of(product) {
             return has_batch && self.is_compatible(product);
         }
         let (stated, own) = self.kinds.beside(product.kinds);
@@ -104,11 +139,15 @@ impl MedicineProfile {
             || (stated.min(own) != Generic && has_sign && self.is_compatible(product) && may_have_maker())
     }
 
+    pub(super) fn has_name_of(&self, other: &Self) -> bool {
+        !self.names.is_disjoint(&other.names)
+    }
+
     fn has_strength_of(&self, other: &Self) -> bool {
         !self.strengths_ng.is_disjoint(&other.strengths_ng)
     }
 
-    pub(super) fn may_have_strength_of(&self, other: &Self) -> bool {
+    fn may_have_strength_of(&self, other: &Self) -> bool {
         may_overlap(&self.strengths_ng, &other.strengths_ng, PartialEq::eq)
     }
 
@@ -194,6 +233,13 @@ fn is_enough(kinds: (NameKind, NameKind), [has_maker, has_batch, has_strength]: 
     }
 }
 
+/// Lists the masses in a strength. That of a combination is also stated as their sum.
+fn masses(text: &str) -> Vec<u64> {
+    let mut masses = mass::find_all(&text.to_lowercase());
+    masses.extend(masses.iter().copied().reduce(u64::saturating_add));
+    masses
+}
+
 fn may_overlap<T>(own: &BTreeSet<T>, other: &BTreeSet<T>, is_same: fn(&T, &T) -> bool) -> bool {
     own.is_empty() || other.is_empty() || own.iter().any(|own| other.iter().any(|other| is_same(own, other)))
 }
@@ -214,4 +260,5 @@ fn bare_number(lot: &str) -> String {
 /// The lengths at which hints cut a batch number.
 const START_LENS: [usize; 4] = [1, 4, 6, 8];
 const MIN_BATCH_LEN: usize = 4;
+const MIN_RARE_LEN: usize = 6;
 const MAX_MAKERS: usize = 4;

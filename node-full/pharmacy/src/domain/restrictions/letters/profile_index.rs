@@ -1,7 +1,7 @@
 //! Finds the products that a line may mean although they share no name, by their [profiles](super::profile).
 
 use super::{
-    profile::{MedicineProfile, Signs},
+    profile::{MedicineProfile, SharedBatch, Signs},
     rule::may_cover,
     types::LetterLine,
 };
@@ -65,17 +65,21 @@ impl ProfileIndex {
     }
 
     /// Lists the products with one sign and a batch in the line's scope.
-    pub(super) fn resembling(&self, index: &LedgerIndex<'_>, line: &LetterLine) -> Result<Vec<ProductCode>> {
+    pub(super) fn resembling(
+        &self,
+        index: &LedgerIndex<'_>,
+        line: &LetterLine,
+    ) -> Result<Vec<(ProductCode, SharedBatch)>> {
         let mut found = Vec::new();
         let Some(stated) = &line.profile else { return Ok(found) };
         let scopes = line.scopes();
         let batches: BTreeSet<_> = line.batches().map(|lot| LotKey::from(&lot)).collect();
-        for candidate in self.all.iter().filter(|it| stated.may_have_strength_of(&it.profile)) {
+        let at_most = SharedBatch::of(&batches);
+        for candidate in self.all.iter().filter(|it| stated.resembles(&it.profile, at_most)) {
             let lots = candidate.lots(index)?;
-            if stated.resembles(&candidate.profile, !lots.is_disjoint(&batches))
-                && lots.iter().any(|lot| may_cover(&scopes, lot.as_str()))
-            {
-                found.push(candidate.product.clone());
+            let batch = SharedBatch::of(lots.intersection(&batches));
+            if stated.resembles(&candidate.profile, batch) && lots.iter().any(|lot| may_cover(&scopes, lot.as_str())) {
+                found.push((candidate.product.clone(), batch));
             }
         }
         Ok(found)

@@ -1,7 +1,10 @@
 //! Compares medicines' details as staff type them: shortened, incomplete, or with one wrong character.
 
 use crate::domain::medicines::service::links::{fold, is_same_strength};
-use medproof_basics::search::{medicine_keys::is_same_substance, vocabulary::with_standard_name};
+use medproof_basics::search::{
+    medicine_keys::{NAME, is_same_substance},
+    vocabulary::with_standard_name,
+};
 use medproof_core::info::ProductInfo;
 
 /// Returns true unless a detail other than the pack size clearly differs.
@@ -39,6 +42,12 @@ pub(super) fn may_be_same_maker(one: &str, other: &str) -> bool {
 fn is_abbreviation(short: &str, long: &str) -> bool {
     let mut rest = long.chars();
     !short.is_ascii() && short.chars().all(|wanted| rest.any(|found| found == wanted))
+}
+
+/// Returns true if a key leaves characters out of the middle of a name, as 厄贝氢氯 does of 厄贝沙坦氢氯噻嗪.
+pub(crate) fn is_contraction(key: &str, name: &str) -> bool {
+    key.strip_prefix(NAME)
+        .is_some_and(|short| short.chars().count() > 2 && !name.contains(short) && is_abbreviation(short, name))
 }
 
 /// Returns the part of a maker's name that survives shortening: six letters, or two Chinese characters after the place.

@@ -120,6 +120,16 @@ pub(super) fn book(
     Ok(DispensingRecord { warnings, ..response(node, records, &dispensing, record)? })
 }
 
+/// Finds a dispensing in the journal, if it was from stock without serials.
+pub(super) fn booking_of(
+    node: &Node,
+    member: MemberId,
+    done: &DispensingRecord,
+) -> Result<Option<Dispensing>, Problem> {
+    let Some(id) = done.counted.and_then(|_| from_hex(&done.id)).map(Digest) else { return Ok(None) };
+    Ok(Dispensing::find(&node.view(), member, &id)?)
+}
+
 /// Warns if the patient of `done` got packs of the same batch just before. Without serials, the node cannot tell a
 /// second dose from a request that was entered twice.
 pub(super) fn repeat_warning(
@@ -128,8 +138,8 @@ pub(super) fn repeat_warning(
     member: MemberId,
     done: &DispensingRecord,
 ) -> Result<Option<Warning>, Problem> {
-    let Some(id) = done.counted.and_then(|_| from_hex(&done.id)).map(Digest) else { return Ok(None) };
-    let Some(dispensing) = Dispensing::find(&node.view(), member, &id)? else { return Ok(None) };
+    let Some(dispensing) = booking_of(node, member, done)? else { return Ok(None) };
+    let id = Digest(dispensing.id);
     let (entry, batch) = dispensing.entry_and_batch(node)?;
     let since = UnixMillis(entry.time_ms.saturating_sub(REPEAT_WINDOW_MS));
     if let Some(record) = &done.record

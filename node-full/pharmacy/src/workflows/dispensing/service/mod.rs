@@ -27,6 +27,7 @@ use crate::{
         pack_history as history,
         pack_history::HistoryReader,
         prescriptions::entry::patient_id,
+        restrictions::{boxes, letters::unidentified},
         scanned,
         settings::{self, PharmacySettings},
         stock::counted::{service::batch::Amount, types::BatchName},
@@ -113,6 +114,19 @@ impl Handout<'_> {
         self.amount_from(own::pack_contents_of(index, self.call.caller.member, &pack.product, full)?)
     }
 
+    /// Returns true if the goods cannot be told from the medicine of a recall letter.
+    fn is_unidentified(&self, done: &DispensingRecord) -> Result<bool, Problem> {
+        let (member, view) = (self.call.caller.member, self.node.view());
+        let index = LedgerIndex::new(&view);
+        if let Some(dispensing) = counted::booking_of(self.node, member, done)? {
+            let (_, batch) = dispensing.entry_and_batch(self.node)?;
+            return Ok(unidentified::has_question(index, member, &batch.product, &batch.lot)?);
+        }
+        let pack = scanned_pack(&index, &self.request.code)?;
+        let Some(lot) = boxes::batch(&index, member, &pack)? else { return Ok(false) };
+        Ok(unidentified::has_question(index, member, &pack.product, &lot)?)
+    }
+
     fn context(&self) -> AccessContext<'_> {
         AccessContext { caller: self.call.caller, now: self.node.clock().now() }
     }
@@ -147,6 +161,9 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     }
     let repeat = counted::repeat_warning(submitter.node, records, call.caller.member, &done);
     done.warnings.extend(repeat.ok().flatten());
+    if handout.is_unidentified(&done).unwrap_or(false) {
+        done.warnings.insert(0, Warning::UnidentifiedMedicine);
+    }
     handout.report_check(&mut done)?;
     Ok(done)
 }

@@ -4,7 +4,8 @@ use crate::domain::{
     doses::Dose,
     medicines::service::{find_by_text, own},
     restrictions::{
-        boxes, letters,
+        boxes,
+        letters::{self, types::LetterStatus},
         matching::Matcher,
         stock_holds,
         usability::{Restriction, Usability},
@@ -12,7 +13,15 @@ use crate::domain::{
     stock::counted::service::scan,
 };
 use medproof_basics::{
-    alert::Alert, clock::format_day, code::Code, error::NodeError, identifiers::product_text, search::medicine_keys,
+    alert::Alert,
+    clock::format_day,
+    code::Code,
+    error::NodeError,
+    identifiers::product_text,
+    search::{
+        medicine_keys,
+        name_kind::{NameKind, NameKinds},
+    },
 };
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
@@ -36,6 +45,12 @@ pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, 
         products.extend(by_name(&index, member, &dose)?);
     }
     reopen_letters(node, index, member, &dose, &products)?;
+    if products.is_empty()
+        && dose.synonym.is_none()
+        && !NameKinds::of(&given.names).0.contains(&Some(NameKind::Generic))
+    {
+        ask_about_name(node, index, member, &dose)?;
+    }
     for product in &products {
         // A record without a known code counts as the medicines of its name that have its batch.
         if !dose.products.contains(product)
@@ -94,6 +109,19 @@ fn reopen_letters(
         ids.extend(letters::store::naming_batch(index.view(), member, &lot.into())?);
     }
     ids.iter().try_for_each(|id| letters::reopen(node, member, id))
+}
+
+/// Makes sure that an open letter asks about a name that the node cannot identify. The answer then reopens the right ones.
+fn ask_about_name(node: &Node, index: LedgerIndex<'_>, member: MemberId, dose: &Dose) -> Result<(), Problem> {
+    for letter in letters::store::newest(index.view(), member, None, false) {
+        let letter = letter?;
+        for line in letter.lines.iter().filter(|_| letter.status != LetterStatus::Lifted) {
+            if Matcher::new(index, member).best(&dose.goods, &line.scopes())?.is_some() {
+                return letters::reopen(node, member, &letter.id);
+            }
+        }
+    }
+    Ok(())
 }
 
 fn reason(

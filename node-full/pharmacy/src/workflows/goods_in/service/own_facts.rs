@@ -1,7 +1,7 @@
 //! Stores what a delivery says about the member's own medicines and batches, and disputes what others recorded.
 
 use crate::domain::medicines::service::{links, own};
-use crate::domain::restrictions::boxes;
+use crate::domain::restrictions::{boxes, letters::unidentified};
 use medproof_basics::{db::Transaction, identifiers::product_text};
 use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode},
@@ -27,6 +27,8 @@ pub(super) struct OwnFacts {
     pub(super) printed_lots: BTreeMap<(ProductCode, Lot), String>,
     /// The batches of the boxes that were scanned for counted quantities.
     pub(super) boxes: BTreeMap<PackId, Lot>,
+    /// The products that cannot be told from the medicine of a letter, each with its ID.
+    pub(super) unidentified: Vec<(ProductCode, String)>,
     /// Pairs of codes, and whether they are one medicine.
     pub(super) links: Vec<(ProductCode, ProductCode, bool)>,
     /// The dates and details that contradict another hospital's.
@@ -48,6 +50,7 @@ impl OwnFacts {
         self.seen_dates.iter().try_for_each(|(batch, day)| own::pin_expiry(tx, index, &key(batch), *day))?;
         self.printed_lots.iter().try_for_each(|(batch, text)| own::set_printed_lot(tx, &key(batch), text))?;
         self.boxes.iter().try_for_each(|(pack, lot)| boxes::remember(tx, member, pack, lot))?;
+        self.unidentified.iter().try_for_each(|(product, letter)| unidentified::save(tx, member, product, letter))?;
         for (batch, size) in &self.pack_sizes {
             let fixed = own::fix_pack_size(tx, &key(batch), *size)?;
             if fixed != *size {

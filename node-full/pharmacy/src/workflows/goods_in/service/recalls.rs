@@ -4,6 +4,8 @@ use super::{line::Goods, plan::Planner};
 use crate::{
     domain::restrictions::{
         boxes,
+        letters::{store, types::RecallLetter, unidentified},
+        matching,
         usability::{RecalledSerials, Restriction},
     },
     workflows::goods_in::types::DeliveryLine,
@@ -21,6 +23,7 @@ use std::collections::HashMap;
 pub(super) struct RecallCache {
     serials: HashMap<ProductCode, RecalledSerials>,
     warnings: HashMap<(ProductCode, Lot), Option<Warning>>,
+    letters: Option<Vec<RecallLetter>>,
 }
 
 impl Planner<'_> {
@@ -74,12 +77,25 @@ impl Planner<'_> {
         item.info = Some(medicine.clone());
         let hit = usability.matcher().hits(&item)?.into_iter().next();
         let warning = match hit.map(Restriction::of_hit) {
-            None => None,
+            None => self.note_unidentified(&goods.product, &item)?,
             Some(found) if found.prevents_receipt() => return Err(found.problem()),
             Some(_) if self.delivery.confirmed || self.delivery.ask_later => Some(Warning::PossiblyRecalled),
             Some(found) => return Err(found.problem().advise("advice.receive-blocked").extra("is_confirmable", true)),
         };
         self.recalls.warnings.insert(batch, warning);
         Ok(warning)
+    }
+
+    /// Notes the letters whose medicine cannot be told from the goods.
+    fn note_unidentified(
+        &mut self,
+        product: &ProductCode,
+        goods: &matching::Goods,
+    ) -> Result<Option<Warning>, Problem> {
+        let letters =
+            self.recalls.letters.take().map_or_else(|| store::in_force(self.index.view(), self.member), Ok)?;
+        let questions = unidentified::questions(self.index, self.member, goods, self.recalls.letters.insert(letters))?;
+        self.plan.own.unidentified.extend(questions.iter().map(|(letter, _)| (product.clone(), letter.clone())));
+        Ok(questions.first().map(|_| Warning::UnidentifiedMedicine))
     }
 }

@@ -109,8 +109,10 @@ pub fn warnings(node: &Node, member: MemberId, id: &str) -> Result<Vec<Warning>,
     let mut warnings = Vec::new();
     for line in &letter.lines {
         warnings.extend((line.rules.len() > 1).then_some(Warning::SeveralBatches));
-        let is_open =
-            survey.matches(line)?.batches.iter().any(|batch| batch.doubt.is_some() && batch.on_hand.value > 0);
+        let matches = survey.matches(line)?;
+        let is_open = matches.batches.iter().any(|batch| batch.doubt.is_some() && batch.on_hand.value > 0);
+        let is_unidentified = matches.medicines.iter().any(|medicine| medicine.is_unidentified);
+        warnings.extend(is_unidentified.then_some(Warning::UnidentifiedMedicine));
         warnings.extend(is_open.then_some(Warning::PossiblyRecalled));
     }
     Ok(warnings)

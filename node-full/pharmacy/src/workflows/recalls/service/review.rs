@@ -4,7 +4,7 @@ use super::{recipients::RecipientSearch, selection::Selection};
 use crate::domain::{
     medicines::service::changes::CHANGED,
     restrictions::{
-        letters::{self, medicines::MedicineFinder, store},
+        letters::{self, medicines::MedicineFinder, store, unidentified},
         matching::Matcher,
     },
 };
@@ -68,7 +68,9 @@ impl Job for Review<'_> {
     async fn advance(&self, (member, product): &Self::Key, _: &u64) -> Result<Option<()>, Problem> {
         block_in_place(|| {
             let view = self.node.view();
-            let matcher = Matcher::new(LedgerIndex::new(&view), *member);
+            let index = LedgerIndex::new(&view);
+            unidentified::refresh_all(self.node, &MedicineFinder::among(index, *member, [product.clone()].into()))?;
+            let matcher = Matcher::new(index, *member);
             let lines = matcher.lines(&matcher.goods(product, None)?)?.into_iter().map(|(entry, _)| entry);
             reopen_letters(self.node, self.records, *member, lines).map(Some)
         })

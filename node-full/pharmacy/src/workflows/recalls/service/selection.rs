@@ -7,6 +7,7 @@ use crate::{
         restrictions::{
             letters::{
                 brands::HintedLine,
+                foreign,
                 medicines::MedicineFinder,
                 rule, store,
                 types::{LetterLine, LineRule, RecallLetter},
@@ -111,6 +112,11 @@ impl Selection<'_> {
             for hit in matcher.hits(&matcher.goods(code, lot)?)?.iter().filter(|hit| hit.is_certain()) {
                 selection.news_ms =
                     selection.news_ms.max(store::require(finder.index.view(), finder.member, &hit.letter)?.news_ms());
+            }
+            for recalled in BTreeSet::from([lot.cloned(), None]) {
+                for line in foreign::letter(finder, &(code.clone(), recalled))?.lines {
+                    selection.unidentified.extend(finder.unidentified(&line)?);
+                }
             }
             // A batch's list must not look complete while its letter still asks about another code.
             let goods = matcher.goods(code, lot)?;

@@ -5,7 +5,10 @@ use crate::{
     domain::{
         doses::Dose,
         prescriptions::types::CodeMapping,
-        restrictions::letters::{medicines::MedicineFinder, resemblance::is_typo},
+        restrictions::letters::{
+            medicines::MedicineFinder,
+            resemblance::{is_contraction, is_typo},
+        },
     },
     workflows::recalls::types::recipients::UnidentifiedMedicine,
 };
@@ -138,7 +141,10 @@ impl UncodedGroup {
             None
         } else if own == NameKind::Generic && selected != NameKind::Brand {
             let mut names = self.name_keys.iter().filter(|key| key.starts_with(medicine_keys::NAME));
-            let is_near = |name: &String| selection.keys.iter().any(|key| is_typo(name, key));
+            let is_near = |name: &String| {
+                is_contraction(name, &selection.name)
+                    || selection.keys.iter().any(|key| is_typo(name, key) || is_contraction(key, &self.name))
+            };
             (!self.is_identified && names.any(is_near)).then_some(&self.name)
         } else if self.kinds.0.contains(&Some(NameKind::Generic)) && selected_chinese <= Some(NameKind::Brand) {
             // One answer about a brand or an import settles all generic names.
