@@ -46,6 +46,23 @@ impl Catalogue for Texts {
     }
 }
 
+/// Texts for a device that is this many seconds east of UTC.
+pub(crate) struct LocalTexts(pub(crate) &'static Texts, pub(crate) i32);
+
+impl Catalogue for LocalTexts {
+    fn is_chinese(&self) -> bool {
+        self.0.is_chinese()
+    }
+
+    fn text(&self, code: &str, field: &str) -> Option<String> {
+        self.0.text(code, field)
+    }
+
+    fn utc_offset_seconds(&self) -> i32 {
+        self.1
+    }
+}
+
 static ENGLISH: LazyLock<Texts> =
     LazyLock::new(|| Texts::parse(include_str!(concat!(env!("OUT_DIR"), "/en.tsv")), false));
 static CHINESE: LazyLock<Texts> =

@@ -2,7 +2,7 @@
 
 use crate::{
     Assessment, Attempt, Client, ClientError, Contents, Finding, Overview, Question, Replies, Reply, Verdict,
-    catalogue::Texts,
+    catalogue::{LocalTexts, Texts},
     record::{IntoFfi, record},
 };
 use medproof_core::answer::{self, Change, CheckItem, CheckMode, Facts, SavedVerdict, Timestamp};
@@ -123,15 +123,40 @@ impl CheckRun {
 /// Decides the answer at `now_ms`. `language` is a BCP 47 tag.
 #[uniffi::export]
 pub fn assess(facts: String, replies: Replies, language: String, now_ms: u64) -> Result<Assessment, ClientError> {
-    Ok(answer::assess(&Facts::decode(&facts)?, &replies.into(), Timestamp(now_ms), Texts::of(&language))?.into())
+    assess_local(facts, replies, language, now_ms, 0)
+}
+
+/// Decides like `assess`. East of UTC, medicine expires at the device's midnight.
+#[uniffi::export]
+pub fn assess_local(
+    facts: String,
+    replies: Replies,
+    language: String,
+    now_ms: u64,
+    utc_offset_seconds: i32,
+) -> Result<Assessment, ClientError> {
+    let texts = LocalTexts(Texts::of(&language), utc_offset_seconds);
+    Ok(answer::assess(&Facts::decode(&facts)?, &replies.into(), Timestamp(now_ms), &texts)?.into())
 }
 
 /// Decides several answers and sums them up.
 #[uniffi::export]
 pub fn assess_many(stored: Vec<StoredAnswer>, language: String, now_ms: u64) -> Result<Overview, ClientError> {
+    assess_many_local(stored, language, now_ms, 0)
+}
+
+/// Decides several answers like `assess_local`, and sums them up.
+#[uniffi::export]
+pub fn assess_many_local(
+    stored: Vec<StoredAnswer>,
+    language: String,
+    now_ms: u64,
+    utc_offset_seconds: i32,
+) -> Result<Overview, ClientError> {
+    let texts = LocalTexts(Texts::of(&language), utc_offset_seconds);
     let decode = |stored: StoredAnswer| Facts::decode(&stored.facts).map(|facts| (facts, stored.replies.into()));
     let entries = stored.into_iter().map(decode).collect::<Result<Vec<_>, _>>()?;
-    Ok(answer::assess_many(&entries, Timestamp(now_ms), Texts::of(&language))?.into())
+    Ok(answer::assess_many(&entries, Timestamp(now_ms), &texts)?.into())
 }
 
 /// Converts a saved verdict to facts. Its warnings stay, and a good verdict is green again after the next check.

@@ -39,3 +39,9 @@ pub fn message_from_text(carried: String) -> Option<Vec<u8>> {
 pub fn read_message(kind: String, message: Vec<u8>) -> Result<Vec<u8>, ClientError> {
     Ok(plain::read_message(&kind, &message)?)
 }
+
+/// Returns a key that all anchors of one chain share. Store the state under it, so that recalls outlast a new anchor.
+#[uniffi::export]
+pub fn chain_key(anchor: Vec<u8>) -> Result<String, ClientError> {
+    Ok(plain::Client::new(&anchor)?.chain_key())
+}

@@ -25,11 +25,13 @@ mod verdict;
 pub use assessment::{Assessment, Choice, OpenQuestion, Overview, Replies};
 pub use bundle::{Happening, MemberInfo, Opened, ProductInfo};
 pub use catalogue::error_advice;
-pub use check::{CheckReport, CheckRun, StoredAnswer, assess, assess_many, import_saved};
+pub use check::{
+    CheckReport, CheckRun, StoredAnswer, assess, assess_local, assess_many, assess_many_local, import_saved,
+};
 pub use client::Client;
 pub use contract::ContractValue;
 pub use error::ClientError;
-pub use functions::{check_fork, message_from_text, parse_scan, read_message, scan_codes};
+pub use functions::{chain_key, check_fork, message_from_text, parse_scan, read_message, scan_codes};
 pub use inquiry::{Attempt, Fault, Finding, Inquiry, InquiryDetails, Question, Reply};
 pub use leaflet::{Leaflet, LeafletAlerts, LeafletEdition, LeafletNode, LeafletPublication};
 pub use notice::Recalled;

@@ -37,6 +37,10 @@ test("a recall after a recovery reaches a saved pack and a seal", { timeout: 240
     await page.locator("#keep").click();
     await page.locator("#keep").waitFor({ state: "detached" });
   }
+  const [seen, unseen] = await newLot(staff(), gtin, "R2", 2);
+  await recall(staff(), gtin, "R2");
+  const recalled = says("overall.do-not-use.buyer");
+  assert.equal(await check(pages[0], seen, "buyer"), recalled);
   const register = { anchor: anchor.toString("base64"), outcomes: { ok_buyer: { scan } } };
   const change = (html) => html.replace(/product="[^"]*"/, `product="${gtin}"`);
   const openShop = () => shop({ liar: register, browser, nodes: [address, address], closing }, "en", { change });
@@ -62,4 +66,6 @@ test("a recall after a recovery reaches a saved pack and a seal", { timeout: 240
     await reopen(page);
     await page.locator("#saved-medicines li.bad", { hasText: "Recalled" }).waitFor();
   }
+  await node.halt();
+  assert.equal(await check(pages[0], unseen, "buyer"), recalled, "a verified recall outlasts the anchor");
 });

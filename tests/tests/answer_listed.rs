@@ -1,11 +1,11 @@
 //! Answers on a chain with a safety list, for a product that nobody has registered.
 
 use medproof_core::{
-    answer::{Assessment, Change, CheckItem, CheckMode, CheckRun, Facts, Replies, Timestamp, Tone, assess},
+    answer::{Assessment, Catalogue, Change, CheckItem, CheckMode, CheckRun, Facts, Replies, Timestamp, Tone, assess},
     encoding::Message,
     header::UnixMillis,
     identity::{Day, Lot, Serial},
-    leaf::{Leaf, SafetyEntry, SafetyScope, SafetySlice, SafetyStatus},
+    leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyMeasure, SafetyScope, SafetySlice, SafetyStatus},
     plain::{Client, Reply},
 };
 use medproof_tests::{
@@ -31,6 +31,10 @@ struct Scene {
     anchor: Vec<u8>,
     memory: Vec<u8>,
     first_list: Vec<u8>,
+    directory: SafetyDirectory,
+    mode: CheckMode,
+    /// The slices in each request of the last check.
+    asked: Vec<String>,
 }
 
 impl Scene {
@@ -39,13 +43,24 @@ impl Scene {
         let block = chain.seal();
         let anchor = chain.ledger.anchor().to_bytes();
         let first_list = chain.prove(&block, &Vec::from_iter(SafetySlice::all()), 1).to_bytes();
-        Self { memory: Client::new(&anchor).unwrap().memory(), chain, anchor, first_list }
+        Self {
+            memory: Client::new(&anchor).unwrap().memory(),
+            chain,
+            anchor,
+            first_list,
+            directory: SafetyDirectory::new(None),
+            mode: CheckMode::Exact,
+            asked: Vec::new(),
+        }
     }
 
     fn put(&mut self, entry: &SafetyEntry, status: SafetyStatus) {
         let changed = UnixMillis(self.chain.ledger.newest.time().0 + 1_000);
         let path = self.chain.ledger.paths().safety_entry(&entry.key);
         self.chain.ledger.put(path, &Leaf::SafetyEntry(SafetyEntry { status, changed, ..entry.clone() }));
+        self.directory.note_change(SafetySlice::of(&path));
+        let path = self.chain.ledger.paths().safety_directory();
+        self.chain.ledger.put(path, &Leaf::SafetyDirectory(self.directory.clone()));
     }
 
     fn check(&mut self, scan: &str, facts: Option<String>, network: Network) -> (Assessment, Option<Change>) {
@@ -56,18 +71,21 @@ impl Scene {
             (Some(_), Network::Replaying) => Some(self.first_list.clone()),
             (Some(_), Network::Withholding) => Some(self.chain.prove(&block, &[], 1).to_bytes()),
             (Some((_, hex)), _) => {
-                let first = SafetySlice(u8::from_str_radix(&hex[..2], 16).unwrap());
-                Some(self.chain.prove(&block, &[first], 1).to_bytes())
+                let numbers = (0..hex.len()).step_by(2).map_while(|at| u8::from_str_radix(&hex[at..at + 2], 16).ok());
+                Some(self.chain.prove(&block, &Vec::from_iter(numbers.take(100).map(SafetySlice)), 1).to_bytes())
             }
             _ if url.contains("updates") => Some(self.chain.ledger.update(Vec::new(), &block, None).to_bytes()),
             _ => url.contains("code=").then(|| self.chain.ledger.prove(&block, &[scan]).to_bytes()),
         };
         let mut client = Client::resume(&self.anchor, &self.memory).unwrap();
         let item = CheckItem { scan: scan.into(), facts, ..CheckItem::default() };
-        let mut run = CheckRun::new(vec![item], CheckMode::Exact).unwrap();
+        let mut run = CheckRun::new(vec![item], self.mode).unwrap();
         let nodes = vec!["https://node.example".to_owned()];
         let mut questions = run.begin(&mut client, &nodes, nodes.clone(), now_ms);
+        self.asked.clear();
         while !questions.is_empty() {
+            let slices = questions.iter().filter_map(|it| it.url.split_once("slices=")?.1.split('&').next());
+            self.asked.extend(slices.map(String::from));
             let refused = || Reply::Refused { status: 404, code: None, bits: None };
             let replies =
                 questions.iter().map(|it| respond(&it.url).map_or_else(refused, |body| Reply::Answered { body }));
@@ -210,4 +228,75 @@ fn a_saved_item_is_lifted_exactly_when_it_has_seen_the_lifting() {
         }
     }
     assert!(liftings > 5, "{liftings}");
+}
+
+#[test]
+fn checking_saved_medicines_keeps_the_whole_list_for_packs_never_seen() {
+    let mut scene = Scene { mode: CheckMode::Anonymous, ..Scene::new() };
+    for product in 2..40 {
+        scene.put(&recall(product, "A1"), SafetyStatus::Active);
+    }
+    let saved = format!("]d201{}10B1", gtin(1));
+    assert_eq!(scene.tone(&saved, Network::Honest), Tone::Unknown);
+    assert!((2..40).all(|product| scene.tone(&pack(product, "A1"), Network::Offline) == Tone::Bad));
+    assert_eq!(scene.tone(&pack(2, "A2"), Network::Offline), Tone::CannotTell);
+
+    assert_eq!(scene.tone(&saved, Network::Honest), Tone::Unknown);
+    assert_eq!(scene.asked, [""]);
+    scene.put(&recall(2, "A1"), SafetyStatus::Lifted);
+    scene.tone(&saved, Network::Honest);
+    assert_eq!(scene.asked, [String::new(), format!("{:02x}", scene.chain.slice(2).0)]);
+    assert_eq!(scene.tone(&pack(2, "A1"), Network::Offline), Tone::CannotTell);
+
+    scene.put(&recall(1, "B1"), SafetyStatus::Active);
+    for network in [Network::Withholding, Network::Refusing, Network::Replaying] {
+        assert_eq!(scene.tone(&saved, network), Tone::CannotTell, "{network:?}");
+    }
+    assert_eq!(scene.tone(&saved, Network::Honest), Tone::Bad);
+}
+
+#[test]
+fn a_new_anchor_keeps_the_entries_and_distrusts_their_revisions() {
+    let mut scene = Scene { mode: CheckMode::Anonymous, ..Scene::new() };
+    scene.put(&recall(2, "A1"), SafetyStatus::Active);
+    scene.tone(&gtin(1), Network::Honest);
+    // A recovery loses the entry, and another one gives its slice the same revision.
+    scene.chain.ledger.remove(&scene.chain.ledger.paths().safety_entry(&recall(2, "A1").key));
+    scene.directory = SafetyDirectory::new(None);
+    scene.put(&recall(2, "B7"), SafetyStatus::Active);
+    scene.anchor = scene.chain.ledger.anchor().to_bytes();
+    scene.tone(&gtin(1), Network::Honest);
+    assert_eq!(["A1", "B7"].map(|lot| scene.tone(&pack(2, lot), Network::Offline)), [Tone::Bad; 2]);
+}
+
+#[test]
+fn a_reported_hold_or_earlier_date_warns_without_being_called_a_recall() {
+    let later = Day::from_date(2028, 1, 31).unwrap();
+    for (measure, code) in [
+        (SafetyMeasure::Lock, Some("answer.hold-reported")),
+        (SafetyMeasure::Expiry(Day(1)), Some("answer.expiry-reported")),
+        (SafetyMeasure::Expiry(later), None),
+    ] {
+        let mut scene = Scene::new();
+        let mut report = SafetyEntry { severity: 0, ..entry(SafetyScope::Lot(lot("K15")), true) };
+        report.key.measure = measure;
+        let (before, _) = scene.check(&pack(1, "K15"), None, Network::Honest);
+        scene.put(&report, SafetyStatus::Active);
+        let (answer, change) = scene.check(&pack(1, "K15"), Some(before.facts), Network::Honest);
+        let tone = code.map_or(Tone::Unknown, |_| Tone::Warn);
+        assert_eq!((answer.tone, answer.code.as_str(), answer.recall), (tone, code.unwrap_or(&before.code), None));
+        assert_eq!(change, code.map(|_| Change::Blocked));
+        assert_eq!(answer.lines.concat().contains("January 31, 2028"), code.is_none());
+        assert_eq!([gtin(1), pack(1, "K16")].map(|scan| scene.tone(&scan, Network::Honest)), [tone, Tone::Unknown]);
+        scene.put(&report, SafetyStatus::Lifted);
+        assert_eq!(scene.check(&pack(1, "K15"), Some(answer.facts), Network::Honest).1, code.map(|_| Change::Lifted));
+    }
+}
+
+#[test]
+fn an_answer_states_the_class_of_its_entry() {
+    let mut scene = Scene::new();
+    scene.put(&recall(1, "A1"), SafetyStatus::Active);
+    let (answer, _) = scene.check(&pack(1, "A1"), None, Network::Honest);
+    assert!(answer.lines.contains(&ENGLISH.text("recall.severity.2", "title").unwrap()), "{answer:?}");
 }

@@ -71,6 +71,20 @@ fn an_alias_needs_the_slice_of_its_canonical_code() {
 }
 
 #[test]
+fn a_serial_under_an_alias_is_never_cleared() {
+    let mut entry = recall(1, "A1");
+    entry.key.scope = SafetyScope::Serial(Serial::new("S1").unwrap(), None);
+    let mut chain = ListedChain::new([entry]);
+    let path = chain.ledger.paths().safety_alias(&product_code(2));
+    chain.ledger.put(path, &Leaf::SafetyAlias(product_code(2), product_code(1)));
+    let proof = proof_of(&mut chain, &[1, 2]);
+    let list = verify(&chain, &proof).unwrap();
+    let mut label = ItemLabel::default();
+    label.serial = Serial::new("S2").ok();
+    assert_eq!([1, 2].map(|code| list.check(&product_code(code), &label, NOW).is_clear()), [true, false]);
+}
+
+#[test]
 fn a_node_cannot_drop_an_entry_serve_an_old_slice_or_deny_the_list() {
     for others in 0..3 {
         let mut chain = ListedChain::new((0..others).map(|it| recall(1, &format!("B{it}"))));

@@ -82,12 +82,15 @@ impl CheckRun {
 extern "C" {
     /// The texts and date format of one language.
     #[wasm_bindgen(
-        typescript_type = "{ isChinese: boolean; text(code: string, field: string): string | undefined; date(day: number): string }"
+        typescript_type = "{ isChinese: boolean; text(code: string, field: string): string | undefined; date(day: number): string; utcOffsetSeconds?: number }"
     )]
     pub type Locale;
 
     #[wasm_bindgen(method, getter, js_name = isChinese)]
     fn prefers_chinese(this: &Locale) -> bool;
+
+    #[wasm_bindgen(method, getter, js_name = utcOffsetSeconds)]
+    fn utc_offset(this: &Locale) -> Option<i32>;
 
     #[wasm_bindgen(method, js_name = text)]
     fn find_text(this: &Locale, code: &str, field: &str) -> Option<String>;
@@ -103,6 +106,10 @@ impl answer::Catalogue for Locale {
 
     fn text(&self, code: &str, field: &str) -> Option<String> {
         self.find_text(code, field)
+    }
+
+    fn utc_offset_seconds(&self) -> i32 {
+        self.utc_offset().unwrap_or(0)
     }
 
     fn date(&self, day: Day) -> String {

@@ -38,6 +38,12 @@ impl Client {
         self.0.renewed_anchor()
     }
 
+    /// Returns a key that all anchors of the chain share.
+    #[wasm_bindgen(js_name = chainKey)]
+    pub fn chain_key(&self) -> String {
+        self.0.chain_key()
+    }
+
     /// Returns the newest trusted height.
     pub fn height(&self) -> BigInt {
         self.0.height().into()

@@ -12,19 +12,19 @@ use super::{
 use crate::plain::{Problem, Reading};
 use alloc::{format, string::String, vec::Vec};
 
-/// Decides the answer at `now`. Fails with `argument.date` if a date in `replies` is malformed.
+/// Decides the answer at `now`, with UTC days. Fails with `argument.date` if a date in `replies` is malformed.
 pub fn decide(facts: &Facts, replies: &Replies, now: Timestamp) -> Result<Decision, Problem> {
     Ok(rules::apply(&Situation::new(facts, replies, now.0)?))
 }
 
-/// Decides the answer like [`decide`], and renders it with `catalogue`.
+/// Decides the answer like [`decide`], in the language and time zone of `catalogue`.
 pub fn assess(
     facts: &Facts,
     replies: &Replies,
     now: Timestamp,
     catalogue: &dyn Catalogue,
 ) -> Result<Assessment, Problem> {
-    let situation = Situation::new(facts, replies, now.0)?;
+    let situation = Situation::new(facts, replies, now.0)?.in_zone_of(catalogue);
     Ok(render(&situation, &rules::apply(&situation), catalogue))
 }
 
@@ -101,7 +101,7 @@ fn medicine(names: &Names, catalogue: &dyn Catalogue) -> Option<Medicine> {
 }
 
 fn item(situation: &Situation<'_>, reading: &Reading) -> ScannedItem {
-    let expiry_day = situation.expiry_day();
+    let expiry_day = situation.reported_expiry_day().or(situation.expiry_day());
     ScannedItem {
         id: item_id(reading),
         kind: match reading.level {

@@ -149,6 +149,10 @@ impl Facts {
         recalls
     }
 
+    pub(super) fn certain_notices(&self) -> impl Iterator<Item = &SafetyEntry> {
+        self.listed.iter().flat_map(ListedFacts::active)
+    }
+
     pub(super) fn possible_notices(&self) -> impl Iterator<Item = &SafetyEntry> {
         self.listed.iter().flat_map(|listed| &listed.possible).map(|notice| &notice.entry)
     }

@@ -24,12 +24,17 @@ stored! {
 }
 
 impl ListedFacts {
+    /// Iterates over the active entries that cover the item.
+    pub(super) fn active(&self) -> impl Iterator<Item = &SafetyEntry> {
+        self.certain.iter().map(|it| &it.entry).filter(|it| it.status == SafetyStatus::Active)
+    }
+
     /// Adds the entries that cover an item of `lot`, or that name a single batch, unless other proofs have shown them.
     pub(super) fn add_recalls(&self, lot: Option<&str>, recalls: &mut Vec<KnownRecall>) {
-        let active = self.certain.iter().filter(|it| it.entry.status == SafetyStatus::Active);
-        let certain = active.map(|it| recall(&it.entry, lot.filter(|_| it.entry.key.scope != SafetyScope::All)));
+        let active = self.active().filter(|it| !it.is_precaution());
+        let certain = active.map(|it| recall(it, lot.filter(|_| it.key.scope != SafetyScope::All)));
         let possible = self.possible.iter().filter_map(|it| match &it.entry.key.scope {
-            SafetyScope::Lot(lot) => Some(recall(&it.entry, Some(lot.as_str()))),
+            SafetyScope::Lot(lot) if !it.entry.is_precaution() => Some(recall(&it.entry, Some(lot.as_str()))),
             _ => None,
         });
         for new in certain.chain(possible) {
@@ -56,7 +61,7 @@ fn recall(entry: &SafetyEntry, lot: Option<&str>) -> KnownRecall {
     let code = match (entry.key.measure, &entry.key.scope) {
         _ if entry.key.is_report => codes::RECALL_REPORTED,
         (SafetyMeasure::Lock, _) => "state.locked-lot",
-        (SafetyMeasure::Quarantine, _) => "state.quarantined-lot",
+        (SafetyMeasure::Quarantine | SafetyMeasure::Expiry(_), _) => "state.quarantined-lot",
         (_, SafetyScope::Serial(..)) => SERIAL_RECALL,
         (SafetyMeasure::Recall, SafetyScope::All) => "state.recalled-product",
         (SafetyMeasure::Recall, _) => "state.recalled-lot",

@@ -36,13 +36,18 @@ pub enum Argument {
     Message(Message),
 }
 
-/// The texts and date format of one language.
+/// The texts, date format and time zone of one reader.
 pub trait Catalogue {
     /// Returns true if Chinese names and punctuation are preferred.
     fn is_chinese(&self) -> bool;
 
     /// Returns a text with its placeholders, or `None` if the catalogue has no such entry.
     fn text(&self, code: &str, field: &str) -> Option<String>;
+
+    /// Returns how far the reader's time zone is east of UTC. Medicine expires at the earlier of the two midnights.
+    fn utc_offset_seconds(&self) -> i32 {
+        0
+    }
 
     /// Formats a date. The default is `June 15, 2028` or `2028年6月15日`.
     fn date(&self, day: Day) -> String {

@@ -21,7 +21,7 @@ pub fn assess_many(
     let mut situations = Vec::new();
     let mut serials = BinaryHeap::new();
     for (facts, replies) in entries {
-        let situation = Situation::new(facts, replies, now.0)?;
+        let situation = Situation::new(facts, replies, now.0)?.in_zone_of(catalogue);
         serials.extend(scanned_serial(&situation).map(|id| (id, 0_u32)));
         situations.push(situation);
     }

@@ -21,6 +21,12 @@ pub(super) const REPORT_ENDED: &str = "answer.report-ended";
 /// The reason for an item whose report a regulator has dismissed in the safety list.
 pub(super) const REPORT_DISMISSED: &str = "answer.report-dismissed";
 
+/// The reason for an item whose batch a hospital has put on hold, or knows to be on hold under another code.
+pub(super) const HOLD_REPORTED: &str = "answer.hold-reported";
+
+/// The reason for an item that is past the earlier expiry date which a hospital has reported.
+pub(super) const EXPIRY_REPORTED: &str = "answer.expiry-reported";
+
 /// The failure of a check that needs the product's recalled batches, and got them from no node.
 pub(super) const BATCHES_UNCHECKED: &str = "answer.batches.unchecked";
 
@@ -86,7 +92,8 @@ pub(super) fn is_dispensed(code: &str) -> bool {
 
 /// Returns true for warnings that rest on a hospital's entries.
 pub(super) fn is_hospital_warning(code: &str) -> bool {
-    [codes::RECALL_REPORTED, POSSIBLE_RECALL, codes::EXPIRY_DIFFERS, codes::DISPUTED].contains(&code)
+    [codes::RECALL_REPORTED, POSSIBLE_RECALL, HOLD_REPORTED, EXPIRY_REPORTED, codes::EXPIRY_DIFFERS, codes::DISPUTED]
+        .contains(&code)
 }
 
 /// Returns true for reasons that hold for all packs of a batch alike.

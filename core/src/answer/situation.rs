@@ -2,7 +2,7 @@
 //! hospital's record and the time.
 
 use super::{
-    Facts, ProofSource, Replies, Tone, date,
+    Catalogue, Facts, ProofSource, Replies, Tone, date,
     facts::{Proved, StoredOutcome},
     message::Message,
     reasons::{self, HOSPITAL_RECALL},
@@ -10,6 +10,7 @@ use super::{
 use crate::{
     coverage::{LotKey, is_same_lot},
     identity::Day,
+    leaf::{SafetyEntry, SafetyMeasure},
     plain::{Problem, Reading},
     recalls::KnownRecall,
     verdict::{Purpose, codes},
@@ -24,6 +25,8 @@ pub(super) struct Situation<'a> {
     pub(super) recalls: Vec<KnownRecall>,
     pub(super) now_ms: u64,
     pub(super) hospital_expiry_day: Option<u32>,
+    /// The time by which the device's day ends before the UTC day.
+    lead_ms: u64,
     hospital_day: Option<u32>,
     confirmed_day: Option<u32>,
 }
@@ -50,7 +53,31 @@ impl<'a> Situation<'a> {
             facts,
             replies,
             now_ms,
+            lead_ms: 0,
         })
+    }
+
+    /// Ends days at the reader's midnight, if that comes before the ledger's.
+    pub(super) fn in_zone_of(self, catalogue: &dyn Catalogue) -> Self {
+        Self { lead_ms: u64::try_from(catalogue.utc_offset_seconds()).unwrap_or(0) * 1_000, ..self }
+    }
+
+    /// Returns the time at which goods with this expiry date expire.
+    pub(super) const fn end_ms(&self, day: u32) -> u64 {
+        Day(day).end_ms().saturating_sub(self.lead_ms)
+    }
+
+    /// Returns the earliest expiry date that a hospital has reported, if it is before all others.
+    pub(super) fn reported_expiry_day(&self) -> Option<u32> {
+        let day_of =
+            |it: &SafetyEntry| if let SafetyMeasure::Expiry(day) = it.key.measure { Some(day.0) } else { None };
+        let reported = self.facts.certain_notices().filter_map(day_of).min();
+        reported.filter(|reported| self.expiry_day().is_none_or(|day| *reported < day))
+    }
+
+    /// Returns false for an earlier expiry date that has not passed yet.
+    pub(super) const fn is_due(&self, entry: &SafetyEntry) -> bool {
+        !matches!(entry.key.measure, SafetyMeasure::Expiry(day) if self.now_ms < self.end_ms(day.0))
     }
 
     /// Returns the purpose, or `None` if the person has not stated one.
@@ -137,6 +164,10 @@ impl<'a> Situation<'a> {
             Some(reason) => outcome.add_recall(HOSPITAL_RECALL, reason),
             None => {}
         }
+        for entry in self.facts.certain_notices().filter(|it| it.is_precaution() && self.is_due(it)) {
+            let is_expiry = matches!(entry.key.measure, SafetyMeasure::Expiry(_));
+            outcome.add(if is_expiry { reasons::EXPIRY_REPORTED } else { reasons::HOLD_REPORTED });
+        }
         // Only a pack's own leaf shows whether the hospital that reported it still marks it.
         let has_own_leaf = self.is_level("pack")
             && self.source() == ProofSource::Node
@@ -147,7 +178,7 @@ impl<'a> Situation<'a> {
         if self.facts.was_reported && outcome.find(&|code| reasons::recall_kind(code).is_some()).is_none() {
             outcome.add(reasons::REPORT_ENDED);
         }
-        let is_over = |day: Option<u32>| day.is_some_and(|day| self.now_ms >= Day(day).end_ms());
+        let is_over = |day: Option<u32>| day.is_some_and(|day| self.now_ms >= self.end_ms(day));
         if outcome.find(&|code| code.starts_with(codes::EXPIRED)).is_none() && is_over(self.expiry_day()) {
             outcome.add(if is_over(self.recorded_expiry_day()) { codes::EXPIRED } else { codes::EXPIRED_ON_PACK });
         }

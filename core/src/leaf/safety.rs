@@ -1,11 +1,11 @@
 //! The entries and the directory of the [safety list](crate::safety).
 
-use super::{SafetyKey, SafetyScope};
+use super::{SafetyKey, SafetyMeasure, SafetyScope};
 use crate::{
     coverage::{Coverage, ItemLabel},
     encoding::{DecodeError, DecodeField, Reader, WireFormat, put_number},
     header::UnixMillis,
-    identity::Day,
+    identity::{Day, ProductCode},
     state::Path,
 };
 use alloc::vec::Vec;
@@ -58,9 +58,18 @@ pub struct SafetyDirectory {
 }
 
 impl SafetyEntry {
-    /// Matches an item of the entry's product, whatever the status. A scope that cannot be evaluated may cover anything.
-    pub fn coverage(&self, item: &ItemLabel) -> Coverage {
-        self.key.scope.to_recall_scope().map_or(Coverage::Possibly, |scope| scope.coverage(item))
+    /// Matches an item under the entry's code or an alias, whatever the status. A scope that cannot be evaluated may cover
+    /// anything.
+    pub fn coverage(&self, code: &ProductCode, item: &ItemLabel) -> Coverage {
+        let mut item = item.clone();
+        // A pack has another serial under each of its codes.
+        item.serial.take_if(|_| *code != self.key.product);
+        self.key.scope.to_recall_scope().map_or(Coverage::Possibly, |scope| scope.coverage(&item))
+    }
+
+    /// Returns true for the report of a hold or an earlier expiry date, which is no recall.
+    pub(crate) fn is_precaution(&self) -> bool {
+        self.key.is_report && self.key.measure > SafetyMeasure::Withdrawal
     }
 
     /// Returns true if the list may drop the entry. An active one for all lots never expires.

@@ -7,7 +7,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The identity of an entry. Encoded as product code ‖ scope ‖ measure u8 ‖ report flag.
+/// The identity of an entry. Encoded as product code ‖ scope ‖ measure ‖ report flag.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct SafetyKey {
@@ -46,13 +46,15 @@ pub enum SafetyScope {
 #[expect(clippy::exhaustive_enums, reason = "a new variant needs a new leaf version")]
 pub enum SafetyMeasure {
     /// They are recalled.
-    Recall = 0,
+    Recall,
     /// They are withdrawn from the market.
-    Withdrawal = 1,
+    Withdrawal,
     /// They are locked.
-    Lock = 2,
+    Lock,
     /// They are in quarantine.
-    Quarantine = 3,
+    Quarantine,
+    /// They expire on this day, before their printed date. Only a report has this measure.
+    Expiry(Day),
 }
 
 impl SafetyScope {
@@ -134,7 +136,17 @@ impl WireFormat for SafetyKey {
     fn put(&self, out: &mut Vec<u8>) {
         self.product.put(out);
         self.scope.put(out);
-        out.extend_from_slice(&[self.measure as u8, self.is_report.into()]);
+        match self.measure {
+            SafetyMeasure::Recall => out.push(0),
+            SafetyMeasure::Withdrawal => out.push(1),
+            SafetyMeasure::Lock => out.push(2),
+            SafetyMeasure::Quarantine => out.push(3),
+            SafetyMeasure::Expiry(day) => {
+                out.push(4);
+                put_number(out, day.0.into(), 4);
+            }
+        }
+        out.push(self.is_report.into());
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
@@ -144,11 +156,14 @@ impl WireFormat for SafetyKey {
 
 impl DecodeField for SafetyKey {
     fn read(reader: &mut Reader<'_>) -> Self {
-        use SafetyMeasure::{Lock, Quarantine, Recall, Withdrawal};
+        use SafetyMeasure::{Expiry, Lock, Quarantine, Recall, Withdrawal};
         let product = ProductCode::read(reader);
         let scope = SafetyScope::read(reader);
-        let measure = [Recall, Withdrawal, Lock, Quarantine].get(reader.number(1) as usize).copied();
-        reader.require(measure.is_some(), DecodeError::Value);
-        Self { product, scope, measure: measure.unwrap_or(Recall), is_report: reader.bit() }
+        let tag = reader.number(1) as usize;
+        let plain = [Recall, Withdrawal, Lock, Quarantine].get(tag).copied();
+        let measure = plain.unwrap_or_else(|| Expiry(Day(reader.number(4) as u32)));
+        let is_report = reader.bit();
+        reader.require(plain.is_some() || (tag == 4 && is_report), DecodeError::Value);
+        Self { product, scope, measure, is_report }
     }
 }

@@ -28,6 +28,11 @@ impl Client {
         Ok(outcome?)
     }
 
+    /// Returns a key that all anchors of the chain share. Store the state under it, so that recalls outlast a new anchor.
+    pub fn chain_key(&self) -> String {
+        to_fragment(&self.0.anchor().chain_id().0)
+    }
+
     /// Returns the encoded hash of the newest trusted validator set.
     pub(crate) fn signers(&self) -> String {
         to_fragment(&self.0.newest().next_set_hash().0)

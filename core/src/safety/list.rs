@@ -94,10 +94,12 @@ impl SafetyList {
     pub fn check(&self, product: &ProductCode, item: &ItemLabel, now: UnixMillis) -> SafetyCheck<'_> {
         let mut check = SafetyCheck { matches: Vec::new(), gap: self.gap_at(now) };
         for code in [product].into_iter().chain(self.canonical(product)) {
-            let slice = self.slice_of(code);
+            let slice = self.paths().safety_slice(code);
             check.gap = check.gap.or((!self.has_slice(slice)).then_some(SafetyGap::MissingSlice(slice)));
-            let active = self.entries_of(code).filter(|it| it.status == SafetyStatus::Active);
-            check.matches.extend(active.map(|it| (it.coverage(item), it)).filter(|it| it.0 != Coverage::NotCovered));
+            let active = self.entries(slice).filter(|it| it.key.product == *code && it.status == SafetyStatus::Active);
+            check
+                .matches
+                .extend(active.map(|it| (it.coverage(product, item), it)).filter(|it| it.0 != Coverage::NotCovered));
         }
         check
     }
@@ -120,29 +122,28 @@ impl SafetyList {
 
     /// Iterates over the proved entries of a slice, also the ended ones.
     pub fn entries(&self, slice: SafetySlice) -> impl Iterator<Item = &SafetyEntry> {
-        self.in_slice(slice).filter_map(|leaf| if let Leaf::SafetyEntry(entry) = leaf { Some(entry) } else { None })
-    }
-
-    pub(crate) fn entries_of(&self, code: &ProductCode) -> impl Iterator<Item = &SafetyEntry> + use<'_> {
-        let code = code.clone();
-        self.entries(self.slice_of(&code)).filter(move |entry| entry.key.product == code)
+        self.leaves_in(slice)
+            .iter()
+            .filter_map(|(_, leaf)| if let Leaf::SafetyEntry(entry) = leaf { Some(entry) } else { None })
     }
 
     /// Returns the canonical code of an alias.
-    pub(crate) fn canonical(&self, code: &ProductCode) -> Option<&ProductCode> {
-        self.in_slice(self.slice_of(code)).find_map(|leaf| match leaf {
+    fn canonical(&self, code: &ProductCode) -> Option<&ProductCode> {
+        self.leaves_in(self.paths().safety_slice(code)).iter().find_map(|(_, leaf)| match leaf {
             Leaf::SafetyAlias(alias, canonical) if alias == code => Some(canonical),
             _ => None,
         })
     }
 
-    fn slice_of(&self, code: &ProductCode) -> SafetySlice {
-        LeafPathBuilder::new(&self.chain_id).safety_slice(code)
+    pub(super) const fn paths(&self) -> LeafPathBuilder<'_> {
+        LeafPathBuilder::new(&self.chain_id)
     }
 
-    fn in_slice(&self, slice: SafetySlice) -> impl Iterator<Item = &Leaf> {
-        let rest = self.leaves.iter().skip(self.leaves.partition_point(|(path, _)| SafetySlice::of(path) < slice));
-        rest.take_while(move |(path, _)| SafetySlice::of(path) == slice).map(|(_, leaf)| leaf)
+    /// Returns the proved leaves of a slice, ascending.
+    pub(super) fn leaves_in(&self, slice: SafetySlice) -> &[(Path, Leaf)] {
+        let start = self.leaves.partition_point(|(path, _)| SafetySlice::of(path) < slice);
+        let end = self.leaves.partition_point(|(path, _)| SafetySlice::of(path) <= slice);
+        self.leaves.get(start..end).unwrap_or_default()
     }
 
     pub(crate) fn gap_at(&self, now: UnixMillis) -> Option<SafetyGap> {

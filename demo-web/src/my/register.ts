@@ -26,9 +26,9 @@ export const hospitalChecker = async (): Promise<Checker> => new Checker(await o
 async function options() {
   const [ready, trusted] = await Promise.all([verifier(), anchor()]);
   const client = ready.client(trusted);
-  const { fingerprint } = client.anchor();
+  const storage = new Unwritten(new IndexedStorage(client.anchor().fingerprint, client.chainKey()));
   client.free();
-  return { verifier: ready, anchor: trusted, nodes: [location.origin], storage: new Unwritten(fingerprint), fetch: asVisitor };
+  return { verifier: ready, anchor: trusted, nodes: [location.origin], storage, fetch: asVisitor };
 }
 
 /** A node answers a patient about more packs than an unknown address, which others may share. No other request says who asks. */
@@ -42,9 +42,9 @@ const asVisitor: typeof fetch = (input, init) => {
 class Unwritten extends VolatileStorage {
   readonly #kept: IndexedStorage;
 
-  constructor(key: string) {
+  constructor(kept: IndexedStorage) {
     super();
-    this.#kept = new IndexedStorage(key);
+    this.#kept = kept;
   }
 
   override async load(): Promise<Uint8Array | null> {

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from threading import Event
@@ -89,7 +90,9 @@ class MedProof:
     def assess(self, stored: Stored | Assessment) -> Assessment:
         """Assesses a saved answer at the current time, without any request."""
         with with_advice(self.language):
-            return core.assess(stored.facts, stored.replies, self.language, self._session.now_ms())
+            return core.assess_local(
+                stored.facts, stored.replies, self.language, self._session.now_ms(), time.localtime().tm_gmtoff
+            )
 
     def assess_many(self, stored: Sequence[Stored | Assessment]) -> Overview:
         """Assesses saved answers together at the current time, without any request."""
@@ -135,7 +138,7 @@ class MedProof:
 
     def _overview(self, stored: list[core.StoredAnswer]) -> Overview:
         with with_advice(self.language):
-            return core.assess_many(stored, self.language, self._session.now_ms())
+            return core.assess_many_local(stored, self.language, self._session.now_ms(), time.localtime().tm_gmtoff)
 
     def _execute(
         self, items: list[CheckItem], mode: CheckMode, cancel: Event | None, on_decided: Callable[[CheckRun], None] | None = None

@@ -18,7 +18,7 @@ from medproof.medproof_mobile import Question, Reply
 MAX_REFUSAL_BYTES = 64 * 1_024
 MAX_BITS = 0xFFFF_FFFF
 
-#: A leaflet or picture can have a megabyte, so it may take this many timeouts while bytes keep arriving.
+#: A leaflet, a picture or the safety list may take this many timeouts while bytes keep arriving.
 LEAFLET_TIMEOUT_FACTOR = 15
 
 
@@ -37,11 +37,11 @@ def send(question: Question, timeout_s: float) -> Reply:
 def fetch(question: Question, timeout_s: float) -> Reply:
     """Sends one request. Raises ``OSError`` if the connection fails or a limit is exceeded."""
     headers = {} if question.body is None else {"Content-Type": "application/json"}
-    is_leaflet = "/v1/leaflets/" in question.url.partition("?")[0]
-    if is_leaflet:
+    is_large = any(path in question.url.partition("?")[0] for path in ("/v1/leaflets/", "/v1/safety"))
+    if is_large:
         headers["Accept-Encoding"] = "gzip"
     request = urllib.request.Request(question.url, question.body, headers)
-    deadline = time.monotonic() + timeout_s * (LEAFLET_TIMEOUT_FACTOR if is_leaflet else 1)
+    deadline = time.monotonic() + timeout_s * (LEAFLET_TIMEOUT_FACTOR if is_large else 1)
     try:
         with (DIRECT_OPENER if is_loopback(question.url) else OPENER).open(request, timeout=timeout_s) as answer:
             promised = answer.length or 0

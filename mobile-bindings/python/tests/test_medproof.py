@@ -3,9 +3,11 @@
 import json
 import tempfile
 import threading
+import time
 import unittest
 from concurrent.futures import CancelledError
 from pathlib import Path
+from unittest.mock import patch
 
 from answer_vectors import ANCHOR, Replay
 from medproof import (
@@ -81,6 +83,16 @@ class EntryPoint(unittest.TestCase):
             question = Question(node=node, url=node, body=None, most_bytes=10)
             self.assertEqual(reply_to(HttpTransport(60), question), Reply.BROKEN("too-large"))
         self.assertEqual(reply_to(time_out, question), Reply.BROKEN("timeout"))
+
+    def test_medicine_expires_at_the_midnight_of_the_device(self):
+        self.addCleanup(time.tzset)
+        # 2030-06-30 at 16:00 UTC.
+        medproof = MedProof.connect(ANCHOR, ["https://node.example"], now_ms=lambda: 1_909_065_600_000)
+        answer = medproof.check("]d201095040000591011730063010A1", options=CheckOptions(mode=CheckMode.OFFLINE))
+        for zone, tone in [("UTC", Tone.CANNOT_TELL), ("CST-8", Tone.BAD)]:
+            with patch.dict("os.environ", TZ=zone):
+                time.tzset()
+                self.assertEqual([medproof.assess(answer).tone, medproof.assess_many([answer]).tone], [tone, tone])
 
     def test_an_imported_recall_survives_json(self):
         medproof = self.recalled.connect()

@@ -1,21 +1,28 @@
 //! Tests that letters reach the safety list, as a client verifies it.
 
-use super::{PurposeOfUse, Staff, StaffRole, gtin, letters::LETTERS, public_recalls::check};
+use super::{
+    PurposeOfUse, Staff, StaffRole, gtin,
+    letters::{LETTERS, counted},
+    pack_code,
+    public_recalls::check,
+    tablets,
+};
 use crate::{
     supply_chain::eventually,
     test_node::{GTIN, TestNode},
 };
-use medproof_basics::clock::Clock;
+use medproof_basics::clock::{Clock, format_day};
 use medproof_core::{
     answer::Tone,
     client::Client,
     coverage::ItemLabel,
     header::UnixMillis,
-    identity::ProductCode,
-    leaf::{Leaf, SafetyMeasure, SafetySlice, SafetyStatus},
+    identity::{Day, Lot, MemberId, ProductCode, Serial},
+    leaf::{Leaf, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice, SafetyStatus},
     safety::SafetyList,
 };
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
+use medproof_rules::body::{Act, NoticeSet, RecallReason, Severity};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -75,6 +82,7 @@ async fn letters_cover_unknown_batches_until_the_last_is_lifted() {
     assert_eq!(entries().filter(|it| it.status == SafetyStatus::Lifted).count(), 4);
     let active = entries().filter(|it| it.status == SafetyStatus::Active).map(|it| it.key.measure);
     assert_eq!(Vec::from_iter(active), [SafetyMeasure::Quarantine], "a lifted lot waits for its release");
+    assert_eq!(download(&node, "").await.directory(), list.directory());
     for slices in ["7", "zz", &"00".repeat(257)] {
         assert_eq!(node.call("GET", &format!("/v1/safety?slices={slices}"), None, "").await.status, 400, "{slices}");
     }
@@ -123,4 +131,78 @@ async fn a_makers_similar_batch_warns_only_if_the_recalled_number_is_not_its_own
     let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
     eventually(async || download(&node, "all").await.directory().unwrap().leaves == 2).await;
     assert_eq!([tone("AB12").await, tone("AB-12").await, tone("CD-34").await], [Tone::Bad, Tone::Note, Tone::Warn]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn findings_about_a_whole_batch_reach_its_linked_code_and_local_ones_do_not() {
+    let node = TestNode::with_rules_version(5).await;
+    let staff = Staff::of(&node, 1);
+    let lots = ["FAKE", "WARM", "WEAK", "TYPO", "LOCK"];
+    staff.receive(json!(lots.map(|lot| counted(1, lot, &tablets("Examplol"))))).await;
+    staff.receive(json!(lots.map(|lot| counted(2, lot, &tablets("Examplol"))))).await;
+    staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": gtin(2), "is_same": true })).await;
+    for (lot, reason) in [("FAKE", "suspected-falsification"), ("WARM", "temperature")] {
+        staff.post("/v1/stock/holds", json!({ "reason": reason, "lines": [{ "product": gtin(1), "lot": lot }] })).await;
+    }
+    for (lot, days, reason) in [("WEAK", 3, Some(1)), ("WEAK", 4, None), ("TYPO", 3, None)] {
+        let past = format_day(Day(node.node.today().0 - days));
+        staff
+            .post("/v1/lots/correct", json!({ "product": gtin(1), "lot": lot, "expiry": past, "reason": reason }))
+            .await;
+    }
+    let measure = |name| json!({ "measure": name, "product": gtin(1), "lot": "LOCK" });
+    as_regulator(&node, "/v1/recalls", measure("lock")).await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    eventually(async || !notices(&node, 2, "LOCK").await.is_empty()).await;
+    let [hold, expiry, calm] = ["answer.hold-reported", "answer.expiry-reported", "answer.no-recall-recorded"];
+    for (lot, expected) in lots.into_iter().zip([hold, calm, expiry, calm, hold]) {
+        assert_eq!(check(&node, &format!("]d201{}10{lot}", gtin(2))).await.code, expected, "{lot}");
+    }
+
+    for step in ["unlock", "release-quarantine"] {
+        as_regulator(&node, "/v1/recalls?capacity=regulator", measure(step)).await;
+    }
+    for hold in staff.get("/v1/stock/quarantine").await["holds"].as_array().unwrap() {
+        let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());
+        staff.post(&path, json!({ "reason": "Genuine" })).await;
+    }
+    for lot in ["LOCK", "FAKE"] {
+        eventually(async || notices(&node, 2, lot).await.is_empty()).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_that_only_the_list_has_blocks_stock_and_a_report_does_not() {
+    let node = TestNode::with_rules_version(5).await;
+    let staff = Staff::of(&node, 1);
+    staff.receive(json!(["K15", "M15", "N1", "X-7"].map(|lot| counted(1, lot, &tablets("Examplol"))))).await;
+    let soon = Day(node.node.today().0 + 200);
+    let lot = |text| Lot::new(text).unwrap();
+    for (scope, is_report) in [
+        (SafetyScope::Prefix(lot("K")), false),
+        (SafetyScope::Lot(lot("X7")), false),
+        (SafetyScope::Serial(Serial::new("S1").unwrap(), Some(lot("N1"))), false),
+        (SafetyScope::Expiry(soon, soon), false),
+        (SafetyScope::Prefix(lot("M")), true),
+    ] {
+        let keys = vec![SafetyKey { product: code(1), scope, measure: SafetyMeasure::Recall, is_report }];
+        let act = Act::NoticeSet(NoticeSet { severity: Severity::NotStated, reason: RecallReason::NotStated, keys });
+        let role = if is_report { Role::Hospital } else { Role::Regulator };
+        node.node.submit_act(MemberId(1), role, act).await.unwrap();
+    }
+    for (lot, expected) in [
+        ("K15", "rules.state.recalled-lot"),
+        ("X-7", "node.stock.similar-lot"),
+        ("M15", "ok"),
+        ("N1", "node.stock.scan-needed"),
+    ] {
+        assert_eq!(staff.try_batch(&gtin(1), lot).await, expected);
+    }
+    let lines = json!([{ "code": gtin(1), "lot": "P1", "expiry": format_day(soon), "quantity": 1 }]);
+    assert_eq!(staff.refusal("/v1/goods-in", json!({ "lines": lines })).await, "rules.state.recalled-lot");
+    for (lot, serial, expected) in [("K16", "S2", "rules.state.recalled-lot"), ("N1", "S1", "rules.state.locked-pack")]
+    {
+        let lines = json!([{ "code": pack_code(&gtin(1), lot, serial) }]);
+        assert_eq!(staff.refusal("/v1/goods-in", json!({ "lines": lines })).await, expected);
+    }
 }

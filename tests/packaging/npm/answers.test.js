@@ -122,3 +122,20 @@ test("each mistake has a code and a sentence", async () => {
   ];
   for (const [code, message, call] of mistakes) await assert.rejects(Promise.resolve().then(call), { code, message });
 });
+
+test("medicine expires at the device's midnight, and never after the ledger's", async (t) => {
+  const zone = process.env.TZ;
+  t.after(() => (zone === undefined ? delete process.env.TZ : (process.env.TZ = zone)));
+  for (const [name, time, isExpired] of [
+    ["Asia/Shanghai", "2030-06-30T15:59Z", false],
+    ["Asia/Shanghai", "2030-06-30T16:00Z", true],
+    ["America/Chicago", "2030-06-30T23:59Z", false],
+    ["America/Chicago", "2030-07-01T00:00Z", true],
+  ]) {
+    process.env.TZ = name;
+    const medproof = await connect(() => null, { now: () => Date.parse(time) });
+    const answer = await medproof.check("]d201095040000591011730063010A1", { mode: "offline" });
+    const tones = [answer.tone, medproof.assessMany([answer]).tone];
+    assert.deepEqual(tones, Array(2).fill(isExpired ? "bad" : "cannot-tell"), `${name} ${time}`);
+  }
+});

@@ -69,6 +69,11 @@ export class Client {
     return attempt(() => this.inner.renewedAnchor() ?? null);
   }
 
+  /** Returns a key that all anchors of the chain share. */
+  chainKey(): string {
+    return attempt(() => this.inner.chainKey());
+  }
+
   /** Returns the newest trusted height. */
   height(): bigint {
     return attempt(() => this.inner.height());

@@ -316,12 +316,17 @@ pub(super) fn has_unknown_signers(attempts: &[Attempt]) -> bool {
 /// Compares a holder's outcome before and after a check.
 fn change(earlier: &Facts, facts: &Facts, now_ms: u64) -> Option<Change> {
     let replies = Replies::default();
-    let state = |facts: &Facts| -> Option<(Tone, Option<RecallKind>)> {
-        let outcome = Situation::new(facts, &replies, now_ms).ok()?.outcome(Purpose::Holder);
-        Some((outcome.tone, outcome.reasons.iter().filter_map(|code| reasons::recall_kind(code)).min()))
+    let state = |facts: &Facts| -> Option<(Tone, Option<RecallKind>, bool)> {
+        let mut situation = Situation::new(facts, &replies, now_ms).ok()?;
+        let outcome = situation.outcome(Purpose::Holder);
+        // An earlier expiry date is news at the first check after it.
+        situation.now_ms = situation.newest_proof().map_or(now_ms, |proved| proved.checked_ms);
+        let mut notices = facts.certain_notices().chain(facts.possible_notices());
+        let has_precaution = notices.any(|it| it.is_precaution() && situation.is_due(it));
+        Some((outcome.tone, outcome.reasons.iter().filter_map(|code| reasons::recall_kind(code)).min(), has_precaution))
     };
-    let (tone_before, recall_before) = state(earlier)?;
-    let (tone, recall) = state(facts)?;
+    let (tone_before, recall_before, had_precaution) = state(earlier)?;
+    let (tone, recall, has_precaution) = state(facts)?;
     let is_worse = recall.is_some() && (recall_before.is_none() || recall < recall_before);
     let [old_recalls, recalls] = [earlier, facts].map(Facts::all_recalls);
     let mut wide = facts.possible_notices().filter(|new| !matches!(new.key.scope, SafetyScope::Lot(_)));
@@ -332,12 +337,13 @@ fn change(earlier: &Facts, facts: &Facts, now_ms: u64) -> Option<Change> {
         Some(Change::Recalled)
     } else if tone == Tone::Bad {
         (tone_before != Tone::Bad).then_some(Change::Blocked)
-    } else if tone_before != Tone::Bad && has_new(true) {
+    } else if tone_before != Tone::Bad && (has_new(true) || (has_precaution && !had_precaution)) {
         Some(Change::Blocked)
     } else {
         let is_open = facts.was_reported
+            || has_precaution
             || facts.listed.as_ref().is_some_and(|it| !it.may_be_lifted(earlier.listed.as_ref(), now_ms));
-        ((tone_before == Tone::Bad || recall_before.is_some()) && recall.is_none() && !is_open)
+        ((tone_before == Tone::Bad || recall_before.is_some() || had_precaution) && recall.is_none() && !is_open)
             .then_some(Change::Lifted)
     }
 }

@@ -1,4 +1,4 @@
-//! The slices of the safety list that one check has fetched, and what they say about its items.
+//! Updates the device's copy of the safety list for one check, and matches its items.
 
 use crate::{
     answer::{Facts, listed::ListedFacts},
@@ -6,7 +6,7 @@ use crate::{
     identity::{Day, ProductCode, Serial},
     leaf::{SafetySlice, SafetyStatus},
     plain::{Client, Inquiry, Reading, parse_scan},
-    safety::{KnownNotice, NoticeMemory, SafetyList},
+    safety::KnownNotice,
     stored::MAX_LIST_LEN,
 };
 use alloc::vec::Vec;
@@ -15,44 +15,54 @@ use alloc::vec::Vec;
 pub(super) struct SafetyLists {
     /// The distinct codes in all readings of the scans, ascending.
     codes: Vec<ProductCode>,
-    /// The responses, and whether each is current. The entries of an old one still warn.
-    lists: Vec<(SafetyList, bool)>,
+    /// Whether to update every slice, so that the requests do not depend on the codes.
+    is_whole: bool,
+    /// The slices whose copy a current directory has confirmed. `None` before the first directory.
+    current: Option<Vec<SafetySlice>>,
     has_failed: bool,
 }
 
 impl SafetyLists {
-    pub(super) fn new<'a>(scans: impl Iterator<Item = &'a str>) -> Self {
+    pub(super) fn new<'a>(scans: impl Iterator<Item = &'a str>, is_whole: bool) -> Self {
         let mut codes = Vec::new();
         for reading in scans.flat_map(|scan| parse_scan(scan, false).readings) {
             for code in reading.product_codes() {
                 codes.binary_search(&code).err().into_iter().for_each(|at| codes.insert(at, code.clone()));
             }
         }
-        Self { codes, ..Self::default() }
+        Self { codes, is_whole, ..Self::default() }
     }
 
     /// Plans the lookup of the slices that are still missing. A response can be cut short, or reveal an alias.
     pub(super) fn plan(&self, client: &Client) -> Option<Inquiry> {
         let wanted: Vec<_> = self.codes.iter().flat_map(|code| self.missing(client, code)).collect();
-        let slices: Vec<_> = SafetySlice::all().filter(|it| wanted.contains(it)).map(|it| it.0).collect();
-        (!slices.is_empty() && !self.has_failed).then(|| Inquiry::safety_list(client, slices))
+        let is_first_of_whole = self.is_whole && self.current.is_none();
+        let is_wanted = |(slice, revision): &(SafetySlice, Option<u32>)| match self.is_whole {
+            // The directory will show which of the stored slices have changed.
+            true if is_first_of_whole => revision.is_none(),
+            true => !self.is_current(*slice),
+            false => wanted.contains(slice),
+        };
+        let slices: Vec<_> = client.slice_revisions().filter(is_wanted).map(|(slice, _)| slice.0).collect();
+        ((is_first_of_whole || !slices.is_empty()) && !self.has_failed).then(|| Inquiry::safety_list(client, slices))
     }
 
-    /// Takes a finished lookup, and remembers the entries of the scanned products.
+    /// Takes a finished lookup.
     pub(super) fn take(&mut self, client: &mut Client, inquiry: &Inquiry) {
-        let list = inquiry.proved_list();
-        self.has_failed = !list.as_ref().is_some_and(|(_, is_current)| *is_current);
-        self.lists.extend(list);
-        let memory = client.notices_mut();
-        for notice in self.codes.iter().flat_map(|code| self.notices(code)) {
-            memory.learn(notice);
-            memory.trim();
-        }
+        self.has_failed = true;
+        let Some((list, is_current)) = inquiry.proved_list() else { return };
+        client.learn_list(list, is_current);
+        let Some(directory) = list.directory().filter(|_| is_current) else { return };
+        let confirmed = client
+            .slice_revisions()
+            .filter(|(slice, revision)| self.is_current(*slice) || *revision == Some(directory.revision(*slice)));
+        self.current = Some(confirmed.map(|(slice, _)| slice).collect());
+        self.has_failed = false;
     }
 
-    /// Matches an item against its earlier entries, the device's memory and the fetched slices.
+    /// Matches an item against its earlier entries and the device's copy.
     pub(super) fn facts(&self, client: &Client, facts: &Facts, has_new_proof: bool) -> Option<ListedFacts> {
-        if facts.listed.is_none() && client.notices().0.is_empty() && !client.expects_safety_list() {
+        if facts.listed.is_none() && client.notices().is_empty() && !client.expects_safety_list() {
             return None;
         }
         let earlier = facts.listed.clone().unwrap_or_default();
@@ -64,19 +74,17 @@ impl SafetyLists {
                 readings.iter().map(|it| if is_about(it) { coverage(facts, it, notice) } else { Coverage::NotCovered });
             each.reduce(|one, other| if one == other { one } else { Coverage::Possibly }).unwrap_or_default()
         };
-        let mut known = NoticeMemory([earlier.certain, earlier.possible].concat());
-        // The memory may have a lifting that this item missed. It must not add ended entries of other items.
-        let remembered = client.notices().0.iter().filter(|it| codes.contains(&it.code)).cloned();
-        for notice in remembered.chain(codes.iter().flat_map(|code| self.notices(code))) {
+        let mut known = [earlier.certain, earlier.possible].concat();
+        for notice in codes.iter().flat_map(|code| client.notices().notices(&client.paths(), code)) {
             if notice.entry.status != SafetyStatus::Active || coverage(&notice) != Coverage::NotCovered {
-                known.learn(notice);
+                notice.merge_into(&mut known);
             }
         }
         let is_missing = codes.iter().any(|code| self.missing(client, code).next().is_some());
         let is_unchecked = is_missing && (has_new_proof || earlier.is_unchecked);
         let mut listed = ListedFacts { is_unchecked, ..ListedFacts::default() };
         let today = client.certified_day();
-        for notice in known.0.into_iter().filter(|it| !it.entry.has_expired(today)) {
+        for notice in known.into_iter().filter(|it| !it.entry.has_expired(today)) {
             let list = match (notice.entry.status, coverage(&notice)) {
                 (SafetyStatus::Active | SafetyStatus::Dismissed, Coverage::Covered) => &mut listed.certain,
                 (SafetyStatus::Active, Coverage::Possibly) => &mut listed.possible,
@@ -90,24 +98,14 @@ impl SafetyLists {
         Some(listed)
     }
 
-    /// Iterates over a code and, if it is an alias, its canonical code.
-    fn with_canonical<'a>(&'a self, code: &'a ProductCode) -> impl Iterator<Item = &'a ProductCode> {
-        [code].into_iter().chain(self.lists.iter().find_map(|(list, _)| list.canonical(code)))
+    fn missing(&self, client: &Client, code: &ProductCode) -> impl Iterator<Item = SafetySlice> {
+        let codes = client.notices().with_canonical(&client.paths(), code);
+        let slices = codes.into_iter().map(|code| client.paths().safety_slice(&code));
+        slices.filter(|slice| client.expects_safety_list() && !self.is_current(*slice))
     }
 
-    fn missing<'a>(&'a self, client: &'a Client, code: &'a ProductCode) -> impl Iterator<Item = SafetySlice> {
-        let slices =
-            self.with_canonical(code).filter(|_| client.expects_safety_list()).map(|it| client.safety_slice(it));
-        slices.filter(|slice| !self.lists.iter().any(|(list, is_current)| *is_current && list.has_slice(*slice)))
-    }
-
-    fn notices(&self, code: &ProductCode) -> Vec<KnownNotice> {
-        let mut notices = Vec::new();
-        for owner in self.with_canonical(code) {
-            let entries = self.lists.iter().flat_map(|(list, _)| list.entries_of(owner));
-            notices.extend(entries.map(|entry| KnownNotice { code: code.clone(), entry: entry.clone() }));
-        }
-        notices
+    fn is_current(&self, slice: SafetySlice) -> bool {
+        self.current.as_ref().is_some_and(|current| current.contains(&slice))
     }
 }
 
@@ -118,13 +116,8 @@ fn coverage(facts: &Facts, reading: &Reading, KnownNotice { code, entry }: &Know
     let [one, other] = [(printed, registered), (registered, printed)].map(|(first, second)| {
         let mut label = ItemLabel::of_lot(first.0.or(second.0).unwrap_or_default());
         label.expiry = first.1.or(second.1).map(Day);
-        // A pack has another serial under each of its codes.
-        label.serial = reading
-            .serial
-            .as_deref()
-            .filter(|_| *code == entry.key.product)
-            .and_then(|serial| Serial::new(serial).ok());
-        entry.coverage(&label)
+        label.serial = reading.serial.as_deref().and_then(|serial| Serial::new(serial).ok());
+        entry.coverage(code, &label)
     });
     match one.max(other) {
         // A manufacturer that registers two similar numbers means two batches.

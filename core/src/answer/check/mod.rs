@@ -129,7 +129,8 @@ impl CheckRun {
         for (mut job, questions) in mem::take(&mut self.running) {
             let mut own = Vec::new();
             for (question, reply) in questions.iter().zip(&mut replies) {
-                if matches!(reply, Reply::Broken { .. }) && self.stage != Stage::Header {
+                // On a slow connection, the small lookups can still succeed after the list has timed out.
+                if matches!(reply, Reply::Broken { .. }) && !matches!(job.task, Task::Header | Task::SafetyList) {
                     self.order.retain(|node| *node != question.node);
                 }
                 own.push(reply);
@@ -191,7 +192,8 @@ impl CheckRun {
     fn plan_safety_list(&mut self, client: &Client) {
         if client.expects_safety_list() && !self.is_decided() {
             let scans = self.entries.iter().map(|entry| entry.item.scan.as_str());
-            let inquiry = self.lists.get_or_insert_with(|| SafetyLists::new(scans)).plan(client);
+            let is_whole = self.mode == CheckMode::Anonymous;
+            let inquiry = self.lists.get_or_insert_with(|| SafetyLists::new(scans, is_whole)).plan(client);
             self.waiting.extend(inquiry.map(|inquiry| Job::new(Task::SafetyList, inquiry)));
         }
     }

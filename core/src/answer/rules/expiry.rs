@@ -9,7 +9,6 @@ use crate::{
         reasons,
         situation::{Outcome, Situation},
     },
-    identity::Day,
     verdict::{Purpose, codes},
 };
 use alloc::format;
@@ -35,6 +34,9 @@ pub(super) fn apply(situation: &Situation<'_>, outcome: &Outcome, decision: &mut
     if let Some(day) = situation.hospital_expiry_day {
         decision.add(title("answer.shortened").with_day("day", day));
     }
+    if let Some(day) = situation.reported_expiry_day() {
+        decision.add(title("answer.listed.shortened").with_day("day", day));
+    }
     if is_hospital_silent {
         decision.add_title("answer.hospital-silent");
     }
@@ -54,7 +56,8 @@ pub(super) fn apply(situation: &Situation<'_>, outcome: &Outcome, decision: &mut
 /// Returns the end of a calm answer: 15 minutes after its check, or the end of the expiry date.
 pub(super) fn expires_at(situation: &Situation<'_>) -> Timestamp {
     let checked_ms = situation.newest_proof().map_or(0, |proved| proved.checked_ms);
-    let last_ms = situation.expiry_day().map_or(u64::MAX, |day| Day(day).end_ms());
+    let last_ms =
+        situation.reported_expiry_day().or(situation.expiry_day()).map_or(u64::MAX, |day| situation.end_ms(day));
     Timestamp(checked_ms.saturating_add(MAX_CALM_AGE_MS).min(last_ms))
 }
 

@@ -1,17 +1,30 @@
-//! The warning about entries of the safety list that a code says too little to match.
+//! The lines that only the safety list can add.
 
 use crate::{
     answer::{Decision, Message, QuestionKind, Tone, message::title, situation::Situation},
     identity::Day,
     leaf::SafetyScope,
 };
+use alloc::format;
+
+/// Adds the most serious class of the item's entries, unless a recall's order has stated one.
+pub(super) fn add_class(situation: &Situation<'_>, decision: &mut Decision) {
+    const CLASS: &str = "recall.severity.";
+    let classes = situation.facts.certain_notices().map(|entry| entry.severity);
+    if let Some(class) = classes.filter(|class| (1..=3).contains(class)).min()
+        && !decision.lines.iter().any(|line| line.code.starts_with(CLASS))
+    {
+        decision.add_title(&format!("{CLASS}{class}"));
+    }
+}
 
 /// Names the goods of each entry that may cover the item, unless the answer already warns about its batch.
 pub(super) fn add_possible(situation: &Situation<'_>, decision: &mut Decision) {
     let mut warning = Decision::whole(Tone::Warn, "answer.listed");
     let count = warning.lines.len();
-    for entry in situation.facts.possible_notices() {
+    for entry in situation.facts.possible_notices().filter(|entry| situation.is_due(entry)) {
         let last_day = match &entry.key.scope {
+            SafetyScope::Lot(_) if entry.is_precaution() => entry.released_expiry.map(|day| day.0),
             SafetyScope::Lot(_) if decision.tone <= Tone::Warn => continue,
             SafetyScope::Lot(lot) => {
                 situation.recalls.iter().find(|it| it.lot.as_deref() == Some(lot.as_str())).and_then(|it| it.expiry_day)

@@ -17,6 +17,7 @@ use crate::verdict::{Purpose, codes};
 pub(super) fn apply(situation: &Situation<'_>) -> Decision {
     let outcome = situation.outcome(situation.purpose());
     let mut decision = questions::ask(situation, &outcome).unwrap_or_else(|| summary::summarize(situation, &outcome));
+    listed::add_class(situation, &mut decision);
     recalls::add_batches(situation, &mut decision);
     listed::add_possible(situation, &mut decision);
     expiry::apply(situation, &outcome, &mut decision);

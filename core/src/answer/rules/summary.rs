@@ -17,6 +17,8 @@ pub(super) fn summarize(situation: &Situation<'_>, outcome: &Outcome) -> Decisio
         Tone::Bad => do_not_use(situation, outcome),
         _ if outcome.has(codes::RECALL_REPORTED) => Decision::whole(Tone::Warn, codes::RECALL_REPORTED),
         _ if outcome.has(reasons::POSSIBLE_RECALL) => Decision::whole(Tone::Warn, reasons::POSSIBLE_RECALL),
+        _ if outcome.has(reasons::HOLD_REPORTED) => Decision::whole(Tone::Warn, reasons::HOLD_REPORTED),
+        _ if outcome.has(reasons::EXPIRY_REPORTED) => Decision::whole(Tone::Warn, reasons::EXPIRY_REPORTED),
         Tone::Ok => good(situation, outcome),
         Tone::CannotTell => unchecked(situation, outcome),
         Tone::Unknown => unknown(situation, outcome),
@@ -201,7 +203,9 @@ pub(super) fn failure(code: &str) -> Decision {
 }
 
 fn add_expiry(situation: &Situation<'_>, decision: &mut Decision) {
-    if let Some(day) = situation.expiry_day().filter(|day| situation.hospital_expiry_day != Some(*day)) {
+    if let Some(day) = situation.expiry_day().filter(|day| situation.hospital_expiry_day != Some(*day))
+        && situation.reported_expiry_day().is_none()
+    {
         decision.add(title("answer.in-date").with_day("day", day));
     }
 }

@@ -23,8 +23,8 @@ impl Inquiry {
     }
 
     /// Returns the best list, and whether it is current and has at least the first slice.
-    pub(crate) fn proved_list(&self) -> Option<(SafetyList, bool)> {
-        self.best.as_ref().and_then(|(rank, best)| Some((best.safety.clone()?, rank.is_final())))
+    pub(crate) fn proved_list(&self) -> Option<(&SafetyList, bool)> {
+        self.best.as_ref().and_then(|(rank, best)| Some((best.safety.as_ref()?, rank.is_final())))
     }
 }
 
@@ -34,8 +34,8 @@ impl Client {
         self.0.newest().fields().is_some_and(|header| header.rules_version >= SafetyDirectory::RULES_VERSION)
     }
 
-    pub(crate) fn safety_slice(&self, code: &ProductCode) -> SafetySlice {
-        LeafPathBuilder::new(self.0.anchor().chain_id()).safety_slice(code)
+    pub(crate) fn paths(&self) -> LeafPathBuilder<'_> {
+        LeafPathBuilder::new(self.0.anchor().chain_id())
     }
 
     /// Returns the day of the newest trusted header, which no wrong clock affects.
@@ -47,8 +47,15 @@ impl Client {
         &self.2
     }
 
-    pub(crate) const fn notices_mut(&mut self) -> &mut NoticeMemory {
-        &mut self.2
+    /// Returns the revision of the device's copy of each slice.
+    pub(crate) fn slice_revisions(&self) -> impl Iterator<Item = (SafetySlice, Option<u32>)> {
+        let history = self.0.start().0.hash();
+        SafetySlice::all().map(move |slice| (slice, self.2.revision(&history, slice)))
+    }
+
+    pub(crate) fn learn_list(&mut self, list: &SafetyList, is_current: bool) {
+        let today = self.certified_day();
+        self.2.learn(list, is_current, &self.0.start().0.hash(), today);
     }
 }
 
@@ -68,7 +75,8 @@ pub(super) fn judge_list(
         Ok(list) => list,
         Err(error) => return ResponseEvaluation::all_or_nothing(Err(error.code())),
     };
-    let is_complete = slices.first().is_some_and(|slice| list.has_slice(SafetySlice(*slice)));
+    let is_complete =
+        list.directory().is_some() && slices.first().is_none_or(|slice| list.has_slice(SafetySlice(*slice)));
     let problem = match list.gap_at(UnixMillis(now_ms)) {
         Some(SafetyGap::Stale) => Some(codes::STALE),
         Some(SafetyGap::Future) => Some(codes::FUTURE),

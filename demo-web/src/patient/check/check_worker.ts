@@ -19,9 +19,9 @@ const started = (async () => {
   new Intl.DateTimeFormat().format();
   const verifier = await loading;
   const client = verifier.client(start.anchor);
-  const { fingerprint } = client.anchor();
+  const storage = new IndexedStorage(client.anchor().fingerprint, client.chainKey());
   client.free();
-  return { verifier, checker: new Checker({ verifier, ...start }), storage: new IndexedStorage(fingerprint), ...start };
+  return { verifier, checker: new Checker({ verifier, ...start }), storage, ...start };
 })();
 
 const way = new GiveWay();

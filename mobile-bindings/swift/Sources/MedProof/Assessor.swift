@@ -70,8 +70,9 @@ public struct Assessor: Sendable {
     /// Assesses a saved answer at the current time, without any request.
     public func assess(_ stored: Stored) throws -> Assessment {
         try withAdvice(language) {
-            try MedProofCore.assess(
-                facts: stored.facts, replies: stored.replies, language: language, nowMs: session.nowMs())
+            try assessLocal(
+                facts: stored.facts, replies: stored.replies, language: language, nowMs: session.nowMs(),
+                utcOffsetSeconds: utcOffsetSeconds())
         }
     }
 
@@ -105,7 +106,8 @@ public struct Assessor: Sendable {
 
     private func overview(_ stored: [StoredAnswer]) throws -> Overview {
         try withAdvice(language) {
-            try MedProofCore.assessMany(stored: stored, language: language, nowMs: session.nowMs())
+            try assessManyLocal(
+                stored: stored, language: language, nowMs: session.nowMs(), utcOffsetSeconds: utcOffsetSeconds())
         }
     }
 
@@ -134,4 +136,9 @@ public struct Assessor: Sendable {
     private func save() throws {
         try withAdvice(language) { try session.save(session.client.memory) }
     }
+}
+
+/// Returns how far the device's time zone is east of UTC, for `assessLocal`.
+public func utcOffsetSeconds() -> Int32 {
+    Int32(clamping: TimeZone.current.secondsFromGMT())
 }

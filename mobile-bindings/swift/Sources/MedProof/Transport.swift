@@ -35,8 +35,8 @@ public final class HttpTransport: NSObject, Transport, URLSessionTaskDelegate {
     public func ask(_ address: URL, body: Data?, maxBytes: Int) async throws -> Data {
         let configuration = URLSessionConfiguration.ephemeral
         configuration.timeoutIntervalForRequest = timeoutSeconds
-        let isLeaflet = address.path.contains("/v1/leaflets/")
-        configuration.timeoutIntervalForResource = isLeaflet ? timeoutSeconds * leafletTimeoutFactor : timeoutSeconds
+        let isLarge = address.path.contains("/v1/leaflets/") || address.path.hasSuffix("/v1/safety")
+        configuration.timeoutIntervalForResource = isLarge ? timeoutSeconds * leafletTimeoutFactor : timeoutSeconds
         configuration.httpCookieStorage = nil
         configuration.urlCache = nil
         var request = URLRequest(url: address)
@@ -98,7 +98,7 @@ extension Transport {
     }
 }
 
-/// A leaflet or picture can have a megabyte, so it may take this many timeouts while bytes keep arriving.
+/// A leaflet, a picture or the safety list may take this many timeouts while bytes keep arriving.
 private let leafletTimeoutFactor: Double = 15
 private let defaultMaxBytes = 16 * 1_024 * 1_024
 private let maxParallelRequests = 8

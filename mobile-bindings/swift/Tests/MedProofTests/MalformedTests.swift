@@ -110,6 +110,7 @@ final class MalformedTests: XCTestCase {
             ("verifyMany", { try client.verifyMany(scans: [text, scan], proof: input, nowMs: now, policy: policy) }),
             ("verifyContractValue", { try client.verifyContractValue(contract: 1, key: text, proof: input, nowMs: now, policy: policy) }),
             ("verifyRecord", { try client.verifyRecord(disclosure: input, proof: input, nowMs: now) }),
+            ("chainKey", { try chainKey(anchor: input) }),
             ("checkFork", { try checkFork(fork: input) }),
             ("messageFromText", { messageFromText(carried: text) }),
             ("scanCodes", { scanCodes(text: text) }),
@@ -145,6 +146,14 @@ final class MalformedTests: XCTestCase {
             ("assess", { try assess(facts: facts, replies: replies, language: text, nowMs: time) }),
             ("assess", { try assess(facts: facts, replies: Replies(), language: text, nowMs: time) }),
             ("assessMany", { try assessMany(stored: stored, language: text, nowMs: time) }),
+            (
+                "assessLocal",
+                { try assessLocal(facts: facts, replies: replies, language: text, nowMs: time, utcOffsetSeconds: .min) }
+            ),
+            (
+                "assessManyLocal",
+                { try assessManyLocal(stored: stored, language: text, nowMs: time, utcOffsetSeconds: .max) }
+            ),
             ("errorAdvice", { errorAdvice(code: text, language: text) }),
         ]
     }

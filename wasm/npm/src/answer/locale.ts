@@ -13,6 +13,9 @@ export function localeOf(language: string, messages: Catalogue): Locale {
     isChinese: isChinese(tag),
     text: (code, field) => messages[code]?.[field as keyof Message],
     date: (count) => day(tag, count),
+    get utcOffsetSeconds(): number {
+      return new Date().getTimezoneOffset() * -60;
+    },
   };
 }
 

@@ -23,7 +23,7 @@ export function environmentOf(options: Options<Uint8Array | string>, reportsOffl
 function defaultStorage(verifier: Verifier, anchor: Uint8Array | string): Storage {
   if (!(globalThis as Partial<typeof globalThis>).indexedDB) return new VolatileStorage();
   const client = verifier.client(anchor);
-  const storage = new IndexedStorage(client.anchor().fingerprint);
+  const storage = new IndexedStorage(client.anchor().fingerprint, client.chainKey());
   client.free();
   return storage;
 }

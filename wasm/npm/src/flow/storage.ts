@@ -29,20 +29,29 @@ export class VolatileStorage implements Storage {
 /** Memory in IndexedDB, one entry for each anchor. */
 export class IndexedStorage implements Storage {
   readonly #key: string;
+  readonly #latestKey: string | undefined;
   readonly #volatile = new VolatileStorage();
 
-  /** `key` tells chains apart: the anchor's fingerprint. */
-  constructor(key: string) {
+  /**
+   * `key` is the anchor's fingerprint. With `Client.chainKey()`, a new anchor starts from the state that was last saved for its
+   * chain, and so keeps the verified recalls.
+   */
+  constructor(key: string, chainKey?: string) {
     this.#key = key;
+    this.#latestKey = chainKey && `latest ${chainKey}`;
   }
 
   async load(): Promise<Uint8Array | null> {
-    const stored = await inStore("readonly", (store) => store.get(this.#key));
+    const get = async (key: unknown): Promise<unknown> => (typeof key === "string" ? inStore("readonly", (store) => store.get(key)) : null);
+    const stored = (await get(this.#key)) ?? (await get(await get(this.#latestKey)));
     return stored instanceof Uint8Array ? stored : null;
   }
 
   async save(memory: Uint8Array): Promise<void> {
-    await inStore("readwrite", (store) => store.put(memory, this.#key));
+    await inStore("readwrite", (store) => {
+      if (this.#latestKey) store.put(this.#key, this.#latestKey);
+      return store.put(memory, this.#key);
+    });
   }
 
   alone<T>(work: () => Promise<T>): Promise<T> {

@@ -30,7 +30,8 @@ export class Transport {
         return Reply.broken("network");
       }
       if (!response.ok || response.headers.get("content-type") === REFUSAL) return await refusal(response);
-      const bytes = await readBody(response, maxBytes, url.startsWith(`${node}v1/leaflets/`) ? extend : undefined);
+      const isLarge = ["v1/leaflets/", "v1/safety"].some((path) => url.startsWith(node + path));
+      const bytes = await readBody(response, maxBytes, isLarge ? extend : undefined);
       return bytes ? Reply.answered(bytes) : Reply.broken("too-large");
     } catch {
       if (!signal.aborted) return Reply.broken(this.#reportsOffline && isOffline() ? "offline" : "network");

@@ -22,8 +22,9 @@ struct Presenter {
 
     func assess(_ stored: Stored) -> Assessment? {
         let input = cabinet.withDenial(stored)
-        return try? MedProofCore.assess(
-            facts: input.facts, replies: input.replies, language: labels.language, nowMs: nowMs)
+        return try? assessLocal(
+            facts: input.facts, replies: input.replies, language: labels.language, nowMs: nowMs,
+            utcOffsetSeconds: utcOffsetSeconds())
     }
 
     func answer(_ pack: CurrentPack) -> AnswerState? {
@@ -49,7 +50,9 @@ struct Presenter {
         let readable = all.filter { assess($0.value.stored) != nil }.sorted { $0.key < $1.key }
         let inputs = readable.map { cabinet.withDenial($0.value.stored) }
         var cards: [Card] = []
-        if let overview = try? assessMany(stored: inputs, language: labels.language, nowMs: nowMs) {
+        let overview = try? assessManyLocal(
+            stored: inputs, language: labels.language, nowMs: nowMs, utcOffsetSeconds: utcOffsetSeconds())
+        if let overview {
             cards = overview.order.map { listCard(readable[Int($0)].key, overview.answers[Int($0)], status) }
         }
         let damaged = cabinet.medicines.damaged.union(all.keys).subtracting(cards.map(\.id)).sorted()

@@ -9,6 +9,7 @@ use super::{
     lookalikes,
     matching::{self, Goods, Hit, Matcher},
     restricted::is_recalled,
+    safety_list::orders,
     stock_holds,
     types::UnusableReason,
 };
@@ -21,7 +22,7 @@ use medproof_basics::{
 use medproof_core::{
     coverage::{Coverage, LotKey, RecallScope, gs1_lot, serial_key},
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
-    leaf::{Leaf, MemberState, RecordedProduct, State, StateCode},
+    leaf::{Leaf, MemberState, RecordedProduct, SafetyScope, State, StateCode},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
@@ -146,22 +147,39 @@ impl<'a> Usability<'a> {
                 serials.0.entry(serial_key(&serial)).or_insert_with(|| restriction.clone());
             }
         }
+        for (order, state) in orders::of_product(&self.index, product)? {
+            let SafetyScope::Serial(serial, _) = &order.key.scope else { continue };
+            serials.0.entry(serial_key(serial)).or_insert_with(|| Restriction::listed(&order.key.scope, state));
+        }
         Ok(serials)
     }
 
     /// Fails if a recalled box may be among the counted ones, so that staff must scan each box.
     pub(crate) fn require_no_recalled_box(&self, product: &ProductCode, lot: &Lot) -> std::result::Result<(), Problem> {
         let hits = self.serial_hits(&self.matcher().goods(product, Some(lot))?.units(None))?;
-        hits.first()
-            .map_or(Ok(()), |hit| Err(Problem::new(Code::NodeStockScanNeeded).extra("notice", hit.letter.as_str())))
+        hits.first().map_or(Ok(()), |(_, letter)| {
+            Err(Problem::new(Code::NodeStockScanNeeded).extra("notice", letter.as_deref()))
+        })
     }
 
     pub(crate) const fn matcher(&self) -> Matcher<'a> {
         Matcher::new(self.index, self.member)
     }
 
-    fn serial_hits(&self, goods: &Goods) -> Result<Vec<Hit>> {
-        Ok(self.matcher().hits(goods)?.into_iter().filter(|hit| matches!(hit.rule, LineRule::Serial { .. })).collect())
+    /// Lists the recalled serials that may be among the goods, each with the ID of the member's own letter.
+    fn serial_hits(&self, goods: &Goods) -> Result<Vec<(LineRule, Option<String>)>> {
+        let mut found: Vec<_> =
+            self.matcher().hits(goods)?.into_iter().map(|hit| (hit.rule, Some(hit.letter))).collect();
+        for product in &goods.products {
+            for scope in
+                orders::of_product(&self.index, product)?.iter().filter_map(|(it, _)| it.key.scope.to_recall_scope())
+            {
+                let is_met = self.matcher().coverage(goods, &scope)? != Coverage::NotCovered;
+                found.extend(is_met.then(|| (LineRule::from(&scope), None)));
+            }
+        }
+        found.retain(|(rule, _)| matches!(rule, LineRule::Serial { .. }));
+        Ok(found)
     }
 
     fn under_known_codes(&self, goods: &Goods) -> Result<Vec<Restriction>> {
@@ -183,10 +201,38 @@ impl<'a> Usability<'a> {
         found.extend(
             hits.filter(|hit| goods.lot.is_some() || hit.coverage == Coverage::Covered).map(Restriction::of_hit),
         );
+        if !found.iter().any(Restriction::is_recall) {
+            for listed in self.in_safety_list(goods)? {
+                found.extend((!found.contains(&listed)).then_some(listed));
+            }
+        }
         if let Some(lot) = &goods.lot {
             let is_held = stock_holds::covers_batch(self.index.view(), self.member, &goods.products, lot)?;
             found.extend(is_held.then_some(Restriction::Hold));
             found.extend(self.expired(&goods.products, lot)?);
+        }
+        Ok(found)
+    }
+
+    /// Matches goods against the orders in the safety list that no lot's leaf shows.
+    pub(crate) fn in_safety_list(&self, goods: &Goods) -> Result<Vec<Restriction>> {
+        let mut found = Vec::new();
+        for product in &goods.products {
+            for (order, state) in orders::of_product(&self.index, product)? {
+                match &order.key.scope {
+                    SafetyScope::Lot(lot) if self.index.lot(product, lot)?.is_some_and(|it| !is_active(it.state)) => {
+                        continue;
+                    }
+                    SafetyScope::Serial(..) if goods.label.serial.is_none() => continue,
+                    _ => {}
+                }
+                let scope = order.key.scope.to_recall_scope().unwrap_or(RecallScope::All);
+                found.extend(match self.matcher().coverage(goods, &scope)? {
+                    Coverage::Covered => Some(Restriction::listed(&order.key.scope, state)),
+                    Coverage::Possibly => Some(Restriction::SimilarLot(LineRule::from(&scope).to_string())),
+                    Coverage::NotCovered => None,
+                });
+            }
         }
         Ok(found)
     }
@@ -263,7 +309,7 @@ pub fn declare_distinct(
     let product = links::canonical(&index, product)?;
     let usability = Usability::new(node, index, member);
     let goods = usability.matcher().goods(&product, Some(lot))?.units(None);
-    let serials: Vec<_> = usability.serial_hits(&goods)?.iter().map(|hit| hit.rule.to_string()).collect();
+    let serials: Vec<_> = usability.serial_hits(&goods)?.iter().map(|(rule, _)| rule.to_string()).collect();
     let mut rules = Vec::new();
     for restriction in usability.restrictions(&product, lot)? {
         let Restriction::SimilarLot(rule) = restriction else { continue };
@@ -276,6 +322,16 @@ pub fn declare_distinct(
 }
 
 impl Restriction {
+    /// Describes an order in the safety list. As on the ledger, one for a serial locks its pack.
+    fn listed(scope: &SafetyScope, state: State) -> Self {
+        let (state, level) = match scope {
+            SafetyScope::Serial(..) => (State::Locked, RefusedObjectKind::Pack),
+            SafetyScope::All if is_recalled(state.into()) => (state, RefusedObjectKind::Product),
+            _ => (state, RefusedObjectKind::Lot),
+        };
+        Self::Ledger { state: state.into(), level, is_direct: false }
+    }
+
     pub(crate) fn of_hit(hit: Hit) -> Self {
         match hit.coverage {
             _ if !hit.is_named => Self::SimilarMedicine,

@@ -10,8 +10,11 @@ use crate::domain::medicines::types::{
     MedicineInfo, NewMedicine,
     corrections::{ExpiryCorrection, MedicineChange, MedicineHistory},
 };
-use medproof_basics::{clock::format_day, code::Code};
-use medproof_core::{identity::ProductCode, leaf::Leaf};
+use medproof_basics::{clock::format_day, code::Code, db::Table, error};
+use medproof_core::{
+    identity::{Day, MemberId, ProductCode},
+    leaf::Leaf,
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::{names, names::parameter, problem::Problem},
@@ -43,6 +46,10 @@ pub async fn correct_expiry(
     }
     let fields = correction(&LedgerIndex::new(&node.view()), request)?;
     let batch = (call.caller.member, fields.product.clone(), fields.lot.clone());
+    if shortened_to(&LedgerIndex::new(&node.view()), &batch)?.is_none() {
+        let previous = Some(&fields.previous).filter(|_| fields.reason == HoldReason::Quality);
+        node.db().write(batch.0, |tx| SHORTENED.set(tx, &batch, previous))?;
+    }
     let result = if is_own_correction(node, call, &fields)? {
         node.db().write(batch.0, |tx| own::set_expiry(tx, &LedgerIndex::new(&node.view()), &batch, fields.expiry))?;
         ChangeResult::Own { is_own_only: true }
@@ -51,6 +58,24 @@ pub async fn correct_expiry(
     };
     node.db().write(batch.0, |tx| super::changes::note(tx, batch.0, &batch.1))?;
     Ok(result)
+}
+
+/// Lists the batches whose expiry date the member has shortened for reasons of quality, each with its present date.
+pub(crate) fn shortened(index: &LedgerIndex<'_>, member: MemberId) -> error::Result<Vec<(own::BatchKey, Day)>> {
+    let mut found = Vec::new();
+    for batch in SHORTENED.under(index.view(), &member).keys() {
+        let batch = batch?;
+        found.extend(shortened_to(index, &batch)?.map(|day| (batch, day)));
+    }
+    Ok(found)
+}
+
+fn shortened_to(index: &LedgerIndex<'_>, batch: &own::BatchKey) -> error::Result<Option<Day>> {
+    let (member, product, lot) = batch;
+    let Some((previous, leaf)) = SHORTENED.get(index.view(), batch)?.zip(index.lot(product, lot)?) else {
+        return Ok(None);
+    };
+    Ok(Some(own::expiry_under_code(index, *member, product, &leaf)?).filter(|day| *day < previous))
 }
 
 /// Returns true if a hospital or pharmacy chooses a date up to the ledger's, and may not put it on the ledger or would
@@ -139,3 +164,6 @@ pub fn history(node: &Node, code: &str) -> Result<MedicineHistory, Problem> {
 pub(crate) fn canonical(index: &LedgerIndex<'_>, code: &str) -> Result<ProductCode, Problem> {
     Ok(index.product(&names::product(code)?)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?.0)
 }
+
+/// Each batch's date before a correction for reasons of quality. It is stored first, so the correction may have failed.
+const SHORTENED: Table<own::BatchKey, Day> = Table::new("expiry-shortened");

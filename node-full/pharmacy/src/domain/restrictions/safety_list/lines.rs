@@ -1,5 +1,6 @@
-//! Keeps a member's support for entries of the safety list in line with its letters.
+//! Keeps a member's support for entries of the safety list in line with its letters and [findings].
 
+use super::findings;
 use crate::domain::{
     medicines::service::links,
     restrictions::{
@@ -41,8 +42,7 @@ pub(super) async fn publish(submitter: Submitter<'_>, member: MemberId) -> std::
     let node = submitter.node;
     let mut wanted = BTreeSet::new();
     let mut result = Ok(());
-    for letter in block_in_place(|| store::in_force(&node.view(), member))? {
-        let keys = block_in_place(|| keys_of(node, member, &letter))?;
+    for (letter, keys) in block_in_place(|| sources(node, member))? {
         wanted.extend(keys.keys().copied());
         let (severity, reason) = letter.class_and_cause();
         for chunk in block_in_place(|| missing(node, member, &letter, keys))?.chunks(MAX_KEYS) {
@@ -75,22 +75,31 @@ pub(super) async fn publish(submitter: Submitter<'_>, member: MemberId) -> std::
     result
 }
 
-/// Lists a letter's keys. An order leaves out the lots and products that it has recalled, which the rules mirror.
-fn keys_of(node: &Node, member: MemberId, letter: &RecallLetter) -> Result<Keys> {
+fn sources(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, Keys)>> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
+    let mut sources = Vec::new();
+    for letter in store::in_force(&view, member)? {
+        sources.push(keys_of(index, member, &letter).map(|keys| (letter, keys))?);
+    }
+    sources.extend(findings::list(node, member)?);
+    let with_path = |key| (Digest(*index.paths().safety_entry(&key).as_bytes()), key);
+    Ok(sources.into_iter().map(|(letter, keys)| (letter, keys.into_iter().map(with_path).collect())).collect())
+}
+
+/// Lists a letter's keys. An order leaves out the lots and products that it has recalled, which the rules mirror.
+fn keys_of(index: LedgerIndex<'_>, member: MemberId, letter: &RecallLetter) -> Result<Vec<SafetyKey>> {
     let measure = if letter.kind == LetterKind::Withdrawal { SafetyMeasure::Withdrawal } else { SafetyMeasure::Recall };
     let is_report = letter.kind == LetterKind::Notice;
-    let mut keys = Keys::new();
+    let mut keys = Vec::new();
     for line in &letter.lines {
         for product in products(&index, member, letter, line)? {
             for scope in line.scopes() {
                 let lot = if let RecallScope::Lot(lot) = &scope { Some(lot) } else { None };
-                if !ORDERED.contains(&view, &order_key(member, &letter.id, &product, lot))?
+                if !ORDERED.contains(index.view(), &order_key(member, &letter.id, &product, lot))?
                     && let Some(scope) = SafetyScope::from_recall_scope(&scope)
                 {
-                    let key = SafetyKey { product: product.clone(), scope, measure, is_report };
-                    keys.insert(Digest(*index.paths().safety_entry(&key).as_bytes()), key);
+                    keys.push(SafetyKey { product: product.clone(), scope, measure, is_report });
                 }
             }
         }

@@ -1,14 +1,16 @@
 //! The node's work for the safety list (`docs/safety-list.md`). It is derived from the ledger's state, so it resumes after
 //! a crash.
 
+mod findings;
 mod lines;
+pub(super) mod orders;
 mod upkeep;
 
 use medproof_platform::{api::problem::Problem, submit::Submitter};
 use medproof_rules::body::number;
 use std::time::{Duration, Instant};
 
-/// Publishes the members' letters, and sweeps and prunes the list, until the node stops.
+/// Publishes the members' letters and findings, and sweeps and prunes the list, until the node stops.
 pub async fn run(submitter: Submitter<'_>) {
     while !submitter.node.supports(number::NOTICE_SET).unwrap_or(false) {
         tokio::time::sleep(INTERVAL).await;

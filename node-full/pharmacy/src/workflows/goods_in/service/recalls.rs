@@ -76,7 +76,8 @@ impl Planner<'_> {
         item.label.expiry = goods.expiry;
         item.info = Some(medicine.clone());
         let hit = usability.matcher().hits(&item)?.into_iter().next();
-        let warning = match hit.map(Restriction::of_hit) {
+        let listed = usability.in_safety_list(&item)?.into_iter().next();
+        let warning = match hit.map(Restriction::of_hit).or(listed) {
             None => self.note_unidentified(&goods.product, &item)?,
             Some(found) if found.prevents_receipt() => return Err(found.problem()),
             Some(_) if self.delivery.confirmed || self.delivery.ask_later => Some(Warning::PossiblyRecalled),

@@ -4,6 +4,7 @@ import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import java.net.URI
+import java.util.TimeZone
 
 /**
  * The entry point: checks medicines and returns answers that are ready to show.
@@ -54,7 +55,8 @@ class MedProof private constructor(private val session: Session, private val tra
     }
 
     /** Assesses a saved answer at the current time, without any request. */
-    fun assess(stored: Stored): Assessment = withAdvice(language) { assess(stored.facts, stored.replies, language, session.now()) }
+    fun assess(stored: Stored): Assessment =
+        withAdvice(language) { assessLocal(stored.facts, stored.replies, language, session.now(), utcOffsetSeconds()) }
 
     /** Assesses saved answers together at the current time, without any request. */
     fun assessMany(stored: List<Stored>): Overview = overview(stored.map { StoredAnswer(it.facts, it.replies) })
@@ -81,7 +83,8 @@ class MedProof private constructor(private val session: Session, private val tra
 
     override fun close() = session.client.close()
 
-    private fun overview(stored: List<StoredAnswer>) = withAdvice(language) { assessMany(stored, language, session.now()) }
+    private fun overview(stored: List<StoredAnswer>) =
+        withAdvice(language) { assessManyLocal(stored, language, session.now(), utcOffsetSeconds()) }
 
     private suspend fun <T> execute(
         items: List<CheckItem>,
@@ -136,3 +139,6 @@ class MedProof private constructor(private val session: Session, private val tra
             runCatching { URI(node).run { scheme in setOf("http", "https") && authority != null } }.getOrDefault(false)
     }
 }
+
+/** Returns how far the device's time zone is east of UTC, for [assessLocal]. */
+fun utcOffsetSeconds(): Int = TimeZone.getDefault().getOffset(System.currentTimeMillis()) / 1_000

@@ -27,14 +27,14 @@ internal class ResponseTooLargeException(maxBytes: Int) : IOException("more than
 
 /** Sends the request and closes the connection. Throws [IOException] if no complete response arrives. */
 internal fun Question.send(connection: HttpURLConnection, timeoutMs: Int): Reply {
-    val isLeaflet = "/v1/leaflets/" in url.substringBefore('?')
-    val deadline = System.nanoTime() + timeoutMs * 1_000_000L * (if (isLeaflet) LEAFLET_TIMEOUT_FACTOR else 1)
+    val isLarge = listOf("/v1/leaflets/", "/v1/safety").any { it in url.substringBefore('?') }
+    val deadline = System.nanoTime() + timeoutMs * 1_000_000L * (if (isLarge) LEAFLET_TIMEOUT_FACTOR else 1)
     connection.connectTimeout = timeoutMs
     connection.readTimeout = timeoutMs
     // A node that sends the client elsewhere would choose who learns what is asked.
     connection.instanceFollowRedirects = false
     connection.useCaches = false
-    if (isLeaflet) connection.setRequestProperty("Accept-Encoding", "gzip")
+    if (isLarge) connection.setRequestProperty("Accept-Encoding", "gzip")
     return try {
         body?.let(connection::post)
         val status = connection.responseCode
@@ -85,7 +85,7 @@ private fun InputStream.readBounded(most: Int, deadline: Long): ByteArray {
     }
 }
 
-/** A leaflet or picture can have a megabyte, so it may take this many timeouts while bytes keep arriving. */
+/** A leaflet, a picture or the safety list may take this many timeouts while bytes keep arriving. */
 private const val LEAFLET_TIMEOUT_FACTOR = 15
 private const val MAX_REFUSAL_BYTES = 64 * 1_024
 private val CODE = Regex("\"type\"[ \t\r\n]*:[ \t\r\n]*\"([a-z0-9.-]{1,100})\"")

@@ -13,14 +13,17 @@ import org.medproof.app.Clock
 import org.medproof.app.ReleasedDetails
 import org.medproof.app.Words
 import org.medproof.app.shown
+import org.medproof.assessLocal
+import org.medproof.assessManyLocal
 import org.medproof.parseScan
+import org.medproof.utcOffsetSeconds
 
 /** Has core assess stored facts in this language, at the current time. */
-fun Words.assess(stored: Stored): Assessment = org.medproof.assess(stored.facts, stored.replies, tag, Clock.nowMs().toULong())
+fun Words.assess(stored: Stored): Assessment = assessLocal(stored.facts, stored.replies, tag, Clock.nowMs().toULong(), utcOffsetSeconds())
 
 /** Has core assess and order several answers. */
 fun Words.assessMany(stored: List<Stored>): Overview =
-    org.medproof.assessMany(stored.map { StoredAnswer(it.facts, it.replies) }, tag, Clock.nowMs().toULong())
+    assessManyLocal(stored.map { StoredAnswer(it.facts, it.replies) }, tag, Clock.nowMs().toULong(), utcOffsetSeconds())
 
 /** The name of the tone's colour and shape. */
 val Tone.severity: String get() = name.lowercase().replace('_', '-')

@@ -1,0 +1,61 @@
+//! A hospital's reports beside its letters: suspected batches, shortened expiry dates, and orders under a linked code.
+//!
+//! Other holds and corrections stay local. One broken refrigerator must not warn other hospitals' patients.
+
+use super::orders;
+use crate::domain::{
+    medicines::service::{corrections, links},
+    restrictions::{
+        letters::types::{LetterKind, RecallLetter},
+        stock_holds,
+        types::HoldReason,
+    },
+};
+use medproof_basics::{error::Result, identifiers::product_text};
+use medproof_core::{
+    identity::{Lot, MemberId, ProductCode},
+    leaf::{SafetyKey, SafetyMeasure, SafetyScope},
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::permission::CARE_PROVIDERS;
+use medproof_rules::body::RecallReason;
+
+/// Lists the member's findings, each as a notice without lines and the keys to publish for it.
+pub(super) fn list(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, Vec<SafetyKey>)>> {
+    let mut found = Vec::new();
+    if !node.roles(member)?.iter().any(|role| CARE_PROVIDERS.contains(role)) {
+        return Ok(found);
+    }
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let notice = |id, cause| RecallLetter { id, cause, kind: LetterKind::Notice, ..RecallLetter::default() };
+    let under_all_codes = |product: &ProductCode, scope: SafetyScope, measure| -> Result<Vec<_>> {
+        let key = |product| SafetyKey { product, scope: scope.clone(), measure, is_report: true };
+        Ok(links::products(&index, member, product)?.into_iter().map(key).collect())
+    };
+    for (product, hold) in stock_holds::all(&view, member)? {
+        if hold.reason == HoldReason::SuspectedFalsification && hold.part.is_none() {
+            let scope = hold.lot.and_then(|lot| Lot::new(&lot).ok()).map_or(SafetyScope::All, SafetyScope::Lot);
+            let keys = under_all_codes(&product, scope, SafetyMeasure::Quarantine)?;
+            found.push((notice(format!("hold {}", hold.id), RecallReason::Falsified as u8), keys));
+        }
+    }
+    for ((_, product, lot), day) in corrections::shortened(&index, member)? {
+        let keys = under_all_codes(&product, SafetyScope::Lot(lot), SafetyMeasure::Expiry(day))?;
+        found.push((notice(format!("expiry {}", product_text(&product)), 0), keys));
+    }
+    for product in links::all_linked(&index, member)? {
+        // A pack has another serial under each of its codes.
+        for (order, _) in orders::of_product(&index, &product)?
+            .into_iter()
+            .filter(|(it, _)| !matches!(it.key.scope, SafetyScope::Serial(..)))
+        {
+            let mut keys = under_all_codes(&product, order.key.scope, order.key.measure)?;
+            keys.retain(|key| key.product != product);
+            let cause = order.causes.checked_ilog2().unwrap_or(0) as u8;
+            let id = format!("order {} {}", product_text(&product), order.changed.0);
+            found.push((RecallLetter { severity: order.severity, ..notice(id, cause) }, keys));
+        }
+    }
+    Ok(found)
+}
