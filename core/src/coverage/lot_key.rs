@@ -30,7 +30,8 @@ impl LotKey {
     /// its long number without the letters before it.
     pub fn is_similar(&self, other: &Self) -> bool {
         let has_stem = |long: &Self, short: &Self| {
-            long.short_form() == Some(&short.0) || long.stems().into_iter().any(|stem| looks_alike(stem, &short.0))
+            long.short_forms().any(|form| form == short.0)
+                || long.stems().into_iter().any(|stem| looks_alike(stem, &short.0))
         };
         self != other && (has_stem(self, other) || has_stem(other, self))
     }
@@ -50,13 +51,13 @@ impl LotKey {
         })
     }
 
-    /// Returns the number after its leading letters or its year, if that is long enough to identify a batch by itself.
-    pub(super) fn short_form(&self) -> Option<&str> {
-        if ["YYMMDD".len(), "YYYYMMDD".len()].contains(&self.0.len()) && self.0.bytes().all(|it| it.is_ascii_digit()) {
-            return self.0.get(self.0.len() - "MMDD".len()..);
-        }
-        let number = self.0.trim_start_matches(|c: char| c.is_ascii_alphabetic());
-        (MIN_BARE_LEN..self.0.len()).contains(&number.len()).then_some(number)
+    /// Iterates over the number without its year, or without more and more of its leading letters.
+    pub(super) fn short_forms(&self) -> impl Iterator<Item = &str> {
+        let len = self.0.len();
+        let is_date = ["YYMMDD".len(), "YYYYMMDD".len()].contains(&len) && self.0.bytes().all(|it| it.is_ascii_digit());
+        let letters = self.0.bytes().take_while(u8::is_ascii_alphabetic).count();
+        let starts = (1..=letters).filter(move |_| letters < len).chain(is_date.then(|| len - "MMDD".len()));
+        starts.filter_map(|start| self.0.get(start..)).filter(|rest| rest.len() >= MIN_BARE_LEN)
     }
 
     pub(super) fn is_placeholder(&self) -> bool {
@@ -192,5 +193,5 @@ fn unpadded(text: &str) -> String {
 }
 
 const MAX_SUFFIX_LEN: usize = 3;
-const MIN_BARE_LEN: usize = 4;
+const MIN_BARE_LEN: usize = 3;
 const LONG_STEM_LEN: usize = 6;

@@ -34,9 +34,9 @@ impl LotRange {
         grade(has_length && is_between(first, lot.as_str(), last) && self.has_common_ending(lot), || {
             let [low, high] = [first, last].map(skeleton);
             let is_near = |stem| is_between(first, stem, last) || is_between(&low, &skeleton(stem), &high);
-            let bare_ends = self.first.short_form().zip(self.last.short_form());
-            lot.stems().into_iter().chain(lot.short_form()).any(is_near)
-                || bare_ends.is_some_and(|(first, last)| is_between(first, lot.as_str(), last))
+            let mut bare_ends = self.first.short_forms().zip(self.last.short_forms());
+            lot.stems().into_iter().chain(lot.short_forms()).any(is_near)
+                || bare_ends.any(|(first, last)| is_between(first, lot.as_str(), last))
                 || self.ends().iter().any(|end| end.is_similar(lot))
         })
     }

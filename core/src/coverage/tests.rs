@@ -30,7 +30,8 @@ fn a_batch_covers_its_spellings_and_spares_its_neighbours() {
     check(&lot("31-407-KM"), "31–407–km", "31-407-KM02|31407KM|31407KM02", "31-407-KN|31-408-KM");
     check(&lot("250611-1"), "250611-1", "250611|250611-01|250611/1", "250611-2");
     check(&lot("20250611"), "20250611", "250611|0611", "250612|0612|240611");
-    check(&lot("SH6011"), "sh6011", "6011", "6012|SJ6011|011");
+    check(&lot("SH6011"), "sh6011", "6011|H6011", "6012|SJ6011|011");
+    check(&lot("BJ317"), "BJ317", "317", "318|17");
     check(&lot("L1"), "l1", "L-1|L01|L1-2", "L2|L10|L11|11|L");
     check(&lot("0412@7"), "0412_7", "04127|0412-7", "0412@8");
 }
@@ -40,6 +41,7 @@ fn a_range_follows_the_pattern_of_its_ends() {
     check(&range("7310401", "7310403").unwrap(), "7310401|7310402|7310403", "07310402|7310402-1|", "7310400|7310404");
     check(&range("K12-0017", "K12-0055").unwrap(), "k12-0030", "K120030|K12-30", "K12-0056|K13-0030|J12-0030");
     check(&range("260301", "260320").unwrap(), "260310", "0310", "0321|250310");
+    check(&range("FA1230", "FA1240").unwrap(), "FA1234", "A1234|1234", "B1234|A1241");
     check(&range("A9", "A12").unwrap(), "A9|A10", "A010", "A8|A13|A100");
     check(&range("23A01", "23C05").unwrap(), "23B77", "23-B77", "23C06|24B01");
     check(&range("A01B", "A20B").unwrap(), "A05B", "A05C", "A21B");
@@ -86,7 +88,8 @@ fn a_long_number_may_have_lost_its_letters() {
         ("C2605011", "C2605020", "2605012", Possibly),
         ("2605011", "2605020", "C2605012", Possibly),
         ("C2605011", "C2605020", "D2605012", NotCovered),
-        ("C2611", "C2620", "2612", NotCovered),
+        ("C2611", "C2620", "2612", Possibly),
+        ("C11", "C20", "12", NotCovered),
     ] {
         let range = LotRange::new(LotKey::new(first), LotKey::new(last));
         assert_eq!(range.map(|range| range.coverage(&LotKey::new(lot))), Some(expected), "{lot}");

@@ -432,6 +432,7 @@ async fn a_total_strength_a_former_maker_and_a_shortened_name_are_not_silent() {
         assert_eq!(counter_warns(&staff, json!({ "product": gtin(number), "lot": lot })).await, is_warned, "{name}");
         assert_eq!(staff.get(&path).await["patients"]["unidentified"], u64::from(is_warned), "{name}");
     }
+    staff.receive(json!([counted(8, "D1", &details("替米氢氯噻嗪", "", ""))])).await;
     staff.report(&staff.patient().await, json!({ "text": "替米氢氯噻嗪" }), "").await;
     let path = staff.letter(json!({ "medicine": "替米沙坦氢氯噻嗪片", "text": "C9" })).await;
     assert_eq!(staff.get(&path).await["patients"]["unidentified"], 1);

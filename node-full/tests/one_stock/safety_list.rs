@@ -160,7 +160,7 @@ async fn findings_about_a_whole_batch_reach_its_linked_code_and_local_ones_do_no
     }
 
     for step in ["unlock", "release-quarantine"] {
-        as_regulator(&node, "/v1/recalls?capacity=regulator", measure(step)).await;
+        as_regulator(&node, "/v1/recalls?as=regulator", measure(step)).await;
     }
     for hold in staff.get("/v1/stock/quarantine").await["holds"].as_array().unwrap() {
         let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());

@@ -36,8 +36,9 @@ struct UncodedGroup {
     name_keys: Vec<String>,
     name: String,
     kinds: NameKinds,
-    /// True if they have a synonym, or the name of a known product.
-    is_identified: bool,
+    has_synonym: bool,
+    /// True if they have the name of a known product.
+    is_product: bool,
 }
 
 impl<'a> UncodedRecords<'a> {
@@ -55,7 +56,7 @@ impl<'a> UncodedRecords<'a> {
             let dose = Dose::read(index, *member, &given)?;
             if !dose.has_known_code {
                 let meant = finder.profile(&finder.meant_by(&dose.keys)?, None, "")?;
-                let is_identified = dose.synonym.is_some() || meant.is_some();
+                let is_product = meant.is_some();
                 let mut kinds = NameKinds::of(&given.names);
                 kinds.confirm(NameKinds::of(&dose.synonym), NameKind::Brand);
                 kinds.confirm(meant.map(|profile| profile.kinds).unwrap_or_default(), NameKind::Unclear);
@@ -63,7 +64,8 @@ impl<'a> UncodedRecords<'a> {
                     key,
                     name: given.stated_name().into(),
                     kinds,
-                    is_identified,
+                    has_synonym: dose.synonym.is_some(),
+                    is_product,
                     name_keys: dose.keys,
                 });
             }
@@ -140,12 +142,15 @@ impl UncodedGroup {
         if self.has_name_in(&selection.keys) {
             None
         } else if own == NameKind::Generic && selected != NameKind::Brand {
-            let mut names = self.name_keys.iter().filter(|key| key.starts_with(medicine_keys::NAME));
             let is_near = |name: &String| {
                 is_contraction(name, &selection.name)
-                    || selection.keys.iter().any(|key| is_typo(name, key) || is_contraction(key, &self.name))
+                    || selection
+                        .keys
+                        .iter()
+                        .any(|key| is_contraction(key, &self.name) || (!self.is_product && is_typo(name, key)))
             };
-            (!self.is_identified && names.any(is_near)).then_some(&self.name)
+            let mut names = self.name_keys.iter().filter(|key| key.starts_with(medicine_keys::NAME));
+            (!self.has_synonym && names.any(is_near)).then_some(&self.name)
         } else if self.kinds.0.contains(&Some(NameKind::Generic)) && selected_chinese <= Some(NameKind::Brand) {
             // One answer about a brand or an import settles all generic names.
             Some(if selection.name.is_empty() { &self.name } else { &selection.name })
