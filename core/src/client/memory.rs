@@ -32,14 +32,15 @@ use crate::{
 use alloc::vec::Vec;
 
 impl Client {
-    /// Restores the saved state if it belongs to `anchor`. Otherwise starts afresh from the anchor.
+    /// Restores the saved state if it belongs to `anchor`. Otherwise starts from the anchor, and keeps only the pinned
+    /// recovery key, if the state knows the anchor's validators.
     pub fn resume(anchor: Anchor, memory: &[u8]) -> Result<Self, DecodeError> {
         Ok(Self::from_bytes(memory)?.under(anchor))
     }
 
     /// Returns this client if it belongs to `anchor`, or else a new one.
     pub(crate) fn under(self, anchor: Anchor) -> Self {
-        if self.anchor == anchor { self } else { Self::new(anchor) }
+        if self.anchor == anchor { self } else { Self { lineage: self.lineage_under(&anchor), ..Self::new(anchor) } }
     }
 }
 

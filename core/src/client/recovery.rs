@@ -12,6 +12,7 @@ use super::{
     ranges::ValidatorSetRanges,
 };
 use crate::{
+    anchor::Anchor,
     encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put_number},
     hash::Digest,
     header::{Header, Height, UnixMillis},
@@ -89,6 +90,19 @@ impl Client {
         self.ranges.set_hashes()
     }
 
+    /// Returns the pin for a new anchor, if this client knows its validators. Unknown ones may name another recovery key.
+    ///
+    /// The successions are dropped, so a recovery key then needs a commitment from the anchor's validator or a later one.
+    pub(super) fn lineage_under(&self, anchor: &Anchor) -> Option<Lineage> {
+        let Lineage { recovery_key, followed, .. } = self.lineage.as_ref()?;
+        let hash = anchor.set().hash();
+        let is_known = self.anchor.set().hash() == hash
+            || self.set_hashes().any(|own| own == hash)
+            || followed.iter().any(|own| own.set.hash() == hash);
+        let pin = Lineage { recovery_key: *recovery_key, followed: Vec::new(), rivals: None };
+        (is_known && anchor.chain_id() == self.anchor.chain_id()).then_some(pin)
+    }
+
     fn take_steps(&mut self, steps: &[SuccessionStep], now: UnixMillis) -> Result<(), BoxedTrustError> {
         self.check_period(now)?;
         for step in steps {
@@ -104,14 +118,18 @@ impl Client {
         Ok(())
     }
 
-    /// Follows a succession. Skips it if the client never trusted the replaced validator, as with a later anchor.
+    /// Follows a succession. Skips one that may be older than the anchor.
     fn take_step(&mut self, SuccessionStep { hand_overs, succession }: &SuccessionStep) -> Result<(), BoxedTrustError> {
         let Succession { commitment, header, set, .. } = succession;
         let first_new = hand_overs.iter().position(|hand_over| {
             hand_over.header.height() > self.newest.height() && self.ranges.is_newest(hand_over.header.set_hash())
         });
         let ranges = self.ranges_after(first_new.and_then(|first| hand_overs.get(first..)).unwrap_or_default())?;
-        let Some(is_alone) = ranges.has_one_validator_since(&commitment.validator) else { return Ok(()) };
+        // A node restored with old keys names an earlier validator. Its generation shows that it replaces the last successor.
+        let is_alone = ranges
+            .has_one_validator_since(&commitment.validator)
+            .or_else(|| ranges.has_one_validator_since(self.successions().last()?.set.only_key()?));
+        let Some(is_alone) = is_alone else { return Ok(()) };
         if !is_alone {
             return Err(TrustError::SuccessionQuorum.into());
         }

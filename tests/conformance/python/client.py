@@ -141,6 +141,9 @@ class Client:
         commitment, header = succession.commitment, succession.header
         sets = [keys_of(term.validators) for term in self.terms]
         places = [place for place, keys in enumerate(sets) if commitment.validator in keys]
+        if not places and self.lineage.followed:
+            (successor,) = keys_of(self.start.validators)
+            places = [place for place, keys in enumerate(sets) if successor in keys]
         if not places:
             return
         require(all(len(keys) == 1 for keys in sets[places[-1] :]), "trust.succession.quorum")

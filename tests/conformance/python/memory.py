@@ -97,12 +97,15 @@ def _read_fork_mark(reader: Reader, kind: int) -> bool:
 
 
 def client_of(anchor_bytes: bytes, memory_bytes: bytes | None) -> Client:
-    """The client of a memory; one that has the anchor only if there is none, or if it is of another anchor."""
+    """Restores a client. From the memory of another anchor, it keeps at most the pinned recovery key."""
     client = new_client(anchor_bytes)
     if memory_bytes is None:
         return client
     memory = decode_memory(memory_bytes)
     if memory.anchor.raw != anchor_bytes:
+        known = {one.validators.hash for one in (memory.anchor, *memory.ranges, *memory.lineage.followed)}
+        if memory.anchor.chain_id == client.anchor.chain_id and client.anchor.validators.hash in known:
+            client.lineage = Lineage(memory.lineage.recovery_key)
         return client
     client.newest = Head(memory.newest.height, memory.newest.time, memory.newest.hash)
     client.terms = _terms(memory.ranges)

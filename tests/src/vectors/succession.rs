@@ -79,17 +79,22 @@ fn story(name: &str, start: &Node, replies: &[(&Node, &str)]) -> [Value; 2] {
     let (updates, codes): (Vec<_>, Vec<_>) = replies.iter().map(|(node, code)| (node.update(), *code)).unzip();
     let updates = Vec::from_iter(&updates);
     let last = updates.len() - 1;
-    let mut client = Client::new(&anchor).expect("an anchor");
-    for update in &updates[..last] {
-        let _ = client.advance(&update.to_bytes(), NOW_MS);
-    }
-    // The vectors hold the light client's own memory, without the device's recalls and gaps.
-    let state = client.memory();
-    let memory = &state[state.windows(5).position(|part| part == b"MPRF\x0d").expect("a memory")..];
+    let state = memory_after(&anchor, &updates[..last]);
+    let memory = state.as_slice();
     [
         case(&format!("succession/{name}"), &anchor, None, &updates, NOW_MS, &codes),
         case(&format!("succession/{name}-restarted"), &anchor, Some(memory), &updates[last..], NOW_MS, &codes[last..]),
     ]
+}
+
+/// Returns the light client's own memory, without the device's recalls and gaps.
+fn memory_after(anchor: &[u8], updates: &[&RecoveryUpdate]) -> Vec<u8> {
+    let mut client = Client::new(anchor).expect("an anchor");
+    for update in updates {
+        let _ = client.advance(&update.to_bytes(), NOW_MS);
+    }
+    let state = client.memory();
+    state[state.windows(5).position(|part| part == b"MPRF\x0d").expect("a memory")..].to_vec()
 }
 
 pub(super) fn cases() -> Vec<Value> {
@@ -98,7 +103,8 @@ pub(super) fn cases() -> Vec<Value> {
     let update = start.recovered("second").update();
     let late =
         case("succession/late", &anchor, None, &[&update], NOW_MS + TRUSTING_PERIOD_MS, &["trust.needs-new-anchor"]);
-    [followed(&start), forged(&start), replayed(&start), quorums(&start), vec![late]].concat()
+    [followed(&start), forged(&start), replayed(&start), quorums(&start), vec![late], old_keys(&start), renewed(&start)]
+        .concat()
 }
 
 fn followed(start: &Node) -> Vec<Value> {
@@ -199,6 +205,50 @@ fn quorums(start: &Node) -> Vec<Value> {
         ),
     ]
     .concat()
+}
+
+/// Builds the vectors of a second recovery that has only the first validator's commitment.
+fn old_keys(start: &Node) -> Vec<Value> {
+    let second = start.recovered("second");
+    let third = |label: &str| {
+        let commitment = start.ledger.commitment(label);
+        second.recovered("third").with(|old| signed_by(label, Succession { commitment, ..old }))
+    };
+    let honest = third(PAPER);
+    let grown = second.handed_over("grown", 4);
+    [
+        story("old-keys", start, &[(&second, FOLLOWED), (&honest, FOLLOWED), (&honest, TAKEN)]),
+        story("old-keys-stolen", start, &[(&second, FOLLOWED), (&third(THIEF), INVALID)]),
+        story("old-keys-grown-since", start, &[(&second, FOLLOWED), (&grown, TAKEN), (&honest, QUORUM)]),
+        story("old-keys-later-anchor", &second, &[(&second, TAKEN), (&honest, UNKNOWN)]),
+    ]
+    .concat()
+}
+
+/// Builds the vectors of a client that takes an update from `seen`, then a new anchor, then an update from `node`.
+fn renewed(start: &Node) -> Vec<Value> {
+    let renew = |name: &str, seen: &Node, anchor: &Node, node: &Node, code: &str| {
+        let memory = memory_after(&start.ledger.anchor().to_bytes(), &[&seen.update()]);
+        let name = format!("succession/new-anchor-{name}");
+        case(&name, &anchor.ledger.anchor().to_bytes(), Some(memory.as_slice()), &[&node.update()], NOW_MS, &[code])
+    };
+    let other_key = |node: &Node| node.stolen().recovered("x");
+    let later = start.after(3);
+    let rotated = start.handed_over("rotated", 1).after(1);
+    let second = start.recovered("second").after(1);
+    let third = second.recovered("third");
+    let other = Node::new("other", 1);
+    vec![
+        renew("follows", start, &later, &later.recovered("second"), FOLLOWED),
+        renew("keeps-pin", start, &later, &other_key(&later), INVALID),
+        renew("after-hand-over", &rotated, &rotated, &other_key(&rotated), INVALID),
+        renew("after-succession", &second, &second, &other_key(&second), INVALID),
+        renew("of-replaced-validator", &second, &later, &other_key(&later), INVALID),
+        renew("of-replaced-successor", &third, &second, &other_key(&second), INVALID),
+        renew("replayed", &third, &third, &second.after(9), UNKNOWN),
+        renew("unknown-validator", start, &second, &other_key(&second), FOLLOWED),
+        renew("other-chain", start, &other, &other_key(&other), FOLLOWED),
+    ]
 }
 
 /// Returns the evidence of a client that has seen two rivals.
