@@ -47,6 +47,7 @@ pub fn start(node: &Node, not_after: Option<UnixMillis>) -> Result<Anchor> {
     }
     let (folder, parent) = (node.folder(), tip(&node.view())?.clone());
     let next_time = UnixMillis(parent.time().0 + 1);
+    let replaced = chain::signing_set(&node.view())?;
     recovery_key::renew(node)?;
     // The lost blocks may have checkpoints too, so their key must not sign the successor's log.
     rename_with_suffix(&folder.keys().join(CHECKPOINT_KEY), &parent.height().0.to_string())?;
@@ -54,7 +55,7 @@ pub fn start(node: &Node, not_after: Option<UnixMillis>) -> Result<Anchor> {
     replace_validator_key(folder, parent.chain_id())?;
     let time = not_after.map_or(next_time, |limit| limit.min(next_time));
     node.ledger().start_successor(folder, &validator_key(folder)?.key, time)?;
-    recovery_key::draft(node)?;
+    recovery_key::draft(node, &replaced)?;
     node.anchors().renew(&node.view())?;
     let anchor = node.anchors().in_use();
     write_newest(&folder.newest(), &HeaderRef { height: anchor.header().height(), hash: anchor.header().hash() })?;

@@ -77,7 +77,8 @@ pub fn adopt_paper_key(node: &Node, backup: &BackupService, log: &AuditLog, key:
     backup.update_kit()?;
     audit(log, "paper-key new")?;
     recovery_key::commit(node, key)?;
-    // Clients may pin the key from now on, so the operator must get to see it. The backup reports and retries a failure.
+    // Clients may pin the key from now on, so the operator must get to see it. The node retries both copies.
+    let _ = recovery_key::renew(node);
     let _ = backup.update_kit();
     Ok(())
 }

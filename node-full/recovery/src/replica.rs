@@ -3,6 +3,7 @@
 use crate::{
     full_backup::FullBackup,
     kit::{file_names, records_epoch},
+    paper_key::PaperKey,
     repository::{CHANGES, Repository, STANDBY, StandbyReport},
     segment::{Segment, object_name},
     settings::BackupSettings,
@@ -14,7 +15,7 @@ use medproof_basics::{
     error::{NodeError, Result},
     folder::{self, TaskTempDir},
 };
-use medproof_ledger::{chain::saved_signing_copy, node::store_key};
+use medproof_ledger::{chain::saved_signing_copy, node::store_key, recovery_key};
 use medproof_store::{FeedPosition, Store, StoreError, StoreOptions};
 use std::path::Path;
 
@@ -61,6 +62,17 @@ impl Replica {
         self.repository.write_json(STANDBY, &StandbyReport { time_ms: Clock::wall().now().0, records_epoch })?;
         let is_outdated = self.repository.heartbeat()?.is_some_and(|heartbeat| heartbeat.records_epoch > records_epoch);
         if is_outdated { Err(NodeError::new(Code::NodeStandbyKey)) } else { Ok(()) }
+    }
+
+    /// Fails unless `key` is the chain's paper key. Loads the ledger if the kit, which may be older, does not know the key.
+    pub fn check_paper_key(&mut self, key: &PaperKey) -> Result {
+        if key.check_staged(&self.staging).is_ok() {
+            return Ok(());
+        }
+        self.catch_up(true)?;
+        let store = open_store(&self.staging, &self.staging.folder.store())?;
+        recovery_key::restore(&self.staging.folder, &store.view())?;
+        key.check_staged(&self.staging)
     }
 
     /// Fails unless a fence in this repository stops the primary at once.

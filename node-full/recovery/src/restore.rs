@@ -14,7 +14,7 @@ use medproof_ledger::{
     chain::{Ledger, is_backup_synchronous, tip},
     index::LedgerIndex,
     node::{Node, replace_validator_key, store_key},
-    successor,
+    recovery_key, successor,
 };
 use medproof_server::{
     audit::service::{AuditEntry, AuditLog, AuditOutcome},
@@ -61,6 +61,7 @@ pub fn finish_restore(data: &DataFolder) -> Result<(Contents, Option<ChainOutcom
     if BackupSettings::load(data)?.is_none() && is_backup_synchronous(&ledger.view())? {
         ledger.abandon_synchronous_backup()?;
     }
+    recovery_key::restore(data, &ledger.view())?;
     lost::note_recovery(&ledger)?;
     audit(&AuditLog::open(ledger)?, "restore")?;
     let has_signed_here = fs::read_dir(data.signing()).is_ok_and(|mut files| files.next().is_some());
@@ -90,6 +91,7 @@ pub fn start_successor(data: &DataFolder) -> Result<ChainOutcome> {
 /// Gives the recovered node in `data` a validator key that may sign.
 pub(crate) fn settle_validator(data: &DataFolder) -> Result<ChainOutcome> {
     let node = open_node(data)?;
+    recovery_key::restore(data, &node.view())?;
     let (is_validator, can_sign) = (successor::is_validator(&node)?, successor::can_sign(&node)?);
     if is_validator && can_sign {
         return Ok(ChainOutcome::Continues);

@@ -19,7 +19,7 @@ use std::path::PathBuf;
 pub(crate) enum PaperKeyCommand {
     /// Create the paper key. It is shown once and stored nowhere.
     New {
-        /// Replace a lost or exposed key. Clients that know the old one follow no recovery until they get a new anchor.
+        /// Replace a lost or exposed key. Clients that know the old one need a new anchor after the next recovery.
         #[arg(long)]
         replace: bool,
     },
@@ -68,8 +68,14 @@ impl PaperKeyCommand {
             }
             Self::Sign(arguments) => {
                 let is_signed = arguments.sign(context, arguments.key.given()?)?;
-                let line = output.phrase(if is_signed { "paper-key.signed" } else { "paper-key.nothing" }, &[]);
-                Ok(CommandOutput::lines(vec![line], json!({ "signed": is_signed })))
+                let is_partial = recovery_key::is_partial(&context.folder)?;
+                let phrase = match (is_signed, is_partial) {
+                    (false, _) => "paper-key.nothing",
+                    (true, false) => "paper-key.signed",
+                    (true, true) => "paper-key.partial",
+                };
+                let line = output.phrase(phrase, &[("path", &context.folder.anchor().display())]);
+                Ok(CommandOutput::lines(vec![line], json!({ "signed": is_signed, "partial": is_partial })))
             }
         }
     }

@@ -84,9 +84,9 @@ pub(super) struct TakeoverArgs {
 impl RecoverCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let key = self.signing.key.given()?;
-        let staging = self.node.stage(context)?;
-        key.iter().try_for_each(|key| key.check_staged(&staging))?;
-        let report = Replica::open(staging)?.take_over(self.takeover.options(false))?;
+        let mut replica = Replica::open(self.node.stage(context)?)?;
+        key.iter().try_for_each(|key| replica.check_paper_key(key))?;
+        let report = replica.take_over(self.takeover.options(false))?;
         // The recovery is complete either way, and the report says how to sign later.
         if (key.is_some() || is_interactive())
             && let Err(CommandError::Local(problem)) = self.signing.sign(context, key)

@@ -23,6 +23,7 @@ pub(super) fn of_takeover(context: &CommandContext, report: &RecoveryReport, nex
     let mut view = view(output, report);
     if let (ChainOutcome::Successor { .. }, Some(Value::Object(chain))) = (&report.chain, view.get_mut("chain")) {
         chain.insert("signed".into(), json!(is_succession_signed(context)? == Some(true)));
+        chain.insert("partial".into(), json!(recovery_key::is_partial(&context.folder)?));
     }
     Ok(CommandOutput::lines(lines, view))
 }
@@ -91,6 +92,9 @@ pub(super) fn chain_lines(context: &CommandContext, chain: &ChainOutcome) -> Res
             let phrases = match is_succession_signed(context)? {
                 None => ["recovery.successor", "paper-key.missing"],
                 Some(false) => ["paper-key.successor", "paper-key.unsigned"],
+                Some(true) if recovery_key::is_partial(&context.folder)? => {
+                    ["paper-key.successor", "paper-key.partial"]
+                }
                 Some(true) => ["paper-key.successor", "paper-key.signed"],
             };
             let phrases = phrases.into_iter().chain(has_servers.then_some("recovery.successor-servers"));

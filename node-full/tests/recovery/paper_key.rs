@@ -1,7 +1,7 @@
 //! Clients follow a recovery that the paper key has signed.
 
 use super::*;
-use medproof_basics::clock::Clock;
+use medproof_basics::{clock::Clock, folder::DataFolder};
 use medproof_core::{
     answer::{CheckItem, CheckMode, CheckRun, Facts, Replies, Timestamp, assess_many},
     client::Update,
@@ -9,9 +9,12 @@ use medproof_core::{
     plain::{Client, Question, Reply},
     verdict::Purpose,
 };
+use medproof_ledger::node::store_key;
+use medproof_store::{Store, StoreOptions};
 use medproof_tests::answers::ENGLISH;
 
 const SIGNING: &str = "--paper-key-file paper --recalls-confirmed";
+const SEALED: &[&str] = &["config.toml", "genesis.bin", "keys"];
 const GOOD: &str = "answer.no-recall";
 const RECALLED: &str = "state.recalled-lot";
 const NEEDS_UPDATE: &str = "answer.failed.needs-update";
@@ -62,8 +65,46 @@ fn send(question: &Question) -> Reply {
 
 fn with_paper_key() -> Hospital {
     let hospital = Hospital::backed_up(SETUP);
-    fs::write(hospital.path("paper"), text(&hospital.node.json("paper-key new")["paper_key"])).unwrap();
+    write_paper(&hospital, "paper-key new");
     hospital
+}
+
+fn write_paper(hospital: &Hospital, command: &str) {
+    fs::write(hospital.path("paper"), text(&hospital.node.json(command)["paper_key"])).unwrap();
+}
+
+/// Restores a backup of `from` with the sealed keys, and signs. Returns the node and the output of the signing.
+fn restore_sealed(hospital: &Hospital, from: &NodeHandle, name: &str) -> (NodeHandle, String) {
+    let node = hospital.machine(name);
+    from.json(&format!("backup for-{name}"));
+    copy_files(&hospital.machine("sealed"), &node, SEALED);
+    if node.json(&format!("restore for-{name}"))["chain"].is_null() {
+        node.json("successor --yes");
+    }
+    let output = node.output(&format!("paper-key sign {SIGNING}"));
+    (node, output)
+}
+
+/// Restores twice with the same keys, then recalls. Returns the output of the second signing, and the answers of three
+/// apps: an unused one, one that followed the first restore, and one that was installed after it.
+fn restore_twice(before_second: impl FnOnce(&DataFolder)) -> (String, [String; 3]) {
+    let mut hospital = Hospital::new();
+    write_paper(&hospital, "paper-key new");
+    let unused = App::install(&hospital.node);
+    let mut app = unused.clone();
+    hospital.stop();
+    copy_files(&hospital.node, &hospital.machine("sealed"), SEALED);
+
+    let (second, _) = restore_sealed(&hospital, &hospital.node, "second");
+    let process = resume(&hospital, &second, 1);
+    assert_eq!(app.check(&second), GOOD);
+    process.stop();
+    before_second(&DataFolder::new(&second.data));
+
+    let (third, output) = restore_sealed(&hospital, &second, "third");
+    let _process = resume(&hospital, &third, 2);
+    order(&third, "recall");
+    (output, [unused, app, App::install(&second)].map(|mut app| app.check(&third)))
 }
 
 fn order(node: &NodeHandle, measure: &str) {
@@ -99,6 +140,47 @@ fn clients_follow_two_recoveries_even_if_the_second_goes_back_behind_the_first()
     let _process = resume(&hospital, &third, 2);
     order(&third, "recall");
     assert_eq!([app.check(&third), unused.check(&third), App::install(&third).check(&third)], [RECALLED; 3]);
+}
+
+#[test]
+fn clients_follow_a_second_restore_with_the_same_sealed_keys() {
+    let (output, answers) = restore_twice(|_| ());
+    assert!(output.contains("Apps and shops follow it"), "{output}");
+    assert_eq!(answers, [RECALLED; 3]);
+}
+
+#[test]
+fn signing_says_that_some_clients_cannot_follow_if_the_backup_lacks_the_commitment() {
+    let (output, answers) = restore_twice(|data| {
+        let store = Store::open(&data.store(), &store_key(data).unwrap(), &StoreOptions::default()).unwrap();
+        store.replace_rows(&["recovery-commitment", "recovery-step"], &[]).unwrap();
+    });
+    assert!(output.contains("cannot follow it") && !output.contains("Apps and shops follow it"), "{output}");
+    assert_eq!(answers, [RECALLED, RECALLED, NEEDS_UPDATE]);
+}
+
+#[test]
+fn the_newest_paper_key_signs_although_the_keys_or_the_kit_are_older() {
+    let mut hospital = Hospital::backed_up(SETUP);
+    copy(&hospital.path("safe/kit"), &hospital.path("safe/old-kit"));
+    write_paper(&hospital, "paper-key new");
+    copy_files(&hospital.node, &hospital.machine("sealed"), SEALED);
+    write_paper(&hospital, "paper-key new --replace");
+    let mut app = App::install(&hospital.node);
+    assert_eq!(app.check(&hospital.node), GOOD);
+    hospital.node.json("backup once");
+    hospital.stop();
+
+    let sealed = hospital.machine("sealed");
+    sealed.json("restore once");
+    assert_eq!(sealed.json("paper-key check --paper-key-file paper")["correct"], true);
+
+    let new = hospital.machine("new");
+    let report = new.json(&format!("recover --kit safe/old-kit --code-file code {SIGNING}"));
+    assert_eq!(report["chain"]["signed"], true);
+    assert_eq!(report["chain"]["partial"], false);
+    let _process = resume(&hospital, &new, 1);
+    assert_eq!(app.check(&new), GOOD);
 }
 
 #[test]
