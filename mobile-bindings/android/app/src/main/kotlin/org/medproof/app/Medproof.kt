@@ -26,7 +26,7 @@ import java.util.concurrent.Executors
  * Checks packs with one register. The whole process shares it: one checker for one memory, one question at a time.
  */
 class Medproof(val network: Network, private val transport: Transport = HttpTransport(configure = Certificates::configure)) {
-    private val file = File(network.folder, "medproof.memory")
+    private val file = File(network.folder, MEMORY_FILE)
     private val memory = FileMemory(file)
     private val worker = Executors.newSingleThreadExecutor()
     private val helper = Executors.newSingleThreadExecutor()

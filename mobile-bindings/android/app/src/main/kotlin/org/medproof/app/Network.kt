@@ -3,12 +3,13 @@ package org.medproof.app
 import org.medproof.AnchorInfo
 import org.medproof.Client
 import org.medproof.ClientException
+import org.medproof.chainKey
 import org.medproof.printable
 import java.io.File
 
 /** A register: its trust file is all that is trusted, its nodes are all that is asked, and `folder` has what is remembered of both. */
 class Network(
-    /** The fingerprint of the trust file; empty for the register that came with the app. */
+    /** The fingerprint of its first trust file; empty for the register that came with the app. */
     val id: String,
     val anchor: ByteArray,
     val nodes: List<String>,
@@ -23,7 +24,13 @@ class Network(
 
     /** What people call it. */
     val name: String get() = printable(info?.name ?: id)
+
+    /** Returns true if the trust file `other` names this register's chain. */
+    fun sharesChainWith(other: ByteArray): Boolean = info != null && chainKey(anchor) == chainKey(other)
 }
+
+/** The file with the verifier's state, in a register's folder. */
+internal const val MEMORY_FILE = "medproof.memory"
 
 /** What a trust file says of itself; nothing if it is none. */
 internal fun infoOf(anchor: ByteArray): AnchorInfo? = try {

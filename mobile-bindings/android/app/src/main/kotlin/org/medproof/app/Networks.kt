@@ -1,6 +1,7 @@
 package org.medproof.app
 
 import android.content.Context
+import org.medproof.FileMemory
 import java.io.File
 
 /** The register that came with the app, and those that a person added: a folder for each, which no backup takes. */
@@ -33,12 +34,22 @@ class Networks(private val context: Context) {
         return asked("${invitation.node}/v1/anchor").takeIf { infoOf(it)?.fingerprint == invitation.fingerprint }
     }
 
-    /** Adds the register of an invitation, or renews where it is found. */
-    fun add(invitation: Invitation, anchor: ByteArray) {
-        val place = File(folder, invitation.fingerprint).apply { mkdirs() }
-        File(place, ANCHOR).writeBytes(anchor)
-        File(place, ABOUT).writeText("${invitation.node}\n${invitation.certificate.orEmpty()}")
-        Medproof.forget(invitation.fingerprint)
+    /** Returns the added registers whose trust file [add] would replace. Any file can claim their chain, so ask the person first. */
+    fun replacedBy(anchor: ByteArray): List<Network> = addedOfChain(anchor).filterNot { it.anchor.contentEquals(anchor) }
+
+    /** Adds a register, or renews the added ones of its chain, which keep their packs and memory. Returns the ID to use. */
+    fun add(invitation: Invitation, anchor: ByteArray): String {
+        val ids = addedOfChain(anchor).map { it.id }.ifEmpty { listOf(invitation.fingerprint) }
+        val ownMemory = own().takeIf { it.sharesChainWith(anchor) }?.let { FileMemory(File(it.folder, MEMORY_FILE)).load() }
+        for (id in ids) {
+            val place = File(folder, id).apply { mkdirs() }
+            val memory = File(place, MEMORY_FILE)
+            if (ownMemory != null && !memory.exists()) FileMemory(memory).save(ownMemory)
+            FileMemory(File(place, ANCHOR)).save(anchor)
+            FileMemory(File(place, ABOUT)).save("${invitation.node}\n${invitation.certificate.orEmpty()}".encodeToByteArray())
+            Medproof.forget(id)
+        }
+        return if (chosen in ids) chosen else ids.first()
     }
 
     /** Forgets a register that was added, and all that was remembered of it. */
@@ -48,6 +59,8 @@ class Networks(private val context: Context) {
         Medproof.forget(id)
         File(folder, id).deleteRecursively()
     }
+
+    private fun addedOfChain(anchor: ByteArray) = all().filter { !it.isOwn && it.sharesChainWith(anchor) }
 
     /** Lets a node show a certificate of its own making. No code that somebody scans may do so for a node that came with the app. */
     private fun take(node: String, certificate: String) {

@@ -1,6 +1,7 @@
 package org.medproof.app
 
 import org.junit.After
+import org.junit.Assert.assertArrayEquals
 import org.junit.Assert.assertEquals
 import org.junit.Assert.assertNotNull
 import org.junit.Assert.assertNull
@@ -8,12 +9,14 @@ import org.junit.Assert.assertThrows
 import org.junit.Before
 import org.junit.Test
 import org.junit.runner.RunWith
+import org.medproof.Client
 import org.medproof.app.screens.Found
 import org.medproof.app.screens.found
 import org.robolectric.RobolectricTestRunner
 import org.robolectric.RuntimeEnvironment
 import org.robolectric.annotation.Config
 import org.robolectric.annotation.GraphicsMode
+import java.io.File
 import java.io.IOException
 import java.net.URI
 
@@ -66,6 +69,29 @@ class RegisterTest {
         person.sees("Check your medicine")
         assertEquals(listOf(""), Networks(app).all().map { it.id })
         assertEquals(emptyList<KeptPack>(), Cabinet(app).all())
+    }
+
+    @Test
+    fun aNewTrustFileRenewsItsRegisterOnceThePersonAgrees(): Unit = Person().use { person ->
+        val networks = Networks(app)
+        val own = networks.all().single()
+        val memory = Client(own.anchor).use { it.memory() }
+        File(own.folder, MEMORY_FILE).writeBytes(memory)
+        // The last byte belongs to the trusting period.
+        val earlier = own.anchor.copyOf().also { it[it.lastIndex] = (it.last() + 1).toByte() }
+        val id = networks.add(Invitation(node.address, infoOf(earlier)!!.fingerprint, null), earlier)
+
+        for ((choice, expected) in listOf("No, keep the old one" to id, "Yes, replace it" to fingerprint)) {
+            person.scan("${node.address}/#network=$fingerprint&certificate=${node.certificate}")
+            person.press("It is the same")
+            person.sees("Replace the trust file?")
+            person.canUseAll()
+            person.press(choice)
+            person.sees("Check your medicine")
+            assertEquals(listOf("" to fingerprint, id to expected), networks.all().map { it.id to it.info!!.fingerprint })
+        }
+        assertEquals(id, networks.chosen)
+        assertArrayEquals(memory, File(networks.find(id)!!.folder, MEMORY_FILE).readBytes())
     }
 
     @Test

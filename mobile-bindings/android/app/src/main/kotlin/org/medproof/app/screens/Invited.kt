@@ -29,8 +29,26 @@ class Invited(private val invitation: Invitation) : Screen() {
         val anchor = sent.getOrNull()
         problem = { if (sent.isFailure) it.say("answer.failed.no-answer").title else it["app.inviteOther"] }
         if (anchor == null) return@beside redraw()
-        app.networks.add(invitation, anchor)
-        host?.use(invitation.fingerprint)
+        val replaced = app.networks.replacedBy(anchor).firstOrNull()
+        if (replaced == null) {
+            val id = app.networks.add(invitation, anchor)
+            host?.use(id)
+        } else {
+            host?.go(ConfirmRenewal(invitation, anchor, replaced.name))
+        }
+    }
+}
+
+/** The question before a new trust file takes over an added register and its saved packs. */
+private class ConfirmRenewal(private val invitation: Invitation, private val anchor: ByteArray, private val registerName: String) : Screen() {
+    override fun title(words: Words) = words["app.renewTitle"]
+
+    override fun draw(page: Page, app: App): Unit = page.run {
+        title(words["app.renewTitle"])
+        text(words["app.renewDetail", "name" to registerName])
+        pairs(listOf(words["fingerprint"] to grouped(invitation.fingerprint), words["aboutServers"] to invitation.node))
+        main(words["app.renewYes"]) { app.use(app.networks.add(invitation, anchor)) }
+        plain(words["app.renewNo"]) { app.home() }
     }
 }
 
