@@ -1,12 +1,14 @@
 // The entry point for mini programs, with recorded responses.
 
 import assert from "node:assert/strict";
+import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { MedProof } from "@medproof/verify";
 import { codes, sample } from "@medproof/verify/sample";
+import { buildSync } from "esbuild";
 import { testAnswerVectors } from "../../npm/answer_vectors.js";
 import { connect, launch, packaged } from "./runtime.js";
 
@@ -51,6 +53,57 @@ test("a recall is remembered across a restart", async () => {
   assert.equal((await check(sameBatch, { stored, fetch: offline })).tone, "cannot-tell");
   await check(codes.recalled, { stored });
   assert.equal((await check(sameBatch, { stored, fetch: offline })).code, "state.recalled-lot");
+});
+
+test("a recall outlasts a new anchor, also from a state that was stored per anchor", async () => {
+  const stored = new Map();
+  await check(codes.recalled, { stored });
+  const [state] = stored.values();
+  const bytes = Buffer.from(anchor, "base64");
+  const legacy = [[`medproof ${createHash("sha256").update(bytes).digest("hex").slice(0, 20)}`, state]];
+  // The last byte belongs to the trusting period.
+  bytes[bytes.length - 1] ^= 1;
+  for (const entries of [stored, legacy]) {
+    for (const given of [anchor, bytes.toString("base64")]) {
+      const answer = await check(sameBatch, { anchor: given, stored: new Map(entries), fetch: offline });
+      assert.equal(answer.code, "state.recalled-lot");
+    }
+  }
+});
+
+/** Starts a mini program with the module that stores large values. */
+function launchChunks(stored) {
+  const entryPoints = [join(import.meta.dirname, "../../../../wasm/npm/src/wechat/chunks.ts")];
+  const { outputFiles } = buildSync({ entryPoints, bundle: true, format: "cjs", write: false });
+  const { wx, run } = launch({ stored });
+  return { wx, ...run(outputFiles[0].text) };
+}
+
+test("a state of 3 MB is stored, and a smaller one frees its chunks", () => {
+  const stored = new Map();
+  const { read, write } = launchChunks(stored);
+  for (const state of [randomBytes(3_000_001), randomBytes(10)]) {
+    write("state", state);
+    assert.ok(state.equals(read("state")));
+  }
+  assert.deepEqual([...stored.keys()], ["state"]);
+});
+
+test("a crash after any write leaves the old state or the new one", () => {
+  const stored = new Map();
+  const { wx, write } = launchChunks(stored);
+  const states = [randomBytes(400_000), randomBytes(400_000)];
+  write("state", states[0]);
+  const crashes = [];
+  const { setStorageSync } = wx;
+  wx.setStorageSync = (key, value) => {
+    setStorageSync(key, value);
+    crashes.push(new Map(stored));
+  };
+  write("state", states[1]);
+  const loaded = crashes.map((left) => launchChunks(left).read("state"));
+  const versions = loaded.map((bytes) => states.findIndex((state) => state.equals(bytes)));
+  assert.deepEqual(versions, [0, 0, 1]);
 });
 
 test("a damaged state is replaced, and an unreadable one is not", async () => {

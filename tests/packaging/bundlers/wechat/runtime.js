@@ -17,6 +17,7 @@ export function launch({ fetch = globalThis.fetch, stored = new Map(), globals }
   const wx = {
     request: requestOver(fetch),
     getStorageSync: (key) => JSON.parse(stored.get(key) ?? '""'),
+    getStorageInfoSync: () => ({ keys: [...stored.keys()] }),
     removeStorageSync: (key) => stored.delete(key),
     setStorageSync(key, value) {
       assert.ok(JSON.stringify(value).length <= 1024 * 1024);
