@@ -263,6 +263,9 @@ pub struct MemberId(pub u32);
 pub struct Day(pub u32);
 
 impl Day {
+    /// The expiry date of a batch that a regulator recorded only to recall it: 2099-12-31.
+    pub const UNKNOWN_EXPIRY: Self = Self(47_481);
+
     /// Converts a proleptic Gregorian date. Returns `None` if it is invalid or outside 1970–2169.
     pub fn from_date(year: u32, month: u32, day: u32) -> Option<Self> {
         if !(1970..2170).contains(&year) || day < 1 || day > days_in_month(year, month)? {

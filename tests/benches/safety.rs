@@ -5,18 +5,25 @@ use medproof_core::{
     encoding::Message,
     header::UnixMillis,
     identity::Day,
-    leaf::{SafetyEntry, SafetySlice},
+    info::ProductInfo,
+    leaf::{Leaf, SafetyEntry, SafetySlice},
 };
 use medproof_tests::{
     ledger::GENESIS_MS,
     rng::Rng,
     safety::{ListedChain, NOW, recall},
 };
-use std::{io::Write, time::Instant};
+use std::{collections::BTreeSet, io::Write, time::Instant};
 
 fn main() {
     let mut rng = Rng(1);
-    let mut chain = ListedChain::new(std::iter::repeat_with(|| letter(&mut rng)).flatten().take(25_000));
+    let entries: Vec<_> = std::iter::repeat_with(|| letter(&mut rng)).flatten().take(25_000).collect();
+    let mut chain = ListedChain::new(entries.clone());
+    for product in BTreeSet::from_iter(entries.into_iter().map(|entry| entry.key.product)) {
+        chain
+            .ledger
+            .put(chain.ledger.paths().safety_name(&product), &Leaf::SafetyName(product, names(&mut rng).into()));
+    }
     let block = chain.seal();
     let measure = |slices: &[SafetySlice]| {
         let bytes = chain.prove(&block, slices, usize::MAX).to_bytes();
@@ -38,6 +45,19 @@ fn main() {
         ("whole list", measure(&Vec::from_iter(SafetySlice::all()))),
     ] {
         println!("{name}\t{len_bytes}\t{elapsed:.1?}\t{:.1}", elapsed.div_duration_f64(slices[128].1));
+    }
+}
+
+/// Returns random names, which compress worse than real ones.
+fn names(rng: &mut Rng) -> ProductInfo {
+    let mut chinese =
+        |count| (0..count).filter_map(|_| char::from_u32(0x4e00 + 37 * rng.below(400) as u32)).collect::<String>();
+    ProductInfo {
+        name_zh: chinese(7),
+        holder: chinese(4) + "制药有限公司",
+        name_en: (0..12).map(|_| char::from(b'a' + rng.below(26) as u8)).chain(" tablets".chars()).collect(),
+        strength: format!("{} mg", 5 * rng.below(100)),
+        ..ProductInfo::default()
     }
 }
 

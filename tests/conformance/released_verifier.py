@@ -2,7 +2,8 @@
 
 Usage: `python3 tests/conformance/released_verifier.py COMMIT`. The Python verifier of that commit is taken from the
 git history and answers today's vectors. 22be789 must never present a hospital's record as the manufacturer's, and
-6fa3dd4 must never accept a pack whose recall a hospital has reported.
+6fa3dd4 must never accept a pack whose recall a hospital has reported. ebfe16b must give today's verdicts under rules
+version 5.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ REPOSITORY = Path(__file__).resolve().parents[2]
 RELEASES = {
     "22be789": ("tests/python", "recorded/", ("verify.json", "settle.json", "bucket.json", "bundle.json")),
     "6fa3dd4": ("tests/conformance/python", "reported/", ("verify.json",)),
+    "ebfe16b": ("tests/conformance/python", "listed/", ("verify.json",)),
 }
 
 
@@ -51,7 +53,11 @@ def main(commit: str) -> int:
             sys.exit(f"{file} has no case named {prefix}")
         for case in recorded:
             answer = answers[file](case)
-            if is_cautious(answer, may_name_issuer=prefix == "reported/"):
+            if prefix == "listed/":
+                is_right = answer == case["expect"]
+            else:
+                is_right = is_cautious(answer, may_name_issuer=prefix == "reported/")
+            if is_right:
                 passed += 1
             else:
                 failed += 1

@@ -93,6 +93,8 @@ pub struct Ledger {
     pub log: InMemoryLog,
     pub quorum: TestValidators,
     pub newest: Header,
+    /// The rules version in the next header.
+    pub rules_version: u32,
 }
 
 impl Ledger {
@@ -123,7 +125,8 @@ impl Ledger {
         let mut tree = InMemoryTree::new();
         tree.update(values.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).expect("short leaves");
         let newest = Header::from(&genesis.header(tree.root()));
-        Self { chain_id: genesis.chain_id(), genesis, tree, values, log: InMemoryLog::new(), quorum, newest }
+        let chain_id = genesis.chain_id();
+        Self { chain_id, genesis, tree, values, log: InMemoryLog::new(), quorum, newest, rules_version: 1 }
     }
 
     /// Returns the state path builder for this chain.
@@ -165,7 +168,7 @@ impl Ledger {
             log_size: self.log.size(),
             log_root: self.log.root(),
             state_root: self.tree.root(),
-            rules_version: 1,
+            rules_version: self.rules_version,
         }
     }
 

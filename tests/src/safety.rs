@@ -11,7 +11,7 @@ use medproof_core::{
     identity::{Day, Lot},
     leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice, SafetyStatus},
     safety::{SafetyProof, prove_slices},
-    state::Prefix,
+    state::{Path, Prefix},
 };
 use std::{convert::Infallible, sync::LazyLock};
 
@@ -52,20 +52,49 @@ impl ListedChain {
 
     /// Proves slices of the present state under `block`.
     pub fn prove(&self, block: &CertifiedHeader, slices: &[SafetySlice], max_leaves: usize) -> SafetyProof {
-        let tree = &self.ledger.tree;
-        let Ok(parts) = prove_slices(slices, max_leaves, |it: &Prefix| Ok::<_, Infallible>(tree.prove_bucket(it, &[])));
-        SafetyProof {
-            hand_overs: Vec::new(),
-            header: block.header.clone(),
-            certificate: block.certificate.clone(),
-            directory: tree.prove(&[self.ledger.paths().safety_directory()]).expect("one path"),
-            parts: parts.expect("small slices"),
-        }
+        self.ledger.prove_safety_list(block, slices, max_leaves)
     }
 
     /// Returns the slice of product `n`.
     pub fn slice(&self, n: u32) -> SafetySlice {
         self.ledger.paths().safety_slice(&product_code(n))
+    }
+}
+
+impl Ledger {
+    /// Activates rules version 5 with a complete, empty list.
+    pub fn start_safety_list(&mut self) {
+        self.rules_version = SafetyDirectory::RULES_VERSION;
+        let path = self.paths().safety_directory();
+        self.put(path, &Leaf::SafetyDirectory(SafetyDirectory::new(None)));
+    }
+
+    pub fn put_safety_entry(&mut self, entry: SafetyEntry) {
+        let path = self.paths().safety_entry(&entry.key);
+        self.put_listed(path, &Leaf::SafetyEntry(entry));
+    }
+
+    /// Writes a leaf of the list, and updates the directory.
+    pub fn put_listed(&mut self, path: Path, leaf: &Leaf) {
+        let at = self.paths().safety_directory();
+        let Ok(Leaf::SafetyDirectory(mut directory)) = Leaf::from_value(&self.values[&at]) else { panic!("no list") };
+        directory.note_change(SafetySlice::of(&path));
+        directory.leaves += u32::from(!self.values.contains_key(&path));
+        self.put(at, &Leaf::SafetyDirectory(directory));
+        self.put(path, leaf);
+    }
+
+    /// Proves slices of the present state under `block`.
+    pub fn prove_safety_list(&self, block: &CertifiedHeader, slices: &[SafetySlice], max_leaves: usize) -> SafetyProof {
+        let tree = &self.tree;
+        let Ok(parts) = prove_slices(slices, max_leaves, |it: &Prefix| Ok::<_, Infallible>(tree.prove_bucket(it, &[])));
+        SafetyProof {
+            hand_overs: Vec::new(),
+            header: block.header.clone(),
+            certificate: block.certificate.clone(),
+            directory: tree.prove(&[self.paths().safety_directory()]).expect("one path"),
+            parts: parts.expect("small slices"),
+        }
     }
 }
 

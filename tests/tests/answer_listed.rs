@@ -1,10 +1,14 @@
 //! Answers on a chain with a safety list, for a product that nobody has registered.
 
 use medproof_core::{
-    answer::{Assessment, Catalogue, Change, CheckItem, CheckMode, CheckRun, Facts, Replies, Timestamp, Tone, assess},
+    answer::{
+        Assessment, Catalogue, Change, CheckItem, CheckMode, CheckRun, Facts, RecallSearch, Replies, Timestamp, Tone,
+        assess, assess_batch, search_recalls,
+    },
     encoding::Message,
     header::UnixMillis,
     identity::{Day, Lot, Serial},
+    info::ProductInfo,
     leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyMeasure, SafetyScope, SafetySlice, SafetyStatus},
     plain::{Client, Reply},
 };
@@ -97,6 +101,17 @@ impl Scene {
         let [answer, _] =
             [&*ENGLISH, &*CHINESE].map(|it| assess(&facts, &Replies::default(), Timestamp(now_ms), it).unwrap());
         (answer, report.change)
+    }
+
+    fn now(&self) -> Timestamp {
+        Timestamp(self.chain.ledger.newest.time().0)
+    }
+
+    fn search(&self, name: &str, batch: &str) -> RecallSearch {
+        let client = Client::resume(&self.anchor, &self.memory).unwrap();
+        let [found, _] =
+            [&*ENGLISH, &*CHINESE].map(|it| search_recalls(&client, (name, batch), 2, self.now(), it).unwrap());
+        found
     }
 
     fn tone(&mut self, scan: &str, network: Network) -> Tone {
@@ -195,6 +210,9 @@ fn a_saved_item_is_lifted_exactly_when_it_has_seen_the_lifting() {
     for seed in 0..10 {
         let mut rng = Rng(seed);
         let mut scene = Scene::new();
+        let path = scene.chain.ledger.paths().safety_alias(&product_code(2));
+        scene.chain.ledger.put(path, &Leaf::SafetyAlias(product_code(2), product_code(1)));
+        let scan = pack(1 + seed as u32 % 2, "K15");
         let mut facts = None;
         let [mut on_chain, mut seen] = [[None; 2]; 2];
         for _ in 0..60 {
@@ -214,7 +232,7 @@ fn a_saved_item_is_lifted_exactly_when_it_has_seen_the_lifting() {
             for (seen, now) in seen.iter_mut().zip(on_chain).filter(|_| network == Network::Honest) {
                 *seen = now.filter(|it| *it == Active || seen.is_some()).or(*seen).filter(|it| *it != Lifted);
             }
-            let (answer, change) = scene.check(&pack(1, "K15"), facts, network);
+            let (answer, change) = scene.check(&scan, facts, network);
             match (seen, network) {
                 ([Some(_), _], _) => assert_eq!(answer.tone, Tone::Bad, "{seed}"),
                 ([_, Some(_)], _) => assert_eq!(answer.tone, Tone::Warn, "{seed}"),
@@ -239,7 +257,8 @@ fn checking_saved_medicines_keeps_the_whole_list_for_packs_never_seen() {
     let saved = format!("]d201{}10B1", gtin(1));
     assert_eq!(scene.tone(&saved, Network::Honest), Tone::Unknown);
     assert!((2..40).all(|product| scene.tone(&pack(product, "A1"), Network::Offline) == Tone::Bad));
-    assert_eq!(scene.tone(&pack(2, "A2"), Network::Offline), Tone::CannotTell);
+    let (unlisted, _) = scene.check(&pack(2, "A2"), None, Network::Offline);
+    assert!(unlisted.tone == Tone::CannotTell && unlisted.lines.concat().contains("had nothing for"), "{unlisted:?}");
 
     assert_eq!(scene.tone(&saved, Network::Honest), Tone::Unknown);
     assert_eq!(scene.asked, [""]);
@@ -299,4 +318,100 @@ fn an_answer_states_the_class_of_its_entry() {
     scene.put(&recall(1, "A1"), SafetyStatus::Active);
     let (answer, _) = scene.check(&pack(1, "A1"), None, Network::Honest);
     assert!(answer.lines.contains(&ENGLISH.text("recall.severity.2", "title").unwrap()), "{answer:?}");
+}
+
+#[test]
+fn a_typed_batch_decides_a_barcode_and_is_not_remembered() {
+    let mut scene = Scene::new();
+    scene.put(&entry(SafetyScope::Range(lot("K10"), lot("K20")), false), SafetyStatus::Active);
+    scene.put(&recall(1, "AB12"), SafetyStatus::Active);
+    scene.put(&entry(SafetyScope::Lot(lot("R1")), true), SafetyStatus::Active);
+    for (network, unlisted) in
+        [(Network::Honest, Tone::Unknown), (Network::Refusing, Tone::CannotTell), (Network::Offline, Tone::CannotTell)]
+    {
+        let (barcode, _) = scene.check(&gtin(1), None, network);
+        let facts = Facts::decode(&barcode.facts).unwrap();
+        let typed = |batch| assess_batch(&facts, &Replies::default(), batch, scene.now(), &*ENGLISH);
+        for (batches, tone) in [
+            ("k15|ＡＢ１２|Lot No. K15|LOT NO.K15|【产品批号】K15|批号：K 15|(10)K15", Tone::Bad),
+            ("AB-12|R1|K-15|K15 EXP 2028|B.No. AB12|(10)AB12(17)280630|X9 K15", Tone::Warn),
+            ("K21|AB13", unlisted),
+        ] {
+            for batch in batches.split('|') {
+                let answer = typed(batch).unwrap();
+                assert_eq!((answer.tone, &answer.facts), (tone, &barcode.facts), "{batch} {answer:?}");
+            }
+        }
+        for text in ["", "N/A", "К15", "K1234567890123456789012", "K15, K21", "K15 MFD:2025-06"] {
+            assert_eq!(typed(text).map_err(|it| it.code), Err("argument.batch"), "{text}");
+        }
+    }
+}
+
+#[test]
+fn only_a_regulators_later_lifting_takes_a_batch_out_of_a_range() {
+    let mut scene = Scene::new();
+    scene.put(&recall(1, "K14"), SafetyStatus::Exempt);
+    scene.chain.seal();
+    scene.put(&entry(SafetyScope::Prefix(lot("K")), false), SafetyStatus::Active);
+    let (saved, _) = scene.check(&pack(1, "K15"), None, Network::Honest);
+    scene.put(&recall(1, "K15"), SafetyStatus::Exempt);
+    scene.put(&recall(1, "K16"), SafetyStatus::Lifted);
+    assert_eq!(
+        ["K14", "K15", "K16"].map(|lot| scene.tone(&pack(1, lot), Network::Honest)),
+        [Tone::Bad, Tone::Unknown, Tone::Bad]
+    );
+    assert_eq!(scene.check(&pack(1, "K15"), Some(saved.facts), Network::Honest).1, Some(Change::Lifted));
+}
+
+#[test]
+fn a_search_finds_candidates_and_never_reassures() {
+    let mut scene = Scene { mode: CheckMode::Anonymous, ..Scene::new() };
+    assert_eq!(scene.search("Valsartan", "").code, "answer.search.unavailable");
+    for (number, name_zh, name_en) in [
+        (1, "缬沙坦胶囊", "Valsartan"),
+        (2, "阿莫西林颗粒", "Amoxicillin"),
+        (3, "布洛芬片", "Ibuprofen"),
+        (4, "", "Lifted"),
+    ] {
+        let info = ProductInfo { name_zh: name_zh.into(), name_en: name_en.into(), ..ProductInfo::default() };
+        let path = scene.chain.ledger.paths().safety_name(&product_code(number));
+        scene.chain.ledger.put(path, &Leaf::SafetyName(product_code(number), info.into()));
+        scene.put(
+            &recall(number, &format!("AB{number}")),
+            if number < 4 { SafetyStatus::Active } else { SafetyStatus::Lifted },
+        );
+        scene.chain.seal();
+    }
+    scene.tone(&gtin(9), Network::Honest);
+    for (name, batch, tone, labels) in [
+        ("", "", Tone::Warn, "Ibuprofen Amoxicillin"),
+        ("ＶＡＬＳ", "", Tone::Warn, "Valsartan"),
+        ("缬沙坦片 80mg", "ab-1", Tone::Warn, "Valsartan"),
+        ("amoxicilin capsules", "", Tone::Warn, "Amoxicillin"),
+        ("Diovan", "AB1", Tone::Warn, "Valsartan"),
+        ("布洛芬", "AB1", Tone::Warn, "Valsartan Ibuprofen"),
+        ("Valsartan", "AB9", Tone::CannotTell, "Valsartan"),
+        ("硝苯地平胶囊", "", Tone::CannotTell, ""),
+        ("Lifted", "AB4", Tone::CannotTell, ""),
+    ] {
+        let found = scene.search(name, batch);
+        let listed = Vec::from_iter(found.medicines.iter().map(|it| it.label.as_str())).join(" ");
+        assert_eq!((found.tone, listed.as_str()), (tone, labels), "{name} {batch}");
+    }
+    assert_eq!(scene.search("", "").total, 3);
+}
+
+#[test]
+fn a_typed_code_names_the_batches_that_a_slip_would_hide_and_a_serials_own_recall() {
+    let mut scene = Scene::new();
+    scene.put(&entry(SafetyScope::Range(lot("260610"), lot("260615")), false), SafetyStatus::Active);
+    let lines = |scene: &mut Scene, compared| {
+        let facts = Facts::decode(&scene.check(&pack(1, "26612"), None, Network::Honest).0.facts).unwrap();
+        let replies = Replies { typed: true, compared, ..Replies::default() };
+        assess(&facts, &replies, scene.now(), &*ENGLISH).unwrap().lines.concat()
+    };
+    assert!([false, true].iter().all(|compared| lines(&mut scene, *compared).contains("260610~260615")));
+    scene.put(&entry(SafetyScope::Serial(Serial::new("S1").unwrap(), None), false), SafetyStatus::Active);
+    assert!(lines(&mut scene, false).contains("Do not take this pack.A recall names the serial"));
 }

@@ -275,6 +275,7 @@ fn every_type_of_the_answer_has_its_name() {
     records::<answer::ChoiceKind>();
     records::<answer::HospitalRecord>();
     records::<answer::ItemKind>();
+    records::<answer::ListedMedicine>();
     records::<answer::Medicine>();
     records::<answer::NextStep>();
     records::<answer::OpenQuestion>();
@@ -283,6 +284,7 @@ fn every_type_of_the_answer_has_its_name() {
     records::<answer::QuestionKind>();
     records::<answer::Recall>();
     records::<answer::RecallKind>();
+    records::<answer::RecallSearch>();
     records::<answer::Replies>();
     records::<answer::ScannedItem>();
     records::<answer::Timestamp>();

@@ -146,7 +146,7 @@ fn a_long_list_comes_in_whole_slices() {
     while start < whole.parts.len() {
         let number = |at: usize| usize::from(u16::from_be_bytes([whole.parts[at], whole.parts[at + 1]]));
         let at = start + 1 + usize::from(whole.parts[start]).div_ceil(8);
-        let at = (0..number(at)).fold(at + 2, |at, _| at + 1 + usize::from(whole.parts[at]));
+        let at = (0..number(at)).fold(at + 2, |at, _| at + 2 + number(at));
         let end = at + 2 + number(at);
         let cut = SafetyProof { parts: [&whole.parts[..start], &whole.parts[end..]].concat(), ..whole.clone() };
         assert!(!cut.parts.is_empty());

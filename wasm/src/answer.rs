@@ -8,7 +8,8 @@ use crate::{
 use js_sys::BigInt;
 use medproof_core::{
     answer::{
-        self, Assessment, CheckItem, CheckMode, Facts, HospitalRecord, Overview, Replies, SavedVerdict, Timestamp,
+        self, Assessment, CheckItem, CheckMode, Facts, HospitalRecord, Overview, RecallSearch, Replies, SavedVerdict,
+        Timestamp,
     },
     identity::Day,
     verdict::Purpose,
@@ -124,6 +125,24 @@ pub fn assess(stored: JsValue, locale: &Locale, now_ms: BigInt) -> JsResult<Ts<A
     record(answer::assess(&facts, &replies, Timestamp(millis(now_ms)?), locale))
 }
 
+/// Decides the answer for `{ facts, replies, batch }`, where the person has typed the batch.
+#[wasm_bindgen(js_name = assessBatch)]
+pub fn assess_batch(request: JsValue, locale: &Locale, now_ms: BigInt) -> JsResult<Ts<Assessment>> {
+    let request = Fields(request);
+    let (facts, replies) = read_stored(&request)?;
+    record(answer::assess_batch(&facts, &replies, &request.text("batch")?, Timestamp(millis(now_ms)?), locale))
+}
+
+/// Searches the client's copy of the safety list for `{ name, batch, limit }`.
+#[wasm_bindgen(js_name = searchRecalls)]
+pub fn search_recalls(client: &Client, query: JsValue, locale: &Locale, now_ms: BigInt) -> JsResult<Ts<RecallSearch>> {
+    let query = Fields(query);
+    let name = query.optional_text("name")?.unwrap_or_default();
+    let batch = query.optional_text("batch")?.unwrap_or_default();
+    let limit = query.number("limit")?.unwrap_or(DEFAULT_LIMIT);
+    record(answer::search_recalls(&client.0, (&name, &batch), limit, Timestamp(millis(now_ms)?), locale))
+}
+
 /// Decides the answers for `{ items: [{ facts, replies }] }`, and sums them up.
 #[wasm_bindgen(js_name = assessMany)]
 pub fn assess_many(request: JsValue, locale: &Locale, now_ms: BigInt) -> JsResult<Ts<Overview>> {
@@ -180,6 +199,7 @@ fn read_hospital(record: &Fields) -> JsResult<HospitalRecord> {
     })
 }
 
+const DEFAULT_LIMIT: u32 = 50;
 const MODES: [(&str, CheckMode); 5] = [
     ("standard", CheckMode::Standard),
     ("anonymous", CheckMode::Anonymous),

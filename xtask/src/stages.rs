@@ -215,11 +215,11 @@ fn vectors_python(run: &mut TestRun) -> Result<StageOutcome> {
     run.check(setup::python()?.arg(script).arg(paths::vectors()))
 }
 
-/// Gives the vectors of recorded packs and of reported recalls to the last released verifiers that do not know them.
+/// Gives the vectors of recorded packs, reports and rules version 5 to the last released verifiers that predate them.
 fn released_verifier(run: &mut TestRun) -> Result<StageOutcome> {
     let script = paths::root().join("tests/conformance/released_verifier.py");
 
-    for commit in ["22be789", "6fa3dd4"] {
+    for commit in ["22be789", "6fa3dd4", "ebfe16b"] {
         if !command::succeeds(command::program("git").args(["cat-file", "-e", commit])) {
             return Ok(StageOutcome::Skipped(format!("commit {commit} is not in this checkout's git history")));
         }

@@ -82,7 +82,7 @@ fn choices(choices: &[PromptChoice], catalogue: &dyn Catalogue) -> Vec<Choice> {
     choices.iter().map(choice).collect()
 }
 
-fn medicine(names: &Names, catalogue: &dyn Catalogue) -> Option<Medicine> {
+pub(super) fn medicine(names: &Names, catalogue: &dyn Catalogue) -> Option<Medicine> {
     let name = Argument::Name(names.name_en.clone(), names.name_zh.clone()).render(catalogue);
     let strength = printable(&names.strength);
     let pack_size = printable(&names.pack_size);

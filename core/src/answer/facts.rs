@@ -4,6 +4,8 @@ use super::{Tone, listed::ListedFacts, reasons};
 use crate::{
     coverage::LotKey,
     encoding::Reader,
+    identity::Day,
+    info::ProductInfo,
     leaf::SafetyEntry,
     plain::{self, Problem, Reading, Verdict},
     recalls::KnownRecall,
@@ -37,7 +39,8 @@ stored! {
         was_split: bool,
         /// Whether a hospital has reported a recall of the batch since the pack itself was proved.
         was_reported: bool,
-        /// The product's other recalled batches, if only a batch was proved that a hospital can still correct.
+        /// The product's other recalled batches, if only a batch was proved that a hospital can still correct, or
+        /// if the register does not know the batch.
         other_lots: Vec<String>,
         /// The entries of the safety list, on a chain that keeps one.
         listed: Option<ListedFacts>,
@@ -157,6 +160,11 @@ impl Facts {
         self.listed.iter().flat_map(|listed| &listed.possible).map(|notice| &notice.entry)
     }
 
+    /// Returns true if the latest check proved that no notice is missing.
+    pub(super) fn has_all_notices(&self) -> bool {
+        self.listed.as_ref().is_some_and(|listed| listed.is_complete && !listed.is_unchecked)
+    }
+
     pub(super) fn has_dismissed_report(&self) -> bool {
         self.listed.as_ref().is_some_and(ListedFacts::has_dismissed)
     }
@@ -213,7 +221,7 @@ impl Proved {
             outcomes: verdicts.iter().map(outcome).collect(),
             is_registered: axes.identifier == "registered",
             lot: axes.lot_ledger.clone(),
-            expiry_day: axes.expiry_day,
+            expiry_day: axes.expiry_day.filter(|day| Day(*day) != Day::UNKNOWN_EXPIRY || axes.issuer.is_some()),
             since_day: axes.since_day,
             time_ms: axes.time_ms,
             checked_ms: axes.time_ms.filter(|_| axes.freshness != Some("fresh")).unwrap_or(now_ms),
@@ -252,6 +260,12 @@ impl Proved {
 impl From<plain::ProductInfo> for Names {
     fn from(info: plain::ProductInfo) -> Self {
         let plain::ProductInfo { name_en, name_zh, strength, form, pack_size, holder, .. } = info;
+        Self { name_en, name_zh, strength, form, pack_size, holder }
+    }
+}
+
+impl From<ProductInfo> for Names {
+    fn from(ProductInfo { name_en, name_zh, strength, form, pack_size, holder, .. }: ProductInfo) -> Self {
         Self { name_en, name_zh, strength, form, pack_size, holder }
     }
 }

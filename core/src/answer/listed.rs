@@ -20,6 +20,10 @@ stored! {
         possible: Vec<KnownNotice>,
         /// Whether the item's newest proof came without a current list.
         is_unchecked: bool,
+        /// Whether the latest check proved that the product has no other notices.
+        is_complete: bool,
+        /// The time of the device's newest copy of the whole list.
+        whole_ms: Option<u64>,
     }
 }
 

@@ -40,7 +40,9 @@ mod overview;
 mod reasons;
 mod records;
 mod rules;
+mod search;
 mod situation;
+mod typed_batch;
 
 pub use assess::{assess, decide};
 pub use check::{CheckItem, CheckReport, CheckRun, MAX_NAMED_LOTS, MAX_PROVED_LOTS};
@@ -50,3 +52,5 @@ pub use facts::{Facts, SavedVerdict};
 pub use message::{Argument, Catalogue, Message};
 pub use overview::assess_many;
 pub use records::*;
+pub use search::{ListedMedicine, RecallSearch, search_recalls};
+pub use typed_batch::assess_batch;

@@ -43,8 +43,9 @@ use crate::{
     encoding::{DecodeError, DecodeField, Reader, WireFormat, put_bytes16},
     hash::Digest,
     identity::{PackId, ProductCode},
+    info::ProductInfo,
 };
-use alloc::{string::String, vec::Vec};
+use alloc::{boxed::Box, string::String, vec::Vec};
 
 /// The leaf version that this crate reads and writes.
 pub const LEAF_VERSION: u8 = 0;
@@ -125,6 +126,8 @@ pub enum Leaf {
     SafetyAlias(ProductCode, ProductCode),
     /// The summary of the safety list.
     SafetyDirectory(SafetyDirectory),
+    /// The names, strength and holder of a product in the safety list.
+    SafetyName(ProductCode, Box<ProductInfo>),
 }
 
 /// An error in decoding a leaf.
@@ -190,6 +193,10 @@ impl Leaf {
             Self::SafetyEntry(entry) => entry.put(&mut out),
             Self::SafetyAlias(alias, canonical) => [alias, canonical].iter().for_each(|code| code.put(&mut out)),
             Self::SafetyDirectory(directory) => directory.put(&mut out),
+            Self::SafetyName(product, info) => {
+                product.put(&mut out);
+                info.put(&mut out);
+            }
         }
         out
     }
@@ -226,6 +233,7 @@ impl Leaf {
             Self::SafetyEntry(_) => 28,
             Self::SafetyAlias(..) => 29,
             Self::SafetyDirectory(_) => 30,
+            Self::SafetyName(..) => 31,
         }
     }
 
@@ -265,6 +273,11 @@ impl Leaf {
             28 => Self::SafetyEntry(SafetyEntry::read(reader)),
             29 => Self::SafetyAlias(ProductCode::read(reader), ProductCode::read(reader)),
             30 => Self::SafetyDirectory(SafetyDirectory::read(reader)),
+            31 => {
+                let product = ProductCode::read(reader);
+                let info = ProductInfo::get(reader).inspect_err(|error| reader.require(false, *error));
+                Self::SafetyName(product, Box::new(info.unwrap_or_default()))
+            }
             _ => return None,
         })
     }
@@ -284,7 +297,7 @@ mod tests {
             assert_eq!(Leaf::from_value(&[version]), Err(LeafError::Newer));
             assert_eq!(Leaf::from_value(&[version, 15, 1]), Err(LeafError::Newer));
         }
-        for leaf_type in (0..=255).filter(|number| !(1..=30).contains(number)) {
+        for leaf_type in (0..=255).filter(|number| !(1..=31).contains(number)) {
             assert_eq!(Leaf::from_value(&[LEAF_VERSION, leaf_type, 1, 2, 3]), Err(LeafError::Newer));
         }
     }

@@ -287,6 +287,12 @@ impl<'a> LeafPathBuilder<'a> {
         self.path(LeafFamily::Safety, 1, &identity, &identity)
     }
 
+    /// Returns the path of a product's names in the safety list.
+    pub fn safety_name(&self, product: &ProductCode) -> Path {
+        let identity = product.to_wire();
+        self.path(LeafFamily::Safety, 2, &identity, &identity)
+    }
+
     /// Returns the slice of the safety list that has everything about a product code.
     pub fn safety_slice(&self, product: &ProductCode) -> SafetySlice {
         SafetySlice::of(&self.safety_alias(product))

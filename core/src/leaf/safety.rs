@@ -1,12 +1,12 @@
 //! The entries and the directory of the [safety list](crate::safety).
 
-use super::{SafetyKey, SafetyMeasure, SafetyScope};
+use super::{LeafFamily, SafetyKey, SafetyMeasure, SafetyScope};
 use crate::{
     coverage::{Coverage, ItemLabel},
     encoding::{DecodeError, DecodeField, Reader, WireFormat, put_number},
     header::UnixMillis,
-    identity::{Day, ProductCode},
-    state::Path,
+    identity::{Day, Lot, ProductCode},
+    state::{Path, Prefix},
 };
 use alloc::vec::Vec;
 
@@ -40,6 +40,8 @@ pub enum SafetyStatus {
     Lifted = 1,
     /// A regulator has dismissed the report. It may still apply to the reporter's own patients.
     Dismissed = 2,
+    /// A regulator has lifted the recall of this lot, which also takes it out of older, wider orders.
+    Exempt = 3,
 }
 
 /// One of the 256 parts of the list. All entries of a product are in one slice.
@@ -67,6 +69,17 @@ impl SafetyEntry {
         self.key.scope.to_recall_scope().map_or(Coverage::Possibly, |scope| scope.coverage(&item))
     }
 
+    /// Lists the lots that a regulator has taken out of this order, given the other entries of its product.
+    pub fn exempt_lots<'a>(&self, others: impl IntoIterator<Item = &'a Self>) -> Vec<&'a Lot> {
+        let SafetyKey { product, scope, measure, is_report } = &self.key;
+        if *is_report || matches!(scope, SafetyScope::All | SafetyScope::Lot(_) | SafetyScope::Serial(..)) {
+            return Vec::new();
+        }
+        let later = others.into_iter().filter(|it| it.status == SafetyStatus::Exempt && it.changed > self.changed);
+        let own = later.filter(|it| it.key.product == *product && it.key.measure == *measure);
+        own.filter_map(|it| if let SafetyScope::Lot(lot) = &it.key.scope { Some(lot) } else { None }).collect()
+    }
+
     /// Returns true for the report of a hold or an earlier expiry date, which is no recall.
     pub(crate) fn is_precaution(&self) -> bool {
         self.key.is_report && self.key.measure > SafetyMeasure::Withdrawal
@@ -86,6 +99,13 @@ impl SafetySlice {
     pub const fn of(path: &Path) -> Self {
         let [first, second, ..] = *path.as_bytes();
         Self(first << 4 | second >> 4)
+    }
+
+    /// Returns the prefix of its paths.
+    pub fn prefix(self) -> Prefix {
+        let mut path = [self.0 << 4; 32];
+        path[0] = (LeafFamily::Safety as u8) << 4 | self.0 >> 4;
+        Prefix::new(&Path::new(path), Self::PREFIX_BITS)
     }
 
     /// Iterates over all slices.
@@ -134,9 +154,9 @@ impl WireFormat for SafetyEntry {
 
 impl DecodeField for SafetyEntry {
     fn read(reader: &mut Reader<'_>) -> Self {
-        use SafetyStatus::{Active, Dismissed, Lifted};
+        use SafetyStatus::{Active, Dismissed, Exempt, Lifted};
         let key = SafetyKey::read(reader);
-        let status = [Active, Lifted, Dismissed].get(reader.number(1) as usize).copied();
+        let status = [Active, Lifted, Dismissed, Exempt].get(reader.number(1) as usize).copied();
         reader.require(status.is_some(), DecodeError::Value);
         Self {
             key,

@@ -97,9 +97,12 @@ impl SafetyList {
             let slice = self.paths().safety_slice(code);
             check.gap = check.gap.or((!self.has_slice(slice)).then_some(SafetyGap::MissingSlice(slice)));
             let active = self.entries(slice).filter(|it| it.key.product == *code && it.status == SafetyStatus::Active);
-            check
-                .matches
-                .extend(active.map(|it| (it.coverage(product, item), it)).filter(|it| it.0 != Coverage::NotCovered));
+            for entry in active {
+                let is_exempt =
+                    entry.exempt_lots(self.entries(slice)).into_iter().any(|lot| item.lot == Some(lot.into()));
+                let coverage = entry.coverage(product, item);
+                check.matches.extend((coverage != Coverage::NotCovered && !is_exempt).then_some((coverage, entry)));
+            }
         }
         check
     }

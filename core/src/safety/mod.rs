@@ -6,7 +6,7 @@
 //! SafetyProof ──Client::verify_safety_list──► SafetyList ──check(product, label, now)──► SafetyCheck
 //! ```
 //!
-//! `docs/safety-list.md` has the format and the threats. Both may still change, like the rest of rules version 5.
+//! `docs/safety-list.md` has the format and the threats.
 
 mod list;
 mod memory;

@@ -1,7 +1,7 @@
 //! A part: all leaves of the list under one prefix. It is a [`BucketProof`] without the paths, which the values determine.
 //!
 //! ```text
-//! part = prefix (4..=64 bits) ‖ count u16 ‖ count × value bytes8 ‖ rest bytes16
+//! part = prefix (4..=64 bits) ‖ count u16 ‖ count × value bytes16 ‖ rest bytes16
 //! rest = bitmap and siblings, or the whole bucket proof if the prefix has fewer than two leaves and the count is 0
 //! ```
 
@@ -10,7 +10,7 @@ use crate::{
     encoding::{DecodeError, Reader, WireFormat, put, put_bytes16, put_count16},
     facts::ProofCoverageError,
     leaf::{Leaf, LeafError, LeafPathBuilder, SafetySlice},
-    state::{BucketProof, MAX_SUBTREE_LEAVES, NodeHash, Path, Prefix},
+    state::{BucketProof, MAX_SUBTREE_LEAVES, MAX_VALUE_BYTES, NodeHash, Path, Prefix},
     trust_error::{BoxedTrustError, TrustError},
 };
 use alloc::vec::Vec;
@@ -38,7 +38,7 @@ impl Part {
         let mut bytes = if count == 0 { Vec::new() } else { subtree_head(&prefix, count) };
         let mut leaves = Vec::new();
         for _ in 0..count {
-            let value = reader.bytes8(1..=u8::MAX.into())?;
+            let value = reader.bytes16(1..=MAX_VALUE_BYTES)?;
             let (path, leaf) = locate(paths, value)?;
             path.put(&mut bytes);
             put_bytes16(&mut bytes, value);
@@ -107,16 +107,14 @@ fn put_part(out: &mut Vec<u8>, prefix: &Prefix, proof: &BucketProof) -> usize {
     let count = Some(state.leaves().count()).filter(|count| *count > 1).unwrap_or(0);
     prefix.put(out);
     put_count16(out, count);
-    state.leaves().take(count).for_each(|(_, value)| crate::encoding::put_bytes8(out, value));
+    state.leaves().take(count).for_each(|(_, value)| put_bytes16(out, value));
     put_bytes16(out, &if count == 0 { proof.to_wire() } else { state.siblings_bytes().to_vec() });
     count
 }
 
 /// Returns the first 64 bits of the paths in a slice.
 pub(super) fn slice_span(slice: SafetySlice) -> Range<u64> {
-    let len = 1 << (MAX_BITS - SafetySlice::PREFIX_BITS);
-    let start = span(&list_prefix()).start + u64::from(slice.0) * len;
-    start..start + len
+    span(&slice.prefix())
 }
 
 pub(super) fn decode_leaf(value: &[u8]) -> Result<Leaf, ProofCoverageError> {
@@ -132,6 +130,7 @@ fn locate(paths: &LeafPathBuilder<'_>, value: &[u8]) -> Result<(Path, Leaf), Pro
     match &leaf {
         Leaf::SafetyEntry(entry) => Ok((paths.safety_entry(&entry.key), leaf)),
         Leaf::SafetyAlias(alias, _) => Ok((paths.safety_alias(alias), leaf)),
+        Leaf::SafetyName(product, _) => Ok((paths.safety_name(product), leaf)),
         _ => Err(ProofCoverageError::LeafType),
     }
 }

@@ -101,7 +101,6 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         leaflet_file_at -> LeafletFile(bool),
         safety_entry_at -> SafetyEntry(leaf::SafetyEntry),
         safety_directory_at -> SafetyDirectory(leaf::SafetyDirectory),
-        rule_data_at -> RuleData(Vec<u8>),
         rules_at -> Rules(u32),
         validators_at -> Validators(Digest)
     }

@@ -260,6 +260,7 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::NoticeEnd(fields) => safety::notices::end(context, fields),
         Act::ListSweep(fields) => safety::upkeep::sweep(context, fields),
         Act::ListPrune(fields) => safety::upkeep::prune(context, fields),
+        Act::ListName(fields) => safety::names::set(context, fields),
         Act::ContractPublish(fields) => contracts::publish(context, body, fields),
         Act::ContractCreate(fields) => contracts::create(context, fields),
         Act::ContractFollow(fields) => contracts::follow(context, fields),

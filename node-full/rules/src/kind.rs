@@ -194,6 +194,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(1401, "notice-end", ANYONE).since(5),
     plain(1402, "list-sweep", ANYONE).since(5),
     plain(1403, "list-prune", ANYONE).since(5),
+    plain(1404, "list-name", ANYONE).since(5),
     plain(32768, "contract-publish", ANYONE).since(3),
     plain(32769, "contract-create", ANYONE).since(3),
     plain(32770, "contract-follow", ANYONE).since(3),

@@ -50,6 +50,3 @@ pub use refusal::{CODES, ExecutionError, Refusal, RefusedObjectKind, Rule};
 
 /// The newest rules version that this crate implements.
 pub const RULES_VERSION: u32 = 5;
-
-/// The rules version with which new chains start. Later ones are not final.
-pub const DEFAULT_RULES_VERSION: u32 = 4;

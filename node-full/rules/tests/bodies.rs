@@ -188,6 +188,7 @@ fn samples() -> Vec<EventBody> {
         crate::safety::end(crate::safety::reports(0..2), true),
         crate::safety::sweep(medproof_core::state::Path::new([1; 32]), 1..3),
         crate::safety::prune(crate::safety::reports(0..2)),
+        crate::safety::name(1, "Examplol"),
         Act::LotRecord(LotRelease { product: product(1), lot: lot.clone(), expiry: Day(30_000) }),
         Act::PackRecord(PackRegister { product: product(1), lot: lot.clone(), quantity, serials: serials.clone() }),
         crate::recorded::correct(30_000, 30_001),

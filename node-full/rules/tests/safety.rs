@@ -5,6 +5,7 @@ use crate::ledger::{
     register_product, release_lot,
 };
 use medproof_core::{
+    info::ProductInfo,
     leaf::{
         Leaf, LeafPathBuilder, SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice,
         SafetyStatus::{Active, Dismissed, Lifted},
@@ -16,8 +17,8 @@ use medproof_core::{
 use medproof_rules::{
     RecallReports,
     body::{
-        Act, HoldReason, ListPrune, ListSweep, LotHold, LotReport, LotRestriction, NoticeEnd, NoticeSet, ProductAlias,
-        ProductLift, ProductRestriction, RecallDepth, RecallReason, RulesVersion, Severity, approval_of,
+        Act, HoldReason, ListName, ListPrune, ListSweep, LotHold, LotReport, LotRestriction, NoticeEnd, NoticeSet,
+        ProductAlias, ProductLift, ProductRestriction, RecallDepth, RecallReason, RulesVersion, Severity, approval_of,
     },
 };
 use std::{collections::BTreeSet, ops::Range};
@@ -47,6 +48,11 @@ pub(crate) fn sweep(from: Path, products: Range<u32>) -> Act {
 
 pub(crate) fn prune(keys: Vec<SafetyKey>) -> Act {
     Act::ListPrune(ListPrune { keys })
+}
+
+pub(crate) fn name(number: u32, name_en: &str) -> Act {
+    let info = ProductInfo { name_en: name_en.into(), ..ProductInfo::default() };
+    Act::ListName(ListName { key: key(number, SafetyScope::Lot(lot_name("L1")), true), info })
 }
 
 fn key(number: u32, scope: SafetyScope, is_report: bool) -> SafetyKey {
@@ -266,4 +272,31 @@ fn an_entry_outlasts_its_goods() {
         ledger.pass_days(days);
         assert_eq!(ledger.refusal_code(CLINIC, prune(all.clone())), "rules.safety.upkeep");
     }
+}
+
+#[test]
+fn a_product_gets_its_registered_names_or_else_those_of_a_letter() {
+    let mut ledger = activated(TestLedger::stocked(&[]));
+    let keys = [1, 9].map(|number| key(number, SafetyScope::Lot(lot_name("L1")), true));
+    assert_eq!(ledger.refusal_code(REGULATOR, name(9, "Early")), "rules.safety.upkeep");
+    ledger.apply_ok(HOSPITAL, set(keys.to_vec(), RecallReason::Quality));
+    let Act::ProductRegister(registered) = register_product(1, Some(crate::ledger::LIMITS)) else {
+        panic!("another act")
+    };
+    let own = || Act::ListName(ListName { key: keys[0].clone(), info: registered.info.clone() });
+    for (member, act, is_accepted) in [
+        (REGULATOR, name(1, "Other"), false),
+        (WHOLESALER, own(), true),
+        (WHOLESALER, own(), false),
+        (CLINIC, name(9, "First"), false),
+        (HOSPITAL, name(9, "First"), true),
+        (HOSPITAL, name(9, "Second"), false),
+        (REGULATOR, name(9, "Second"), true),
+    ] {
+        assert_eq!(ledger.act(member, act.clone()).is_ok(), is_accepted, "{member} {act:?}");
+    }
+    assert_eq!(directory(&ledger).leaves, 4);
+    ledger.pass_days(7 * 366);
+    ledger.apply_ok(CLINIC, prune(keys.to_vec()));
+    assert_eq!((listed(&ledger).len(), directory(&ledger).leaves), (0, 0));
 }

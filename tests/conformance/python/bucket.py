@@ -61,7 +61,7 @@ def bucket_findings(bucket: Bucket, key: Key, paths: Paths) -> Findings:
     for leaf in (leaf for end in bucket.state.ends for leaf in end.leaves if bucket.holds(leaf.path)):
         others.bucket_leaf(leaf.path, leaf.value)
     if not (found.newer or others.found.newer):
-        answers.check_exact([_end_of_prefix(bucket)])
+        answers.check_exact([end_of_prefix(bucket.state, bucket.prefix, bucket.bits)])
     return found
 
 
@@ -72,11 +72,11 @@ def _check_product(bucket: Bucket, found: Findings, paths: Paths) -> None:
         require(only is not None and len(found.products) == 1 and only.random_serials, "trust.bucket.refused")
 
 
-def _end_of_prefix(bucket: Bucket) -> End:
+def end_of_prefix(state: StateProof, prefix: bytes, bits: int) -> End:
     """The end that shows the whole prefix."""
-    end = bucket.state.end_for(bucket.prefix)
-    if end is None or end.depth > bucket.bits:
+    end = state.end_for(prefix)
+    if end is None or end.depth > bits:
         raise Fault("trust.proof.incomplete")
-    require(end.kind != EndKind.SUBTREE or end.depth == bucket.bits, "trust.proof.superfluous")
-    require(end.kind != EndKind.OTHER or not bucket.holds(end.path), "trust.state.withheld")
+    require(end.kind != EndKind.SUBTREE or end.depth == bits, "trust.proof.superfluous")
+    require(end.kind != EndKind.OTHER or common_bits(prefix, end.path) < bits, "trust.state.withheld")
     return end

@@ -18,7 +18,7 @@ from contract import verify_contract_value
 from disclosure import decode_disclosure
 from event import decode_event
 from gs1 import Reading
-from identities import KEY_RECORD, Key
+from identities import GTIN, KEY_RECORD, Key, Product
 from memory import client_of, decode_memory
 from proof import decode_proof, decode_qr_proof, text_to_bytes
 from scan import in_order, scan
@@ -100,6 +100,15 @@ def contract_case(case: Case) -> Any:
     return verify_contract_value(client, case["contract"], case["key"], data(case["proof"]), policy, now)
 
 
+def safety_case(case: Case) -> Any:
+    client, now = _started(case), int(case["now_ms"])
+    try:
+        found = client.check_safety_list(data(case["proof"]), now)
+    except Fault as fault:
+        return fault.code
+    return found.as_json(Product(GTIN, case["gtin"]), client.newest.height, now)
+
+
 def many_case(case: Case) -> Any:
     client, policy, now = _started(case), _policy(case), int(case["now_ms"])
     verdicts, contents = answers.answer_scans(client, case["scans"], data(case["proof"]), policy, now)
@@ -170,5 +179,5 @@ ANSWERS: dict[str, Callable[[Case], Any]] = {
     "decode.json": decode_case, "text.json": text_case, "scan.json": scan_case, "verify.json": verify_case,
     "bucket.json": bucket_case, "bundle.json": bundle_case, "seller.json": seller_case, "many.json": many_case,
     "advance.json": advance_case, "disclosure.json": disclosure_case, "fork.json": fork_case,
-    "settle.json": settle_case, "contract.json": contract_case,
+    "settle.json": settle_case, "contract.json": contract_case, "safety.json": safety_case,
 }

@@ -16,6 +16,7 @@ from merkle import verify_consistency
 from messages import Anchor, HandOver, History, Update, decode_anchor, decode_update
 from proof import Proof, decode_proof, decode_qr_proof, expand
 from required import Findings, findings
+from safety import SafetyList, SafetyProof, decode_safety_proof, open_list
 from state import Answers
 from succession import (
     INVALID, MAX_SUCCESSIONS, RECOVERY_UPDATE, Lineage, RecoveryUpdate, Succession, decode_recovery_update, keys_of,
@@ -106,6 +107,11 @@ class Client:
         """As for a proof, with a bucket's steps 3 and 10."""
         self.check_time(now)
         return self._commit(lambda trial: trial._check_bucket(data, keys))
+
+    def check_safety_list(self, data: bytes, now: int) -> SafetyList:
+        """Verifies a proof of the safety list."""
+        self.check_time(now)
+        return self._commit(lambda trial: trial._check_safety_list(decode_safety_proof(data)))
 
     def advance(self, data: bytes, now: int) -> Advanced:
         """An update."""
@@ -198,7 +204,13 @@ class Client:
         self._trust(bucket.header)
         return Checked(bucket.header, found)
 
-    def _check_chain(self, proof: Proof | Bucket) -> None:
+    def _check_safety_list(self, proof: SafetyProof) -> SafetyList:
+        self._check_chain(proof)
+        found = open_list(proof, self.paths)
+        self._trust(proof.header)
+        return found
+
+    def _check_chain(self, proof: Proof | Bucket | SafetyProof) -> None:
         """Steps 4 to 9."""
         for hand_over in self._in_order(proof.hand_overs):
             self._take_hand_over(hand_over)

@@ -7,6 +7,7 @@ from typing import Callable
 
 from hashes import tagged
 from identities import Pack, Product, read_pack, read_product, read_set_82, read_sscc, utf8_text
+from safety_leaves import SafetyAlias, SafetyDirectory, SafetyEntry, SafetyNames, read_alias, read_directory, read_entry
 from wire import Fault, Reader, order, value_fault
 
 TRADE_ITEMS, UNITS, MEMBERS, RECORDS, CHAIN, CONTRACTS = 0, 1, 2, 3, 4, 5
@@ -14,6 +15,7 @@ MAX_LEAF = 1_024
 MAX_EXPOSURES = 60
 MAX_RESTRICTED = 40
 MAX_CONTRACT_VALUE = 900
+INFO_TEXTS, MAX_INFO_TEXT = 8, 200
 ACTIVE, EXPORTED, DESTROYED = 1, 6, 12
 LAST_STATE = 12
 REPORTED, DISPUTED = 128, 129
@@ -254,6 +256,7 @@ class NewerLeaf:
 LeafValue = (
     ProductLeaf | ProductAlias | LotLeaf | PackLeaf | PackAlias | RetiredPack | HeadLeaf | UnitLeaf
     | MemberLeaf | KeyLeaf | RecordLeaf | FrozenLeaf | ContractLeaf | ValueLeaf | OtherLeaf | NewerLeaf
+    | SafetyEntry | SafetyAlias | SafetyDirectory | SafetyNames
 )
 
 
@@ -447,11 +450,20 @@ def _read_rule_data(reader: Reader) -> OtherLeaf:
     return OtherLeaf(27)
 
 
+def _read_safety_names(reader: Reader) -> SafetyNames:
+    product = read_product(reader)
+    for _ in range(INFO_TEXTS):
+        reader.text8(0, MAX_INFO_TEXT)
+    read_limits(reader)
+    return SafetyNames(product)
+
+
 _READERS: dict[int, Callable[[Reader], LeafValue]] = {
     1: _read_product_leaf, 2: _read_product_alias, 3: _read_lot, 4: _read_pack_leaf, 5: _read_pack_alias,
     6: _read_retired, 7: _read_head, 8: _read_unit, 9: _read_exposure, 10: _read_member, 11: _read_key,
     12: _read_record, 13: _read_validators, 14: _read_parameters, 15: _read_rules, 16: _read_counter,
     17: _read_recorded_product, 18: _read_recorded_lot, 19: _read_lot_moved, 20: _read_frozen, 21: _read_contract,
     22: _read_contract_value, 23: _read_contract_data, 24: _read_leaflets, 25: _read_leaflet_file,
-    26: _read_reported_lot, 27: _read_rule_data,
+    26: _read_reported_lot, 27: _read_rule_data, 28: read_entry, 29: read_alias, 30: read_directory,
+    31: _read_safety_names,
 }

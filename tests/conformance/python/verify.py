@@ -46,7 +46,7 @@ def difference(expected: Any, found: Any) -> str:
 
 def main(folder: Path) -> int:
     passed = failed = 0
-    for path in sorted(folder.glob("*.json")):
+    for path in [*sorted(folder.glob("*.json")), folder / "safety/safety.json"]:
         count, failures = check_file(path)
         print(f"{path.name}: {count} cases, {len(failures)} failures", *failures, sep="\n  ")
         report_suite(path.name, count)

@@ -1,6 +1,6 @@
 //! The answer vectors. Each step states its tone and English headline, and the other fields are copied from `core`.
 
-use super::{Device, batch_code, device::NODE, expect, pack_code, product_barcode, recovery};
+use super::{Device, batch_code, device::NODE, expect, listed, pack_code, product_barcode, recovery};
 use crate::{
     liar::NodeBehaviour,
     stock::{LOT, gtin},
@@ -60,13 +60,19 @@ const CASES: &[(&str, Script)] = &[
     ("a forged or unsigned succession", recovery::forged),
     ("a replayed succession, and a rival", recovery::replayed_and_rival),
     ("a succession for four validators", recovery::four_validators),
+    ("a listed range, and its lifting", listed::range_and_lifting),
+    ("a node drops an entry, serves an old slice, or denies the list", listed::lies),
+    ("the list warns offline about a pack never seen", listed::offline),
+    ("a hospital withdraws its notice after a recovery", listed::withdrawn_after_recovery),
+    ("a hospital's notice that a recovery lost", listed::lost_report),
+    ("a saved pack misses a report and its dismissal", listed::missed_dismissal),
 ];
 
 pub(super) const NO_RECALL: &str = "Registered. No recall.";
 pub(super) const RECALLED: &str = "Recalled. Do not take this pack.";
 const PRODUCT: &str = "This product is registered. No pack was checked";
 const OUTDATED: &str = "No recall when last checked";
-const BATCH_ONLY: &str = "No recall is recorded for batch LOT-7A.";
+pub(super) const BATCH_ONLY: &str = "No recall is recorded for batch LOT-7A.";
 const TYPING: &str = "Check what you typed";
 
 /// Records the responses that the npm package ships as its sample register.

@@ -3,6 +3,7 @@
 mod cases;
 mod device;
 pub mod fuzz;
+mod listed;
 mod recovery;
 mod texts;
 mod world;

@@ -22,7 +22,7 @@ const NEEDS_UPDATE: &str = "Could not be checked: this app or page needs an upda
 
 impl World {
     /// Hands the chain over to one validator with a recovery key, and returns a backup.
-    fn run_alone(&mut self) -> LyingNodeChains {
+    pub(super) fn run_alone(&mut self) -> LyingNodeChains {
         let ledger = &mut self.chains.now.ledger;
         self.chains.recovery.hand_overs = vec![ledger.hand_over(1, TestValidators::new("alone", &[1]))];
         self.chains.recovery.commitment = Some(ledger.commitment(PAPER));
@@ -31,7 +31,7 @@ impl World {
     }
 
     /// Goes back to `backup`, and starts a successor chain that `recovery_key` signs.
-    fn recover(&mut self, backup: &LyingNodeChains, validator: &str, recovery_key: &str) {
+    pub(super) fn recover(&mut self, backup: &LyingNodeChains, validator: &str, recovery_key: &str) {
         self.chains = backup.clone();
         let LyingNodeChains { now, recovery, .. } = &mut self.chains;
         let succession = now.ledger.succeed(recovery.steps.len() as u32 + 1, validator, recovery_key);

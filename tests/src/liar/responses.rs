@@ -14,7 +14,7 @@ use medproof_core::{
     bundle::Bundle,
     encoding::Message,
     identity::{Lot, ProductCode},
-    leaf::{Leaf, LeafFamily, State},
+    leaf::{Leaf, LeafFamily, SafetyDirectory, SafetySlice, State},
     plain::Reply,
     proof::{LookupKey, Proof},
     prove::{prove, prove_bucket, required_paths, scan_keys},
@@ -104,6 +104,7 @@ impl ScriptedNode<'_> {
             ["v1", "leaflets", "proof"] => self.leaflets(query),
             ["v1", "leaflets", "picture"] => Some(MockResponse::bytes("image/gif", leaflets::picture(self.behaviour))),
             ["v1", "notices"] => self.notice(query),
+            ["v1", "safety"] if self.ledger().rules_version >= SafetyDirectory::RULES_VERSION => self.safety(query),
             ["v1", "buckets", bits, hex] => {
                 parameter(query, "product").and_then(|product| self.bucket(bits, hex, &product))
             }
@@ -233,6 +234,16 @@ impl ScriptedNode<'_> {
         let log = &self.snapshot().ledger.log;
         let notice = order.notice(self.ledger(), log, &self.block(), SELLERS[0].info()).filter(|_| is_requested)?;
         Some(MockResponse::of("notice", notice.to_bytes()))
+    }
+
+    fn safety(&self, query: &str) -> Option<MockResponse> {
+        let hex = parameter(query, "slices").unwrap_or_default();
+        let mut slices = Vec::new();
+        for at in (0..hex.len()).step_by(2) {
+            slices.push(SafetySlice(u8::from_str_radix(hex.get(at..at + 2)?, 16).ok()?));
+        }
+        let honest = || self.ledger().prove_safety_list(&self.block(), &slices, usize::MAX);
+        Some(MockResponse::of("safety", self.world.forged_list.clone().unwrap_or_else(honest).to_bytes()))
     }
 
     fn bucket(&self, bits: &str, hex: &str, product: &str) -> Option<MockResponse> {

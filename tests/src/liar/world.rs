@@ -13,6 +13,7 @@ use medproof_core::{
     info::{MemberInfo, ProductInfo},
     keys::KeyNumber,
     leaf::{self, Leaf, Member, Pack, Product, State},
+    safety::SafetyProof,
     state::Path,
 };
 
@@ -39,6 +40,8 @@ pub struct LyingNodeChains {
     /// The order that recalled the lot.
     pub recall: RecallOrder,
     pub recovery: RecoveryOffer,
+    /// A proof that replaces every response about the safety list.
+    pub forged_list: Option<SafetyProof>,
 }
 
 /// The number of products. Product 1 has more packs than fit in one bucket. Product 2 is the only one whose serials are
@@ -122,6 +125,7 @@ impl LyingNodeChains {
             tampered,
             recall,
             recovery: RecoveryOffer::default(),
+            forged_list: None,
         }
     }
 

@@ -15,7 +15,7 @@ use medproof_core::{
 };
 
 /// The leaf types of the state tree, ordered by type number starting at 1.
-pub const LEAVES: [WireFormatCase; 28] = [
+pub const LEAVES: [WireFormatCase; 29] = [
     leaf::<1>("leaf-product"),
     leaf::<2>("leaf-product-alias"),
     leaf::<3>("leaf-lot"),
@@ -44,6 +44,7 @@ pub const LEAVES: [WireFormatCase; 28] = [
     leaf::<28>("leaf-safety-entry"),
     leaf::<29>("leaf-safety-alias"),
     leaf::<30>("leaf-safety-directory"),
+    leaf::<31>("leaf-safety-name"),
 ];
 
 const fn leaf<const TYPE: u8>(name: &'static str) -> WireFormatCase {
@@ -85,6 +86,7 @@ fn of_type(number: u8, rng: &mut Rng) -> Leaf {
         28 => Leaf::SafetyEntry(GenerateFromSeed::seeded(rng)),
         29 => Leaf::SafetyAlias(GenerateFromSeed::seeded(rng), GenerateFromSeed::seeded(rng)),
         30 => Leaf::SafetyDirectory(GenerateFromSeed::seeded(rng)),
+        31 => Leaf::SafetyName(GenerateFromSeed::seeded(rng), Box::new(GenerateFromSeed::seeded(rng))),
         _ => unreachable!("23 types"),
     }
 }

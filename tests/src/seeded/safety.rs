@@ -23,7 +23,7 @@ impl GenerateFromSeed for SafetyEntry {
         let measure = rng.one_of(&[Recall, Withdrawal, Lock, Quarantine]);
         Self {
             key: SafetyKey { product: GenerateFromSeed::seeded(rng), scope, measure, is_report: rng.flag() },
-            status: rng.one_of(&[Active, Lifted, Dismissed]),
+            status: rng.one_of(&[Active, Lifted, Dismissed, Exempt]),
             severity: rng.number(),
             causes: rng.number(),
             changed: UnixMillis(rng.number()),

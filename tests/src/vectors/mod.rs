@@ -14,6 +14,7 @@ mod invalid;
 mod many;
 mod newer_leaves;
 mod recorded;
+mod safety;
 mod scan;
 mod scan_faults;
 mod scan_text;
@@ -30,7 +31,7 @@ use std::path::Path;
 
 /// Writes all vector files into `folder` and returns the number of cases in each.
 pub fn write_all(folder: &Path) -> std::io::Result<Vec<(&'static str, usize)>> {
-    std::fs::create_dir_all(folder)?;
+    std::fs::create_dir_all(folder.join("safety"))?;
     let mut verify = table::cases();
     verify.extend(valid::cases());
     verify.extend(newer_leaves::cases());
@@ -41,6 +42,7 @@ pub fn write_all(folder: &Path) -> std::io::Result<Vec<(&'static str, usize)>> {
     verify.extend(first_reading::cases());
     verify.extend(seller::scan_cases());
     verify.extend(recorded::cases());
+    verify.extend(safety::scan_cases());
     let files = [
         ("decode.json", decode::cases()),
         ("text.json", decode::text_cases()),
@@ -55,6 +57,8 @@ pub fn write_all(folder: &Path) -> std::io::Result<Vec<(&'static str, usize)>> {
         ("advance.json", [advance::cases(), succession::cases()].concat()),
         ("disclosure.json", many::disclosure_cases()),
         ("fork.json", advance::fork_cases()),
+        // The bindings must run every file at the top level, and have no call for this message.
+        ("safety/safety.json", safety::cases()),
     ];
     let mut counts = Vec::new();
     for (name, cases) in files {

@@ -14,6 +14,7 @@ const ADVICE: Record<string, string> = {
   "argument.bytes": "Pass an anchor, proof or stored state as a Uint8Array.",
   "argument.choice": "Pass an answer and one of its `question.choices` or `alternatives`.",
   "argument.contract": "Pass the contract's number as a whole number.",
+  "argument.batch": "Pass a batch number of up to 20 characters, as it is printed.",
   "argument.date": "Write a date like 2028-06-15.",
   "argument.facts": "Pass an answer with its `facts` unchanged, or check the code again without them.",
   "argument.flag": "Pass true or false.",

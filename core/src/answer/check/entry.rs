@@ -1,6 +1,9 @@
 //! The state of one item during a check: what was known before, and what the lookups add.
 
-use super::{CheckItem, CheckReport, learn, lists::SafetyLists};
+use super::{
+    CheckItem, CheckReport, learn,
+    lists::{self, SafetyLists},
+};
 use crate::{
     answer::{
         Change, CheckMode, Facts, RecallKind, Replies, Tone,
@@ -159,12 +162,22 @@ impl Entry {
             facts.batch.as_ref().or(facts.item.as_ref()).and_then(|it| Some((it.time_ms?, it.checked_ms)))
         };
         facts.listed = lists.facts(client, &facts, proved_ms(&facts) != self.earlier.as_ref().and_then(proved_ms));
+        let listed_names = |code| client.notices().names(&client.paths(), &code).map(Names::from);
+        // The list has no form or pack size, so a lookup of the full names comes first.
+        let has_no_lookup = facts.names.is_none() && self.unnamed_product().is_none();
+        if has_no_lookup || facts.names.as_ref().is_some_and(|it| it.form.is_empty() && it.pack_size.is_empty()) {
+            facts.names =
+                self.reading.as_ref().and_then(|it| it.product_codes().next()).and_then(listed_names).or(facts.names);
+        }
         let is_printed = self.reading.as_ref().is_some_and(|reading| reading.lot.is_some());
         let may_be_corrected = facts.batch.is_some() && self.has(codes::RECORDED) && !is_printed;
         let others =
             client.recalls().iter().filter(|recall| may_be_corrected && self.products().contains(&recall.product));
         facts.other_lots = others.filter(|it| it.measure() != Measure::Block).filter_map(|it| it.lot.clone()).collect();
-        if self.listed.is_full && !facts.has_batch_list {
+        if let Some(reading) = self.reading.as_ref().filter(|_| is_printed && facts.ledger_lot().is_none()) {
+            facts.other_lots = lists::recalled_lots(client, reading);
+        }
+        if self.listed.is_full && !facts.has_batch_list && !facts.has_all_notices() {
             facts.failure = Some(reasons::BATCHES_UNCHECKED.into());
         }
         let cannot_follow = self.has_unknown_batch_signers || has_unknown_signers(&self.report.attempts);
@@ -333,7 +346,9 @@ fn change(earlier: &Facts, facts: &Facts, now_ms: u64) -> Option<Change> {
     let has_new_scope = wide.any(|new| earlier.possible_notices().all(|old| old.key != new.key));
     let is_new = |new: &&KnownRecall| old_recalls.iter().all(|old| old.lot != new.lot || old.code != new.code);
     let has_new = |is_block| recalls.iter().filter(is_new).any(|new| (new.measure() == Measure::Block) == is_block);
-    if is_worse || (recall.is_none() && (has_new(false) || has_new_scope)) {
+    let has_missed_report =
+        facts.has_dismissed_report() && !earlier.has_dismissed_report() && recall_before.is_none() && !had_precaution;
+    if is_worse || (recall.is_none() && (has_new(false) || has_new_scope || has_missed_report)) {
         Some(Change::Recalled)
     } else if tone == Tone::Bad {
         (tone_before != Tone::Bad).then_some(Change::Blocked)

@@ -3,7 +3,10 @@
 use super::entry::Entry;
 use crate::{
     answer::{Facts, assess::item_id, facts::Proved, reasons},
+    coverage::{Coverage, ItemLabel},
     hash::sha256,
+    identity::Serial,
+    leaf::SafetyStatus,
     plain::{Client, Inquiry, Reading},
     recalls::{KnownRecall, Measure, RecallKey, RecallOrder},
     text::to_fragment,
@@ -40,6 +43,31 @@ pub(super) fn from_verdict(client: &mut Client, reading: &Reading, proved: &Prov
     if is_consistent {
         let key = RecallKey { product: &pack_key(reading), lot: None, measure: Measure::Order };
         update(client, key, &[reasons::PACK_RECALL], proved);
+    }
+}
+
+/// Forgets the reports and marks that a recovery may have lost, once the safety list shows their withdrawal.
+pub(super) fn from_list(client: &mut Client, entry: &Entry) {
+    let Some(reading) = &entry.reading else { return };
+    let is_notice = |it: &&KnownRecall| [codes::RECALL_REPORTED, reasons::PACK_RECALL].contains(&&*it.code);
+    for recall in Vec::from_iter(recalls_for(client, entry).filter(is_notice).cloned()) {
+        let mut label = ItemLabel::of_lot(recall.lot.as_deref().or(entry.lot()).unwrap_or_default());
+        label.serial = reading.serial.as_deref().filter(|_| recall.lot.is_none()).and_then(|it| Serial::new(it).ok());
+        let notices = reading.product_codes().flat_map(|code| client.notices().notices(&client.paths(), &code));
+        let reports: Vec<_> = notices
+            .filter(|it| {
+                it.entry.key.is_report && !it.entry.is_precaution() && it.coverage(&label) == Coverage::Covered
+            })
+            .map(|it| it.entry)
+            .collect();
+        // A mark outlasts the dismissal of its report.
+        let has_ended =
+            |status| status == SafetyStatus::Lifted || (status == SafetyStatus::Dismissed && recall.lot.is_some());
+        if let Some(time_ms) = reports.iter().map(|it| it.changed.0).max()
+            && reports.iter().all(|it| has_ended(it.status))
+        {
+            client.recalls_mut().remove_older(recall.key(), time_ms);
+        }
     }
 }
 

@@ -4,12 +4,12 @@ use crate::{
     answer::{Facts, listed::ListedFacts},
     coverage::{Coverage, ItemLabel},
     identity::{Day, ProductCode, Serial},
-    leaf::{SafetySlice, SafetyStatus},
+    leaf::{SafetyMeasure, SafetyScope, SafetySlice, SafetyStatus},
     plain::{Client, Inquiry, Reading, parse_scan},
     safety::KnownNotice,
     stored::MAX_LIST_LEN,
 };
-use alloc::vec::Vec;
+use alloc::{string::String, vec::Vec};
 
 #[derive(Debug, Default)]
 pub(super) struct SafetyLists {
@@ -19,6 +19,8 @@ pub(super) struct SafetyLists {
     is_whole: bool,
     /// The slices whose copy a current directory has confirmed. `None` before the first directory.
     current: Option<Vec<SafetySlice>>,
+    /// Whether the first current directory showed that the list has all older restrictions.
+    is_swept: bool,
     has_failed: bool,
 }
 
@@ -56,7 +58,12 @@ impl SafetyLists {
         let confirmed = client
             .slice_revisions()
             .filter(|(slice, revision)| self.is_current(*slice) || *revision == Some(directory.revision(*slice)));
-        self.current = Some(confirmed.map(|(slice, _)| slice).collect());
+        let confirmed: Vec<_> = confirmed.map(|(slice, _)| slice).collect();
+        self.is_swept |= self.current.is_none() && directory.sweep.is_none();
+        if self.is_swept && confirmed.len() == SafetySlice::all().count() {
+            client.note_whole_list(list.as_of().time);
+        }
+        self.current = Some(confirmed);
         self.has_failed = false;
     }
 
@@ -74,18 +81,35 @@ impl SafetyLists {
                 readings.iter().map(|it| if is_about(it) { coverage(facts, it, notice) } else { Coverage::NotCovered });
             each.reduce(|one, other| if one == other { one } else { Coverage::Possibly }).unwrap_or_default()
         };
+        let is_pack = readings.iter().all(|reading| reading.serial.is_some());
+        let pack_ms = facts.item.as_ref().filter(|it| is_pack && it.is_registered).and_then(|it| it.time_ms);
         let mut known = [earlier.certain, earlier.possible].concat();
         for notice in codes.iter().flat_map(|code| client.notices().notices(&client.paths(), code)) {
-            if notice.entry.status != SafetyStatus::Active || coverage(&notice) != Coverage::NotCovered {
-                notice.merge_into(&mut known);
-            }
+            // A report may have come and gone since the pack was proved, and left its mark on it.
+            let is_missed = notice.entry.status == SafetyStatus::Dismissed
+                && notice.entry.key.measure == SafetyMeasure::Recall
+                && pack_ms.is_some();
+            let is_wanted =
+                (notice.entry.status == SafetyStatus::Active || is_missed) && coverage(&notice) != Coverage::NotCovered;
+            notice.merge_into(&mut known, is_wanted);
         }
         let is_missing = codes.iter().any(|code| self.missing(client, code).next().is_some());
         let is_unchecked = is_missing && (has_new_proof || earlier.is_unchecked);
-        let mut listed = ListedFacts { is_unchecked, ..ListedFacts::default() };
+        let mut listed = ListedFacts {
+            is_unchecked,
+            is_complete: self.is_swept && !is_missing,
+            whole_ms: client.notices().whole_ms.filter(|_| !codes.is_empty()),
+            ..ListedFacts::default()
+        };
         let today = client.certified_day();
+        let has_seen_active = |notice: &KnownNotice| facts.certain_notices().any(|old| old.key == notice.entry.key);
         for notice in known.into_iter().filter(|it| !it.entry.has_expired(today)) {
             let list = match (notice.entry.status, coverage(&notice)) {
+                (SafetyStatus::Dismissed, _)
+                    if pack_ms >= Some(notice.entry.changed.0) && !has_seen_active(&notice) =>
+                {
+                    continue;
+                }
                 (SafetyStatus::Active | SafetyStatus::Dismissed, Coverage::Covered) => &mut listed.certain,
                 (SafetyStatus::Active, Coverage::Possibly) => &mut listed.possible,
                 _ => continue,
@@ -109,19 +133,41 @@ impl SafetyLists {
     }
 }
 
+/// Lists the recalled batches of a reading's products, for a person who may have mistyped theirs.
+pub(super) fn recalled_lots(client: &Client, reading: &Reading) -> Vec<String> {
+    let mut lots = Vec::new();
+    for code in reading.product_codes() {
+        for KnownNotice { entry, .. } in client.notices().notices(&client.paths(), &code) {
+            let text = match &entry.key.scope {
+                _ if entry.status != SafetyStatus::Active || entry.key.measure > SafetyMeasure::Withdrawal => continue,
+                SafetyScope::Lot(lot) => [lot.as_str(), "", ""],
+                SafetyScope::Range(first, last) => [first.as_str(), "~", last.as_str()],
+                SafetyScope::Prefix(start) => [start.as_str(), "…", ""],
+                SafetyScope::Suffix(end) => ["", "…", end.as_str()],
+                _ => continue,
+            }
+            .join("");
+            if lots.len() < MAX_LIST_LEN && !lots.contains(&text) {
+                lots.push(text);
+            }
+        }
+    }
+    lots
+}
+
 /// Matches both the printed and the registered values of an item.
-fn coverage(facts: &Facts, reading: &Reading, KnownNotice { code, entry }: &KnownNotice) -> Coverage {
+fn coverage(facts: &Facts, reading: &Reading, notice: &KnownNotice) -> Coverage {
     let printed = (reading.lot.as_deref(), reading.expiry_day);
     let registered = (facts.ledger_lot(), facts.batch.iter().chain(&facts.item).find_map(|it| it.expiry_day));
     let [one, other] = [(printed, registered), (registered, printed)].map(|(first, second)| {
         let mut label = ItemLabel::of_lot(first.0.or(second.0).unwrap_or_default());
         label.expiry = first.1.or(second.1).map(Day);
         label.serial = reading.serial.as_deref().and_then(|serial| Serial::new(serial).ok());
-        entry.coverage(code, &label)
+        notice.coverage(&label)
     });
     match one.max(other) {
         // A manufacturer that registers two similar numbers means two batches.
-        Coverage::Possibly if entry.released_expiry.is_some() && facts.has_makers_lot() => Coverage::NotCovered,
+        Coverage::Possibly if notice.entry.released_expiry.is_some() && facts.has_makers_lot() => Coverage::NotCovered,
         coverage => coverage,
     }
 }

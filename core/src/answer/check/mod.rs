@@ -85,6 +85,8 @@ enum Stage {
 
 impl CheckRun {
     /// Creates a check. Fails with `argument.too-many` above 10,000 items.
+    ///
+    /// An anonymous check also updates the device's copy of the whole safety list, even without items.
     pub fn new(items: Vec<CheckItem>, mode: CheckMode) -> Result<Self, Problem> {
         if items.len() > MAX_ITEMS {
             return Err(Problem::new("argument.too-many"));
@@ -104,7 +106,8 @@ impl CheckRun {
 
     /// Returns true if the check sends any request.
     pub fn needs_nodes(&self) -> bool {
-        self.mode != CheckMode::Offline && self.entries.iter().any(|entry| !scan_codes(&entry.facts.scan).is_empty())
+        let has_code = self.entries.iter().any(|entry| !scan_codes(&entry.facts.scan).is_empty());
+        (has_code && self.mode != CheckMode::Offline) || (self.entries.is_empty() && self.mode == CheckMode::Anonymous)
     }
 
     /// Returns the first requests. All `nodes` are asked for their newest header, and those in `order` for proofs.
@@ -176,7 +179,10 @@ impl CheckRun {
         questions
     }
 
-    fn next_stage(&mut self, client: &Client) {
+    fn next_stage(&mut self, client: &mut Client) {
+        if self.stage == Stage::Batches {
+            self.entries.iter().filter(|entry| entry.is_current()).for_each(|entry| learn::from_list(client, entry));
+        }
         (self.stage, self.waiting) = match self.stage {
             Stage::Header => (Stage::Verdicts, plan::verdicts(&self.entries, self.mode)),
             Stage::Verdicts => (Stage::Batches, plan::batches(&self.entries, self.mode, client, &self.order)),

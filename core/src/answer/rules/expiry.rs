@@ -54,7 +54,7 @@ pub(super) fn apply(situation: &Situation<'_>, outcome: &Outcome, decision: &mut
 }
 
 /// Returns the end of a calm answer: 15 minutes after its check, or the end of the expiry date.
-pub(super) fn expires_at(situation: &Situation<'_>) -> Timestamp {
+pub(in crate::answer) fn expires_at(situation: &Situation<'_>) -> Timestamp {
     let checked_ms = situation.newest_proof().map_or(0, |proved| proved.checked_ms);
     let last_ms =
         situation.reported_expiry_day().or(situation.expiry_day()).map_or(u64::MAX, |day| situation.end_ms(day));

@@ -1,11 +1,11 @@
 //! The lines that only the safety list can add.
 
 use crate::{
-    answer::{Decision, Message, QuestionKind, Tone, message::title, situation::Situation},
+    answer::{Argument, Decision, Message, QuestionKind, Tone, date::DAY_MS, message::title, situation::Situation},
     identity::Day,
-    leaf::SafetyScope,
+    leaf::{SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope},
 };
-use alloc::format;
+use alloc::{format, vec::Vec};
 
 /// Adds the most serious class of the item's entries, unless a recall's order has stated one.
 pub(super) fn add_class(situation: &Situation<'_>, decision: &mut Decision) {
@@ -34,17 +34,63 @@ pub(super) fn add_possible(situation: &Situation<'_>, decision: &mut Decision) {
         };
         // Expired packs must not be used anyway.
         if last_day.is_none_or(|day| situation.now_ms < Day(day).end_ms()) {
-            warning.add(describe(&entry.key.scope));
+            warning.add(title(kind_of(&entry.key)).with("value", Argument::Message(describe(&entry.key.scope))));
         }
     }
     if warning.lines.len() > count && decision.tone != Tone::Bad {
         let settles = [QuestionKind::Reading, QuestionKind::Typing];
         warning.question = decision.question.take().filter(|question| settles.contains(&question.kind));
         decision.supersede(warning);
+        // A count of single batches would understate a range.
+        let is_count = |line: &Message| {
+            line.code.starts_with("answer.batches.") && line.arguments.iter().any(|it| it.0 == "count")
+        };
+        decision.lines.retain(|line| !is_count(line) && line.code != "answer.batches.why");
+        situation.facts.possible_notices().for_each(|entry| add_why(entry, &mut decision.lines));
     }
 }
 
-fn describe(scope: &SafetyScope) -> Message {
+/// Adds the date of the device's copy, if that is all that speaks for an item which no node has answered for.
+pub(super) fn add_copy_date(situation: &Situation<'_>, decision: &mut Decision) {
+    let Some(listed) = situation.facts.listed.as_ref().filter(|it| it.certain.is_empty() && it.possible.is_empty())
+    else {
+        return;
+    };
+    if let Some(time_ms) = listed.whole_ms
+        && decision.tone == Tone::CannotTell
+        && decision.code.starts_with("answer.failed.")
+        && situation.recalls.is_empty()
+    {
+        decision.add(title("answer.listed.none").with_day("day", (time_ms / DAY_MS) as u32));
+    }
+}
+
+/// Adds an entry's class and cause, unless `lines` has them. The cause of a hold is only a suspicion.
+pub(in crate::answer) fn add_why(entry: &SafetyEntry, lines: &mut Vec<Message>) {
+    let class = (1..=3).contains(&entry.severity).then(|| format!("recall.severity.{}", entry.severity));
+    let cause = entry.causes.checked_ilog2().filter(|it| (1..=8).contains(it)).map(|it| format!("recall.reason.{it}"));
+    for line in [class, cause].iter().flatten().map(|code| title(code)) {
+        if entry.key.measure <= SafetyMeasure::Withdrawal && !lines.contains(&line) {
+            lines.push(line);
+        }
+    }
+}
+
+/// The message codes for the kinds of entries, the most serious first.
+pub(in crate::answer) const KINDS: [&str; 4] =
+    ["answer.listed.recalled", "answer.listed.withdrawn", "answer.listed.held", "answer.listed.reported"];
+
+pub(in crate::answer) const fn kind_of(key: &SafetyKey) -> &'static str {
+    let [recalled, withdrawn, held, reported] = KINDS;
+    match key.measure {
+        _ if key.is_report => reported,
+        SafetyMeasure::Recall => recalled,
+        SafetyMeasure::Withdrawal => withdrawn,
+        _ => held,
+    }
+}
+
+pub(in crate::answer) fn describe(scope: &SafetyScope) -> Message {
     match scope {
         SafetyScope::All => title("answer.listed.all"),
         SafetyScope::Lot(lot) => title("answer.field.batch").with_text("value", lot.as_str()),

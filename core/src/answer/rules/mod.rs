@@ -7,7 +7,8 @@ mod recalls;
 mod shop;
 mod summary;
 
-pub(super) use expiry::needs_recheck;
+pub(super) use expiry::{expires_at, needs_recheck};
+pub(super) use listed::{KINDS, add_why, describe, kind_of};
 pub(super) use questions::alternatives;
 pub(super) use recalls::{RecallMessages, own_recall};
 
@@ -22,6 +23,7 @@ pub(super) fn apply(situation: &Situation<'_>) -> Decision {
     listed::add_possible(situation, &mut decision);
     expiry::apply(situation, &outcome, &mut decision);
     recalls::require_list(situation, &outcome, &mut decision);
+    listed::add_copy_date(situation, &mut decision);
     add_denial(situation, &mut decision);
     shop::compare(situation, &mut decision);
     advise_holder(situation, &mut decision);

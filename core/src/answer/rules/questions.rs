@@ -96,7 +96,12 @@ fn ask_typing(situation: &Situation<'_>, outcome: &Outcome) -> Option<Decision> 
     let mut decision = Decision::new(Tone::Warn, "answer.typing");
     decision.add(if item.is_registered { title("answer.typing-mismatch") } else { detail("answer.typing") });
     if let Some(recall) = recalls::own_recall(situation, outcome) {
-        recall.add_conditionally(&mut decision);
+        if outcome.has(reasons::SERIAL_RECALL) {
+            decision.add(summary::stop_headline(situation.purpose(), "answer.cause.recalled"));
+            decision.add(detail(reasons::SERIAL_RECALL));
+        } else {
+            recall.add_conditionally(&mut decision);
+        }
         if recall.kind != Some(RecallKind::Reported) {
             decision.tone = Tone::Bad;
         }

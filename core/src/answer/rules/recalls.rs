@@ -49,7 +49,7 @@ pub(super) fn add_order(situation: &Situation<'_>, outcome: &Outcome, decision: 
 
 /// Names the product's recalled or blocked batches if the item's own batch is unknown, similar, or may be misread.
 ///
-/// No proof shows that such a list is complete, so no text says that no batch is recalled.
+/// Without a safety list, no proof shows that these are all.
 pub(super) fn add_batches(situation: &Situation<'_>, decision: &mut Decision) {
     let (current, expired) = other_batches(situation);
     let lots = || current.iter().filter_map(|recall| recall.lot);
@@ -71,7 +71,9 @@ pub(super) fn add_batches(situation: &Situation<'_>, decision: &mut Decision) {
         add_lists(&current, decision);
     }
     add_list("answer.batches.expired", &mut expired.iter().filter(|recall| recall.kind.is_some()), decision);
-    if decision.tone.is_calm() && !situation.facts.other_lots.is_empty() {
+    let is_typed = situation.replies.typed || situation.replies.compared;
+    let may_be_mistyped = is_typed && situation.facts.ledger_lot().is_none() && situation.recalls.is_empty();
+    if (decision.tone.is_calm() || may_be_mistyped) && !situation.facts.other_lots.is_empty() {
         decision.add(title("answer.batches.others").with("lots", Argument::List(situation.facts.other_lots.clone())));
     }
 }
@@ -81,7 +83,10 @@ pub(super) fn require_list(situation: &Situation<'_>, outcome: &Outcome, decisio
     let facts = situation.facts;
     let is_missing = facts.failure.as_deref() == Some(reasons::BATCHES_UNCHECKED)
         || facts.listed.as_ref().is_some_and(|listed| listed.is_unchecked)
-        || (situation.is_level("product") && decision.tone.is_calm() && !facts.has_batch_list);
+        || (situation.is_level("product")
+            && decision.tone.is_calm()
+            && !facts.has_batch_list
+            && !facts.has_all_notices());
     if is_missing && decision.tone > Tone::CannotTell {
         *decision = Decision::whole(Tone::CannotTell, reasons::BATCHES_UNCHECKED);
         super::summary::add_warnings(outcome, decision);
@@ -125,7 +130,7 @@ fn batches_warning(situation: &Situation<'_>, recalls: &[RecallMessages<'_>]) ->
             decision.add(if recalls.len() == 1 { why } else { line.with("why", Argument::Message(why)) });
         }
     }
-    if recalls.len() >= MAX_PROVED_LOTS {
+    if recalls.len() >= MAX_PROVED_LOTS && !situation.facts.has_all_notices() {
         decision.add_title("answer.batches.more");
     }
     let is_buyer = situation.purpose() == Purpose::Buyer;

@@ -53,6 +53,10 @@ impl Client {
         SafetySlice::all().map(move |slice| (slice, self.2.revision(&history, slice)))
     }
 
+    pub(crate) const fn note_whole_list(&mut self, time: UnixMillis) {
+        self.2.whole_ms = Some(time.0);
+    }
+
     pub(crate) fn learn_list(&mut self, list: &SafetyList, is_current: bool) {
         let today = self.certified_day();
         self.2.learn(list, is_current, &self.0.start().0.hash(), today);

@@ -49,6 +49,7 @@ pub use crate::kinds::{
     units::{AggregationBody, DisaggregationBody, Dissolve},
 };
 pub use crate::safety::{
+    names::ListName,
     notices::{NoticeEnd, NoticeSet},
     upkeep::{ListPrune, ListSweep},
 };
@@ -295,6 +296,7 @@ acts! {
     1401 NOTICE_END NoticeEnd(NoticeEnd),
     1402 LIST_SWEEP ListSweep(ListSweep),
     1403 LIST_PRUNE ListPrune(ListPrune),
+    1404 LIST_NAME ListName(ListName),
     32768 CONTRACT_PUBLISH ContractPublish(ContractPublish),
     32769 CONTRACT_CREATE ContractCreate(ContractCreate),
     32770 CONTRACT_FOLLOW ContractFollow(ContractFollow),

@@ -65,7 +65,9 @@ pub(super) fn update(
     if status == SafetyStatus::Active && before.as_ref().is_some_and(|it| it.status != status) {
         Supporters::default().save(context, key)?;
     }
-    let continued = before.as_ref().filter(|it| (it.status, status) != (SafetyStatus::Lifted, SafetyStatus::Active));
+    let continued = before.as_ref().filter(|it| {
+        !matches!((it.status, status), (SafetyStatus::Lifted | SafetyStatus::Exempt, SafetyStatus::Active))
+    });
     let NoticeDetails { severity, causes } = details.with(continued.map(NoticeDetails::of).unwrap_or_default());
     let (expiry, is_released) = expiry(context, key)?;
     let is_reliable = is_released && causes >> RecallReason::Falsified as u8 & 1 == 0;

@@ -56,7 +56,11 @@ pub(super) fn order(
     if let Some(key) = measure_of(before).filter(|_| before != after).map(key) {
         // An issuer that releases its own quarantine does not end another member's order.
         if context.is_regulator() || Supporters::load(context, &key)?.0.is_empty() {
-            entries::update(context, &key, SafetyStatus::Lifted, NoticeDetails::default())?;
+            let is_recall = |measure| measure <= SafetyMeasure::Withdrawal;
+            let is_cleared = is_recall(key.measure) && !measure_of(after).is_some_and(is_recall);
+            let is_exempt = is_cleared && context.is_regulator() && scope != SafetyScope::All;
+            let status = if is_exempt { SafetyStatus::Exempt } else { SafetyStatus::Lifted };
+            entries::update(context, &key, status, NoticeDetails::default())?;
         }
     }
     measure_of(after).map_or(Ok(()), |measure| entries::update(context, &key(measure), SafetyStatus::Active, details))

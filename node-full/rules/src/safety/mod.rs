@@ -4,12 +4,16 @@
 
 mod entries;
 mod mirror;
+pub(crate) mod names;
 pub(crate) mod notices;
+mod quota;
 mod supporters;
 pub(crate) mod upkeep;
 
 pub use entries::NoticeDetails;
 pub(crate) use mirror::mirror;
+pub use names::name_leaf;
+pub use quota::ReportQuota;
 pub use supporters::Supporters;
 pub use upkeep::{SweepStep, owner_prefix};
 

@@ -1,7 +1,7 @@
 //! Events that put a letter's lines into the list, and end them. They change no lot and no product.
 
 use super::{
-    Supporters,
+    ReportQuota, Supporters,
     entries::{self, NoticeDetails},
     mirror::is_on_ledger,
 };
@@ -58,7 +58,7 @@ fn support(
         before.as_ref().is_some_and(|it| it.status == SafetyStatus::Dismissed && !details.has_new_cause(it));
     let is_new = !is_dismissed && before.is_none_or(|it| it.status != SafetyStatus::Active);
     if is_new && key.is_report {
-        use_quota(context)?;
+        ReportQuota::count_report(context)?;
     }
     entries::update(context, key, if is_dismissed { SafetyStatus::Dismissed } else { SafetyStatus::Active }, details)?;
     let mut supporters = Supporters::load(context, key)?;
@@ -101,19 +101,3 @@ fn require_authority(context: &mut ExecutionContext<'_, '_>, key: &SafetyKey) ->
     let issuer = context.product_issuer(&key.product)?;
     context.require_issuer(issuer.as_slice())
 }
-
-/// Counts a new report. The leaf is salt 32 ‖ first day of the period u32 ‖ count u32.
-fn use_quota(context: &mut ExecutionContext<'_, '_>) -> Result<(), ExecutionError> {
-    let path = context.paths.safety_quota(context.sender());
-    let stored = context.rule_data_at(&path)?.unwrap_or_default();
-    let stored = stored.as_chunks().0.last_chunk::<2>().map(|numbers| numbers.map(u32::from_be_bytes));
-    let today = context.today.0;
-    let [first_day, count] = stored.filter(|[day, _]| today < day.saturating_add(QUOTA_DAYS)).unwrap_or([today, 0]);
-    require(count < MAX_NEW_REPORTS, Rule::SafetyQuota)?;
-    let bytes = [&context.salt().0[..], &first_day.to_be_bytes(), &(count + 1).to_be_bytes()].concat();
-    context.put(path, Leaf::RuleData(bytes));
-    Ok(())
-}
-
-const MAX_NEW_REPORTS: u32 = 2_000;
-const QUOTA_DAYS: u32 = 30;

@@ -19,6 +19,11 @@ impl Supporters {
         rest.is_empty().then(|| Self(members.iter().map(|bytes| MemberId(u32::from_be_bytes(*bytes))).collect()))
     }
 
+    /// Returns the listed members.
+    pub fn members(&self) -> &[MemberId] {
+        &self.0
+    }
+
     /// Returns true if `member` is listed.
     pub fn contains(&self, member: MemberId) -> bool {
         self.0.contains(&member)

@@ -96,6 +96,11 @@ pub(crate) fn prune(context: &mut ExecutionContext<'_, '_>, fields: &ListPrune) 
         require(entries::find(context, key)?.is_some_and(|it| it.has_expired(context.today)), Rule::SafetyUpkeep)?;
         entries::write(context, context.paths.safety_entry(key), None)?;
         Supporters::default().save(context, key)?;
+        // Nodes name the product again if it has other entries.
+        let names = context.paths.safety_name(&key.product);
+        if context.leaves.leaf(&names)?.is_some() {
+            entries::write(context, names, None)?;
+        }
     }
     Ok(())
 }

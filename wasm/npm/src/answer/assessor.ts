@@ -1,6 +1,7 @@
 import * as argument from "../arguments.js";
 import { attempt, problem, VerifyError } from "../error.js";
 import type { Catalogue } from "../explain.js";
+import { abortable } from "../flow/abortable.js";
 import type { Answer } from "../flow/answer.js";
 import { environmentOf } from "../flow/environment.js";
 import { baseUrl } from "../flow/transport.js";
@@ -17,6 +18,8 @@ import type {
   ChoiceKind,
   GivenReplies,
   Overview,
+  RecallQuery,
+  RecallSearch,
   Rechecked,
   RequestOptions,
   SavedVerdict,
@@ -81,7 +84,10 @@ export class Assessor {
     return { ...this.#assessMany(checked, reports), contents };
   }
 
-  /** Checks saved medicines for recalls without naming a pack to a node. Store the new answers in place of the old. */
+  /**
+   * Checks saved medicines for recalls without naming a pack to a node. Store the new answers in place of the old.
+   * Even without any, it updates the device's list of all recalls, so that later checks warn offline.
+   */
   async recheck(saved: readonly Stored[], options: RequestOptions = {}): Promise<Rechecked> {
     argument.options(options, "signal mode");
     const items = argument.list(saved).map(({ scan, facts, knownTo }) => {
@@ -92,6 +98,22 @@ export class Assessor {
     const { reports } = await runCheck(this.#sessions, items, { ...options, mode: options.mode ?? "anonymous" });
     const checked = reports.map(({ facts }, index) => ({ facts, replies: replies[index] }));
     return { ...this.#assessMany(checked, reports), changes: reports.map(({ change }) => change) };
+  }
+
+  /** Updates the device's list of all recalls, unless the mode is `offline`, and searches it. No node learns the query. */
+  async searchRecalls(query: RecallQuery = {}, options: RequestOptions = {}): Promise<RecallSearch> {
+    argument.options(query, "name batch limit");
+    argument.options(options, "signal mode");
+    return this.#sessions.run(async (session) => {
+      if (options.mode !== "offline") await runCheck(session, [], { ...options, mode: "anonymous" });
+      const { client } = await abortable(session.client, options.signal);
+      return attempt(() => wasm.searchRecalls(client.inner, query, this.#locale, this.#nowMs()));
+    });
+  }
+
+  /** Decides an answer whose code names no batch for the printed one, without any request. Throws `argument.batch` for other text. */
+  assessBatch(stored: Stored, batch: string): Assessment {
+    return attempt(() => wasm.assessBatch({ ...stored, batch }, this.#locale, this.#nowMs()));
   }
 
   /** Decides a stored answer again at the current time, without any request. An expired green turns grey. */

@@ -29,7 +29,7 @@ export class Sessions {
 /** A client that stays restored, under the storage's lock, until its last user is done. */
 export class SharedSession {
   readonly client: Promise<OpenClient>;
-  readonly #environment: Environment;
+  readonly environment: Environment;
   readonly #end = new AbortController();
   #users = 0;
   #openUntilMs = Infinity;
@@ -37,7 +37,7 @@ export class SharedSession {
   #headerUntilMs = Infinity;
 
   constructor(environment: Environment) {
-    this.#environment = environment;
+    this.environment = environment;
     const ended = new Promise((resolve) => {
       this.#end.signal.addEventListener("abort", resolve);
     });
@@ -78,7 +78,7 @@ export class SharedSession {
   async #requestHeader(): Promise<HeaderCheck> {
     const inquiry = Inquiry.header();
     try {
-      await exchange(this.#environment, await this.client, inquiry, { signal: this.#end.signal });
+      await exchange(this.environment, await this.client, inquiry, { signal: this.#end.signal });
       return attempt(() => ({ attempts: inquiry.details().attempts, historyShown: inquiry.finding().history_shown }));
     } finally {
       this.#headerUntilMs = performance.now() + HEADER_REUSE_MS;

@@ -21,6 +21,7 @@ export type {
   ChoiceKind,
   HospitalRecord,
   ItemKind,
+  ListedMedicine,
   Medicine,
   NextStep,
   OpenQuestion,
@@ -29,6 +30,7 @@ export type {
   QuestionKind,
   Recall,
   RecallKind,
+  RecallSearch,
   Replies,
   ScannedItem,
   Timestamp,
@@ -78,6 +80,16 @@ export interface CheckOptions extends GivenReplies, RequestOptions {
   savedProof?: Uint8Array | null | undefined;
   /** Receives the answer early, if the medicine's name or a recall's details still need requests. */
   onVerdict?: ((answer: Assessment) => void) | undefined;
+}
+
+/** A search for recalls. Without a name and a batch, it lists all. */
+export interface RecallQuery {
+  /** The medicine's name, manufacturer or code, or a part of it. */
+  name?: string | undefined;
+  /** The batch number, as printed. */
+  batch?: string | undefined;
+  /** The maximum number of medicines to return. The default is 50. */
+  limit?: number | undefined;
 }
 
 /** The part of an answer that an application stores. A whole `Assessment` will do. */
