@@ -275,6 +275,8 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     prepare("/v1/stock/holds", hold.clone()).await;
     let held = server.call("GET", "/v1/stock/quarantine", Some(token), "").await.json();
     prepare("/v1/recalls/notices", json!({ "product": product, "lot": "H1", "issuer": "Example Pharma" })).await;
+    prepare("/v1/recalls/notices", json!({ "product": product, "lot": "UNSEEN", "issuer": "Example Pharma" })).await;
+    let listed = server.call("GET", "/v1/recalls/listed", Some(token), "").await.json();
     server.product(&own, false).await;
     let traced = "87654320000000000017";
     let line = json!({ "code": traced, "lot": "T1", "expiry": calendar::expiry_date(), "medicine": { "name_en": "Traced", "pack_size": "10" } });
@@ -298,6 +300,7 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
         json_request("/v1/recalls/synonyms", "", json!({ "name": "NS", "generic_name": "Saline", "confirmed": true })),
         json_request("/v1/lots/distinct", "", batch.clone()),
         json_request("/v1/recalls/reports/dismiss", "", batch),
+        json_request("/v1/recalls/listed/end", "", json!({ "id": listed["notices"][0]["id"] })),
         json_request("/v1/medicines/consent", "", json!({ "product": own, "member": ME.0 })),
         json_request("/v1/medicines/give-up", "", json!({ "product": own })),
     ]
@@ -559,7 +562,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             )
             || matches!(call.route, "/v1/contract-proposals/{number}/decline" | "/v1/contract-code")
             || matches!(call.route, "/v1/accounts/{name}/unlink" | "/v1/api-keys/{name}/revoke")
-            || matches!(call.route, "/v1/alerts" | "/v1/recalls/notices" | "/v1/recalls/notices/{id}/lift")
+            || matches!(call.route, "/v1/alerts" | "/v1/recalls/letters" | "/v1/recalls/letters/{id}/close")
             || matches!(
                 call.route,
                 "/v1/stocktakes" | "/v1/stocktakes/{number}/count" | "/v1/stocktakes/{number}/cancel"
@@ -567,9 +570,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
             || matches!(call.route, "/v1/medicines/link" | "/v1/lots/distinct" | "/v1/dispensings/return")
             || matches!(call.route, "/v1/settings" | "/v1/stock/prices" | "/v1/stock/costs" | "/v1/stock/controlled")
-            || ["/v1/prescription", "/v1/recalls/letters", "/v1/recalls/synonyms"]
-                .iter()
-                .any(|start| call.route.starts_with(start))
+            || ["/v1/prescription", "/v1/recalls/synonyms"].iter().any(|start| call.route.starts_with(start))
             || call.route.starts_with("/v1/stock/holds")
             || call.route.starts_with("/v1/import/mappings")
             || call.route.starts_with("/epcis/queries");

@@ -20,7 +20,7 @@ use medproof_ledger::{
     node::{self, Node},
 };
 use medproof_rules::{
-    DEFAULT_RULES_VERSION, RULES_VERSION,
+    RULES_VERSION,
     body::{Act, AuditLogCommitment, EventBody, RulesVersion, TradeId, TradeStep},
 };
 use medproof_server::{events::service::in_flight::InFlightEvents, members::service::approval::ApprovalRequest};
@@ -149,7 +149,7 @@ async fn only_approved_newer_rules_require_an_upgrade() {
         ledger.check(&block, BlockOrigin::Synced).await.map_err(|error| error.to_string())
     };
     assert_eq!(check_block(RULES_VERSION + 1, false).await, Ok(BlockValidity::Invalid));
-    assert_eq!(check_block(DEFAULT_RULES_VERSION, true).await, Ok(BlockValidity::Invalid));
+    assert_eq!(check_block(RULES_VERSION, true).await, Ok(BlockValidity::Invalid));
     assert!(check_block(RULES_VERSION + 1, true).await.unwrap_err().starts_with("node.rules-newer"));
 }
 

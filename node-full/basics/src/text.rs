@@ -49,6 +49,7 @@ pub fn check_act(act: &Act) -> Result {
         Act::ProductRegister(act) => unsafe_in_product(&act.info),
         Act::ProductChange(act) => unsafe_in_product(&act.info),
         Act::ProductRecord(act) | Act::ProductTakeOver(act) => unsafe_in_product(&act.info),
+        Act::ListName(act) => unsafe_in_product(&act.info),
         Act::ProductDispute(act) => act.info.as_ref().and_then(unsafe_in_product),
         Act::MemberAdmit(act) => unsafe_in_member(&act.info),
         Act::MemberChange(act) => unsafe_in_member(&act.info),

@@ -21,7 +21,7 @@ use medproof_core::{
     state::InMemoryTree,
     validators::{Validator, ValidatorSet},
 };
-use medproof_rules::{DEFAULT_RULES_VERSION, RULES_VERSION};
+use medproof_rules::RULES_VERSION;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
@@ -139,7 +139,7 @@ impl GenesisFile {
             heartbeat_ms: default_heartbeat(),
             undo_days: default_undo_days(),
             trusting_period_days: default_trusting_days(),
-            rules_version: DEFAULT_RULES_VERSION,
+            rules_version: RULES_VERSION,
             validators: Vec::new(),
             members: Vec::new(),
         }
@@ -265,7 +265,7 @@ mod tests {
         assert_eq!(genesis.members[0].roles, 0b1_1111);
         assert_eq!(genesis.members[0].info_hash, file.members[0].info().hash());
         // A file without `rules_version` must still produce the same chain.
-        let older = text.replace(&format!("rules_version = {DEFAULT_RULES_VERSION}\n"), "");
+        let older = text.replace(&format!("rules_version = {RULES_VERSION}\n"), "");
         assert_eq!(toml::from_str::<GenesisFile>(&older).expect("read").genesis().expect("a genesis").rules_version, 0);
         let anchor = first_anchor(&genesis).expect("an anchor");
         assert_eq!(*anchor.chain_id(), genesis.chain_id());

@@ -54,6 +54,13 @@ pub(crate) enum RecallCommand {
     Reports,
     /// Dismiss hospitals' reports of a recall (regulator).
     Dismiss(BatchTargetArgs),
+    /// List the ranges, unknown batches and holds in the public safety list.
+    Listed,
+    /// Dismiss or lift a notice in the safety list (regulator).
+    End {
+        /// Its ID in `medproof recall listed`.
+        id: String,
+    },
     /// Declare that your batch is not the restricted one with a similar number.
     Distinct(BatchTargetArgs),
     /// Order a recall, withdrawal or hold, and see who is affected.
@@ -139,6 +146,12 @@ impl RecallCommand {
                 recall_progress::record_call(context, &node, &target, &patient, !no_answer)
             }
             Self::Reports => recall_progress::reports(context, &node),
+            Self::Listed => recall_progress::listed(context, &node),
+            Self::End { id } => {
+                let receipt =
+                    NodeClient::as_regulator(context)?.post("/v1/recalls/listed/end", &[], &json!({ "id": id }))?;
+                context.output.recorded("done.recall-end", &[], receipt)
+            }
             Self::Dismiss(BatchTargetArgs { product, lot }) => {
                 let label = DisplayNameResolver::new(context).lot(&product, Some(&lot));
                 let receipt = NodeClient::as_regulator(context)?.post(

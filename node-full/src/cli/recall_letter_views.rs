@@ -50,7 +50,9 @@ pub(super) fn details(output: &Printer, found: Value) -> Result<CommandOutput> {
         lines.extend((letter.kind != LetterKind::Notice).then(|| output.phrase("letter.order-lifted", &[])));
         return Ok(CommandOutput::lines(lines, found));
     }
-    lines.extend([word(output, publication), String::new()]);
+    let origin =
+        if letter.is_received { output.phrase("invalid.letter-received", &[]) } else { word(output, publication) };
+    lines.extend([origin, String::new()]);
     for (number, (stated, matches)) in (1..).zip(letter.lines.iter().zip(&matches)) {
         lines.extend(line(output, number, stated, matches).into_iter().chain([String::new()]));
     }

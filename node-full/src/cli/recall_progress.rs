@@ -1,4 +1,4 @@
-//! `medproof recall progress`, `medproof recall reports` and `medproof recall reached`.
+//! `medproof recall progress`, `reports`, `listed` and `reached`.
 
 use super::{
     CommandContext,
@@ -10,6 +10,7 @@ use super::{
     table::{local_time_ms, table},
 };
 use medproof_pharmacy::workflows::recalls::types::{
+    entries::{ListedNotice, ListedNotices},
     progress::Collection,
     reports::{ReportedRecall, ReportedRecalls},
 };
@@ -70,6 +71,28 @@ pub(super) fn reports(context: &CommandContext, node: &NodeClient) -> Result<Com
     };
     let rows = typed::<ReportedRecalls>(&view)?.reports.into_iter().map(row);
     Ok(CommandOutput::lines(table(&context.output, "columns.recall-reports", rows), view))
+}
+
+/// Lists the notices that only the safety list has.
+pub(super) fn listed(context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+    let view = node.get("/v1/recalls/listed", &[])?;
+    let labels = DisplayNameResolver::new(context);
+    let output = &context.output;
+    let row = |notice: ListedNotice| {
+        let measure = output
+            .phrase(&format!("listed-measure.{}", serde_json::json!(notice.measure).as_str().unwrap_or_default()), &[]);
+        [
+            notice.id,
+            local_time_ms(notice.time_ms),
+            stock_views::name(output, notice.names),
+            notice.product,
+            if notice.is_report { output.phrase("listed-measure.reported", &[("measure", &measure)]) } else { measure },
+            Vec::from_iter(notice.members.iter().map(|member| labels.member(*member))).join(", "),
+            Vec::from_iter(notice.rules.iter().map(ToString::to_string)).join(", "),
+        ]
+    };
+    let rows = typed::<ListedNotices>(&view)?.notices.into_iter().map(row);
+    Ok(CommandOutput::lines(table(output, "columns.recall-listed", rows), view))
 }
 
 /// Records a call to a patient as a FHIR `Communication`, and prints the progress.

@@ -374,6 +374,22 @@ async fn goods_in_the_counter_and_a_task_ask_about_a_brand_that_arrives_after_a_
     }
     assert!(counter_warns(&staff, scan(1, "COUNTED")).await);
     assert_eq!(names_to_identify(&staff).await, ["拜新同", "立普妥"]);
+    staff.post("/v1/wards", json!({ "name": "East" })).await;
+    staff.receive(json!([scan(2, "S2"), scan(2, "S3")])).await;
+    let to_ward = |lot| json!({ "to": "East", "lines": [{ "product": gtin(1), "lot": lot, "quantity": 1 }] });
+    for (path, body, is_warned) in [
+        ("/v1/stock/move", to_ward("A1"), true),
+        ("/v1/stock/move", to_ward("B1"), false),
+        ("/v1/packs/ward-issue?site=77", json!([scan(2, "S2")["code"]]), true),
+        ("/v1/packs/dispense", json!([scan(2, "S3")["code"]]), true),
+    ] {
+        let moved = staff.send(path, &body).await;
+        assert!(
+            moved.status.is_success() && warnings(&moved).contains(UNIDENTIFIED) == is_warned,
+            "{path} {}",
+            moved.text()
+        );
+    }
 
     staff.post(SYNONYMS, json!({ "name": "拜新同", "generic_name": "硝苯地平" })).await;
     assert!(!counter_warns(&staff, scan(2, "S1")).await);
@@ -469,4 +485,19 @@ async fn a_regulators_recall_asks_about_a_brand_without_a_maker() {
     staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": gtin(2), "is_same": true })).await;
     assert_eq!(staff.try_batch(&gtin(2), "A1").await, "rules.state.recalled-product");
     assert_eq!(staff.get(&list).await["totals"]["patients"], 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_record_with_a_contracted_or_mistyped_name_reopens_its_letter() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    for (medicine, name) in [("厄贝沙坦氢氯噻嗪片", "厄贝氢氯噻嗪片"), ("硝苯地平片", "消苯地平片")]
+    {
+        let path = staff.letter(json!({ "medicine": medicine, "text": "260301~260320" })).await;
+        staff.post(&format!("{path}/close"), json!({ "reason": "No stock" })).await;
+        for (lot, status) in [("260321", "closed"), ("260310", "open")] {
+            staff.report(&staff.patient().await, json!({ "text": name }), lot).await;
+            assert_eq!(staff.get(&path).await["letter"]["status"], status, "{name} {lot}");
+        }
+    }
 }

@@ -8,6 +8,12 @@ use crate::{
     supply_chain::eventually,
     test_node::{GTIN, TestResponse},
 };
+use medproof_core::{
+    identity::{Day, Lot, MemberId, ProductCode},
+    leaf::State,
+};
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
+use medproof_rules::body::{Act, LotRelease};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, fs, sync::Arc};
@@ -97,7 +103,7 @@ async fn a_letter_asks_grows_and_closes_without_releasing_anything() {
     assert_eq!(preview["lines"][0]["matches"]["batches"][0]["on_hand"]["value"], 49);
     assert_eq!(preview["patients"]["patients"], 1);
     let path = staff.letter(line).await;
-    assert_eq!(staff.get(&path).await["publication"], "partly-published");
+    assert_eq!(staff.get(&path).await["publication"], "published");
     assert_eq!(staff.post(&format!("{path}/close"), json!({ "reason": "Collected" })).await["status"], "closed");
     assert_eq!(staff.try_batch(&gtin(1), "7310402").await, RECALLED);
 
@@ -171,10 +177,18 @@ async fn an_order_reaches_later_batches_and_respects_a_lifting() {
     assert_eq!(maker.refusal(LETTERS, letter(json!([line]))).await, "rules.issuer.other");
     let path = regulator.letter(line).await;
     assert_eq!(state("5201").await, "recalled");
-    assert_eq!(regulator.get(&path).await["publication"], "partly-published");
+    assert_eq!(regulator.get(&path).await["publication"], "published");
     regulator.post("/v1/recalls", json!({ "measure": "lift", "product": gtin(1), "lot": "5201" })).await;
-    staff.send("/v1/goods-in", &json!({ "lines": [counted(1, "5202", &tablets("Examplol"))] })).await;
-    eventually(async || state("5202").await == "recalled").await;
+    let delivery = json!({ "lines": [counted(1, "5202", &tablets("Examplol"))] });
+    assert!(staff.refusal("/v1/goods-in", delivery).await.contains("recalled"));
+    // A node that lags behind can still record the batch.
+    let product = ProductCode::from_gtin14(&gtin(1)).unwrap();
+    let batch = LotRelease { product, lot: Lot::new("5202").unwrap(), expiry: Day(node.node.today().0 + 300) };
+    node.node.submit_act(MemberId(HOSPITAL), Role::Hospital, Act::LotRecord(batch.clone())).await.unwrap();
+    assert_eq!(state("5202").await, "recalled");
+    // Released verifiers see only the batch's own leaf.
+    let leaf = || LedgerIndex::new(&node.node.view()).lot(&batch.product, &batch.lot).unwrap().unwrap();
+    eventually(async || leaf().state == State::Recalled.into()).await;
     assert_eq!(state("5201").await, "quarantined");
     regulator.post(&format!("{path}/lift"), json!({ "reason": "Cleared" })).await;
     assert_eq!(state("5202").await, "quarantined");

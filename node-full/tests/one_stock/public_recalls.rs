@@ -92,7 +92,7 @@ async fn an_order_for_serials_reaches_the_packs_of_other_members() {
             let letter = sender.post(LETTERS, json!({ "cause": RecallReason::Falsified as u8, "lines": [line] })).await;
             paths.push(format!("{LETTERS}/{}", letter["id"].as_str().unwrap()));
         }
-        assert_eq!(sender.get(&paths[0]).await["publication"], "partly-published");
+        assert_eq!(sender.get(&paths[0]).await["publication"], "published");
         staff.post("/v1/packs/dispense", json!([stock.packs[2]])).await;
         let is_alerted =
             async || staff.alerts("node.suspect.pack").await.iter().any(|it| it.to_string().contains(&stock.product));

@@ -1,11 +1,12 @@
 //! Tests that letters reach the safety list, as a client verifies it.
 
 use super::{
-    PurposeOfUse, Staff, StaffRole, gtin,
+    HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, PurposeOfUse, REGULATOR, Staff, StaffRole, batch_code, gtin,
+    guarantees::{Arrival, arrive},
     letters::{LETTERS, counted},
     pack_code,
     public_recalls::check,
-    tablets,
+    region, tablets,
 };
 use crate::{
     supply_chain::eventually,
@@ -67,6 +68,7 @@ async fn letters_cover_unknown_batches_until_the_last_is_lifted() {
     assert_eq!(notices(&node, 2, "x7").await, [(false, 3)]);
     assert_eq!(notices(&node, 1, "k15").await, [(true, 2)]);
     assert_eq!(notices(&node, 1, "K21").await, []);
+    assert_eq!(check(&node, &format!("]d201{}10X7", gtin(2))).await.item.unwrap().expiry_date, None);
 
     let reason = json!({ "reason": "Withdrawn" });
     staff.post(&format!("{first}/lift"), reason.clone()).await;
@@ -79,7 +81,7 @@ async fn letters_cover_unknown_batches_until_the_last_is_lifted() {
 
     let list = download(&node, "all").await;
     let entries = || SafetySlice::all().flat_map(|slice| list.entries(slice));
-    assert_eq!(entries().filter(|it| it.status == SafetyStatus::Lifted).count(), 4);
+    assert_eq!(entries().filter(|it| it.status != SafetyStatus::Active).count(), 4);
     let active = entries().filter(|it| it.status == SafetyStatus::Active).map(|it| it.key.measure);
     assert_eq!(Vec::from_iter(active), [SafetyMeasure::Quarantine], "a lifted lot waits for its release");
     assert_eq!(download(&node, "").await.directory(), list.directory());
@@ -127,9 +129,6 @@ async fn a_makers_similar_batch_warns_only_if_the_recalled_number_is_not_its_own
     as_regulator(&node, LETTERS, json!({ "kind": "recall", "lines": [{ "medicine": GTIN, "text": "AB12, CD34" }] }))
         .await;
     let tone = async |lot| check(&node, &format!("]d201{GTIN}10{lot}")).await.tone;
-    assert_eq!(tone("CD-34").await, Tone::Note);
-    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
-    eventually(async || download(&node, "all").await.directory().unwrap().leaves == 2).await;
     assert_eq!([tone("AB12").await, tone("AB-12").await, tone("CD-34").await], [Tone::Bad, Tone::Note, Tone::Warn]);
 }
 
@@ -160,7 +159,7 @@ async fn findings_about_a_whole_batch_reach_its_linked_code_and_local_ones_do_no
     }
 
     for step in ["unlock", "release-quarantine"] {
-        as_regulator(&node, "/v1/recalls?as=regulator", measure(step)).await;
+        as_regulator(&node, "/v1/recalls", measure(step)).await;
     }
     for hold in staff.get("/v1/stock/quarantine").await["holds"].as_array().unwrap() {
         let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());
@@ -205,4 +204,106 @@ async fn an_order_that_only_the_list_has_blocks_stock_and_a_report_does_not() {
         let lines = json!([{ "code": pack_code(&gtin(1), lot, serial) }]);
         assert_eq!(staff.refusal("/v1/goods-in", json!({ "lines": lines })).await, expected);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_finds_another_members_patient_of_a_product_that_nobody_has_registered() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let [staff, other, regulator] = [HOSPITAL, OTHER_HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    for lot in ["K15", "K21"] {
+        staff.report(&staff.patient().await, json!({ "text": "缬沙坦胶囊" }), lot).await;
+    }
+    let order = regulator.letter(json!({ "medicine": "缬沙坦胶囊", "number": gtin(1), "text": "K10~K20" })).await;
+    assert_eq!(regulator.get(&order).await["publication"], "published");
+    let newest = async |staff: Staff<'_>| staff.get(LETTERS).await["letters"][0].clone();
+    eventually(async || newest(staff).await["status"] == "open" && newest(other).await["status"] == "closed").await;
+    let path = format!("{LETTERS}/{}", newest(staff).await["id"].as_str().unwrap());
+    // The name follows the order. Until then, the letter asks about the record.
+    eventually(async || staff.get(&path).await["patients"]["patients"] == 1).await;
+    let answer = check(&node, &batch_code(&gtin(1), "K15")).await;
+    assert_eq!((answer.tone, answer.medicine.unwrap().name.as_str()), (Tone::Bad, "缬沙坦胶囊"));
+
+    let reason = json!({ "reason": "Withdrawn" });
+    staff.refusal(&format!("{path}/lift"), reason.clone()).await;
+    regulator.post(&format!("{order}/amend"), json!({ "severity": 1 })).await;
+    eventually(async || newest(staff).await["severity"] == 1).await;
+    regulator.post(&format!("{order}/lift"), reason).await;
+    eventually(async || newest(staff).await["status"] == "lifted").await;
+    assert_eq!(staff.get("/v1/recalls/listed").await["notices"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_regulator_takes_one_batch_out_of_a_range_and_raises_the_class_of_another() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let [staff, regulator] = [HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    staff.receive(json!(["K15", "K16", "X7"].map(|lot| counted(1, lot, &tablets("Examplol"))))).await;
+    let order = regulator.letter(json!({ "medicine": gtin(1), "text": "K10~K20, X7" })).await;
+    regulator.post(&format!("{order}/amend"), json!({ "severity": 1 })).await;
+    eventually(async || notices(&node, 1, "X7").await == [(false, 1)]).await;
+    eventually(async || staff.get(LETTERS).await["letters"][0]["status"] == "open").await;
+    for measure in ["lift", "release-quarantine"] {
+        regulator.post("/v1/recalls", json!({ "measure": measure, "product": gtin(1), "lot": "K15" })).await;
+    }
+    for (lot, tone, outcome) in [("K15", Tone::Note, "ok"), ("K16", Tone::Bad, "rules.state.recalled-lot")] {
+        assert_eq!(check(&node, &batch_code(&gtin(1), lot)).await.tone, tone);
+        assert_eq!(staff.try_batch(&gtin(1), lot).await, outcome);
+    }
+    assert_eq!([notices(&node, 1, "K15").await.len(), notices(&node, 1, "K17").await.len()], [0, 1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_regulator_sees_who_reported_a_range_and_dismisses_it() {
+    let node = region().await;
+    let [staff, other, regulator] = [HOSPITAL, OTHER_HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    let path = staff.letter(json!({ "medicine": gtin(1), "text": "K10~K20" })).await;
+    assert_eq!(other.get("/v1/recalls/listed").await["notices"][0]["members"], json!([]));
+    let notice = regulator.get("/v1/recalls/listed").await["notices"][0].clone();
+    assert_eq!([&notice["members"], &notice["is_undecided"]], [&json!([HOSPITAL]), &json!(true)]);
+    other.refusal("/v1/recalls/listed/end", json!({ "id": notice["id"] })).await;
+    assert_eq!(check(&node, &batch_code(&gtin(1), "K15")).await.tone, Tone::Warn);
+    regulator.post("/v1/recalls/listed/end", json!({ "id": notice["id"] })).await;
+    assert_eq!(check(&node, &batch_code(&gtin(1), "K15")).await.tone, Tone::Unknown);
+    assert_eq!(staff.get(&path).await["publication"], "dismissed");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_letter_above_the_quota_goes_out_in_part_and_alerts_the_regulator() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.letter(json!({ "medicine": gtin(2), "text": "A1" })).await;
+    let lots = Vec::from_iter((0..2_000).map(|number| format!("K{number}")));
+    let path = staff.letter(json!({ "medicine": gtin(1), "text": lots.join(", ") })).await;
+    eventually(async || Staff::of(&node, REGULATOR).alerts("rules.safety.quota").await.len() == 1).await;
+    assert_eq!(download(&node, "").await.directory().unwrap().leaves, 2_000);
+    assert_eq!(staff.get(&path).await["publication"], "partly-published");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn without_a_list_a_range_is_only_partly_published() {
+    let node = TestNode::with_rules_version(4).await;
+    let staff = Staff::of(&node, 1);
+    staff.receive(json!([counted(1, "K15", &tablets("Examplol"))])).await;
+    for (text, expected) in [("K10~K20", "partly-published"), ("K15", "published")] {
+        let line = json!({ "medicine": gtin(1), "text": text });
+        assert_eq!(staff.get(&staff.letter(line.clone()).await).await["publication"], expected);
+        let order = as_regulator(&node, LETTERS, json!({ "kind": "recall", "lines": [line] })).await;
+        assert_eq!(staff.get(&format!("{LETTERS}/{}", order["id"].as_str().unwrap())).await["publication"], expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_makers_range_outlasts_a_regulators_letter_and_asks_about_an_unknown_brand() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let [other, maker, regulator] = [OTHER_HOSPITAL, MANUFACTURER, REGULATOR].map(|member| Staff::of(&node, member));
+    arrive(&node, Arrival::Shipment, 1).await;
+    other.report(&other.patient().await, json!({ "text": "代文" }), "").await;
+    let first = regulator.letter(json!({ "medicine": gtin(1), "text": "AB12" })).await;
+    maker.letter(json!({ "medicine": gtin(1), "text": "AB10~AB20" })).await;
+    eventually(async || other.get(LETTERS).await["letters"][0]["status"] == "open").await;
+    regulator.post(&format!("{first}/lift"), json!({ "reason": "Cleared" })).await;
+    assert_eq!(check(&node, &batch_code(&gtin(1), "AB12")).await.code, "state.recalled-lot");
 }

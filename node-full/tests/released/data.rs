@@ -246,7 +246,7 @@ impl ReleaseFixture {
         node
     }
 
-    fn assert_verdicts(&self) {
+    pub(super) fn assert_verdicts(&self) {
         let expected = expected_verdicts(&self.release);
         let (scan, purpose, _) = expected.first().expect("a question");
         // Wait for a new block. Until the node produces one, its newest block and its trust anchor are as old as the

@@ -6,17 +6,20 @@ use super::{
     read,
 };
 use crate::testnet::wait_until;
+use medproof_basics::folder::DataFolder;
 use medproof_core::{
     anchor::Anchor,
     client::Client,
     coverage::ItemLabel,
     encoding::Message,
     identity::{Day, ProductCode},
-    leaf::SafetySlice,
+    leaf::{Leaf, SafetySlice},
 };
+use medproof_ledger::{index::LedgerIndex, node::store_key};
+use medproof_store::{Store, StoreOptions};
 use medproof_tests::{calendar, suites};
 use serde_json::{Value, json};
-use std::fs;
+use std::{fs, process::Command};
 
 /// A node that was killed, under rules version 3.
 const KILLED: &str = "../released-pharmacy/6fa3dd4";
@@ -111,12 +114,11 @@ fn the_continuous_backup_brings_the_patient_back() {
 }
 
 #[test]
-fn a_whole_product_notice_reaches_an_unknown_batch_after_a_kill_between_activation_and_sweep() {
+fn a_whole_product_notice_reaches_an_unknown_batch_after_a_kill_during_the_sweep() {
     let Some(release) = suites::find(WITH_PRESCRIPTIONS) else { return };
-    let fixture = ReleaseFixture::unpack(release);
-    let node = fixture.upgrade_and_run();
-    activate(&fixture, "5");
-    drop(node);
+    // On a stalled machine, the sweep can finish before the kill.
+    let mut attempts = (0..3).map(|_| ReleaseFixture::unpack(release.clone()));
+    let fixture = attempts.find(activate_and_kill).expect("a kill during the sweep");
     fs::remove_file(fixture.data().join("run.json")).unwrap();
     let node = fixture.run();
     let api = ApiClient::new(&fixture);
@@ -131,8 +133,27 @@ fn a_whole_product_notice_reaches_an_unknown_batch_after_a_kill_between_activati
         check("09504000059101", "UNSEEN") == Some((true, true))
     });
     assert_eq!(["m5", "M6"].map(|lot| check("09504000059118", lot)), [Some((true, true)), Some((false, true))]);
+    // Released verifiers read only single proofs, which must say what they said before.
+    fixture.assert_verdicts();
     node.stop();
     fixture.assert_fsck_clean();
+}
+
+/// Activates the safety list and kills the node. Returns true if the directory was still sweeping.
+fn activate_and_kill(fixture: &ReleaseFixture) -> bool {
+    let node = fixture.upgrade_and_run();
+    activate(fixture, "5");
+    drop(node);
+    // Read a copy, so that the node has to recover from the kill by itself.
+    let copy = fixture.file("killed");
+    assert!(Command::new("cp").arg("-R").arg(fixture.data()).arg(&copy).status().unwrap().success());
+    let key = store_key(&DataFolder::new(fixture.data())).unwrap();
+    let store = Store::open(&DataFolder::new(copy).store(), &key, &StoreOptions::default()).unwrap();
+    let view = store.view();
+    let index = LedgerIndex::new(&view);
+    let leaf = index.leaf(&index.paths().safety_directory()).unwrap();
+    let Some(Leaf::SafetyDirectory(directory)) = leaf else { panic!("the kill lost the activation") };
+    directory.sweep.is_some()
 }
 
 fn activate(fixture: &ReleaseFixture, version: &str) {

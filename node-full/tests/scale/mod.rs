@@ -11,6 +11,7 @@ mod object_client;
 mod postgres_reader;
 mod random;
 pub(crate) mod s3_model;
+mod safety_list;
 mod stock_journal;
 
 use crate::servers::{PASSWORD, postgres::PostgresServer, stdout_of};

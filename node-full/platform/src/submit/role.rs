@@ -43,6 +43,10 @@ pub fn requested_or_default_role(
 /// Not all staff of a regulator member are regulators. Actions reserved for the regulator also need the regulator staff
 /// role.
 pub fn default_role(node: &Node, caller: &Caller, kind: EventKind, capacity: Option<Capacity>) -> Result<Role> {
+    // A lifted recall leaves its batch in quarantine, and an outside batch has no issuer to release it.
+    if kind == medproof_rules::body::number::LOT_RELEASE_QUARANTINE && is_regulator(node, caller)? {
+        return Ok(Role::Regulator);
+    }
     let Some(kind) = kind::find(kind) else { return Err(NodeError::new(Rule::EventKind)) };
     let allows = |role: &Role| {
         let number = MemberRole(*role as u8);

@@ -6,11 +6,12 @@ use crate::http::{
     query::Query,
     request,
     request::{MemberContext, RequestContext},
-    response,
+    response, warnings,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_ledger::node::Node;
 use medproof_pharmacy::{
+    domain::restrictions::letters::handover,
     domain::stock::counted::{
         service,
         service::{Booking, overview, requests},
@@ -37,7 +38,12 @@ pub(crate) async fn receive(
 
 /// Books a move.
 pub(crate) async fn transfer(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    book(&app.node, &context, &bytes, requests::transfer)
+    let mut warning = None;
+    let response = book(&app.node, &context, &bytes, |node, booking, request| {
+        requests::transfer(node, booking, request)
+            .inspect(|entries| warning = handover::booking_warning(node, booking.member, entries))
+    })?;
+    Ok(warnings::attach(response, warning))
 }
 
 /// Books a write-off.

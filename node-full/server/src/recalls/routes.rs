@@ -14,6 +14,7 @@ use medproof_pharmacy::{
     },
     workflows::recalls::types::{
         NewRestriction, RecallImpact, RecordedRestriction, RestrictionList,
+        entries::{EndListedNotice, ListedNotices},
         letters::{LetterDetails, LetterList, LetterPreview, LetterTable},
         progress::RecallProgress,
         recipients::RecipientList,
@@ -124,6 +125,15 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Dismisses hospitals' reports of a recall")
         .allow(REGULATE)
         .body::<BatchReference>()
+        .returns::<LedgerReceipt>(),
+    Route::get("/v1/recalls/listed", |method| on(method, handlers::listed))
+        .summary("Lists the notices that only the safety list has")
+        .staff(ALL_STAFF)
+        .returns::<ListedNotices>(),
+    Route::post("/v1/recalls/listed/end", |method| on(method, handlers::end_listed))
+        .summary("Dismisses or lifts a notice in the safety list")
+        .allow(REGULATE)
+        .body::<EndListedNotice>()
         .returns::<LedgerReceipt>(),
     Route::post("/v1/lots/distinct", |method| on(method, handlers::declare_distinct))
         .summary("Declares that a batch is not the restricted one with a similar number")

@@ -16,6 +16,7 @@ use super::{
     notices,
     publication::{self, Batch},
     restricted::{self, RestrictedLots},
+    safety_list::lines,
     usability::{Restriction, Usability},
 };
 use crate::domain::medicines::service::links;
@@ -91,6 +92,9 @@ pub(crate) async fn enforce_letter(submitter: Submitter<'_>, member: MemberId, l
         let mut is_done = enforce_packs_and_orders(submitter, member, letter).await?;
         for (batch, details) in block_in_place(|| noticed(node, member, std::slice::from_ref(letter)))? {
             is_done &= enforce(submitter, &batch, details).await?;
+        }
+        if is_done {
+            lines::publish_letter(submitter, member, &letter.id).await;
         }
         Ok::<_, Problem>(is_done)
     })

@@ -7,6 +7,7 @@ use super::{
         types::{LetterKind, LetterLine, LetterStatus, RecallLetter},
     },
     matching::Matcher,
+    safety_list::lines,
     types::Publication,
     usability::{Restriction, Usability},
 };
@@ -125,10 +126,14 @@ pub(crate) fn covered(
     Ok(covered)
 }
 
-/// Returns the state on the ledger of the known batches in a hospital's letter.
+/// Returns the state of a hospital's letter in the safety list or, without one, that of its known batches.
 pub(crate) fn of_notice(node: &Node, member: MemberId, letter: &RecallLetter) -> Result<Publication> {
     if letter.status == LetterStatus::Lifted || letter.kind != LetterKind::Notice {
         return Ok(Publication::Unpublished);
+    }
+    if let Some(states) = lines::publication(node, member, letter)? {
+        let first = [Publication::Unpublished, Publication::Published].into_iter().find(|it| states.contains(it));
+        return Ok(first.or(states.first().copied()).unwrap_or_default());
     }
     let view = node.view();
     let index = LedgerIndex::new(&view);

@@ -218,7 +218,7 @@ impl<'a> Usability<'a> {
     pub(crate) fn in_safety_list(&self, goods: &Goods) -> Result<Vec<Restriction>> {
         let mut found = Vec::new();
         for product in &goods.products {
-            for (order, state) in orders::of_product(&self.index, product)? {
+            for (order, state) in orders::of_batch(&self.index, product, goods.label.lot.as_ref())? {
                 match &order.key.scope {
                     SafetyScope::Lot(lot) if self.index.lot(product, lot)?.is_some_and(|it| !is_active(it.state)) => {
                         continue;

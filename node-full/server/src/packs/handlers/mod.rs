@@ -27,6 +27,7 @@ use medproof_ledger::node::SubmitStatus;
 use medproof_pharmacy::{
     domain::{
         action::ActionParams,
+        restrictions::letters::handover,
         stock::counted::service as bulk,
         trade::{service::orders::movement, types::orders::OrderComparison},
     },
@@ -65,6 +66,9 @@ pub(crate) async fn act<P: OwnParams>(
         let warning =
             if kind == number::WARD_ISSUE { bulk::ward_warning(&app.node, member, params.site()?)? } else { None };
         let note = bulk::checked_text("note", params.note)?;
+        let is_handover =
+            matches!(kind, number::WARD_ISSUE | number::DISPENSE | number::DISPENSE_PARTLY | number::SHIP);
+        let scans: Vec<_> = items.iter().filter(|_| is_handover).map(|item| item.code().to_owned()).collect();
         let done = service::act(app.submitter(), request, items).await?;
         if let (Some(note), Some(SubmitStatus::Accepted(receipt))) = (note, &done.acted) {
             // If this fails, a retry with the same idempotency key finds the event and stores the note.
@@ -73,7 +77,10 @@ pub(crate) async fn act<P: OwnParams>(
         // The event is already recorded, so a failure to describe its order must not fail the request.
         let compare = || movement::comparison(&app.node, member, kind, &params, &done.left_out).ok().flatten();
         let order = if movement::is_compared(kind) { block_in_place(compare) } else { None };
-        return Ok(warnings::attach(build_response(&context, kind, done, order), warning));
+        let moved =
+            scans.iter().zip(&done.left_out).filter(|(_, refusal)| refusal.is_none()).map(|(scan, _)| scan.as_str());
+        let found = [warning, block_in_place(|| handover::scan_warning(&app.node, member, moved))];
+        return Ok(warnings::attach(build_response(&context, kind, done, order), found.into_iter().flatten()));
     }
     let default_undone = block_in_place(|| dispensing::default_kind(&app.node, request.call.caller, &items));
     let request = ActionRequest { params: params.with_default_undone(default_undone), ..request };

@@ -124,6 +124,22 @@ pub(crate) async fn dismiss(
     Ok(response::with_status(StatusCode::CREATED, &service::reports::dismiss(app.submitter(), &call, &batch).await?))
 }
 
+/// Lists the notices that only the safety list has.
+pub(crate) async fn listed(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(response::json(&block_in_place(|| service::entries::list(&app.node, context.caller()?))?))
+}
+
+/// Ends a notice in the safety list.
+pub(crate) async fn end_listed(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let notice = request::json(&context, &bytes)?;
+    let call = request::member_request(&context)?;
+    Ok(response::with_status(StatusCode::CREATED, &service::entries::end(app.submitter(), &call, &notice).await?))
+}
+
 /// Stores that a batch is not the restricted one with a similar number.
 pub(crate) async fn declare_distinct(
     State(app): State<SharedState>,

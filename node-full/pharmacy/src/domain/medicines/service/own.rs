@@ -194,8 +194,7 @@ pub(crate) fn pack_contents_of(
         .map_or(contents, |full| contents.with_size(full)))
 }
 
-/// The expiry date of a batch that a regulator recorded only to recall it: 2099-12-31.
-pub(crate) const UNKNOWN_EXPIRY: Day = Day(47_481);
+pub(crate) const UNKNOWN_EXPIRY: Day = Day::UNKNOWN_EXPIRY;
 
 /// A member and one of its batches.
 pub(crate) type BatchKey = (MemberId, ProductCode, Lot);

@@ -4,19 +4,24 @@
 
 pub(crate) mod brands;
 pub(crate) mod foreign;
+pub mod handover;
 pub(crate) mod medicines;
 pub(crate) mod orders;
 pub(crate) mod pack_orders;
 mod profile;
 mod profile_index;
 pub(crate) mod reading;
+pub(super) mod received;
 pub(crate) mod resemblance;
 pub(crate) mod rule;
 pub(crate) mod store;
 pub mod types;
 pub(crate) mod unidentified;
 
-use super::enforcement::{self, NoticeRelease};
+use super::{
+    enforcement::{self, NoticeRelease},
+    safety_list,
+};
 use medicines::MedicineFinder;
 use medproof_basics::{
     caller::{Caller, StaffRole},
@@ -80,6 +85,9 @@ pub async fn amend(
     let Submitter { node, .. } = submitter;
     let known = store::require(&node.view(), caller.member, id)?;
     require_permission(node, caller, &known)?;
+    if !new.lines.is_empty() || new.severity.is_some() {
+        require_own(&known)?;
+    }
     let mut lines = block_in_place(|| settled_lines(node, caller.member, &known, &new.lines, node.today()))?;
     let letter = update(node, caller.member, id, |tx, letter| {
         require_in_force(letter)?;
@@ -140,7 +148,10 @@ pub async fn lift(
     let guard = orders::mutex(node, caller.member).lock_owned().await;
     let letter = store::require(&node.view(), caller.member, id)?;
     require_permission(node, caller, &letter)?;
-    if letter.kind == LetterKind::Notice && !caller.staff.contains(&StaffRole::Qa) {
+    if received::is_still_ordered(&LedgerIndex::new(&node.view()), &letter)? {
+        require_own(&letter)?;
+    }
+    if (letter.kind == LetterKind::Notice || letter.is_received) && !caller.staff.contains(&StaffRole::Qa) {
         return Err(Problem::new(Code::AccessStaffRole));
     }
     orders::lift(submitter, caller.member, &letter).await?;
@@ -148,7 +159,11 @@ pub async fn lift(
     let letter = mark_lifted(node, caller.member, id, (&caller.subject, reason))?;
     drop(guard);
     enforcement::find_unidentified(node, caller.member, &letter)?;
-    Ok((letter, enforcement::attempt(enforcement::release(submitter, caller.member)).await))
+    let is_done = enforcement::attempt(enforcement::release(submitter, caller.member)).await;
+    if is_done {
+        safety_list::lines::publish_letter(submitter, caller.member, id).await;
+    }
+    Ok((letter, is_done))
 }
 
 /// Validates everything but the lines.
@@ -184,6 +199,7 @@ pub(crate) fn date_of(node: &Node, letter: &RecallLetter) -> Result<Day, Problem
 pub(crate) fn require_permission(node: &Node, caller: &Caller, letter: &RecallLetter) -> Result<(), Problem> {
     let needed = match letter.kind {
         LetterKind::Notice => ENTER_NOTICE,
+        _ if letter.is_received => ENTER_NOTICE,
         _ if letter.is_by_regulator => permission::REGULATE,
         _ => permission::for_event(number::LOT_RECALL).unwrap_or(permission::REGULATE),
     };
@@ -326,6 +342,10 @@ fn update(
         store::save(tx, member, &letter)?;
         Ok(letter)
     })
+}
+
+fn require_own(letter: &RecallLetter) -> Result<(), Problem> {
+    if letter.is_received { Err(invalid::parameter("id").because("invalid.letter-received")) } else { Ok(()) }
 }
 
 fn require_in_force(letter: &RecallLetter) -> Result<(), Problem> {

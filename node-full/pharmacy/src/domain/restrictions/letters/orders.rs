@@ -9,7 +9,7 @@ use super::{
 use crate::domain::{
     catalogue,
     medicines::service::{links, own},
-    restrictions::{matching::Matcher, restricted::is_recalled},
+    restrictions::{matching::Matcher, restricted::is_recalled, safety_list::orders::has_foreign_order},
 };
 use medproof_basics::{
     caller::{Caller, StaffRole},
@@ -47,7 +47,7 @@ pub(crate) fn require_authority(
     letter: &RecallLetter,
     line: &LetterLine,
 ) -> Result<(), Problem> {
-    if letter.kind == LetterKind::Notice || letter.is_by_regulator {
+    if letter.kind == LetterKind::Notice || letter.is_by_regulator || letter.is_received {
         return Ok(());
     }
     let mut is_own = !line.products.is_empty();
@@ -112,6 +112,9 @@ pub(super) async fn lift(submitter: Submitter<'_>, member: MemberId, letter: &Re
     }
     for target in &own - &shared {
         let time_ms = since(letter, &target)?;
+        if letter.is_by_regulator && has_foreign_order(&LedgerIndex::new(&node.view()), member, &target)? {
+            continue;
+        }
         let (product, lot) = target;
         let order = notices::notice(&node.view(), product.clone(), lot.clone(), None)?;
         let is_ours = |head: &medproof_core::event::EventHeader| head.member == member && head.time.0 >= time_ms;
@@ -141,7 +144,7 @@ pub(crate) fn targets(node: &Node, member: MemberId, letter: &RecallLetter) -> e
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let mut targets = BTreeSet::new();
-    let is_ordering = letter.kind != LetterKind::Notice && letter.status != LetterStatus::Lifted;
+    let is_ordering = letter.is_ordering();
     let may_record = letter.is_by_regulator && node.supports(number::LOT_RECORD)?;
     for (line, code) in
         letter.lines.iter().filter(|_| is_ordering).flat_map(|line| line.codes().map(move |code| (line, code)))
@@ -270,6 +273,11 @@ pub(in crate::domain::restrictions) async fn send(
 }
 
 impl RecallLetter {
+    /// Returns true for the member's own order, while it is in force.
+    pub(super) fn is_ordering(&self) -> bool {
+        self.kind != LetterKind::Notice && self.status != LetterStatus::Lifted && !self.is_received
+    }
+
     pub(crate) fn class_and_cause(&self) -> (Severity, RecallReason) {
         let severity = Severity::from_number(self.severity).unwrap_or(Severity::NotStated);
         (severity, RecallReason::from_number(self.cause).unwrap_or(RecallReason::NotStated))

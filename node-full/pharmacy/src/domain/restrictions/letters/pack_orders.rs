@@ -6,7 +6,7 @@ use super::{
     medicines::MedicineFinder,
     orders::{is_issuer, mutex, send},
     store::{self, ORDERED, OrderKey},
-    types::{LetterKind, LetterStatus, RecallLetter},
+    types::RecallLetter,
 };
 use crate::domain::restrictions::holds::BATCH_SIZE;
 use medproof_basics::{
@@ -128,8 +128,7 @@ fn locked_only_for(node: &Node, member: MemberId, letter: &RecallLetter) -> erro
 }
 
 fn ordered_packs(finder: &MedicineFinder<'_>, letter: &RecallLetter) -> error::Result<BTreeSet<PackId>> {
-    let is_ordering = letter.kind != LetterKind::Notice && letter.status != LetterStatus::Lifted;
-    if is_ordering { finder.packs(letter) } else { Ok(BTreeSet::new()) }
+    if letter.is_ordering() { finder.packs(letter) } else { Ok(BTreeSet::new()) }
 }
 
 fn leaf(index: &LedgerIndex<'_>, pack: &PackId) -> error::Result<Option<Pack>> {

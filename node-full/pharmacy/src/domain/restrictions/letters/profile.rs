@@ -25,8 +25,8 @@ pub(crate) struct MedicineProfile {
     pub(crate) name: String,
     pub(crate) kinds: NameKinds,
     /// The key of each name's start.
-    names: BTreeSet<String>,
-    makers: BTreeSet<String>,
+    pub(super) names: BTreeSet<String>,
+    pub(super) makers: BTreeSet<String>,
     /// The keys of the makers or, without any, of the letter's issuer.
     maker_keys: BTreeSet<String>,
     strengths_ng: BTreeSet<u64>,

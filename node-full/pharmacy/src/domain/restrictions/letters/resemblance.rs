@@ -50,6 +50,12 @@ pub(crate) fn is_contraction(key: &str, name: &str) -> bool {
         .is_some_and(|short| short.chars().count() > 2 && !name.contains(short) && is_abbreviation(short, name))
 }
 
+/// Returns the hints by which a contracted or mistyped name finds its lines: its first and its second three bytes.
+pub(super) fn near_hints<'a>(keys: impl IntoIterator<Item = &'a String>) -> impl Iterator<Item = String> {
+    let names = keys.into_iter().filter_map(|key| key.strip_prefix(NAME));
+    names.flat_map(|name| [0, 3].map(|at| Some(format!("near {at} {}", name.get(at..at + 3)?)))).flatten()
+}
+
 /// Returns the part of a maker's name that survives shortening: six letters, or two Chinese characters after the place.
 pub(super) fn maker_key(name: &str) -> Option<String> {
     let name = name.to_lowercase();

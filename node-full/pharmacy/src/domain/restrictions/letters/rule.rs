@@ -5,6 +5,8 @@ use medproof_basics::{clock::format_day, identifiers::parse_product};
 use medproof_core::{
     coverage::{Coverage, ItemLabel, LotKey, LotRange, RecallScope},
     identity::{Day, Lot, ProductCode, Serial},
+    info::ProductInfo,
+    leaf::SafetyScope,
 };
 use medproof_platform::api::names;
 use std::{collections::BTreeSet, fmt};
@@ -34,6 +36,18 @@ impl LetterLine {
             _ => None,
         });
         self.profile.as_ref().map(|profile| profile.line_hints(ends)).unwrap_or_default()
+    }
+
+    /// Returns the medicine's name and maker, cut to the ledger's limit.
+    pub(crate) fn stated_names(&self) -> Option<ProductInfo> {
+        let cut = |text: &String| {
+            text.char_indices().take_while(|(at, it)| at + it.len_utf8() <= MAX_NAME_BYTES).map(|it| it.1).collect()
+        };
+        let profile = self.profile.as_ref()?;
+        let mut info =
+            ProductInfo { holder: profile.makers.first().map(cut).unwrap_or_default(), ..ProductInfo::default() };
+        *if profile.name.is_ascii() { &mut info.name_en } else { &mut info.name_zh } = cut(&profile.name);
+        Some(info)
     }
 
     pub(crate) fn codes(&self) -> impl Iterator<Item = ProductCode> {
@@ -82,6 +96,13 @@ impl From<&RecallScope> for LineRule {
     }
 }
 
+/// Converts the scope of an entry. A range that cannot be ordered covers everything.
+impl From<&SafetyScope> for LineRule {
+    fn from(scope: &SafetyScope) -> Self {
+        scope.to_recall_scope().as_ref().map_or(Self::All, Self::from)
+    }
+}
+
 /// Writes a rule without words or spaces. Decisions and calls to patients store this form.
 impl fmt::Display for LineRule {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -105,5 +126,6 @@ pub(crate) fn may_cover(scopes: &[RecallScope], lot: &str) -> bool {
     scopes.iter().any(|scope| scope.coverage(&label) != Coverage::NotCovered)
 }
 
+const MAX_NAME_BYTES: usize = 200;
 const FIRST_DAY: Day = Day(0);
 const LAST_DAY: Day = Day(u32::MAX);

@@ -1,6 +1,9 @@
 //! Stores letters, and indexes the lines in force by medicine, so that checking goods reads no other lines.
 
-use super::types::{LetterKind, LetterLine, LetterStatus, RecallLetter};
+use super::{
+    resemblance::near_hints,
+    types::{LetterKind, LetterLine, LetterStatus, RecallLetter},
+};
 use medproof_basics::{
     code::Code,
     db::{Json, Readable, Table, Terminated, Transaction},
@@ -39,7 +42,7 @@ pub(in crate::domain::restrictions) fn save(tx: &Transaction<'_>, member: Member
             let key = (member, Terminated(name.clone()), Terminated(letter.id.clone()), number);
             LINES.set(tx, &key, is_in_force.then_some(&entry))?;
         }
-        for hint in line.hints() {
+        for hint in line.hints().into_iter().chain(near_hints(line.profile.iter().flat_map(|it| &it.names))) {
             let key = (member, Terminated(hint), Terminated(letter.id.clone()), number);
             HINTS.set(tx, &key, line.products.iter().chain(&line.keys).next().filter(|_| is_in_force))?;
         }

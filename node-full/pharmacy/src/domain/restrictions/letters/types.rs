@@ -133,6 +133,9 @@ pub struct RecallLetter {
     pub kind: LetterKind,
     /// Whether a regulator's staff entered it.
     pub is_by_regulator: bool,
+    /// Whether the node has made it from other members' orders in the safety list. It then changes and ends with those.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_received: bool,
     /// Its status.
     pub status: LetterStatus,
     /// The company or authority that issued it.

@@ -7,6 +7,7 @@ use super::{
     foreign,
     medicines::{MedicineFinder, is_decided, keys_of},
     profile::{MedicineProfile, SharedBatch},
+    resemblance::{is_contraction, is_typo, near_hints},
     store,
     types::{LetterLine, LetterStatus, RecallLetter},
 };
@@ -137,6 +138,33 @@ pub(crate) fn has_question(index: LedgerIndex<'_>, member: MemberId, product: &P
         }
     }
     Ok(false)
+}
+
+/// Lists the lines whose medicine a record's name may contract or, unless a product has that name, misspell.
+pub(crate) fn near_lines(
+    rows: &impl Readable,
+    member: MemberId,
+    (name, keys): (&str, &[String]),
+    is_product: bool,
+) -> Result<Vec<store::LineInForce>> {
+    let is_near = |stated: &MedicineProfile| {
+        let is_mistyped = |own: &String| !is_product && keys.iter().any(|key| is_typo(key, own));
+        keys.iter().any(|key| is_contraction(key, &stated.name))
+            || stated.names.iter().any(|own| is_contraction(own, name) || is_mistyped(own))
+    };
+    let mut lines = Vec::new();
+    for hint in near_hints(keys) {
+        lines.extend(
+            store::lines_with_hint(rows, member, hint)?
+                .into_iter()
+                .filter(|it| it.line.profile.as_ref().is_some_and(is_near)),
+        );
+    }
+    Ok(lines)
+}
+
+pub(super) fn has_any(rows: &impl Readable, member: MemberId) -> Result<bool> {
+    Ok(LETTERS.under(rows, &member).first()?.is_some())
 }
 
 /// Lists the products that have had a question.

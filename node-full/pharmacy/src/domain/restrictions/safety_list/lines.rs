@@ -1,6 +1,9 @@
 //! Keeps a member's support for entries of the safety list in line with its letters and [findings].
 
-use super::findings;
+use super::{
+    findings,
+    leaves::{self, supporters},
+};
 use crate::domain::{
     medicines::service::links,
     restrictions::{
@@ -9,14 +12,14 @@ use crate::domain::{
             medicines::MedicineFinder,
             orders,
             store::{self, ORDERED, order_key},
-            types::{LetterKind, LetterLine, RecallLetter},
+            types::{LetterKind, LetterLine, LetterStatus, RecallLetter},
         },
+        types::Publication,
     },
 };
 use medproof_basics::{
-    code::Code,
     db::{Table, Terminated},
-    error::{NodeError, Result},
+    error::Result,
 };
 use medproof_core::{
     coverage::RecallScope,
@@ -28,11 +31,15 @@ use medproof_core::{
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{api::problem::Problem, submit::Submitter};
 use medproof_rules::{
-    body::{Act, EventBody, NoticeEnd, NoticeSet},
-    safety::{MAX_KEYS, NoticeDetails, Supporters},
+    Rule,
+    body::{Act, EventBody, NoticeEnd, NoticeSet, RecallReason, number},
+    safety::{MAX_KEYS, NoticeDetails},
 };
-use std::collections::{BTreeMap, BTreeSet};
-use tokio::task::block_in_place;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+use tokio::{task::block_in_place, time::timeout};
 
 /// Keys by the paths of their entries.
 type Keys = BTreeMap<Digest, SafetyKey>;
@@ -40,25 +47,24 @@ type Keys = BTreeMap<Digest, SafetyKey>;
 /// Adds what the list lacks of the member's letters, and withdraws what none of them says any longer.
 pub(super) async fn publish(submitter: Submitter<'_>, member: MemberId) -> std::result::Result<(), Problem> {
     let node = submitter.node;
+    let _guard = node.db().mutex(SENT.name(), &member).lock_owned().await;
     let mut wanted = BTreeSet::new();
     let mut result = Ok(());
-    for (letter, keys) in block_in_place(|| sources(node, member))? {
+    for (letter, mut keys) in block_in_place(|| sources(node, member))? {
         wanted.extend(keys.keys().copied());
-        let (severity, reason) = letter.class_and_cause();
-        for chunk in block_in_place(|| missing(node, member, &letter, keys))?.chunks(MAX_KEYS) {
-            let (paths, keys): (Vec<_>, Vec<_>) = chunk.iter().cloned().unzip();
-            node.db().write(member, |tx| paths.iter().try_for_each(|path| SENT.insert(tx, &(member, *path), &())))?;
-            let act = Act::NoticeSet(NoticeSet { severity, reason, keys });
-            match orders::send(submitter, member, &letter, act).await {
-                Err(problem) if problem.is_server_error() => return Err(problem),
-                Ok(()) => remember(node, member, &letter, paths.into_iter().map(|path| (path, false)).collect())?,
-                refused => {
-                    // The letter's earlier entries stay until those that replace them are accepted.
-                    for key in LISTED.under(&node.view(), &(member, Terminated(letter.id.clone()))).keys() {
-                        wanted.insert(key?.2);
-                    }
-                    result = result.and(refused);
+        // The request is still recalling these lots. Entries that came first would give every hospital a needless letter.
+        if node.clock().now().0.abs_diff(letter.time_ms) < ORDERING_MS {
+            keys.retain(|_, key| key.is_report || !matches!(key.scope, SafetyScope::Lot(_) | SafetyScope::All));
+        }
+        match support(submitter, member, &letter, keys).await {
+            Err(problem) if problem.is_server_error() => return Err(problem),
+            Ok(()) => {}
+            refused => {
+                // The letter's earlier entries stay until those that replace them are accepted.
+                for key in LISTED.under(&node.view(), &(member, Terminated(letter.id.clone()))).keys() {
+                    wanted.insert(key?.2);
                 }
+                result = result.and(refused);
             }
         }
     }
@@ -75,6 +81,107 @@ pub(super) async fn publish(submitter: Submitter<'_>, member: MemberId) -> std::
     result
 }
 
+/// Brings the list in line with one changed letter, as far as a request may wait for that. [`publish`] does the rest.
+pub(crate) async fn publish_letter(submitter: Submitter<'_>, member: MemberId, id: &str) {
+    let node = submitter.node;
+    let work = async {
+        let guard = node.db().mutex(SENT.name(), &member).lock_owned().await;
+        let letter = store::require(&node.view(), member, id)?;
+        if letter.status == LetterStatus::Lifted {
+            drop(guard);
+            return publish(submitter, member).await;
+        }
+        let keys = block_in_place(|| {
+            let view = node.view();
+            let index = LedgerIndex::new(&view);
+            keys_of(index, member, &letter).map(|keys| by_path(&index, keys))
+        })?;
+        support(submitter, member, &letter, keys).await
+    };
+    if node.supports(number::NOTICE_SET).unwrap_or(false)
+        && let Ok(Err(problem)) = timeout(REQUEST_TIMEOUT, work).await
+    {
+        tracing::warn!(code = problem.code(), "a recall letter is not in the safety list yet");
+    }
+}
+
+/// Lists the state of each rule of a letter that no lot's leaf shows. Returns `None` if the chain has no list.
+pub(crate) fn publication(node: &Node, member: MemberId, letter: &RecallLetter) -> Result<Option<Vec<Publication>>> {
+    if !node.supports(number::NOTICE_SET)? {
+        return Ok(None);
+    }
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut states = Vec::new();
+    for line in &letter.lines {
+        let is_sendable = line.scopes().iter().all(|scope| SafetyScope::from_recall_scope(scope).is_some());
+        states.extend(
+            (!is_sendable || products(&index, member, letter, line)?.is_empty()).then_some(Publication::Unpublished),
+        );
+    }
+    for key in keys_of(index, member, letter)? {
+        states.push(match leaves::entry(&index, &key)?.map(|entry| entry.status) {
+            Some(SafetyStatus::Active) => Publication::Published,
+            Some(SafetyStatus::Dismissed) => Publication::Dismissed,
+            _ => Publication::Unpublished,
+        });
+    }
+    Ok(Some(states))
+}
+
+/// Returns true if one of the member's letters on this node has the key.
+pub(crate) fn is_own(index: &LedgerIndex<'_>, member: MemberId, key: &SafetyKey) -> Result<bool> {
+    SENT.contains(index.view(), &(member, path_of(index, key)))
+}
+
+/// Sends what the list lacks of a letter's keys, as far as the quota allows.
+async fn support(
+    submitter: Submitter<'_>,
+    member: MemberId,
+    letter: &RecallLetter,
+    keys: Keys,
+) -> std::result::Result<(), Problem> {
+    let node = submitter.node;
+    let (severity, reason) = letter.class_and_cause();
+    let missing = block_in_place(|| missing(node, member, letter, keys))?;
+    let allowed = block_in_place(|| within_quota(node, member, &missing))?;
+    let mut result = if allowed.len() < missing.len() { Err(Problem::new(Rule::SafetyQuota)) } else { Ok(()) };
+    for chunk in allowed.chunks(MAX_KEYS) {
+        let (paths, keys): (Vec<_>, Vec<_>) = chunk.iter().cloned().unzip();
+        node.db().write(member, |tx| paths.iter().try_for_each(|path| SENT.insert(tx, &(member, *path), &())))?;
+        match orders::send(submitter, member, letter, Act::NoticeSet(NoticeSet { severity, reason, keys })).await {
+            Ok(()) => remember(node, member, letter, paths.into_iter().map(|path| (path, false)).collect())?,
+            Err(problem) if problem.is_server_error() => return Err(problem),
+            refused => result = result.and(refused),
+        }
+    }
+    result
+}
+
+fn within_quota(node: &Node, member: MemberId, keys: &[(Digest, SafetyKey)]) -> Result<Vec<(Digest, SafetyKey)>> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut remaining = leaves::remaining_reports(node, &index, member)?;
+    let mut allowed = Vec::new();
+    for (path, key) in keys {
+        let is_counted =
+            key.is_report && leaves::entry(&index, key)?.is_none_or(|it| it.status != SafetyStatus::Active);
+        if let Some(rest) = remaining.checked_sub(is_counted.into()) {
+            remaining = rest;
+            allowed.push((*path, key.clone()));
+        }
+    }
+    Ok(allowed)
+}
+
+fn path_of(index: &LedgerIndex<'_>, key: &SafetyKey) -> Digest {
+    Digest(*index.paths().safety_entry(key).as_bytes())
+}
+
+fn by_path(index: &LedgerIndex<'_>, keys: Vec<SafetyKey>) -> Keys {
+    keys.into_iter().map(|key| (path_of(index, &key), key)).collect()
+}
+
 fn sources(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, Keys)>> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
@@ -83,23 +190,28 @@ fn sources(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, Keys)>> {
         sources.push(keys_of(index, member, &letter).map(|keys| (letter, keys))?);
     }
     sources.extend(findings::list(node, member)?);
-    let with_path = |key| (Digest(*index.paths().safety_entry(&key).as_bytes()), key);
-    Ok(sources.into_iter().map(|(letter, keys)| (letter, keys.into_iter().map(with_path).collect())).collect())
+    Ok(sources.into_iter().map(|(letter, keys)| (letter, by_path(&index, keys))).collect())
 }
 
-/// Lists a letter's keys. An order leaves out the lots and products that it has recalled, which the rules mirror.
+/// Lists a letter's keys. An order leaves out the lots and products that it has recalled, which the rules mirror,
+/// unless it has to raise their class.
 fn keys_of(index: LedgerIndex<'_>, member: MemberId, letter: &RecallLetter) -> Result<Vec<SafetyKey>> {
     let measure = if letter.kind == LetterKind::Withdrawal { SafetyMeasure::Withdrawal } else { SafetyMeasure::Recall };
     let is_report = letter.kind == LetterKind::Notice;
     let mut keys = Vec::new();
-    for line in &letter.lines {
+    let class = NoticeDetails::new(letter.class_and_cause().0, RecallReason::NotStated);
+    for line in letter.lines.iter().filter(|_| !letter.is_received) {
         for product in products(&index, member, letter, line)? {
             for scope in line.scopes() {
                 let lot = if let RecallScope::Lot(lot) = &scope { Some(lot) } else { None };
-                if !ORDERED.contains(index.view(), &order_key(member, &letter.id, &product, lot))?
-                    && let Some(scope) = SafetyScope::from_recall_scope(&scope)
+                let is_ordered = ORDERED.contains(index.view(), &order_key(member, &letter.id, &product, lot))?;
+                let Some(scope) = SafetyScope::from_recall_scope(&scope) else { continue };
+                let key = SafetyKey { product: product.clone(), scope, measure, is_report };
+                if !is_ordered
+                    || leaves::entry(&index, &key)?
+                        .is_some_and(|it| it.status == SafetyStatus::Active && class.adds_to(&it))
                 {
-                    keys.push(SafetyKey { product: product.clone(), scope, measure, is_report });
+                    keys.push(key);
                 }
             }
         }
@@ -138,12 +250,16 @@ fn missing(node: &Node, member: MemberId, letter: &RecallLetter, keys: Keys) -> 
     for (path, key) in keys {
         let known = LISTED.get(&view, &(member, Terminated(letter.id.clone()), path))?;
         let Some(Leaf::SafetyEntry(entry)) = index.leaf(&Path::new(path.0))?.filter(|_| known != Some(true)) else {
-            missing.extend(known.is_none().then_some((path, key)));
+            let is_lost = known == Some(false) && node.clock().now().0 < letter.time_ms.saturating_add(MIN_KEEP_MS);
+            missing.extend((known.is_none() || is_lost).then_some((path, key)));
             continue;
         };
         let supporters = supporters(&index, &key)?;
         let is_missing = match entry.status {
             SafetyStatus::Active => supporters.can_add(member) || details.adds_to(&entry),
+            SafetyStatus::Exempt => {
+                known.is_none() && entry.changed.0 < letter.changes.last().map_or(letter.time_ms, |it| it.time_ms)
+            }
             SafetyStatus::Lifted => !supporters.contains(member) || known.is_none(),
             SafetyStatus::Dismissed => details.has_new_cause(&entry),
         };
@@ -175,11 +291,10 @@ fn supported(node: &Node, member: MemberId, paths: &[Digest]) -> Result<Vec<Safe
     Ok(keys)
 }
 
-fn supporters(index: &LedgerIndex<'_>, key: &SafetyKey) -> Result<Supporters> {
-    let leaf = index.leaf(&index.paths().safety_supporters(key))?;
-    Supporters::from_leaf(leaf.as_ref()).ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "supporters"))
-}
-
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
+const ORDERING_MS: u64 = 20_000;
+/// The list keeps every entry for at least a year.
+const MIN_KEEP_MS: u64 = 365 * 86_400_000;
 /// The paths of the entries that this node may have supported. The member's other nodes have other letters.
 const SENT: Table<(MemberId, Digest), ()> = Table::new("safety-sent");
 /// The entries of each letter that have been in the list, and whether a regulator has ended them.

@@ -1,16 +1,22 @@
 //! The node's work for the safety list (`docs/safety-list.md`). It is derived from the ledger's state, so it resumes after
 //! a crash.
 
+mod changes;
 mod findings;
-mod lines;
+pub(crate) mod leaves;
+pub(crate) mod lines;
+mod names;
 pub(super) mod orders;
 mod upkeep;
 
+use super::letters::received;
+use changes::{ChangedProducts, ListChanges};
 use medproof_platform::{api::problem::Problem, submit::Submitter};
 use medproof_rules::body::number;
 use std::time::{Duration, Instant};
+use tokio::task::block_in_place;
 
-/// Publishes the members' letters and findings, and sweeps and prunes the list, until the node stops.
+/// Publishes the members' letters and findings, applies others' orders, and maintains the list, until the node stops.
 pub async fn run(submitter: Submitter<'_>) {
     while !submitter.node.supports(number::NOTICE_SET).unwrap_or(false) {
         tokio::time::sleep(INTERVAL).await;
@@ -33,10 +39,37 @@ pub async fn run(submitter: Submitter<'_>) {
             tokio::time::sleep(pause).await;
         }
     };
-    tokio::join!(publishing, upkeep);
+    tokio::join!(publishing, upkeep, follow(submitter, Work::Orders), follow(submitter, Work::Names));
 }
 
-/// Logs a failure at most every few minutes, because a used-up quota lasts for weeks.
+/// The work for each product whose entries have changed. Orders must not wait for names, which need a quorum.
+#[derive(Clone, Copy)]
+enum Work {
+    Orders,
+    Names,
+}
+
+async fn follow(submitter: Submitter<'_>, work: Work) {
+    let mut changes = ListChanges::default();
+    let mut pending = ChangedProducts::new();
+    let mut log = FailureLog::default();
+    loop {
+        log.note(block_in_place(|| changes.read(submitter.node, &mut pending)).map_err(Problem::from));
+        for (product, entries) in std::mem::take(&mut pending) {
+            let result = match work {
+                Work::Orders => block_in_place(|| received::update(submitter.node, &product, &entries)),
+                Work::Names => names::publish(submitter, &product, &entries).await,
+            };
+            pending.extend(result.as_ref().is_err_and(Problem::is_server_error).then_some((product, entries)));
+            log.note(result);
+            // The enforcement of recalls runs in the same task.
+            tokio::task::yield_now().await;
+        }
+        tokio::time::sleep(if pending.is_empty() { FOLLOW_INTERVAL } else { INTERVAL }).await;
+    }
+}
+
+/// Logs a failure at most every few minutes, because its cause can last for days.
 #[derive(Default)]
 struct FailureLog(Option<Instant>);
 
@@ -52,5 +85,6 @@ impl FailureLog {
 }
 
 const INTERVAL: Duration = Duration::from_secs(5);
+const FOLLOW_INTERVAL: Duration = Duration::from_secs(1);
 const LOG_INTERVAL: Duration = Duration::from_secs(300);
 const PRUNE_INTERVAL: Duration = Duration::from_secs(86_400);

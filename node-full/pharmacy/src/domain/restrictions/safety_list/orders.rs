@@ -1,34 +1,60 @@
 //! Reads the orders in the safety list. They also cover goods whose own leaves do not show them.
 
+use super::leaves;
+use crate::domain::restrictions::{
+    letters::{orders::Target, types::LineRule},
+    matching::Matcher,
+};
 use medproof_basics::error::Result;
 use medproof_core::{
-    identity::ProductCode,
-    leaf::{Leaf, SafetyEntry, SafetyMeasure, SafetyStatus, State},
+    coverage::{Coverage, LotKey},
+    identity::{MemberId, ProductCode},
+    leaf::{SafetyEntry, SafetyMeasure, SafetyStatus, State},
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_rules::safety::owner_prefix;
 
 /// Lists the active orders for a product, each with the state that it gives to goods.
 pub(crate) fn of_product(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<Vec<(SafetyEntry, State)>> {
-    let prefix = owner_prefix(&index.paths().safety_alias(product));
-    // Most products have no entry, so the first read is of one leaf.
-    let mut limit = 1;
-    let mut leaves = index.view().leaves_from(prefix.first(), limit)?;
-    while leaves.get(limit - 1).is_some_and(|(path, _)| prefix.contains(path)) {
-        limit *= 4;
-        leaves = index.view().leaves_from(prefix.first(), limit)?;
-    }
-    let order = |(_, value): (_, Vec<u8>)| {
-        let Ok(Leaf::SafetyEntry(entry)) = Leaf::from_value(&value) else { return None };
-        let state = match entry.key.measure {
-            SafetyMeasure::Recall => State::Recalled,
-            SafetyMeasure::Withdrawal => State::Withdrawn,
-            SafetyMeasure::Lock => State::Locked,
-            SafetyMeasure::Quarantine => State::Quarantined,
-            SafetyMeasure::Expiry(_) => return None,
-        };
-        let applies = entry.key.product == *product && entry.status == SafetyStatus::Active && !entry.key.is_report;
-        applies.then_some((entry, state))
+    of_batch(index, product, None)
+}
+
+/// Like [`of_product`], without the orders that a regulator has taken the batch out of.
+pub(crate) fn of_batch(
+    index: &LedgerIndex<'_>,
+    product: &ProductCode,
+    lot: Option<&LotKey>,
+) -> Result<Vec<(SafetyEntry, State)>> {
+    let entries = leaves::entries(index, &owner_prefix(&index.paths().safety_alias(product)))?;
+    let applies = |it: &&SafetyEntry| {
+        it.key.product == *product
+            && it.status == SafetyStatus::Active
+            && !it.key.is_report
+            && it.exempt_lots(&entries).into_iter().all(|exempt| lot != Some(&exempt.into()))
     };
-    Ok(leaves.into_iter().filter_map(order).collect())
+    Ok(entries.iter().filter(applies).filter_map(|it| Some((it.clone(), state_of(it.key.measure)?))).collect())
+}
+
+/// Returns true if another member's letter orders a batch, or without a number the whole product.
+pub(crate) fn has_foreign_order(index: &LedgerIndex<'_>, member: MemberId, (product, lot): &Target) -> Result<bool> {
+    let matcher = Matcher::new(*index, member);
+    let goods = matcher.goods(product, lot.as_ref())?;
+    for (order, _) in of_product(index, product)? {
+        if leaves::supporters(index, &order.key)?.members().iter().any(|other| *other != member)
+            && matcher.coverage(&goods, &LineRule::from(&order.key.scope).scope())? == Coverage::Covered
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+pub(super) const fn state_of(measure: SafetyMeasure) -> Option<State> {
+    match measure {
+        SafetyMeasure::Recall => Some(State::Recalled),
+        SafetyMeasure::Withdrawal => Some(State::Withdrawn),
+        SafetyMeasure::Lock => Some(State::Locked),
+        SafetyMeasure::Quarantine => Some(State::Quarantined),
+        SafetyMeasure::Expiry(_) => None,
+    }
 }

@@ -1,5 +1,6 @@
 //! Sweeps a chain's older restrictions into the safety list, and prunes expired entries.
 
+use super::leaves;
 use crate::domain::restrictions::holds;
 use medproof_basics::{
     code::Code,
@@ -8,7 +9,7 @@ use medproof_basics::{
 use medproof_core::{
     hash::Digest,
     identity::{Day, ProductCode},
-    leaf::{Leaf, SafetyKey},
+    leaf::SafetyKey,
     safety::list_prefix,
     state::{Path, Prefix},
 };
@@ -47,7 +48,7 @@ pub(super) async fn run(submitter: Submitter<'_>, timeout: Duration) -> Result {
 }
 
 /// Sends an event as any of the node's members. Returns false if it has none, or if the ledger has moved on.
-async fn send(submitter: Submitter<'_>, act: Act) -> Result<bool> {
+pub(super) async fn send(submitter: Submitter<'_>, act: Act) -> Result<bool> {
     let body = EventBody::new(Digest::ZERO, act);
     let mut result = Ok(false);
     for member in submitter.node.author().members() {
@@ -61,10 +62,7 @@ async fn send(submitter: Submitter<'_>, act: Act) -> Result<bool> {
 }
 
 fn position(node: &Node) -> Result<Option<Path>> {
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
-    let leaf = index.leaf(&index.paths().safety_directory())?;
-    Ok(if let Some(Leaf::SafetyDirectory(directory)) = leaf { directory.sweep } else { None })
+    Ok(leaves::directory(&LedgerIndex::new(&node.view()))?.and_then(|directory| directory.sweep))
 }
 
 fn read_codes(node: &Node) -> Result<CodesByOwner> {
@@ -92,15 +90,6 @@ fn expired(node: &Node) -> Result<Vec<SafetyKey>> {
     let view = node.view();
     // The local day may be ahead of the ledger's.
     let yesterday = Day(node.today().0.saturating_sub(1));
-    let mut keys = BTreeSet::new();
-    let mut next = Some(*list_prefix().first());
-    while let Some(from) = next {
-        let page = view.leaves_from(&from, MAX_KEYS)?;
-        next = page.get(MAX_KEYS - 1).map(|(path, _)| *path).filter(|path| list_prefix().contains(path));
-        for (_, value) in page {
-            let Ok(Leaf::SafetyEntry(entry)) = Leaf::from_value(&value) else { continue };
-            keys.extend(entry.has_expired(yesterday).then_some(entry.key));
-        }
-    }
-    Ok(Vec::from_iter(keys))
+    let entries = leaves::entries(&LedgerIndex::new(&view), &list_prefix())?;
+    Ok(entries.into_iter().filter(|entry| entry.has_expired(yesterday)).map(|entry| entry.key).collect())
 }

@@ -27,7 +27,7 @@ use crate::{
         pack_history as history,
         pack_history::HistoryReader,
         prescriptions::entry::patient_id,
-        restrictions::{boxes, letters::unidentified},
+        restrictions::letters::{handover, unidentified},
         scanned,
         settings::{self, PharmacySettings},
         stock::counted::{service::batch::Amount, types::BatchName},
@@ -122,9 +122,7 @@ impl Handout<'_> {
             let (_, batch) = dispensing.entry_and_batch(self.node)?;
             return Ok(unidentified::has_question(index, member, &batch.product, &batch.lot)?);
         }
-        let pack = scanned_pack(&index, &self.request.code)?;
-        let Some(lot) = boxes::batch(&index, member, &pack)? else { return Ok(false) };
-        Ok(unidentified::has_question(index, member, &pack.product, &lot)?)
+        Ok(handover::scan_warning(self.node, member, [self.request.code.as_str()]).is_some())
     }
 
     fn context(&self) -> AccessContext<'_> {
@@ -161,7 +159,7 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     }
     let repeat = counted::repeat_warning(submitter.node, records, call.caller.member, &done);
     done.warnings.extend(repeat.ok().flatten());
-    if handout.is_unidentified(&done).unwrap_or(false) {
+    if handout.is_unidentified(&done).unwrap_or(true) {
         done.warnings.insert(0, Warning::UnidentifiedMedicine);
     }
     handout.report_check(&mut done)?;

@@ -45,6 +45,15 @@ pub fn check(node: &Node, member: MemberId, given: &GivenBatch) -> Result<bool, 
         products.extend(by_name(&index, member, &dose)?);
     }
     reopen_letters(node, index, member, &dose, &products)?;
+    if !dose.has_known_code && dose.synonym.is_none() {
+        for entry in
+            letters::unidentified::near_lines(&view, member, (given.stated_name(), &dose.keys), !products.is_empty())?
+        {
+            if Matcher::new(index, member).best(&dose.goods, &entry.line.scopes())?.is_some() {
+                letters::reopen(node, member, &entry.letter)?;
+            }
+        }
+    }
     if products.is_empty()
         && dose.synonym.is_none()
         && !NameKinds::of(&given.names).0.contains(&Some(NameKind::Generic))

@@ -15,6 +15,13 @@ pub struct RequestItem {
     pub(crate) amount: Option<NonZeroU16>,
 }
 
+impl RequestItem {
+    /// Returns the scan.
+    pub fn code(&self) -> &str {
+        &self.code
+    }
+}
+
 /// A request item with its parsed scan and, once it is rejected, the reason.
 pub(super) struct ParsedItem {
     /// The parsed scan.

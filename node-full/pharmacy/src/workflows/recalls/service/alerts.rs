@@ -1,10 +1,11 @@
-//! Raises alerts for other hospitals' recall reports and disputes.
+//! Raises alerts for other hospitals' recall reports and disputes, and for a used-up quota of reports.
 
 use crate::domain::{
     medicines::{
         service::{links, own},
         types::MedicineInfo,
     },
+    restrictions::safety_list::leaves,
     stock::has_had,
 };
 use medproof_basics::{
@@ -19,7 +20,10 @@ use medproof_platform::{
     history,
     projection::{Cursor, Projection, events_of},
 };
-use medproof_rules::body::{Act, number};
+use medproof_rules::{
+    Rule,
+    body::{Act, number},
+};
 use serde_json::{Value, json};
 
 /// The projection from reports and disputes to alerts.
@@ -31,7 +35,7 @@ impl Projection for HospitalAlerts<'_> {
     }
 
     fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
-        events_of(index, &[number::LOT_REPORT, number::PRODUCT_DISPUTE], first, limit)
+        events_of(index, &[number::LOT_REPORT, number::PRODUCT_DISPUTE, number::NOTICE_SET], first, limit)
     }
 
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
@@ -39,6 +43,14 @@ impl Projection for HospitalAlerts<'_> {
         let (sender, act) = (event.head().member, history::act_of(&event)?);
         for member in self.0.author().members() {
             let is_regulator = self.0.roles(member).is_ok_and(|roles| roles.contains(&Role::Regulator));
+            if matches!(act, Act::NoticeSet(_))
+                && (is_regulator || member == sender)
+                && leaves::remaining_reports(self.0, index, sender)? == 0
+            {
+                let details = json!({ "reporter": sender.0 });
+                let alert = Alert::new("stock", Code::from(Rule::SafetyQuota).as_str(), self.0.clock().now(), details)?;
+                alert.for_member(member).save_unless_duplicate(tx)?;
+            }
             let Some((code, mut details)) = finding(index, &act, (member, sender), is_regulator)? else { continue };
             if let (true, Value::Object(details)) = (is_regulator, &mut details) {
                 details.insert("reporter".into(), sender.0.into());

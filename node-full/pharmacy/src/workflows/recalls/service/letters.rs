@@ -18,6 +18,7 @@ use crate::{
             matching::Matcher,
             publication,
             restricted::is_recalled,
+            safety_list::lines,
             types::Publication,
         },
         stock::{has_had, inventory::service::book::StockBook},
@@ -278,19 +279,27 @@ impl Survey<'_> {
     fn publication(&self, matches: &[LineMatches]) -> Result<LetterPublication, Problem> {
         let Self { node, letter, finder: MedicineFinder { index, member, .. }, .. } = self;
         let mut is_any = matches.iter().flat_map(|line| &line.batches).any(|it| it.is_published && it.doubt.is_none());
-        let mut is_all = true;
+        if letter.is_received {
+            let is_lifted = letter.status == LetterStatus::Lifted;
+            return Ok(if is_lifted { LetterPublication::Unpublished } else { LetterPublication::Published });
+        }
+        let listed = lines::publication(node, *member, letter)?;
+        is_any |= listed.iter().flatten().any(|state| *state == Publication::Published);
+        let mut is_all = listed.iter().flatten().all(|state| *state == Publication::Published);
         if letter.kind == LetterKind::Notice {
             let state = publication::of_notice(node, *member, letter)?;
             if state == Publication::Dismissed {
                 return Ok(LetterPublication::Dismissed);
             }
-            is_all &= state == Publication::Published && matches.iter().all(|line| line.unknown_batches.is_empty());
+            let is_known =
+                state == Publication::Published && matches.iter().all(|line| line.unknown_batches.is_empty());
             let is_listed = |line: &LetterLine| line.rules.iter().all(|rule| matches!(rule, LineRule::Batch { .. }));
-            is_all &= letter.lines.iter().all(|line| !line.products.is_empty() && is_listed(line));
+            is_all &= listed.is_some()
+                || (is_known && letter.lines.iter().all(|line| !line.products.is_empty() && is_listed(line)));
         } else {
             let targets = orders::targets(node, *member, letter)?;
             is_any |= pack_orders::has_lock(&self.finder, letter)?;
-            is_all &= orders::is_listed_whole(letter, &targets);
+            is_all &= listed.is_some() || orders::is_listed_whole(letter, &targets);
             for target in &targets {
                 let is_ordered = orders::state(index, target)?.is_some_and(is_recalled);
                 is_any |= is_ordered;

@@ -2,6 +2,7 @@
 
 pub mod alerts;
 mod collection;
+pub mod entries;
 pub mod identification;
 pub(crate) mod journeys;
 pub mod letters;

@@ -10,7 +10,7 @@ use crate::{
     },
     workflows::recalls::types::reports::{ReportedRecall, ReportedRecalls},
 };
-use medproof_basics::{caller::Caller, identifiers::product_text};
+use medproof_basics::{caller::Caller, code::Code, identifiers::product_text};
 use medproof_core::{leaf, log::LeafIndex};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
@@ -18,7 +18,10 @@ use medproof_platform::{
     history,
     submit::{Submitter, call::MemberRequest, role, types::LedgerReceipt},
 };
-use medproof_rules::body::{Act, HoldReason, LotHold, number};
+use medproof_rules::{
+    Rule,
+    body::{Act, HoldReason, LotHold, number},
+};
 use std::collections::BTreeSet;
 
 /// Lists the open reports of batches that are in date and not yet restricted, newest first. Only a regulator sees who
@@ -59,7 +62,11 @@ pub async fn dismiss(
     call: &MemberRequest<'_>,
     batch: &BatchReference,
 ) -> Result<LedgerReceipt, Problem> {
-    let product = canonical(&LedgerIndex::new(&submitter.node.view()), &batch.product)?;
+    let advise = |problem: Problem| match problem.known() {
+        Some(Code::Rule(Rule::ProductAbsent | Rule::LotAbsent)) => problem.advise("advice.recall-listed"),
+        _ => problem,
+    };
+    let product = canonical(&LedgerIndex::new(&submitter.node.view()), &batch.product).map_err(advise)?;
     let fields = LotHold { product, lot: names::lot(&batch.lot)?, reason: HoldReason::Cleared };
-    call.submit(submitter, Act::LotReportDismiss(fields)).await
+    call.submit(submitter, Act::LotReportDismiss(fields)).await.map_err(advise)
 }

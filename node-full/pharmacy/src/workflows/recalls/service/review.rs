@@ -44,9 +44,12 @@ pub(super) fn reopen_letters(
     let finder = &MedicineFinder::new(LedgerIndex::new(&view), member);
     for entry in lines {
         if store::is_closed(&node.view(), member, &entry.letter)? {
-            let news_ms = store::require(&view, member, &entry.letter)?.news_ms();
-            let selections = &[Selection { news_ms, ..Selection::of_line(finder, &entry.line)? }];
-            if (RecipientSearch { node, records, finder, selections }).has_uncalled()? {
+            let letter = store::require(&view, member, &entry.letter)?;
+            let selections = &[Selection { news_ms: letter.news_ms(), ..Selection::of_line(finder, &entry.line)? }];
+            let search = RecipientSearch { node, records, finder, selections };
+            // Nobody has yet seen the questions of a letter that the node has made.
+            let is_unseen = letter.changes.iter().all(|change| change.by.is_empty()) && letter.is_received;
+            if search.has_uncalled()? || (is_unseen && search.totals()?.unidentified > 0) {
                 letters::reopen(node, member, &entry.letter)?;
             }
         }

@@ -1,5 +1,6 @@
 //! Recalls and other restrictions on lots and products.
 
+pub mod entries;
 pub mod letters;
 pub mod progress;
 pub mod recipients;

@@ -1,0 +1,209 @@
+//! Turns other members' orders in the safety list into one letter for each product, so that they find patients, brands
+//! and serials as a hospital's own letters do. An order that the leaf of its lot or product shows needs none.
+
+use super::{
+    medicines::MedicineFinder,
+    store::{self, ORDERED, order_key},
+    types::{LetterChangeKind, LetterKind, LetterLine, LetterStatus, LineRule, NewLetterLine, RecallLetter},
+};
+use crate::domain::{
+    medicines::service::changes,
+    restrictions::{
+        enforcement::{self, NoticeRelease},
+        matching::Matcher,
+        safety_list::{leaves, lines, orders},
+    },
+    stock::has_had,
+};
+use medproof_basics::{db::Table, error, identifiers::product_text, keyring::to_hex};
+use medproof_core::{
+    coverage::{Coverage, ItemLabel, LotKey},
+    hash::sha256,
+    identity::{MemberId, ProductCode},
+    leaf::{SafetyEntry, SafetyMeasure, SafetyScope, SafetyStatus},
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::{api::problem::Problem, job::Job, permission::CARE_PROVIDERS};
+use medproof_rules::body::RecallDepth;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The comparison of one member's letter with the orders for its product.
+struct Reception<'a> {
+    node: &'a Node,
+    finder: MedicineFinder<'a>,
+    product: &'a ProductCode,
+    orders: Vec<&'a SafetyEntry>,
+}
+
+/// Brings the letters of the node's hospitals and pharmacies in line with a product's entries.
+pub(crate) fn update(node: &Node, product: &ProductCode, entries: &[SafetyEntry]) -> Result<(), Problem> {
+    for member in node.author().members() {
+        if node.roles(member).is_ok_and(|roles| roles.iter().any(|role| CARE_PROVIDERS.contains(role))) {
+            let view = node.view();
+            let orders =
+                entries.iter().filter(|it| !it.key.is_report && it.key.measure <= SafetyMeasure::Withdrawal).collect();
+            Reception { node, finder: MedicineFinder::new(LedgerIndex::new(&view), member), product, orders }
+                .update()?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns false once the list has none of a letter's rules, as after a recovery or pruning. Staff may then lift it.
+pub(super) fn is_still_ordered(index: &LedgerIndex<'_>, letter: &RecallLetter) -> error::Result<bool> {
+    for line in letter.lines.iter().filter(|_| letter.is_received) {
+        for product in line.codes() {
+            if orders::of_product(index, &product)?.iter().any(|(it, _)| line.rules.contains(&(&it.key.scope).into())) {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
+}
+
+impl Reception<'_> {
+    fn update(&self) -> Result<(), Problem> {
+        let Self { node, finder: MedicineFinder { index, member, .. }, product, .. } = self;
+        let key = (*member, (*product).clone());
+        let known =
+            RECEIVED.get(index.view(), &key)?.map(|id| store::require(index.view(), *member, &id)).transpose()?;
+        let known = known.filter(|letter| letter.status != LetterStatus::Lifted);
+        let old_rules: BTreeSet<_> =
+            known.iter().flat_map(|it| &it.lines).flat_map(|line| line.rules.clone()).collect();
+        let active = self.active(&old_rules)?;
+        // Absence ends nothing, because a recovery may have lost the order.
+        let mut rules = &old_rules - &self.orders.iter().map(|it| LineRule::from(&it.key.scope)).collect();
+        rules.extend(active.iter().map(|it| LineRule::from(&it.key.scope)));
+        let Some(draft) = known.or_else(|| self.draft(&active)) else { return Ok(()) };
+        let line = LetterLine { rules: rules.iter().cloned().collect(), ..self.identify(draft.lines.first())? };
+        let has_stock = self.meets_stock(&LetterLine { rules: Vec::from_iter(&rules - &old_rules), ..line.clone() })?;
+        let settled = self.settled_lots(&active)?;
+        let changed = node.db().write(*member, |tx| {
+            for (lot, is_settled) in &settled {
+                ORDERED.set(tx, &order_key(*member, &draft.id, product, Some(lot)), is_settled.then_some(&()))?;
+            }
+            // Staff may have closed it, or decided about a product, meanwhile.
+            let before = store::find(tx, *member, &draft.id)?.unwrap_or(draft);
+            let letter = self.revise(before.clone(), line, &active, has_stock);
+            if (&letter.lines, letter.severity, letter.status) == (&before.lines, before.severity, before.status) {
+                return Ok(None);
+            }
+            store::save(tx, *member, &RecallLetter { status: LetterStatus::Lifted, ..before })?;
+            store::save(tx, *member, &letter)?;
+            RECEIVED.set(tx, &key, Some(&letter.id).filter(|_| !rules.is_empty()))?;
+            if !old_rules.is_subset(&rules) {
+                NoticeRelease::PENDING.insert(tx, member, &letter.id)?;
+            }
+            // The review opens the letter if it has a patient to call.
+            changes::note(tx, *member, product).map(|()| Some(letter))
+        })?;
+        Ok(changed.map_or(Ok(()), |letter| enforcement::find_unidentified(node, *member, &letter))?)
+    }
+
+    /// Selects the orders in force that the letter has, or that nothing else on this node shows.
+    fn active(&self, known: &BTreeSet<LineRule>) -> error::Result<Vec<&SafetyEntry>> {
+        let MedicineFinder { index, member, .. } = &self.finder;
+        let mut active = Vec::new();
+        for order in self.orders.iter().filter(|it| it.status == SafetyStatus::Active) {
+            let is_shown = leaves::is_mirrored(index, &order.key)? || lines::is_own(index, *member, &order.key)?;
+            // The entries may be older than this state of the ledger.
+            let is_new = !is_shown && !leaves::supporters(index, &order.key)?.members().is_empty();
+            active.extend((is_new || known.contains(&LineRule::from(&order.key.scope))).then_some(*order));
+        }
+        Ok(active)
+    }
+
+    fn draft(&self, active: &[&SafetyEntry]) -> Option<RecallLetter> {
+        let time_ms = active.iter().map(|it| it.changed.0).min()?;
+        let hash = sha256(product_text(self.product).as_bytes());
+        Some(RecallLetter {
+            id: format!("{:012x}-{}", self.node.clock().now().0, to_hex(hash.0.get(..4)?)),
+            kind: LetterKind::Withdrawal,
+            is_received: true,
+            status: LetterStatus::Closed,
+            depth: RecallDepth::Patients as u8,
+            time_ms,
+            ..RecallLetter::default()
+        })
+    }
+
+    /// Describes the medicine. The name of an unregistered one reaches the list after its first order.
+    fn identify(&self, known: Option<&LetterLine>) -> Result<LetterLine, Problem> {
+        if let Some(named) = known.filter(|line| line.profile.is_some()) {
+            return Ok(named.clone());
+        }
+        let by_code = NewLetterLine { products: vec![product_text(self.product)], ..NewLetterLine::default() };
+        let line = self.finder.identify(&by_code, "")?;
+        let Some(info) = leaves::names(&self.finder.index, self.product)?.filter(|_| line.profile.is_none()) else {
+            return Ok(line);
+        };
+        let medicine = if info.name_zh.is_empty() { info.name_en } else { info.name_zh };
+        // Another member's unreadable name must not keep its order out.
+        Ok(self.finder.identify(&NewLetterLine { medicine, maker: info.holder, ..by_code }, "").unwrap_or(line))
+    }
+
+    fn revise(
+        &self,
+        mut letter: RecallLetter,
+        mut line: LetterLine,
+        active: &[&SafetyEntry],
+        has_stock: bool,
+    ) -> RecallLetter {
+        if line.rules.is_empty() {
+            letter.log(self.node, "", LetterChangeKind::Lifted, String::new());
+            return letter;
+        }
+        let status = if has_stock { LetterStatus::Open } else { letter.status };
+        let classes = active.iter().map(|it| it.severity).chain([letter.severity]);
+        let severity = classes.filter(|class| *class != 0).min().unwrap_or(0);
+        if let Some(old) = letter.lines.pop() {
+            line.products = old.products;
+            line.excluded = old.excluded;
+            if severity != letter.severity {
+                letter.log(self.node, "", LetterChangeKind::Raised, severity.to_string());
+            }
+        }
+        if active.iter().any(|it| it.key.measure == SafetyMeasure::Recall) {
+            letter.kind = LetterKind::Recall;
+        }
+        let cause = active.iter().filter_map(|it| it.causes.checked_ilog2()).max().map_or(letter.cause, |it| it as u8);
+        RecallLetter { status, severity, cause, lines: vec![line], ..letter }
+    }
+
+    /// Returns true if the member has had a batch that the line may cover.
+    fn meets_stock(&self, line: &LetterLine) -> error::Result<bool> {
+        let MedicineFinder { index, member, .. } = self.finder;
+        let matcher = Matcher::new(index, member);
+        let scopes = line.scopes();
+        for product in self.finder.named(line)?.iter().filter(|_| !scopes.is_empty()) {
+            for lot in index.lot_numbers_of(product)? {
+                let goods = matcher.goods(product, Some(&lot))?.units(None);
+                if matcher.best(&goods, &scopes)?.is_some() && has_had(&index, member, product, Some(&lot))? {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
+    }
+
+    /// Says for each listed batch whether the ledger decides about it: it has recalled it, or taken it out of every order.
+    fn settled_lots(&self, active: &[&SafetyEntry]) -> error::Result<BTreeMap<LotKey, bool>> {
+        let mut lots = BTreeMap::new();
+        for order in &self.orders {
+            let SafetyScope::Lot(lot) = &order.key.scope else { continue };
+            let label = ItemLabel::of_lot(lot.as_str());
+            let is_outside = |it: &&SafetyEntry| {
+                matches!(it.key.scope, SafetyScope::Serial(..))
+                    || it.coverage(self.product, &label) == Coverage::NotCovered
+                    || !it.exempt_lots([*order]).is_empty()
+            };
+            let is_exempt = order.status == SafetyStatus::Exempt && active.iter().all(is_outside);
+            *lots.entry(lot.into()).or_insert(false) |=
+                is_exempt || leaves::is_mirrored(&self.finder.index, &order.key)?;
+        }
+        Ok(lots)
+    }
+}
+
+/// The letter in force for each product.
+const RECEIVED: Table<(MemberId, ProductCode), String> = Table::new("letter-received");
