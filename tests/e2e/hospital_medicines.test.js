@@ -221,7 +221,7 @@ test("a German pack is the same pack by its PPN and by its GTIN", OPTIONS, async
 test("without a recent check nothing is green at home", OPTIONS, async (context) => {
   const { patient } = await patientWith("Meitner", "AWAY");
   const page = await open(context);
-  const cut = () => page.context().route(/\/v1\/(proofs|buckets|updates)/, (route) => route.abort());
+  const cut = () => page.context().route(/\/v1\/(proofs|buckets|updates|safety)/, (route) => route.abort());
   const unchecked = () =>
     tile(page, "cannot-tell")
       .getByText(/No server answered|No recall when last checked/)

@@ -88,12 +88,16 @@ test("a node cannot invent a recalled batch, and a missing list is mentioned", O
     assert.ok(proof.includes("BAD1"));
     await route.fulfill({ response, body: Buffer.from(proof.replaceAll("BAD1", "FAKE"), "latin1") });
   };
+  await page.context().route("**/v1/safety*", (route) => route.abort());
   for (const handle of [rename, (route) => route.abort()]) {
     await page.context().route("**/v1/proofs?product=*", handle);
     await checkProduct(page);
     await expect.poll(() => lotsNotice(page)).toMatch(/recalled batches could not be checked/);
     assert.doesNotMatch(await lotsNotice(page), /FAKE|BAD1/);
   }
+  await page.context().unroute("**/v1/safety*");
+  await checkProduct(page);
+  await expect.poll(() => lotsNotice(page)).toMatch(/BAD1/);
 });
 
 test(

@@ -360,5 +360,8 @@ test("24 seals share one header check and ask in parallel", OPTIONS, async (cont
   await page.locator("[part=line]", { hasText: "Registered product" }).nth(23).waitFor();
   const count = (start) => paths.filter((path) => path.startsWith(start)).length;
   context.diagnostic(`${count("/v1/")} API requests`);
-  assert.deepEqual([count("/v1/updates"), count("/v1/"), count("/widget/v1/en.json")], [1, 49, 1]);
+  assert.deepEqual(
+    [count("/v1/updates"), count("/v1/safety"), count("/v1/"), count("/widget/v1/en.json")],
+    [1, 24, 73, 1],
+  );
 });

@@ -91,5 +91,5 @@ export interface Shown {
 
 export type Screen = (app: App) => Shown | Promise<Shown>;
 
-export const SCREENS = ["start", "camera", "collect", "type", "reading", "confirm", "answer", "leaflet", "cabinet", "several", "pharmacist", "report", "about"] as const;
+export const SCREENS = ["start", "camera", "collect", "type", "reading", "confirm", "answer", "leaflet", "cabinet", "several", "recalls", "pharmacist", "report", "about"] as const;
 export type ScreenName = (typeof SCREENS)[number];

@@ -17,7 +17,6 @@ export async function recheckSaved(
   options: { mode?: CheckMode; signal?: AbortSignal } = {},
 ): Promise<RecheckCount> {
   const saved = await packs.kept();
-  if (saved.length === 0) return { done: 0, count: 0 };
   const items = saved.map((pack) => ({
     ...storedOf(assessor, pack),
     ...(pack.hospital && { knownTo: location.origin }),

@@ -26,6 +26,7 @@ const about: Screen = async (app) => (await import("./screens/about.js")).about(
 const leaflet: Screen = async (app) => (await import("./screens/leaflet.js")).leaflet(app);
 const report: Screen = async (app) => (await import("./screens/report.js")).report(app);
 const cabinet: Screen = async (app) => (await import("./screens/cabinet.js")).cabinet(app);
+const recalls: Screen = async (app) => (await import("./screens/recalls.js")).recalls(app);
 const several: Screen = async (app) => (await import("./screens/several.js")).several(app);
 
 /** Only `medproof demo` marks its page. If the additions do not load, the ordinary screen still works. */
@@ -35,7 +36,7 @@ const startOrDemo: Screen = async (app) => {
   return import("./demo/demo_start.js").then(({ withDemo }) => withDemo(app, shown)).catch(() => shown);
 };
 
-const screens: Record<ScreenName, Screen> = { start: startOrDemo, camera, collect, type, reading, confirm, answer, leaflet, cabinet, several, pharmacist, report, about };
+const screens: Record<ScreenName, Screen> = { start: startOrDemo, camera, collect, type, reading, confirm, answer, leaflet, cabinet, several, recalls, pharmacist, report, about };
 
 /** The page: one screen at a time, and what is known about the pack in hand. */
 export class Page implements App {
@@ -100,8 +101,8 @@ export class Page implements App {
       history.replaceState(null, "", "/");
       this.go("cabinet");
     }
-    // Most visitors keep nothing.
-    if ((await this.packs.kept()).length > 0) await this.watchKept().catch(() => undefined);
+    // Most visitors keep nothing. An installed page still keeps the list of all recalls, so that it warns offline.
+    if (matchMedia("(display-mode: standalone)").matches || (await this.packs.kept()).length > 0) await this.watchKept().catch(() => undefined);
   }
 
   /** Takes a proof from the end of the address. It is then gone from there, so that it is taken once. */

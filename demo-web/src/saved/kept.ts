@@ -19,7 +19,7 @@ export type CheckKept = (anchor: () => Promise<Response>) => Promise<void>;
 
 const checkKept: CheckKept = async (anchor) => {
   const [packs, told] = [new Packs(), await heard()];
-  if (!told || !(await hasKept())) return;
+  if (!told) return;
   const before = await warned(packs);
   const { url, integrity } = MEDPROOF_WASM[supportsSimd() ? "simd" : "fallback"];
   const options = {

@@ -16,6 +16,7 @@ import {
 import { answerPanel, panel, type PanelContent } from "../shared/answer/panel.js";
 import { insertRecall, isRecalled, recalledLot } from "../shared/answer/recall.js";
 import { hasJourney, howChecked, row } from "../shared/answer/rows.js";
+import { typedBatchTile } from "../shared/answer/typed_batch.js";
 import { historyContent } from "../shared/card/history.js";
 import { type Child, element } from "../shared/dom.js";
 import { filled } from "../shared/language.js";
@@ -59,6 +60,7 @@ export function answerCard(
     isDemo && element("p", { class: "demo" }, sentence(catalogue, "demo").title),
     questionTile(answer, handlers.onChoice) ??
       nextStepTile(answer.next, officialLookup(text, answer, setting.officialLookup)),
+    typedBatchTile(text, answer, (batch) => assessor.assessBatch(answer, batch)),
     answer.item &&
       element(
         "section",

@@ -118,7 +118,7 @@ test("three medicines and 60 batches go from paste to printed patient list", asy
   await submit(page).click();
   await heading(page, "Class II recall: Amoxicillin 0.25 g and 2 other medicines");
   path = new URL(page.url()).hash.slice(1);
-  await shows(page, "Partly published");
+  await shows(page, /^Published$/);
   await row(page, "NoBatch").getByText("Possibly: no batch recorded").waitFor();
   await assertAbsent(row(page, "Neighbour"));
   await checkScreen(page, "letter");

@@ -299,17 +299,26 @@ test("the issuer's letter of many batches is one task at a hospital", async (t) 
   for (const lot of ["M101", "M102", "M103", "M104"]) await deliver(await newLot(node, product, lot, 1, issuer));
   const page = await openConsole(t, browser, node, issuer, { path: "/recalls" });
   await click(page, "Enter a recall letter");
-  await fill(page, { "Approval number or code": product, "Batches, as printed": "M101~M104" });
+  await fill(page, { "Approval number or code": product, "Batches, as printed": "M101, M102, M103, M104" });
   await choose(page, "Recall class", "Class III");
   await choose(page, "Cause", "Contaminated");
   await shows(page, "Packs with serials at other members");
   await click(page, "Record and block");
   await heading(page, "Class III recall: Ibuprofen 200 mg");
-  await shows(page, "Partly published");
+  await shows(page, /^Published$/);
   assert.equal(await stateOf("M104"), "recalled");
   const hospital = await openConsole(t, browser, node, "pharmacist");
   await shows(hospital, "4 restricted batches need action");
   await assertAbsent(hospital.getByRole("link", { name: /M10\d: collect/ }));
+
+  const lines = [{ medicine: product, text: "M101~M199" }];
+  await asked(node, "/v1/recalls/letters", { kind: "recall", lines }, issuer);
+  const newest = async () => (await asked(node, "/v1/recalls/letters")).letters[0];
+  await expect.poll(async () => (await newest())?.kind).toBe("recall");
+  await goTo(hospital, `/recalls/letters/${(await newest()).id}`);
+  await shows(hospital, "This letter follows the orders of a manufacturer or regulator");
+  await goTo(hospital, "/recalls?tab=listed");
+  await hospital.getByRole("row", { name: /M101.*M199/ }).waitFor();
 });
 
 test("a recall whose progress does not load stays in the lists", async (t) => {

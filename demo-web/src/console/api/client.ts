@@ -39,8 +39,8 @@ export const hasWarning = ({ headers }: Response, warning: Schema<"RequestWarnin
   (headers.get("medproof-warning") ?? "").split(/,\s*/).includes(warning);
 
 /**
- * Dispatches `unauthorized` when the node no longer accepts the token, `quarantined` and `not-backed-up` for those
- * warnings, and `badge-refused` for a scan that is not a second person's badge.
+ * Dispatches `unauthorized` when the node no longer accepts the token, `quarantined`, `not-backed-up` and `unidentified`
+ * for those warnings, and `badge-refused` for a scan that is not a second person's badge.
  */
 export const apiEvents = new EventTarget();
 
@@ -60,6 +60,8 @@ async function send(request: Request): Promise<Response> {
     if (change) pendingKeys.delete(change);
     if (hasQuarantined(response)) apiEvents.dispatchEvent(new Event("quarantined"));
     if (isNotBackedUp(response)) apiEvents.dispatchEvent(new Event("not-backed-up"));
+    if (/^\/v1\/(packs\/|stock\/move)/.test(pathname) && hasWarning(response, "unidentified-medicine"))
+      apiEvents.dispatchEvent(new Event("unidentified"));
     return response;
   } catch (error) {
     if (change && error instanceof Refusal && error.isFinal) pendingKeys.delete(change);

@@ -3026,6 +3026,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/recalls/listed": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the notices that only the safety list has */
+        get: operations["get_recalls_listed"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/recalls/listed/end": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Dismisses or lifts a notice in the safety list */
+        post: operations["post_recalls_listed_end"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/recalls/notices": {
         parameters: {
             query?: never;
@@ -5545,6 +5579,11 @@ export interface components {
             /** @description The reasons to check this dispensing. */
             warnings?: components["schemas"]["RequestWarning"][];
         };
+        /** @description A request to dismiss a report or lift an order. */
+        EndListedNotice: {
+            /** @description Its ID. */
+            id: string;
+        };
         /** @description The quantities of a journal entry in base units. */
         EntryUnits: {
             /**
@@ -7053,6 +7092,47 @@ export interface components {
             row: number;
             /** @description The same stock by unit and location, if the list names any. */
             stock?: components["schemas"]["ListedQuantity"][];
+        };
+        /** @description The measure of an entry. */
+        ListedMeasure: "recall" | "withdrawal" | "hold" | "expiry";
+        /** @description Up to 1,000 entries that the same members have added together. */
+        ListedNotice: {
+            /**
+             * Format: uint8
+             * @description The cause, numbered as for a recall.
+             */
+            cause: number;
+            /** @description The ID with which a regulator ends it. It changes with the entries. */
+            id: string;
+            /** @description True for the report of a hospital or pharmacy, false for an order. */
+            is_report: boolean;
+            /** @description Whether it is a report that no order has confirmed. */
+            is_undecided: boolean;
+            /** @description The measure. */
+            measure: components["schemas"]["ListedMeasure"];
+            /** @description The members that support it. Only a regulator sees other members' names on a report. */
+            members: number[];
+            /** @description The product's names. */
+            names: components["schemas"]["Names"] | null;
+            /** @description The product's code. */
+            product: string;
+            /** @description The affected goods. */
+            rules: components["schemas"]["LineRule"][];
+            /**
+             * Format: uint8
+             * @description The recall class: 1 is the most serious, 0 means unspecified.
+             */
+            severity: number;
+            /**
+             * Format: uint64
+             * @description The time of its last change, in Unix ms.
+             */
+            time_ms: number;
+        };
+        /** @description The active entries, grouped by product and measure. */
+        ListedNotices: {
+            /** @description The groups, newest first. */
+            notices: components["schemas"]["ListedNotice"][];
         };
         ListedPack: {
             /** @description A ward's name or a site number. */
@@ -9334,6 +9414,8 @@ export interface components {
             id: string;
             /** @description Whether a regulator's staff entered it. */
             is_by_regulator: boolean;
+            /** @description Whether the node has made it from other members' orders in the safety list. It then changes and ends with those. */
+            is_received?: boolean;
             /** @description The company or authority that issued it. */
             issuer: string;
             /** @description Its effect. */
@@ -19458,6 +19540,81 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["RecallLetter"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_recalls_listed: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ListedNotices"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ListedNotices"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_recalls_listed_end: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["EndListedNotice"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Recorded"];
                 };
             };
             default: components["responses"]["Problem"];

@@ -8,6 +8,7 @@ import {
 } from "../../shared/answer/next_step.js";
 import { answerPanel, panel } from "../../shared/answer/panel.js";
 import { hasJourney, howChecked, row } from "../../shared/answer/rows.js";
+import { typedBatchTile } from "../../shared/answer/typed_batch.js";
 import { under } from "../../shared/card/host.js";
 import { element } from "../../shared/dom.js";
 import { button } from "../../shared/fields.js";
@@ -36,6 +37,7 @@ export async function answerView(app: App, inHand: InHand): Promise<HTMLElement>
     answerPanel(app, answer),
     questionTile(answer, onChoice) ??
       nextStepTile(answer.next, officialLookup(text, answer, setting("official-lookup"))),
+    typedBatchTile(text, answer, (batch) => app.check.assessBatch(answer, batch)),
     medicineTile(app, inHand),
     primary,
     element(

@@ -33,6 +33,8 @@ export class Check {
     this.#ask("check", [await this.#wording(), scan, options, stored], onVerdict) as ReturnType<Calls["check"]>;
   readonly reply = this.#worded("reply");
   readonly assess = this.#worded("assess");
+  readonly assessBatch = this.#worded("assessBatch");
+  readonly searchRecalls = this.#worded("searchRecalls");
   readonly several = this.#worded("several");
   readonly assessSaved = this.#worded("assessSaved");
   readonly recheckSaved = this.#worded("recheckSaved");

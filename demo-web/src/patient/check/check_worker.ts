@@ -1,7 +1,7 @@
 // The verifier and the network flow, away from the page's own thread: nothing that is computed can make the page stall.
 
 import { load, supportsSimd } from "@medproof/verify";
-import { type Assessment, Assessor, type CheckMode, type Choice, type Replies } from "@medproof/verify/answer";
+import { type Assessment, Assessor, type CheckMode, type Choice, type RecallQuery, type Replies } from "@medproof/verify/answer";
 import { Checker, IndexedStorage } from "@medproof/verify/flow";
 import files from "medproof:files";
 import { recheckSaved } from "../kept.js";
@@ -82,6 +82,14 @@ const calls = {
   async assess(wording: Wording, answer: Assessment) {
     const assessor = await assessorFor(wording);
     return withEvidence(assessor, assessor.assess(originalOf(answer)));
+  },
+  async assessBatch(wording: Wording, answer: Assessment, batch: string) {
+    return (await assessorFor(wording)).assessBatch(answer, batch);
+  },
+  /** Updates and searches the list of all recalls. Its download gives way to the check of a pack. */
+  async searchRecalls(wording: Wording, query: RecallQuery) {
+    const assessor = await assessorFor(wording);
+    return way.last((_, signal) => assessor.searchRecalls(query, { signal }));
   },
   async several(wording: Wording, items: ListItem[]) {
     const assessor = await assessorFor(wording);

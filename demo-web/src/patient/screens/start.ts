@@ -36,6 +36,7 @@ export async function start(app: App): Promise<Shown> {
         !saved && item(button(kept.length ? filled(text.cabinetCount, { count: kept.length }) : text.cabinetLink, "row", () => app.go("cabinet"), "way-cabinet")),
         item(fileButton("saved", text.openSaved, "row", ".mproof,.mpbucket,.mpbundle", (file) => void openSaved(app, file, told))),
         item(button(text.severalLink, "row", openSeveral, "way-several")),
+        item(button(text.recallsLink, "row", () => app.go("recalls"), "way-recalls")),
         item(button(text.aboutLink, "row", () => app.go("about"), "way-about")),
         androidApp(text.appLink))),
       element("p", { class: "hint" }, text.limits),

@@ -20,6 +20,7 @@ export const english = {
   cabinetCount: "My medicines ({count})",
   moreLinks: "More",
   severalLink: "Check several packs",
+  recallsLink: "No code? Search the recalls",
   aboutLink: "About this page",
   appLink: "Get the app for Android",
   limits: "A copied code passes every check. Look at the pack as well, and ask your pharmacist if anything looks wrong.",
@@ -59,6 +60,12 @@ export const english = {
   digitsOnly: "The product code has digits only. Look for a letter in place of a digit, such as O for 0 or I for 1.",
   digitsFewer: "{code} has {found} digits; {expected} are needed. Look for digits that are missing.",
   digitsMore: "{code} has {found} digits; {expected} are needed. Look for digits that are typed twice.",
+
+  recallsTitle: "Current recalls",
+  recallsName: "Name of the medicine",
+  recallsNameHint: "The generic name finds the most. What you type stays on this device.",
+  recallsSearch: "Search",
+  recallsMore: "Show more",
 
   readingMissing: "Choose what is printed on the pack",
   readAs: "The code did not arrive exactly as it is printed. The register has this pack as: {said}. Check that your pack says the same.",

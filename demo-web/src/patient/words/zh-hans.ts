@@ -21,6 +21,7 @@ export const chinese: PageWords = {
   cabinetCount: "我的药品（{count}）",
   moreLinks: "更多",
   severalLink: "批量核验",
+  recallsLink: "没有码？按药名查召回",
   aboutLink: "关于本页面",
   appLink: "下载安卓应用",
   limits: "被复制的码也能通过全部核验。请同时查看药盒；如有任何异样，请咨询药师。",
@@ -60,6 +61,12 @@ export const chinese: PageWords = {
   digitsOnly: "产品编码只含数字。请检查是否把 0 输成了字母 O，或把 1 输成了字母 I。",
   digitsFewer: "{code} 有 {found} 位数字，应为 {expected} 位。请看看漏了哪些。",
   digitsMore: "{code} 有 {found} 位数字，应为 {expected} 位。请看看哪些重复了。",
+
+  recallsTitle: "召回查询",
+  recallsName: "药品名称",
+  recallsNameHint: "建议输入通用名。所填内容不会上传。",
+  recallsSearch: "查询",
+  recallsMore: "显示更多",
 
   readingMissing: "请选择药盒上印的那一个",
   readAs: "读到的码与印刷的不完全一致。登记系统中这盒药为：{said}。请确认药盒上印的与此相同。",

@@ -90,6 +90,7 @@ export const EVENT_KINDS: readonly (readonly [number, string, Text])[] = [
   [1401, "notice-end", ["Ended entries of the safety list", "终止召回清单条目"]],
   [1402, "list-sweep", ["Added older recalls to the safety list", "补录既往召回"]],
   [1403, "list-prune", ["Removed expired entries of the safety list", "清理到期的召回清单条目"]],
+  [1404, "list-name", ["Named a medicine in the safety list", "补充召回清单中的药品名称"]],
   [32768, "contract-publish", ["Published a contract’s code", "发布合约代码"]],
   [32769, "contract-create", ["Created a contract", "创建合约"]],
   [32770, "contract-follow", ["Followed a contract", "加入合约"]],

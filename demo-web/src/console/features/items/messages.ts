@@ -155,8 +155,8 @@ export const FORM_MESSAGES = defineMessages({
   correctExpiry: ["Correct the expiry date", "更正有效期"],
   newExpiry: ["Correct expiry date", "正确的有效期"],
   expiryEffect: [
-    "If you may correct the ledger, the new date applies at every organisation. Otherwise an earlier date applies only to your own stock and patients.",
-    "有权更正账本时，新日期适用于所有单位；否则只能缩短有效期，且仅适用于本单位的库存和患者。",
+    "If you may correct the ledger, the new date applies at every organisation. Otherwise an earlier date applies only to your own stock and patients. With the reason quality, public scans of the batch show it too.",
+    "有权更正账本时，新日期适用于所有单位；否则只能缩短有效期，且仅适用于本单位的库存和患者；因质量原因缩短的，公众扫描该批次时也会看到。",
   ],
   earlierOnly: [
     "You can only set an earlier date than the ledger’s. Ask the regulator for a later one.",

@@ -46,8 +46,8 @@ export const MESSAGES = defineMessages({
   somePacks: ["Packs, cases or a quantity", "部分药品"],
   wholeStock: ["A whole batch or medicine", "整批或整个品种"],
   wholeEffect: [
-    "This covers all your locations and later deliveries, until quality assurance releases it.",
-    "质量管理员放行前，本单位各库位及之后到货的该药品均不能发放。",
+    "This covers all your locations and later deliveries, until quality assurance releases it. Suspected falsification is also reported to the public; other reasons stay here.",
+    "质量管理员放行前，本单位各库位及之后到货的该药品均不能发放。疑似假药的还会向公众提示，其他原因仅在本单位生效。",
   ],
   submit: ["Quarantine", "确认隔离"],
   held: ["In quarantine: {name} · {lot}", "已隔离：{name} · {lot}"],

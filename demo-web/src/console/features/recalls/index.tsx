@@ -6,12 +6,14 @@ import { DECIDE_REPORTS, READ_PROGRESS } from "./api.js";
 import { CollectRecalled, ReturnRecalled } from "./collect.js";
 import { RecallBanner, RecallProgressCard } from "./dashboard.js";
 import { LetterPage } from "./letters/letter_page.js";
+import { loadListedTodos } from "./listed.js";
 import { MESSAGES } from "./messages.js";
 import { NewRecall } from "./new_recall.js";
 import { RecallList } from "./recall_list.js";
 import { RecallPage } from "./recall_page.js";
 import { loadReportTodos } from "./reports.js";
 import { loadRecallTodos } from "./todos.js";
+import { UnidentifiedNotice } from "./unidentified_notice.js";
 
 const handlesRecalls = (user: User): boolean => user.may("post /v1/packs/quarantine") || user.may("post /v1/recalls");
 
@@ -39,9 +41,11 @@ export const feature: Feature = {
       name: "recall-reports",
       requires: DECIDE_REPORTS,
       menuPath: "/recalls",
-      load: (_user, language) => loadReportTodos(language),
+      load: async (_user, language) =>
+        (await Promise.all([loadReportTodos(language), loadListedTodos(language)])).flat(),
     },
   ],
+  Notice: UnidentifiedNotice,
   widgets: [
     { slot: "banner", order: 10, requires: READ_PROGRESS, component: RecallBanner },
     { slot: "card", order: 70, requires: READ_PROGRESS, component: RecallProgressCard },

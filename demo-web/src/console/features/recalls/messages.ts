@@ -185,6 +185,11 @@ export const MESSAGES = defineMessages({
     "Confirm only what is off the shelf. It stays in quarantine until you return it or write it off.",
     "请确认上述药品已从货架取下。退货或报损前保持隔离。",
   ],
+  movedUnidentified: [
+    "The goods that you just booked may be a recalled medicine under another name. Check the stock tasks before you hand them over.",
+    "刚才登记的药品可能是被召回品种的其他名称，交付前请先在库存的“待核实”中核对。",
+  ],
+  tabListed: ["Other public notices", "其他公开提示"],
   tabReports: ["Hospitals' reports", "医院上报"],
   todoReport: ["{name}: confirm or dismiss the reported recall", "{name}：上报的召回待确认或驳回"],
   noReports: ["No reported recall waits for the regulator", "没有待监管部门核实的召回"],

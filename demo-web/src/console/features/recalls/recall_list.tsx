@@ -19,6 +19,7 @@ import { kindName, KindTag, rowMedicine, useCauseNames } from "./labels.js";
 import { allowedKinds } from "./letters/api.js";
 import { LetterList, OpenLetters } from "./letters/letter_list.js";
 import { NewLetterButton } from "./letters/new_letter.js";
+import { ListedNotices } from "./listed.js";
 import { MESSAGES } from "./messages.js";
 import { Share } from "./progress.js";
 import { ReportList } from "./reports.js";
@@ -35,6 +36,7 @@ export function RecallList(): ReactNode {
       : []),
     { key: "letters", label: t("tabLetters") },
     { key: "reports", label: t("tabReports") },
+    { key: "listed", label: t("tabListed") },
   ];
   const tab = tabs.find(({ key }) => key === params.get("tab"))?.key ?? "all";
   const inForce = (
@@ -43,7 +45,7 @@ export function RecallList(): ReactNode {
       <InForce isOwn={tab === "own"} />
     </Flex>
   );
-  const content = tab === "letters" ? <LetterList /> : tab === "reports" ? <ReportList /> : inForce;
+  const content = { letters: <LetterList />, reports: <ReportList />, listed: <ListedNotices /> }[tab] ?? inForce;
   return (
     <Page
       title={t("recalls")}

@@ -11,6 +11,10 @@ export const english = {
   codeUnit: "Case or pallet",
   readLeaflet: "Read the leaflet",
   noLeafletReader: "The leaflet could not be opened. Reload the page, or read the printed leaflet.",
+  printedBatch: "Which batch number is on your pack?",
+  printedBatchHint: "After LOT or Batch. It is compared on this device.",
+  printedBatchWrong: "Enter the batch number as it is printed, with up to 20 characters.",
+  compareBatch: "Compare the batch",
   otherPurpose: "Checking for another reason?",
   officialLookup: "Open the official lookup",
 };

@@ -11,6 +11,10 @@ export const chinese: AnswerLabels = {
   codeUnit: "箱或托盘",
   readLeaflet: "查看说明书",
   noLeafletReader: "未能打开说明书。请刷新页面，或查阅纸质说明书。",
+  printedBatch: "药盒上的批号是多少？",
+  printedBatchHint: "见“产品批号”或 LOT 之后，仅在本设备上比对。",
+  printedBatchWrong: "请按包装输入批号，不超过 20 位。",
+  compareBatch: "核对批号",
   otherPurpose: "更改核验用途",
   officialLookup: "前往官方平台查询",
 };

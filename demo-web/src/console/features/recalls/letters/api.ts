@@ -38,8 +38,8 @@ export function allowedKinds(user: User): Letter["kind"][] {
 }
 
 /** Returns true if the letter is in force and the user may change it. */
-export const mayChange = (user: User, { kind, status }: Letter): boolean =>
-  status !== "lifted" && allowedKinds(user).includes(kind);
+export const mayChange = (user: User, { kind, status, is_received }: Letter): boolean =>
+  status !== "lifted" && allowedKinds(user).includes(is_received ? "notice" : kind);
 
 /** Returns the state that a letter gives its goods. */
 export const stateOf = ({ kind }: Pick<Letter, "kind">): string => (kind === "withdrawal" ? "withdrawn" : "recalled");

@@ -25,11 +25,12 @@ export function LetterActions({ details }: { details: LetterDetails }): ReactNod
   const [action, setAction] = useState<Action>();
   const { letter } = details;
   if (!mayChange(user, letter)) return null;
-  const button = (name: Action): ReactNode => (
-    <Button danger={name === "lift"} onClick={() => setAction(name)}>
-      {t(name)}
-    </Button>
-  );
+  const button = (name: Action): ReactNode =>
+    (!letter.is_received || name === "close" || name === "lift") && (
+      <Button danger={name === "lift"} onClick={() => setAction(name)}>
+        {t(name)}
+      </Button>
+    );
   const close = (): void => setAction(undefined);
   return (
     <>

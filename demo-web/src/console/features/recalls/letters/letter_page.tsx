@@ -85,6 +85,8 @@ function Content({ details }: { details: LetterDetails }): ReactNode {
   return (
     <>
       {letter.status !== "open" && <Alert type="info" showIcon title={t(`status.${letter.status}.detail`)} />}
+      {!isInForce && letter.kind !== "notice" && <Alert type="warning" showIcon title={t("orderLifted")} />}
+      {letter.is_received && <Alert type="info" showIcon title={t("received")} />}
       {isInForce && <OpenQuestions details={details} />}
       <Card size="small">
         <Descriptions

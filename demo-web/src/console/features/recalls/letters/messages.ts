@@ -30,15 +30,23 @@ export const MESSAGES = defineMessages({
     "This letter is lifted and blocks nothing. The lists below are for reference.",
     "本函已解除，不再据此停用药品。以下内容仅供查阅。",
   ],
+  orderLifted: [
+    "Batches that it recalled stay in quarantine until they are released. Open each in the list of recalls.",
+    "据此召回的批次在放行前仍处于隔离状态，请在召回列表中逐批放行。",
+  ],
+  received: [
+    "This letter follows the orders of a manufacturer or regulator. It changes and ends with them.",
+    "本函根据生产企业或监管部门发布的召回自动生成，随其变更或解除。",
+  ],
   unpublished: ["Not yet published", "尚未发布"],
   "unpublished.detail": [
-    "The letter applies to your stock, but a public scan may not show the recall.",
-    "本函已在本单位生效，但公众扫码可能看不到召回提示。",
+    "The letter applies to your stock, but a public scan may not show the recall. A line without a product code cannot be published.",
+    "本函已在本单位生效，但公众扫码可能看不到召回提示。没有产品编码的明细无法发布。",
   ],
   "partly-published": ["Partly published", "部分发布"],
   "partly-published.detail": [
-    "The whole letter applies here. Others see only the batches that the ledger knows.",
-    "本函在本单位全部生效；其他单位和公众只能看到账本中已有的批次。",
+    "The whole letter applies here. Others see only a part: the rest lacks a code, is not in the public list yet, or was ended by the regulator.",
+    "本函在本单位全部生效；其他单位和公众只能看到一部分，其余明细缺少编码、尚未列入召回清单或已被监管部门终止。",
   ],
   published: ["Published", "已发布"],
   "published.detail": ["Public scans of these goods show a warning.", "公众扫描涉及的药品时会看到提示。"],
