@@ -19,6 +19,7 @@ mod leaflet;
 mod notice;
 mod policy;
 mod record;
+mod search;
 mod seller;
 mod verdict;
 
@@ -37,6 +38,7 @@ pub use leaflet::{Leaflet, LeafletAlerts, LeafletEdition, LeafletNode, LeafletPu
 pub use notice::Recalled;
 pub use policy::{Mode, Policy, Purpose};
 pub use record::{Advanced, AnchorInfo, Contents, Many, ManySettled, Problem, Reading, ScanInfo, Settled};
+pub use search::{assess_batch, search_recalls};
 pub use seller::Seller;
 pub use verdict::{Axes, Issuer, States, Verdict};
 

@@ -109,7 +109,10 @@ class MedProof:
     def recheck(
         self, saved: Sequence[Stored | Assessment], mode: CheckMode = CheckMode.ANONYMOUS, *, cancel: Event | None = None
     ) -> Rechecked:
-        """Checks saved medicines again, by default without naming a pack. Save the new answers in place of the old ones."""
+        """Checks saved medicines again, by default without naming a pack. Save the new answers in place of the old ones.
+
+        Even without any, the default mode updates the device's list of all recalls, so that later checks warn offline.
+        """
         items = [
             CheckItem(scan=well_formed(each.scan), facts=each.facts, known_to=getattr(each, "known_to", None))
             for each in saved
@@ -120,6 +123,30 @@ class MedProof:
             for report, before in zip(reports, saved, strict=True)
         ]
         return Rechecked(self._overview(answers), [report.change for report in reports])
+
+    def search_recalls(
+        self, name: str = "", batch: str = "", limit: int = 50, mode: CheckMode = CheckMode.ANONYMOUS, *, cancel: Event | None = None
+    ) -> core.RecallSearch:
+        """Updates the device's list of all recalls, unless the mode is offline, and searches it. No node learns the query.
+
+        Without a name and a batch, it lists all.
+        """
+        if mode != CheckMode.OFFLINE:
+            self._execute([], CheckMode.ANONYMOUS, cancel)
+        now_ms = self._session.now_ms()
+        with with_advice(self.language):
+            return core.search_recalls(
+                self._session.client, well_formed(name), well_formed(batch), limit, self.language, now_ms, time.localtime().tm_gmtoff
+            )
+
+    def assess_batch(self, stored: Stored | Assessment, batch: str) -> Assessment:
+        """Assesses an answer whose code names no batch for the printed one, without any request.
+
+        Fails with ``argument.batch`` if the text is no batch number.
+        """
+        answer = core.StoredAnswer(facts=stored.facts, replies=stored.replies)
+        with with_advice(self.language):
+            return core.assess_batch(answer, well_formed(batch), self.language, self._session.now_ms(), time.localtime().tm_gmtoff)
 
     def import_saved(self, saved: core.SavedVerdict) -> str:
         """Converts a verdict that was saved from ``Checker`` into the facts of a ``Stored``."""

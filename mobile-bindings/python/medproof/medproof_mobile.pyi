@@ -811,6 +811,40 @@ class Overview:
         order: list[int],
     ) -> None: ...
 
+class ListedMedicine:
+    tone: Tone
+    label: str
+    manufacturer: str
+    lines: list[str]
+    def __init__(
+        self,
+        *,
+        tone: Tone,
+        label: str,
+        manufacturer: str,
+        lines: list[str],
+    ) -> None: ...
+
+class RecallSearch:
+    tone: Tone
+    code: str
+    headline: str
+    lines: list[str]
+    next: NextStep
+    medicines: list[ListedMedicine]
+    total: int
+    def __init__(
+        self,
+        *,
+        tone: Tone,
+        code: str,
+        headline: str,
+        lines: list[str],
+        next: NextStep,
+        medicines: list[ListedMedicine],
+        total: int,
+    ) -> None: ...
+
 class SavedVerdict:
     scan: str
     overall: str
@@ -859,6 +893,10 @@ def assess(facts: str, replies: Replies, language: str, now_ms: int) -> Assessme
 def assess_local(facts: str, replies: Replies, language: str, now_ms: int, utc_offset_seconds: int) -> Assessment: ...
 def assess_many(stored: list[StoredAnswer], language: str, now_ms: int) -> Overview: ...
 def assess_many_local(stored: list[StoredAnswer], language: str, now_ms: int, utc_offset_seconds: int) -> Overview: ...
+def assess_batch(stored: StoredAnswer, batch: str, language: str, now_ms: int, utc_offset_seconds: int) -> Assessment: ...
+def search_recalls(
+    client: Client, name: str, batch: str, limit: int, language: str, now_ms: int, utc_offset_seconds: int
+) -> RecallSearch: ...
 def import_saved(saved: SavedVerdict) -> str: ...
 def error_advice(code: str, language: str) -> str: ...
 def parse_scan(text: str, strict: bool) -> ScanInfo: ...

@@ -19,7 +19,7 @@ MAX_REFUSAL_BYTES = 64 * 1_024
 MAX_BITS = 0xFFFF_FFFF
 
 #: A leaflet, a picture or the safety list may take this many timeouts while bytes keep arriving.
-LEAFLET_TIMEOUT_FACTOR = 15
+DOWNLOAD_TIMEOUT_FACTOR = 15
 
 
 class ResponseTooLargeError(OSError):
@@ -41,7 +41,7 @@ def fetch(question: Question, timeout_s: float) -> Reply:
     if is_large:
         headers["Accept-Encoding"] = "gzip"
     request = urllib.request.Request(question.url, question.body, headers)
-    deadline = time.monotonic() + timeout_s * (LEAFLET_TIMEOUT_FACTOR if is_large else 1)
+    deadline = time.monotonic() + timeout_s * (DOWNLOAD_TIMEOUT_FACTOR if is_large else 1)
     try:
         with (DIRECT_OPENER if is_loopback(question.url) else OPENER).open(request, timeout=timeout_s) as answer:
             promised = answer.length or 0

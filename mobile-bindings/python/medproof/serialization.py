@@ -6,11 +6,11 @@ from datetime import datetime
 from enum import Enum
 from typing import Any
 
-from medproof.medproof_mobile import Assessment, Overview
+from medproof.medproof_mobile import Assessment, Overview, RecallSearch
 from medproof.records import CheckedMany, Rechecked, Stored
 
 
-def to_dict(result: Assessment | Overview | Stored | CheckedMany | Rechecked) -> dict[str, Any]:
+def to_dict(result: Assessment | Overview | Stored | CheckedMany | Rechecked | RecallSearch) -> dict[str, Any]:
     """Converts a result to dictionaries, lists and scalars. Enums become kebab-case text, and times ISO 8601."""
     return {name: _plain(value) for name, value in vars(result).items()}
 

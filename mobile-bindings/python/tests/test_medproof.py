@@ -7,9 +7,9 @@ import time
 import unittest
 from concurrent.futures import CancelledError
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
-from answer_vectors import ANCHOR, Replay
+from answer_vectors import ANCHOR, VECTORS, Replay
 from medproof import (
     Assessment,
     CheckMode,
@@ -43,12 +43,26 @@ class EntryPoint(unittest.TestCase):
             "trust.message.truncated": lambda: MedProof.connect(b"M", []),
             "argument.nodes": lambda: MedProof.connect(ANCHOR, ["node.example"]),
             "argument.choice": lambda: medproof.reply(medproof.check(self.recalled.scan), ChoiceKind.READING),
+            "argument.batch": lambda: medproof.search_recalls(batch="K1, K2"),
             "storage.failed": lambda: self.recalled.connect(memory=self.folder / "absent/memory").check(self.recalled.scan),
         }
         for code, call in calls.items():
             with self.assertRaisesRegex(MedProofError, r" .*\.$") as raised:
                 call()
             self.assertEqual(raised.exception.code, code)
+
+    def test_a_listed_range_covers_a_typed_batch(self):
+        replay = Replay(next(case["steps"][0] for case in VECTORS["cases"] if case["name"] == "a listed range, and its lifting"))
+        transport = Mock(side_effect=replay.send)
+        medproof = replay.connect(transport=transport)
+        medproof.check(replay.scan)
+        [medicine] = medproof.search_recalls(batch="K15").medicines
+        self.assertEqual(medicine.lines[0], "Batch K15 of this medicine is affected.")
+        barcode = medproof.check("9504000000028", options=CheckOptions(mode=CheckMode.OFFLINE))
+        self.assertEqual(medproof.assess_batch(barcode, "K15").tone, Tone.BAD)
+        transport.reset_mock()
+        medproof.recheck([])
+        self.assertIn("/v1/safety", transport.call_args.args[0].url)
 
     def test_a_recall_is_saved_before_it_is_first_shown(self):
         memory = self.folder / "memory"

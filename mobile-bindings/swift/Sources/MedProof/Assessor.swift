@@ -91,11 +91,35 @@ public struct Assessor: Sendable {
     }
 
     /// Checks saved medicines again, by default without naming a pack. Save the new answers in place of the old ones.
+    /// Even without any, the default mode updates the device's list of all recalls, so that later checks warn offline.
     public func recheck(_ saved: [Stored], mode: CheckMode = .anonymous) async throws -> Rechecked {
         let items = saved.map { CheckItem(scan: $0.scan, facts: $0.facts, knownTo: $0.knownTo?.absoluteString) }
         let reports = try await execute(items, mode: mode).reports()
         let answers = zip(reports, saved).map { StoredAnswer(facts: $0.facts, replies: $1.replies.asSaved) }
         return Rechecked(overview: try overview(answers), changes: reports.map(\.change))
+    }
+
+    /// Updates the device's list of all recalls, unless the mode is offline, and searches it. No node learns the query.
+    /// Without a name and a batch, it lists all.
+    public func searchRecalls(
+        name: String = "", batch: String = "", limit: Int = 50, mode: CheckMode = .anonymous
+    ) async throws -> RecallSearch {
+        if mode != .offline { _ = try await execute([], mode: .anonymous) }
+        return try withAdvice(language) {
+            try MedProofCore.searchRecalls(
+                client: session.client, name: name, batch: batch, limit: UInt32(clamping: limit), language: language,
+                nowMs: session.nowMs(), utcOffsetSeconds: utcOffsetSeconds())
+        }
+    }
+
+    /// Assesses an answer whose code names no batch for the printed one, without any request.
+    /// Fails with `argument.batch` if the text is no batch number.
+    public func assessBatch(_ stored: Stored, _ batch: String) throws -> Assessment {
+        try withAdvice(language) {
+            try MedProofCore.assessBatch(
+                stored: StoredAnswer(facts: stored.facts, replies: stored.replies), batch: batch, language: language,
+                nowMs: session.nowMs(), utcOffsetSeconds: utcOffsetSeconds())
+        }
     }
 
     /// Converts a verdict that was saved from `Checker` into the facts of a `Stored`.

@@ -36,7 +36,7 @@ public final class HttpTransport: NSObject, Transport, URLSessionTaskDelegate {
         let configuration = URLSessionConfiguration.ephemeral
         configuration.timeoutIntervalForRequest = timeoutSeconds
         let isLarge = address.path.contains("/v1/leaflets/") || address.path.hasSuffix("/v1/safety")
-        configuration.timeoutIntervalForResource = isLarge ? timeoutSeconds * leafletTimeoutFactor : timeoutSeconds
+        configuration.timeoutIntervalForResource = isLarge ? timeoutSeconds * downloadTimeoutFactor : timeoutSeconds
         configuration.httpCookieStorage = nil
         configuration.urlCache = nil
         var request = URLRequest(url: address)
@@ -99,6 +99,6 @@ extension Transport {
 }
 
 /// A leaflet, a picture or the safety list may take this many timeouts while bytes keep arriving.
-private let leafletTimeoutFactor: Double = 15
+private let downloadTimeoutFactor: Double = 15
 private let defaultMaxBytes = 16 * 1_024 * 1_024
 private let maxParallelRequests = 8

@@ -16,7 +16,20 @@ final class AssessorTests: XCTestCase {
         await expect("trust.message.truncated") { try MedProof.connect(anchor: Data("M".utf8), nodes: []) }
         await expect("argument.nodes") { try MedProof.connect(anchor: replay.vectors.anchor, nodes: [file]) }
         await expect("argument.choice") { try await medproof.reply(medproof.check(scan), .reading) }
+        await expect("argument.batch") { try await medproof.searchRecalls(batch: "K1, K2") }
         await expect("storage.failed") { try await replay.connect(memory: unwritable).check(scan) }
+    }
+
+    func testAListedRangeCoversATypedBatch() async throws {
+        let vectors = try AnswerVectors.load()
+        let listed = vectors.cases.first { $0.name == "a listed range, and its lifting" }
+        let step = try XCTUnwrap(listed).steps[0]
+        let medproof = try Replay(vectors, step).connect()
+        _ = try await medproof.check(step.scans[0])
+        let found = try await medproof.searchRecalls(batch: "K15")
+        XCTAssertEqual(found.medicines.first?.lines.first, "Batch K15 of this medicine is affected.")
+        let barcode = try await medproof.check("9504000000028", options: CheckOptions(mode: .offline))
+        XCTAssertEqual(try medproof.assessBatch(barcode.stored, "K15").tone, .bad)
     }
 
     func testACancelledCheckKeepsTheRecallThatItVerified() async throws {

@@ -154,6 +154,18 @@ final class MalformedTests: XCTestCase {
                 "assessManyLocal",
                 { try assessManyLocal(stored: stored, language: text, nowMs: time, utcOffsetSeconds: .max) }
             ),
+            (
+                "assessBatch",
+                { try assessBatch(stored: stored[0], batch: text, language: text, nowMs: time, utcOffsetSeconds: .min) }
+            ),
+            (
+                "searchRecalls",
+                {
+                    try searchRecalls(
+                        client: client, name: text, batch: text, limit: day, language: text, nowMs: time,
+                        utcOffsetSeconds: .max)
+                }
+            ),
             ("errorAdvice", { errorAdvice(code: text, language: text) }),
         ]
     }

@@ -166,7 +166,6 @@ public final class AppModel {
 
     private func recheck(_ mode: CheckMode, with assessor: Assessor) async throws {
         let saved = Array(cabinet.medicines.records)
-        guard !saved.isEmpty else { return }
         // Only the facts are taken over, so one medicine's damaged replies need not fail the check of all.
         let items = saved.map { Stored(scan: $0.value.stored.scan, facts: $0.value.stored.facts) }
         let result = try await assessor.recheck(items, mode: mode)

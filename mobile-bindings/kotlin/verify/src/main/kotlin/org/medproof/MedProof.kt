@@ -67,13 +67,43 @@ class MedProof private constructor(private val session: Session, private val tra
             CheckedMany(overview(run.reports().map { StoredAnswer(it.facts, replies) }), run.contents())
         }
 
-    /** Checks saved medicines again, by default without naming a pack. Save the new answers in place of the old ones. */
+    /**
+     * Checks saved medicines again, by default without naming a pack. Save the new answers in place of the old ones.
+     * Even without any, the default mode updates the device's list of all recalls, so that later checks warn offline.
+     */
     suspend fun recheck(saved: List<Stored>, mode: CheckMode = CheckMode.ANONYMOUS): Rechecked =
         execute(saved.map { CheckItem(wellFormed(it.scan), it.facts, knownTo = it.knownTo) }, mode) { run ->
             val reports = run.reports()
             val answers = reports.zip(saved) { report, before -> StoredAnswer(report.facts, before.replies.copy(saved = true)) }
             Rechecked(overview(answers), reports.map { it.change })
         }
+
+    /**
+     * Updates the device's list of all recalls, unless the mode is offline, and searches it. No node learns the query.
+     * Without a name and a batch, it lists all.
+     */
+    suspend fun searchRecalls(name: String = "", batch: String = "", limit: Int = 50, mode: CheckMode = CheckMode.ANONYMOUS): RecallSearch =
+        execute(emptyList(), if (mode == CheckMode.OFFLINE) mode else CheckMode.ANONYMOUS) {
+            withAdvice(language) {
+                org.medproof.searchRecalls(
+                    session.client,
+                    wellFormed(name),
+                    wellFormed(batch),
+                    limit.coerceAtLeast(0).toUInt(),
+                    language,
+                    session.now(),
+                    utcOffsetSeconds(),
+                )
+            }
+        }
+
+    /**
+     * Assesses an answer whose code names no batch for the printed one, without any request.
+     * Fails with `argument.batch` if the text is no batch number.
+     */
+    fun assessBatch(stored: Stored, batch: String): Assessment = withAdvice(language) {
+        org.medproof.assessBatch(StoredAnswer(stored.facts, stored.replies), wellFormed(batch), language, session.now(), utcOffsetSeconds())
+    }
 
     /** Converts a verdict that was saved from [Checker] into the facts of a [Stored]. */
     fun importSaved(saved: SavedVerdict): String = org.medproof.importSaved(saved)

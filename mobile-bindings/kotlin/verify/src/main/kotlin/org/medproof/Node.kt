@@ -28,7 +28,7 @@ internal class ResponseTooLargeException(maxBytes: Int) : IOException("more than
 /** Sends the request and closes the connection. Throws [IOException] if no complete response arrives. */
 internal fun Question.send(connection: HttpURLConnection, timeoutMs: Int): Reply {
     val isLarge = listOf("/v1/leaflets/", "/v1/safety").any { it in url.substringBefore('?') }
-    val deadline = System.nanoTime() + timeoutMs * 1_000_000L * (if (isLarge) LEAFLET_TIMEOUT_FACTOR else 1)
+    val deadline = System.nanoTime() + timeoutMs * 1_000_000L * (if (isLarge) DOWNLOAD_TIMEOUT_FACTOR else 1)
     connection.connectTimeout = timeoutMs
     connection.readTimeout = timeoutMs
     // A node that sends the client elsewhere would choose who learns what is asked.
@@ -86,7 +86,7 @@ private fun InputStream.readBounded(most: Int, deadline: Long): ByteArray {
 }
 
 /** A leaflet, a picture or the safety list may take this many timeouts while bytes keep arriving. */
-private const val LEAFLET_TIMEOUT_FACTOR = 15
+private const val DOWNLOAD_TIMEOUT_FACTOR = 15
 private const val MAX_REFUSAL_BYTES = 64 * 1_024
 private val CODE = Regex("\"type\"[ \t\r\n]*:[ \t\r\n]*\"([a-z0-9.-]{1,100})\"")
 private val BITS = Regex("\"bits\"[ \t\r\n]*:[ \t\r\n]*([0-9]{1,3})(?![0-9A-Za-z_])")

@@ -9,6 +9,9 @@ fun Assessment.toMap(): Map<String, Any?> = fieldsOf(this)
 /** Converts the overview as [Assessment.toMap] does. */
 fun Overview.toMap(): Map<String, Any?> = fieldsOf(this)
 
+/** Converts the result of a search as [Assessment.toMap] does. */
+fun RecallSearch.toMap(): Map<String, Any?> = fieldsOf(this)
+
 /** Converts a saved answer as [Assessment.toMap] does. [Stored.fromMap] reads it back. */
 fun Stored.toMap(): Map<String, Any?> = fieldsOf(this)
 

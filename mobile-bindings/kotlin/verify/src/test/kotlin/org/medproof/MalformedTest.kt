@@ -109,6 +109,8 @@ class MalformedTest {
             "assessMany" to { assessMany(listOf(StoredAnswer(text, Replies())), text, time) },
             "assessLocal" to { assessLocal(text, Replies(), text, time, time.toInt()) },
             "assessManyLocal" to { assessManyLocal(listOf(StoredAnswer(text, Replies())), text, time, time.toInt()) },
+            "assessBatch" to { assessBatch(StoredAnswer(text, Replies()), text, text, time, time.toInt()) },
+            "searchRecalls" to { searchRecalls(client, text, text, time.toUInt(), text, time, time.toInt()) },
             "importSaved" to { assess(importSaved(SavedVerdict(scan, text, listOf(text), text, time.toUInt(), time.toUInt(), time)), Replies(), text, now) },
             "chainKey" to { chainKey(input) },
             "checkFork" to { checkFork(input) },

@@ -36,12 +36,24 @@ class MedProofTest {
             "trust.message.truncated" to { MedProof.connect("M".toByteArray(), emptyList()) },
             "argument.nodes" to { MedProof.connect(Replay.anchor, listOf("node.example")) },
             "argument.choice" to { recalled.connect().use { it.reply(it.check(scan), ChoiceKind.READING) } },
+            "argument.batch" to { recalled.connect().use { it.searchRecalls(batch = "K1, K2") } },
             "storage.failed" to { recalled.connect(memory = FileMemory(File(folder, "absent/memory"))).check(scan) },
         )
         for ((code, call) in calls) {
             val error = assertFailsWith<MedProofException> { call() }
             assertEquals(code, error.code)
             assertTrue(error.message.orEmpty().endsWith("."), error.message)
+        }
+    }
+
+    @Test
+    fun aListedRangeCoversATypedBatch(): Unit = runBlocking {
+        val replay = Replay(Replay.cases.getValue("a listed range, and its lifting").first())
+        replay.connect().use { medproof ->
+            medproof.check(replay.scans.single())
+            assertEquals("Batch K15 of this medicine is affected.", medproof.searchRecalls(batch = "K15").medicines.single().lines.first())
+            val barcode = medproof.check("9504000000028", options = CheckOptions(CheckMode.OFFLINE))
+            assertEquals(Tone.BAD, medproof.assessBatch(barcode.stored, "K15").tone)
         }
     }
 

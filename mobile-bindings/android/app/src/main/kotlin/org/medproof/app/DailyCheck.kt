@@ -8,7 +8,7 @@ import android.content.ComponentName
 import android.content.Context
 import org.medproof.app.leaflet.LeafletRenewal
 
-/** Checks the kept packs about once a day, also while the app is closed. No node learns which packs they are. */
+/** Checks the kept packs and updates the list of all recalls about once a day, also while the app is closed. No node learns the packs. */
 class DailyCheck : JobService() {
     private var renewal: Renewal? = null
     private var leaflets: LeafletRenewal? = null
@@ -25,7 +25,7 @@ class DailyCheck : JobService() {
             }
             leaflets?.run()
         }
-        renewal?.go()
+        renewal?.go(chosen = Medproof.of(this).network.id)
         return true
     }
 

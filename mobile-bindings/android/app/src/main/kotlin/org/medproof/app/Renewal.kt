@@ -23,9 +23,9 @@ class Renewal(
     /** The packs whose register answered. */
     val reachable: List<KeptPack> get() = packs.filter { true in proved[it.network].orEmpty() }
 
-    /** Starts the check. */
-    fun go(mode: CheckMode = CheckMode.ANONYMOUS) {
-        for (network in packs.map { it.network }.distinct()) {
+    /** Starts the check. The register `chosen` updates its list of all recalls even if it has no saved medicine. */
+    fun go(mode: CheckMode = CheckMode.ANONYMOUS, chosen: String? = null) {
+        for (network in (packs.map { it.network } + listOfNotNull(chosen)).distinct()) {
             val medproof = medproofOf(network) ?: continue
             pending[network] = medproof.ask({ recheck(library, network, mode) }) { finish(network, it.getOrNull()) }
         }

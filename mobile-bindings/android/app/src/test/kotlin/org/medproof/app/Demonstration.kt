@@ -80,14 +80,18 @@ object Demonstration {
 
     /** Makes the app ask this node instead of the demonstration's. */
     fun useNode(address: String, transport: Transport = HttpTransport(), officialLookup: String? = null) {
-        val before = Medproof.of(RuntimeEnvironment.getApplication())
-        // Two checkers must not write the same memory.
-        val idle = CountDownLatch(2)
-        before.download({ idle.countDown() }) {}
-        before.ask({ idle.countDown() }) {}
-        idle.await()
-        val own = before.network
+        awaitIdle()
+        val own = Medproof.of(RuntimeEnvironment.getApplication()).network
         Medproof.use(Medproof(Network("", own.anchor, listOf(address), own.folder, officialLookup), transport))
+    }
+
+    /** Waits for the app's checks and downloads: two checkers must not write the same memory. */
+    fun awaitIdle() {
+        val medproof = Medproof.of(RuntimeEnvironment.getApplication())
+        val idle = CountDownLatch(2)
+        medproof.download({ idle.countDown() }) {}
+        medproof.ask({ idle.countDown() }) {}
+        idle.await()
     }
 
     private val silent by lazy { Socket().apply { bind(InetSocketAddress("127.0.0.1", 0)) } }

@@ -64,6 +64,7 @@ class LifecycleTest {
 
     @Test
     fun aSavedAnswerAndAPhotoSurviveTheEndOfTheProcess(): Unit = Person().use { person ->
+        Demonstration.awaitIdle()
         val proof =
             requireNotNull(
                 (Medproof.of(app).library.checker.check(scan, Purpose.BUYER, lookup = LookupPolicy.BUNDLE) as Outcome.Answered).proof,
@@ -76,12 +77,10 @@ class LifecycleTest {
         person.loseProcess()
         Demonstration.withoutConnection()
         person.pick(photoRequest, fileOf(photo()))
-        person.press("I am about to buy it")
-        person.sees("From a saved answer")
-        person.sees("Registered. No recall.")
-        person.sees("Could not be checked just now")
-        person.waitFor(Duration.ofMinutes(15))
-        assertFalse(person.seesGreen())
+        person.sees(serial)
+        // The saved answer proves the pack, but has no safety list.
+        person.sees("The list of recalled batches could not be checked.")
+        assertEquals("cannot-tell", person.tone)
     }
 
     @Test

@@ -89,6 +89,7 @@ class Person(intent: Intent? = null) : AutoCloseable {
     fun loseProcess() {
         val state = Bundle()
         controller.pause().stop().saveInstanceState(state).destroy()
+        Demonstration.awaitIdle()
         Medproof.use(null)
         controller = Robolectric.buildActivity(MainActivity::class.java).setup(state)
     }

@@ -67,6 +67,39 @@ class RecallReachTest {
         }
     }
 
+    @Test
+    fun anUnsavedMedicineIsFoundOfflineBySearchAndByItsTypedBatch() {
+        val words = Words("en")
+        val medicine = TestMedicine(Origin.REGISTERED)
+        take(Measure.BATCH_RECALL, medicine)
+        Person().use { person ->
+            // This waits for the update that the start screen began.
+            Demonstration.withoutConnection()
+            person.press(words["recallsLink"])
+            person.sees("Medicines with a recall or warning")
+            person.type(words["recallsName"], medicine.product.substringAfter(':'))
+            person.type(words["lot"], medicine.lot)
+            person.press(words["recallsSearch"])
+            person.sees("Batch T2501 of this medicine is affected.")
+            person.canUseAll()
+            person.picture("recall-search")
+            person.activity.go(Answer(Pack(medicine.packCode)))
+            person.sees("Recalled. Do not take this pack.")
+
+            Demonstration.useNode(Demonstration.node)
+            person.activity.go(Answer(Pack(medicine.shopBarcode)))
+            person.press(words["compareBatch"])
+            person.sees(words["printedBatchWrong"])
+            for ((batch, expected) in listOf("X77" to "Batch X77 is not among", medicine.lot to "Recalled. Do not take")) {
+                person.type(words["printedBatch"], batch)
+                person.press(words["compareBatch"])
+                person.sees(expected)
+            }
+            person.canUseAll()
+            person.picture("typed-batch")
+        }
+    }
+
     private fun checkEachMeasure(way: String, origin: Origin, code: TestMedicine.() -> String) {
         for (measure in Measure.entries) {
             val medicine = TestMedicine(origin)

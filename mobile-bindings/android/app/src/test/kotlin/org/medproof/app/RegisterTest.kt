@@ -75,11 +75,13 @@ class RegisterTest {
     fun aNewTrustFileRenewsItsRegisterOnceThePersonAgrees(): Unit = Person().use { person ->
         val networks = Networks(app)
         val own = networks.all().single()
+        Demonstration.awaitIdle()
         val memory = Client(own.anchor).use { it.memory() }
         File(own.folder, MEMORY_FILE).writeBytes(memory)
         // The last byte belongs to the trusting period.
         val earlier = own.anchor.copyOf().also { it[it.lastIndex] = (it.last() + 1).toByte() }
         val id = networks.add(Invitation(node.address, infoOf(earlier)!!.fingerprint, null), earlier)
+        assertArrayEquals(memory, File(networks.find(id)!!.folder, MEMORY_FILE).readBytes())
 
         for ((choice, expected) in listOf("No, keep the old one" to id, "Yes, replace it" to fingerprint)) {
             person.scan("${node.address}/#network=$fingerprint&certificate=${node.certificate}")
@@ -91,7 +93,6 @@ class RegisterTest {
             assertEquals(listOf("" to fingerprint, id to expected), networks.all().map { it.id to it.info!!.fingerprint })
         }
         assertEquals(id, networks.chosen)
-        assertArrayEquals(memory, File(networks.find(id)!!.folder, MEMORY_FILE).readBytes())
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.medproof.app.Clock
 import org.medproof.app.ReleasedDetails
 import org.medproof.app.Words
 import org.medproof.app.shown
+import org.medproof.assessBatch
 import org.medproof.assessLocal
 import org.medproof.assessManyLocal
 import org.medproof.parseScan
@@ -20,6 +21,10 @@ import org.medproof.utcOffsetSeconds
 
 /** Has core assess stored facts in this language, at the current time. */
 fun Words.assess(stored: Stored): Assessment = assessLocal(stored.facts, stored.replies, tag, Clock.nowMs().toULong(), utcOffsetSeconds())
+
+/** Has core assess an answer whose code names no batch for the printed one. Throws if the text is no batch number. */
+fun Words.assessTyped(answer: Assessment, batch: String): Assessment =
+    assessBatch(StoredAnswer(answer.facts, answer.replies), batch, tag, Clock.nowMs().toULong(), utcOffsetSeconds())
 
 /** Has core assess and order several answers. */
 fun Words.assessMany(stored: List<Stored>): Overview =

@@ -21,6 +21,12 @@ fun Page.verdictPanel(tone: Tone, headline: String, lines: List<String>, checked
     checkedAt?.let { withIcon(text(words["proofChecked", "time" to words.time(it.toEpochMilli())], 16f), Icon.SHIELD) }
 }
 
+/** Draws a result below the top of the screen, with the shape and colour of its tone. */
+fun Page.resultTile(tone: Tone, headline: String, lines: List<String>) = tile(colours.tone(tone.severity)) {
+    headed(tone.severity) { heading(headline, above = 0).setTextColor(colours.tone(tone.severity)) }
+    lines.filter(String::isNotEmpty).forEach { text(it, 16f, above = 4) }
+}
+
 /** Says that a check could not run at all, and what to do. */
 fun Page.errorPanel(error: Throwable) {
     val advice = (error as? MedProofException)?.let { listOf(errorAdvice(it.code, words.tag)) }

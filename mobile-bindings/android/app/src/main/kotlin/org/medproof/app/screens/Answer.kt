@@ -22,6 +22,7 @@ import org.medproof.app.Screen
 import org.medproof.app.Words
 import org.medproof.app.answer.CheckResult
 import org.medproof.app.answer.ExpiryTimer
+import org.medproof.app.answer.TypedBatch
 import org.medproof.app.answer.assess
 import org.medproof.app.answer.checkPack
 import org.medproof.app.answer.choiceButton
@@ -43,6 +44,7 @@ import org.medproof.parseScan
 /** Core's answer about the pack in hand: the headline, the question or next step, the medicine, and then everything else. */
 class Answer(private var pack: Pack) : Screen() {
     private val expiry = ExpiryTimer(this)
+    private val typedBatch = TypedBatch(this)
     private val handler = Handler(Looper.getMainLooper())
     private var running: Job? = null
     private var result: CheckResult? = null
@@ -89,6 +91,7 @@ class Answer(private var pack: Pack) : Screen() {
                 text(next.text, 16f, above = 4)
             }
         }
+        typedBatch.draw(this, answer)
         medicineTile(words.nameOf(answer, kept?.released), pack.scan, answer)
         val source = app.medproof(network).network
         source.officialLookup?.takeIf { answer.tone == Tone.UNKNOWN }?.let { plain(words["officialLookup"]) { app.browse(it) } }

@@ -36,6 +36,7 @@ class Start(private val saved: ByteArray? = null, private val isNoAnswer: Boolea
         menu {
             row(if (count > 0) words["cabinetCount", "count" to count] else words["cabinetLink"], Icon.CROSS) { app.go(MyMedicines()) }
             row(words["severalLink"], Icon.BOX) { app.go(SeveralEntry()) }
+            row(words["recallsLink"], Icon.ALERT) { app.go(Recalls()) }
             row(words["openSaved"], Icon.SHIELD) { app.chooseSavedAnswer() }
             row(words["app.aboutTitle"], Icon.PERSON) { app.go(About()) }
         }
@@ -53,7 +54,8 @@ class Start(private val saved: ByteArray? = null, private val isNoAnswer: Boolea
         if (app.isCabinetChecked) return
         // A redraw interrupts a screen reader, so it needs a reason.
         val onChecked = { _: String -> if (cabinetNews(app.words, app.cabinet.all()) != shownNews) redraw() }
-        renewal = Renewal({ app.medproof(it) }, app.cabinet, onChecked) { app.isCabinetChecked = it }.also { it.go() }
+        renewal = Renewal({ app.medproof(it) }, app.cabinet, onChecked) { app.isCabinetChecked = it }
+        renewal?.go(chosen = app.medproof.network.id)
     }
 
     override fun pause() {
