@@ -38,6 +38,17 @@ test("a barcode asks for the printed batch", OPTIONS, async () => {
   await page.context().close();
 });
 
+test("a caption in the form's batch field is that field's mistake", OPTIONS, async () => {
+  const page = await visit(browser, node.url);
+  await page.locator("#way-type").click();
+  await page.locator("#code").fill(gtin);
+  await page.locator("#lot").fill("批号K15");
+  await page.keyboard.press("Enter");
+  assert.match(await page.locator(".summary").innerText(), /This is no batch number/);
+  assert.equal(await page.locator('[aria-invalid="true"]').getAttribute("id"), "lot");
+  await page.context().close();
+});
+
 test("a search sends no query, and its list warns without a node", OPTIONS, async () => {
   const page = await visit(browser, node.url, { locale: "zh-CN" });
   const urls = [];

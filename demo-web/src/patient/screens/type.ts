@@ -21,9 +21,10 @@ export function type(app: App): Shown {
   const alone = button(text.productOnly, "link", () => void take(app, { ...typed(), serial: "" }));
   const send = async () => {
     const now = typed();
-    const inCode = await productFault(app, now);
+    const inCode = await productFault(app, { ...now, lot: "" });
+    const inLot = !inCode && now.lot.trim() && (await productFault(app, now)) ? await explain(app, "argument.batch") : "";
     const inSerial = !inCode && isProductAlone(now) && !now.serial.trim() && !now.lot.trim() ? (isShopCode(now.code) ? text.shopCode : text.serialMissing) : "";
-    if (isRight(text, problems, [product, inCode], [serial, inSerial])) return take(app, now);
+    if (isRight(text, problems, [product, inCode], [serial, inSerial], [lot, inLot])) return take(app, now);
     // What is wrong stands above the field now.
     help.textContent = "";
     if (inSerial) serial.whole.append(alone);
@@ -44,8 +45,11 @@ async function productFault(app: App, typed: Typed): Promise<string> {
   const digits = digitsIn(typed.code);
   if (digits && digits.result !== "right") return digitHelp(app.text, typed.code);
   const read = await app.check.read(scanOfFields(typed)).catch(() => null);
-  if (!read?.code || read.result === "read") return "";
-  const { title, next } = sentence(await app.catalogue(), read.code);
+  return !read?.code || read.result === "read" ? "" : explain(app, read.code);
+}
+
+async function explain(app: App, code: string): Promise<string> {
+  const { title, next } = sentence(await app.catalogue(), code);
   return next ? [title, next].join(catalogueOf(app.language) === "en" ? ". " : "。") : title;
 }
 
