@@ -191,7 +191,8 @@ async fn an_order_reaches_later_batches_and_respects_a_lifting() {
     eventually(async || leaf().state == State::Recalled.into()).await;
     assert_eq!(state("5201").await, "quarantined");
     regulator.post(&format!("{path}/lift"), json!({ "reason": "Cleared" })).await;
-    assert_eq!(state("5202").await, "quarantined");
+    // The hospital's copy of the letter follows the list.
+    eventually(async || state("5202").await == "quarantined").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -6,7 +6,7 @@ use super::{
     letters::{LETTERS, counted},
     pack_code,
     public_recalls::check,
-    region, tablets,
+    region, tablets, trace_code,
 };
 use crate::{
     supply_chain::eventually,
@@ -231,6 +231,53 @@ async fn an_order_finds_another_members_patient_of_a_product_that_nobody_has_reg
     regulator.post(&format!("{order}/lift"), reason).await;
     eventually(async || newest(staff).await["status"] == "lifted").await;
     assert_eq!(staff.get("/v1/recalls/listed").await["notices"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_for_an_unregistered_barcode_meets_the_same_medicine_under_a_trace_code() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let [staff, other, regulator] = [HOSPITAL, OTHER_HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    let newest = async |staff: Staff<'_>| staff.get(LETTERS).await["letters"][0].clone();
+    for (number, name, scope, text) in
+        [(1, "蒙脱石散", "batches", "K15"), (2, "缬沙坦胶囊", "batches", "K10~K20"), (3, "布洛芬片", "all", "")]
+    {
+        let delivery = |number, serial| {
+            let medicine = json!({ "name_zh": name, "pack_size": "10片", "holder": format!("Maker {name}") });
+            let expiry = format_day(Day(node.node.today().0 + 300));
+            json!([{ "code": trace_code(number, serial).1, "lot": "K15", "expiry": expiry, "medicine": medicine }])
+        };
+        let (product, scan) = trace_code(number, 1);
+        staff.receive(delivery(number, 1)).await;
+        staff.report(&staff.patient().await, json!({ "text": name }), "K15").await;
+        let line = json!({ "medicine": name, "number": gtin(number), "scope": scope, "text": text });
+        let order = regulator.letter(line).await;
+        for member in [staff, other] {
+            eventually(async || newest(member).await["medicines"][0]["name_zh"] == name).await;
+        }
+        let path = format!("{LETTERS}/{}", newest(staff).await["id"].as_str().unwrap());
+        let letter = staff.get(&path).await;
+        assert_eq!(
+            (&letter["letter"]["status"], &letter["patients"]["patients"]),
+            (&json!("open"), &json!(1)),
+            "{letter}"
+        );
+        let blocked = staff.refusal("/v1/packs/dispense", json!([scan])).await;
+        assert_eq!(blocked, "node.stock.similar-medicine");
+        assert_eq!(other.refusal("/v1/goods-in", json!({ "lines": delivery(number + 10, 2) })).await, blocked);
+
+        staff.post(&format!("{path}/amend"), json!({ "included": [product] })).await;
+        let unseen = trace_code(number, 9).1;
+        let is_reported = async || staff.get("/v1/recalls/listed").await.to_string().contains(&product);
+        eventually(&is_reported).await;
+        assert_eq!(check(&node, &unseen).await.tone, Tone::Warn);
+        assert!(check(&node, &scan).await.tone <= Tone::Warn);
+        assert!(number == 2 || other.get("/v1/recalls").await.to_string().contains(name));
+        regulator.post(&format!("{order}/lift"), json!({ "reason": "Withdrawn" })).await;
+        eventually(async || !is_reported().await).await;
+        assert_eq!(newest(staff).await["status"], "lifted");
+        assert_eq!(check(&node, &unseen).await.tone, Tone::Unknown);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -48,7 +48,10 @@ export const MESSAGES = defineMessages({
     "本节点已保存该操作，账本恢复后自动提交。请勿发出此药。",
   ],
   noticed: ["Recalled: do not use", "已召回，不得使用"],
-  noticedDetail: ["Your organisation has entered a recall notice for this medicine.", "本单位已录入该药品的召回通知。"],
+  noticedDetail: [
+    "Your organisation has entered or received a recall notice for this medicine.",
+    "本单位已录入或收到该药品的召回通知。",
+  ],
   mismatch: ["The printed batch or expiry date differs from the ledger", "包装上的批号或有效期与账本不符"],
   mismatchDetail: ["Do not use this pack. Set it aside and report it.", "请勿使用，单独存放并上报。"],
   openRecall: ["Open the recall", "查看召回"],

@@ -1,5 +1,5 @@
 //! Turns other members' orders in the safety list into one letter for each product, so that they find patients, brands
-//! and serials as a hospital's own letters do. An order that the leaf of its lot or product shows needs none.
+//! and serials as a hospital's own letters do. An order needs none if the ledger shows it and names its medicine.
 
 use super::{
     medicines::MedicineFinder,
@@ -76,7 +76,9 @@ impl Reception<'_> {
         rules.extend(active.iter().map(|it| LineRule::from(&it.key.scope)));
         let Some(draft) = known.or_else(|| self.draft(&active)) else { return Ok(()) };
         let line = LetterLine { rules: rules.iter().cloned().collect(), ..self.identify(draft.lines.first())? };
-        let has_stock = self.meets_stock(&LetterLine { rules: Vec::from_iter(&rules - &old_rules), ..line.clone() })?;
+        let has_new_name = line.profile.is_some() && draft.lines.iter().all(|old| old.profile.is_none());
+        let untried = rules.iter().filter(|rule| has_new_name || !old_rules.contains(rule)).cloned().collect();
+        let has_stock = self.meets_stock(&LetterLine { rules: untried, ..line.clone() })?;
         let settled = self.settled_lots(&active)?;
         let changed = node.db().write(*member, |tx| {
             for (lot, is_settled) in &settled {
@@ -103,14 +105,32 @@ impl Reception<'_> {
     /// Selects the orders in force that the letter has, or that nothing else on this node shows.
     fn active(&self, known: &BTreeSet<LineRule>) -> error::Result<Vec<&SafetyEntry>> {
         let MedicineFinder { index, member, .. } = &self.finder;
+        let has_only_listed_names = leaves::stand_in_names(index, self.product)?.is_some();
         let mut active = Vec::new();
         for order in self.orders.iter().filter(|it| it.status == SafetyStatus::Active) {
-            let is_shown = leaves::is_mirrored(index, &order.key)? || lines::is_own(index, *member, &order.key)?;
             // The entries may be older than this state of the ledger.
-            let is_new = !is_shown && !leaves::supporters(index, &order.key)?.members().is_empty();
+            let is_new = if leaves::is_mirrored(index, &order.key)? {
+                has_only_listed_names && !self.has_own_letter(order)?
+            } else {
+                !lines::is_own(index, *member, &order.key)?
+                    && !leaves::supporters(index, &order.key)?.members().is_empty()
+            };
             active.extend((is_new || known.contains(&LineRule::from(&order.key.scope))).then_some(*order));
         }
         Ok(active)
+    }
+
+    /// Returns true if the member, as a regulator, has entered this order itself.
+    fn has_own_letter(&self, order: &SafetyEntry) -> error::Result<bool> {
+        let MedicineFinder { index, member, .. } = &self.finder;
+        for entry in store::lines_with(index.view(), *member, product_text(self.product))? {
+            if entry.line.rules.contains(&(&order.key.scope).into())
+                && store::require(index.view(), *member, &entry.letter)?.is_ordering()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     fn draft(&self, active: &[&SafetyEntry]) -> Option<RecallLetter> {
@@ -135,7 +155,8 @@ impl Reception<'_> {
         let by_code = NewLetterLine { products: vec![product_text(self.product)], ..NewLetterLine::default() };
         let line = self.finder.identify(&by_code, "")?;
         let Some(info) = leaves::names(&self.finder.index, self.product)?.filter(|_| line.profile.is_none()) else {
-            return Ok(line);
+            let medicine = line.profile.as_ref().map(|it| it.name.clone()).unwrap_or_default();
+            return Ok(LetterLine { medicine, ..line });
         };
         let medicine = if info.name_zh.is_empty() { info.name_en } else { info.name_zh };
         // Another member's unreadable name must not keep its order out.
@@ -175,7 +196,10 @@ impl Reception<'_> {
         let MedicineFinder { index, member, .. } = self.finder;
         let matcher = Matcher::new(index, member);
         let scopes = line.scopes();
-        for product in self.finder.named(line)?.iter().filter(|_| !scopes.is_empty()) {
+        if scopes.is_empty() {
+            return Ok(false);
+        }
+        for product in self.finder.named(line)?.union(&self.finder.possible(line)?) {
             for lot in index.lot_numbers_of(product)? {
                 let goods = matcher.goods(product, Some(&lot))?.units(None);
                 if matcher.best(&goods, &scopes)?.is_some() && has_had(&index, member, product, Some(&lot))? {

@@ -43,6 +43,12 @@ pub(crate) fn names(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<Op
     Ok(if let Some(Leaf::SafetyName(_, info)) = leaf { Some(*info) } else { None })
 }
 
+/// Returns the names in the list, if the ledger has no details of the product.
+pub(crate) fn stand_in_names(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<Option<ProductInfo>> {
+    let is_blank = index.product_info(product)?.is_none_or(|info| info == ProductInfo::default());
+    if is_blank { names(index, product) } else { Ok(None) }
+}
+
 pub(crate) fn supporters(index: &LedgerIndex<'_>, key: &SafetyKey) -> Result<Supporters> {
     let leaf = index.leaf(&index.paths().safety_supporters(key))?;
     Supporters::from_leaf(leaf.as_ref()).ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "supporters"))

@@ -197,10 +197,10 @@ fn sources(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, Keys)>> {
 /// unless it has to raise their class.
 fn keys_of(index: LedgerIndex<'_>, member: MemberId, letter: &RecallLetter) -> Result<Vec<SafetyKey>> {
     let measure = if letter.kind == LetterKind::Withdrawal { SafetyMeasure::Withdrawal } else { SafetyMeasure::Recall };
-    let is_report = letter.kind == LetterKind::Notice;
+    let is_report = letter.kind == LetterKind::Notice || letter.is_received;
     let mut keys = Vec::new();
     let class = NoticeDetails::new(letter.class_and_cause().0, RecallReason::NotStated);
-    for line in letter.lines.iter().filter(|_| !letter.is_received) {
+    for line in &letter.lines {
         for product in products(&index, member, letter, line)? {
             for scope in line.scopes() {
                 let lot = if let RecallScope::Lot(lot) = &scope { Some(lot) } else { None };
@@ -228,6 +228,11 @@ fn products(
 ) -> Result<BTreeSet<ProductCode>> {
     if letter.kind == LetterKind::Notice {
         return MedicineFinder::new(*index, member).named(line);
+    }
+    if letter.is_received {
+        // The order has the first code. Devices know nothing of those that a pharmacist has added.
+        let added = LetterLine { products: line.products.iter().skip(1).cloned().collect(), ..LetterLine::default() };
+        return MedicineFinder::new(*index, member).named(&added);
     }
     let mut products = BTreeSet::new();
     for code in line.codes() {
