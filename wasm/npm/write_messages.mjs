@@ -21,8 +21,20 @@ const [checkout = "", output = ""] = process.argv.slice(2);
 for (const language of ["en", "zh-Hans"]) {
   copy("node-full/messages", "messages/node", language);
   const texts = Object.entries(copy("core/messages", "messages", language)).filter(([code]) => ANSWER_CODE.test(code));
-  const declaration = `export const texts: Catalogue = ${JSON.stringify(Object.fromEntries(texts))};\n`;
-  write(`src/texts/${language}.ts`, `import type { Catalogue } from "../explain.js";\n\n${declaration}`);
+  // Rows spare the field names, because WeChat limits the uncompressed size.
+  const rows = texts.map(([code, { title, detail, next, severity }]) => [code, title, detail, next, severity]);
+  write(
+    `src/texts/${language}.ts`,
+    `import type { Catalogue } from "../explain.js";
+
+${MESSAGE_TYPE}
+
+const rows: [string, string, string, string, Message["severity"]][] = ${JSON.stringify(rows)};
+export const texts: Catalogue = Object.fromEntries(
+  rows.map(([code, title, detail, next, severity]) => [code, { title, detail, next, severity }]),
+);
+`,
+  );
 }
 
 /**
@@ -35,7 +47,7 @@ for (const language of ["en", "zh-Hans"]) {
 function copy(source, folder, language) {
   const json = readFileSync(join(checkout, source, `${language}.json`), "utf8");
   write(`${folder}/${language}.json`, json);
-  /** @type {Record<string, unknown>} */
+  /** @type {Record<string, Record<string, string>>} */
   const catalogue = JSON.parse(json);
   // All languages have the same codes. TypeScript would infer `string` for a severity in a JSON file.
   const codes = Object.keys(catalogue).map((code) => `\n  | ${JSON.stringify(code)}`);
