@@ -27,7 +27,7 @@ import java.net.URI
 class RegisterTest {
     private val app = RuntimeEnvironment.getApplication()
     private val node = SelfSigned()
-    private val fingerprint by lazy { Networks(app).all().single().info!!.fingerprint }
+    private val fingerprint by lazy { Networks(app).all().first().info!!.fingerprint }
 
     @Before
     fun begin() {
