@@ -16,7 +16,7 @@ use medproof_pharmacy::{
         medicines::service::goods_events::GoodsEvents,
         restrictions::{enforcement, notices, restricted::RestrictedLots, safety_list},
         stock::{
-            counted as bulk,
+            counted as bulk, has_had,
             inventory::service::{book, holds::HoldNotes, opened::OpenedPackList},
         },
         suspects,
@@ -217,7 +217,7 @@ impl Services {
         let alerts = HospitalAlerts(&self.node);
         tokio::join!(
             enforcement::run(self.submitter()),
-            safety_list::run(self.submitter()),
+            safety_list::run(self.submitter(), has_had),
             review::run(&self.node, &self.records),
             projection::follow(&self.node, &alerts, Duration::from_secs(1))
         );

@@ -11,12 +11,12 @@ use crate::http::{
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_ledger::node::Node;
 use medproof_pharmacy::{
-    domain::restrictions::letters::handover,
     domain::stock::counted::{
         service,
         service::{Booking, overview, requests},
         types::{JournalAnchored, JournalEntry, JournalPage},
     },
+    domain::stock::handover,
     workflows::goods_in::service::adapters,
 };
 use medproof_platform::api::problem::Problem;

@@ -1,9 +1,10 @@
 //! A member's stock: packs with serials, and counted stock without them.
 
 pub mod counted;
+pub mod handover;
 pub mod inventory;
 pub(crate) mod notes;
 
 mod history;
 
-pub(crate) use history::has_had;
+pub use history::has_had;

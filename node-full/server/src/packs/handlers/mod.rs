@@ -27,8 +27,7 @@ use medproof_ledger::node::SubmitStatus;
 use medproof_pharmacy::{
     domain::{
         action::ActionParams,
-        restrictions::letters::handover,
-        stock::counted::service as bulk,
+        stock::{counted::service as bulk, handover},
         trade::{service::orders::movement, types::orders::OrderComparison},
     },
     workflows::{

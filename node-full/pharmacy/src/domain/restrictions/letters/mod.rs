@@ -4,7 +4,6 @@
 
 pub(crate) mod brands;
 pub(crate) mod foreign;
-pub mod handover;
 pub(crate) mod medicines;
 pub(crate) mod orders;
 pub(crate) mod pack_orders;

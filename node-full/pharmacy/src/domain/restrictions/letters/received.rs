@@ -11,9 +11,8 @@ use crate::domain::{
     restrictions::{
         enforcement::{self, NoticeRelease},
         matching::Matcher,
-        safety_list::{leaves, lines, orders},
+        safety_list::{StockHistory, leaves, lines, orders},
     },
-    stock::has_had,
 };
 use medproof_basics::{db::Table, error, identifiers::product_text, keyring::to_hex};
 use medproof_core::{
@@ -30,19 +29,25 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The comparison of one member's letter with the orders for its product.
 struct Reception<'a> {
     node: &'a Node,
+    has_had: StockHistory,
     finder: MedicineFinder<'a>,
     product: &'a ProductCode,
     orders: Vec<&'a SafetyEntry>,
 }
 
 /// Brings the letters of the node's hospitals and pharmacies in line with a product's entries.
-pub(crate) fn update(node: &Node, product: &ProductCode, entries: &[SafetyEntry]) -> Result<(), Problem> {
+pub(crate) fn update(
+    node: &Node,
+    has_had: StockHistory,
+    product: &ProductCode,
+    entries: &[SafetyEntry],
+) -> Result<(), Problem> {
     for member in node.author().members() {
         if node.roles(member).is_ok_and(|roles| roles.iter().any(|role| CARE_PROVIDERS.contains(role))) {
             let view = node.view();
             let orders =
                 entries.iter().filter(|it| !it.key.is_report && it.key.measure <= SafetyMeasure::Withdrawal).collect();
-            Reception { node, finder: MedicineFinder::new(LedgerIndex::new(&view), member), product, orders }
+            Reception { node, has_had, finder: MedicineFinder::new(LedgerIndex::new(&view), member), product, orders }
                 .update()?;
         }
     }
@@ -202,7 +207,7 @@ impl Reception<'_> {
         for product in self.finder.named(line)?.union(&self.finder.possible(line)?) {
             for lot in index.lot_numbers_of(product)? {
                 let goods = matcher.goods(product, Some(&lot))?.units(None);
-                if matcher.best(&goods, &scopes)?.is_some() && has_had(&index, member, product, Some(&lot))? {
+                if matcher.best(&goods, &scopes)?.is_some() && (self.has_had)(&index, member, product, Some(&lot))? {
                     return Ok(true);
                 }
             }

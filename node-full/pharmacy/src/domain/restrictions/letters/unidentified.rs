@@ -163,7 +163,7 @@ pub(crate) fn near_lines(
     Ok(lines)
 }
 
-pub(super) fn has_any(rows: &impl Readable, member: MemberId) -> Result<bool> {
+pub(crate) fn has_any(rows: &impl Readable, member: MemberId) -> Result<bool> {
     Ok(LETTERS.under(rows, &member).first()?.is_some())
 }
 

@@ -11,13 +11,19 @@ mod upkeep;
 
 use super::letters::received;
 use changes::{ChangedProducts, ListChanges};
+use medproof_basics::error;
+use medproof_core::identity::{Lot, MemberId, ProductCode};
+use medproof_ledger::index::LedgerIndex;
 use medproof_platform::{api::problem::Problem, submit::Submitter};
 use medproof_rules::body::number;
 use std::time::{Duration, Instant};
 use tokio::task::block_in_place;
 
+/// A test of whether a member has had a product or batch. The caller supplies it, because stock depends on restrictions.
+pub type StockHistory = fn(&LedgerIndex<'_>, MemberId, &ProductCode, Option<&Lot>) -> error::Result<bool>;
+
 /// Publishes the members' letters and findings, applies others' orders, and maintains the list, until the node stops.
-pub async fn run(submitter: Submitter<'_>) {
+pub async fn run(submitter: Submitter<'_>, has_had: StockHistory) {
     while !submitter.node.supports(number::NOTICE_SET).unwrap_or(false) {
         tokio::time::sleep(INTERVAL).await;
     }
@@ -39,13 +45,13 @@ pub async fn run(submitter: Submitter<'_>) {
             tokio::time::sleep(pause).await;
         }
     };
-    tokio::join!(publishing, upkeep, follow(submitter, Work::Orders), follow(submitter, Work::Names));
+    tokio::join!(publishing, upkeep, follow(submitter, Work::Orders(has_had)), follow(submitter, Work::Names));
 }
 
 /// The work for each product whose entries have changed. Orders must not wait for names, which need a quorum.
 #[derive(Clone, Copy)]
 enum Work {
-    Orders,
+    Orders(StockHistory),
     Names,
 }
 
@@ -57,7 +63,9 @@ async fn follow(submitter: Submitter<'_>, work: Work) {
         log.note(block_in_place(|| changes.read(submitter.node, &mut pending)).map_err(Problem::from));
         for (product, entries) in std::mem::take(&mut pending) {
             let result = match work {
-                Work::Orders => block_in_place(|| received::update(submitter.node, &product, &entries)),
+                Work::Orders(has_had) => {
+                    block_in_place(|| received::update(submitter.node, has_had, &product, &entries))
+                }
                 Work::Names => names::publish(submitter, &product, &entries).await,
             };
             pending.extend(result.as_ref().is_err_and(Problem::is_server_error).then_some((product, entries)));

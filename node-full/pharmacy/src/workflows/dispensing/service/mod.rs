@@ -27,10 +27,13 @@ use crate::{
         pack_history as history,
         pack_history::HistoryReader,
         prescriptions::entry::patient_id,
-        restrictions::letters::{handover, unidentified},
+        restrictions::letters::unidentified,
         scanned,
         settings::{self, PharmacySettings},
-        stock::counted::{service::batch::Amount, types::BatchName},
+        stock::{
+            counted::{service::batch::Amount, types::BatchName},
+            handover,
+        },
     },
     workflows::{
         dispensing::types::{DispenseRequest, DispensingList, DispensingRecord},

@@ -2,8 +2,11 @@
 //!
 //! The movement is already booked, so a failure to compare them warns too, and does not fail the request.
 
-use super::unidentified;
-use crate::domain::{restrictions::boxes, scanned, stock::counted::types::JournalEntry};
+use super::counted::types::JournalEntry;
+use crate::domain::{
+    restrictions::{boxes, letters::unidentified},
+    scanned,
+};
 use medproof_core::identity::{Lot, MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
 use medproof_platform::api::{names, problem::Problem, warning::Warning};
