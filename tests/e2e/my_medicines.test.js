@@ -15,10 +15,13 @@ import { asked, checked, enterPack, entered, invited, newLot, newMedicine, newPa
 let node;
 let browser;
 let gtin;
+// The safety list warns about an unchecked pack of a medicine with any recalled batch.
+let neverRecalled;
 
 withDemo(async (here) => {
   ({ node, browser } = here);
   gtin = await newMedicine(node);
+  neverRecalled = await newMedicine(node, { digits: "0950400005077" });
 });
 
 /** Everything that a page shows, and what it keeps where it outlasts the page. */
@@ -164,7 +167,7 @@ test("a code outlives a lost connection, and its time ends", { timeout: 60_000 }
 });
 
 test("what could not be checked is no good news", { timeout: 60_000 }, async () => {
-  const patient = await newPatient(node, "Curie", { pack: `(01)${gtin}(21)NEVER-MADE` });
+  const patient = await newPatient(node, "Curie", { pack: `(01)${neverRecalled}(21)NEVER-MADE` });
   const code = await invited(node, patient);
   const phone = await visit(browser, `${node.url}/my/`);
   await phone.context().route(/\/v1\/proofs/, (route) => route.abort());
@@ -226,7 +229,7 @@ test("a record that is not completed is not shown as given", { timeout: 120_000 
 
 test("the node knows who asks about many packs, and is asked first about those that could not be checked", { timeout: 60_000 }, async () => {
   const patient = await newPatient(node, "Euler");
-  for (let count = 1; count <= 51; count += 1) await enterPack(node, patient, `(01)${gtin}(21)NEVER-MADE-${count}`, daysAgo(30));
+  for (let count = 1; count <= 51; count += 1) await enterPack(node, patient, `(01)${neverRecalled}(21)NEVER-MADE-${count}`, daysAgo(30));
   const phone = await visit(browser, `${node.url}/my/`);
   const calls = [];
   await phone.context().route(/\/v1\/proofs$/, (route) => {
