@@ -11,7 +11,7 @@
 use crate::{
     encoding::{DecodeError, Message, MessageType, Reader, WireFormat, put_bytes8},
     hash::{Digest, DomainTag, tagged},
-    leaf::{StorageLimits, get_limits, put_limits},
+    storage_limits::{StorageLimits, get_limits, put_limits},
 };
 use alloc::{string::String, vec::Vec};
 

@@ -50,6 +50,7 @@ pub mod safety;
 mod sample;
 pub mod scan;
 pub mod state;
+mod storage_limits;
 mod stored;
 pub mod succession;
 pub mod text;

@@ -22,10 +22,10 @@ mod unit;
 
 #[doc(hidden)]
 pub use crate::compat::in_leaf::*;
+pub use crate::storage_limits::StorageLimits;
 pub use chain::{ChainParameters, ReplayWindow};
 pub use contract::{ContractId, ContractLeaf, MAX_CONTRACT_KEY_BYTES, MAX_CONTRACT_VALUE_BYTES};
-pub use item::{HoldFlags, Lot, Pack, PriorState, Product, RetiredPack, StorageLimits};
-pub(crate) use item::{get_limits, put_limits};
+pub use item::{HoldFlags, Lot, Pack, PriorState, Product, RetiredPack};
 pub use member::{Member, MemberKeyLeaf, MemberState};
 pub use path::{LeafFamily, LeafPathBuilder, LotRef};
 pub use record::PatientRecordLeaf;

@@ -8,6 +8,7 @@ use crate::{
     hash::Digest,
     header::UnixMillis,
     identity::{Day, Sscc},
+    storage_limits::{get_limits, put_limits},
 };
 use alloc::vec::Vec;
 
@@ -210,7 +211,7 @@ impl WireFormat for LogisticUnitLeaf {
         self.place.put(out);
         out.extend_from_slice(&self.children.to_be_bytes());
         out.push(self.levels);
-        item::put_limits(self.limits, out);
+        put_limits(self.limits, out);
         out.extend_from_slice(&self.events.to_be_bytes());
         self.custody.put(out);
     }
@@ -229,7 +230,7 @@ impl DecodeField for LogisticUnitLeaf {
             place: UnitLocation::read(reader),
             children: reader.number(4) as u32,
             levels: reader.number(1) as u8,
-            limits: item::get_limits(reader),
+            limits: get_limits(reader),
             events: reader.number(4) as u32,
             custody: Digest::read(reader),
         }
