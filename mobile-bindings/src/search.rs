@@ -19,7 +19,7 @@ pub struct RecallSearch {
     pub lines: Vec<String>,
     /// The step that the person should take.
     pub next: NextStep,
-    /// The best matches first, and among those the newest.
+    /// The best matches first, among those orders before reports, and then the newest.
     pub medicines: Vec<ListedMedicine>,
     /// The number of matches, also beyond the limit.
     pub total: u32,

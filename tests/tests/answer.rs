@@ -64,7 +64,9 @@ fn every_recall_reaches_every_saved_medicine_and_stays_until_it_is_lifted() {
             let lifted = device.recheck();
             assert!(!shows_recall(&lifted), "{scan} {index}");
             device.run(vec![CheckItem { facts: Some(lifted.facts), ..item(&scan) }], CheckMode::Standard);
-            assert_eq!(device.answer().tone, Tone::Note, "{scan} {index}");
+            // A batch's code cannot show whether the report was withdrawn or dismissed.
+            let is_open = scan == batch_code(2, LOT) && index == recalls.len() - 1;
+            assert_eq!(device.answer().tone, if is_open { Tone::Warn } else { Tone::Note }, "{scan} {index}");
         }
     }
 }
@@ -368,7 +370,7 @@ fn a_batch_that_a_hospital_typed_comes_with_the_other_recalled_batches() {
     device.check(&pack_code(1, "GIVEN-OUT"), None);
     device.node = Some(NodeBehaviour::Nosy);
     let lines = device.recheck().lines;
-    assert!(lines.iter().any(|line| line.starts_with("Other batches have a recall notice: LOT-RECALLED")), "{lines:?}");
+    assert!(lines.iter().any(|line| line.starts_with("These batches have a recall notice: LOT-RECALLED")), "{lines:?}");
 }
 
 #[test]

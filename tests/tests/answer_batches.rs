@@ -96,3 +96,37 @@ fn an_old_proof_does_not_say_that_a_medicine_is_unregistered() {
     expect(&answer, Tone::CannotTell, "This answer is too old");
     assert!(answer.next.expect("a next step").text.contains("date and time"));
 }
+
+#[test]
+fn without_a_list_the_end_of_a_report_is_no_lifting_for_a_saved_batch() {
+    let mut device = Device::default();
+    device.check(&batch_code(2, LOT), None);
+    device.world.report_lot(2);
+    assert_eq!((device.recheck().tone, device.reports[0].change), (Tone::Warn, Some(Change::Recalled)));
+    device.world.set_lot(2, State::Active);
+    for _ in 0..2 {
+        expect(&device.recheck(), Tone::Warn, "A recall notice may still apply to this pack");
+        assert_eq!(device.reports[0].change, None);
+    }
+    device.world.set_lot(2, State::Recalled);
+    assert_eq!(device.recheck().tone, Tone::Bad);
+    device.world.set_lot(2, State::Active);
+    assert_eq!((device.recheck().tone, device.reports[0].change), (Tone::Note, Some(Change::Lifted)));
+}
+
+#[test]
+fn a_complete_list_replaces_the_lookup_that_names_product_and_batch() {
+    for scan in [pack_code(1, "GIVEN-OUT"), product_barcode(2)] {
+        let mut device = with_recorded_products();
+        device.world.record_lots(1, &[("X100", State::Recalled)]);
+        let tone = device.check(&scan, None).tone;
+        let names_lots = |device: &Device| device.sent.iter().any(|request| request.contains("lots="));
+        assert!(tone == Tone::Note && names_lots(&device), "{scan}");
+        device.world.chains.now.ledger.start_safety_list();
+        device.world.wait(1);
+        assert_eq!((device.recheck().tone, names_lots(&device)), (tone, false), "{scan}");
+        device.world.wait(1);
+        device.failing = Some("slices=");
+        assert_eq!((device.recheck().tone, names_lots(&device)), (Tone::CannotTell, true), "{scan}");
+    }
+}

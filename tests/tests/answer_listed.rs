@@ -400,6 +400,15 @@ fn a_search_finds_candidates_and_never_reassures() {
         assert_eq!((found.tone, listed.as_str()), (tone, labels), "{name} {batch}");
     }
     assert_eq!(scene.search("", "").total, 3);
+
+    let mut report = recall(4, "AB1");
+    report.key.is_report = true;
+    scene.put(&report, SafetyStatus::Active);
+    scene.tone(&gtin(9), Network::Honest);
+    assert_eq!(
+        Vec::from_iter(scene.search("", "AB1").medicines.into_iter().map(|it| it.label)),
+        ["Valsartan", "Lifted"]
+    );
 }
 
 #[test]

@@ -37,7 +37,7 @@ stored! {
         has_batch_list: bool,
         /// Whether the pack was ever seen as partly dispensed.
         was_split: bool,
-        /// Whether a hospital has reported a recall of the batch since the pack itself was proved.
+        /// Whether a hospital has reported a recall of the batch, and no later proof shows that it is not about this item.
         was_reported: bool,
         /// The product's other recalled batches, if only a batch was proved that a hospital can still correct, or
         /// if the register does not know the batch.

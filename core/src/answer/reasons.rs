@@ -15,7 +15,7 @@ pub(super) const PACK_RECALL: &str = "state.recalled-pack";
 /// The reason for a pack whose serial an order in the safety list names.
 pub(super) const SERIAL_RECALL: &str = "answer.serial-recall";
 
-/// The reason for a pack whose batch is no longer reported. The hospital's mark on the pack can outlast its report.
+/// The reason for an item whose batch is no longer reported. The hospital's own recall can outlast its report.
 pub(super) const REPORT_ENDED: &str = "answer.report-ended";
 
 /// The reason for an item whose report a regulator has dismissed in the safety list.

@@ -34,7 +34,7 @@ records! {
         pub lines: Vec<String>,
         /// The step that the person should take.
         pub next: NextStep,
-        /// The best matches first, and among those the newest.
+        /// The best matches first, among those orders before reports, and then the newest.
         pub medicines: Vec<ListedMedicine>,
         /// The number of matches, also beyond the limit.
         pub total: u32,
@@ -55,8 +55,8 @@ records! {
 
 /// A product that matches.
 struct Candidate {
-    /// Whether the batch fits, whether the name does, and the time of the newest notice.
-    rank: (Coverage, bool, u64),
+    /// Whether the batch fits, whether the name does, whether there is an order, and the time of the newest notice.
+    rank: (Coverage, bool, bool, u64),
     product: ProductCode,
     info: ProductInfo,
     notices: Vec<KnownNotice>,
@@ -136,7 +136,8 @@ fn candidate(client: &Client, product: ProductCode, name: &str, batch: Option<&T
         None => Coverage::Possibly,
     };
     let is_enough = coverage == Coverage::Covered || (coverage == Coverage::Possibly && name.is_empty());
-    (has_name || is_enough).then_some(Candidate { rank: (coverage, has_name, changed_ms), product, info, notices })
+    let rank = (coverage, has_name, notices.iter().any(|it| !it.entry.key.is_report), changed_ms);
+    (has_name || is_enough).then_some(Candidate { rank, product, info, notices })
 }
 
 impl Candidate {

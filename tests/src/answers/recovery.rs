@@ -12,7 +12,7 @@ use crate::{
     succession::{PAPER, THIEF},
 };
 use medproof_core::{
-    answer::Tone::{self, Bad, CannotTell, Note, Ok},
+    answer::Tone::{self, Bad, CannotTell, Note, Ok, Warn},
     leaf::State,
     succession::SuccessionStep,
     verdict::Purpose::Buyer,
@@ -88,7 +88,9 @@ pub(super) fn lost_recall_of_reported_lot(device: &mut Device) {
     device.world.set_lot(2, State::Active);
     expect(&device.recheck(), Bad, RECALLED);
     device.world.lift();
-    expect(&device.recheck(), Note, "No recall for this batch.");
+    // Without a safety list, the report may have been dismissed.
+    expect(&device.recheck(), Warn, "A recall notice may still apply to this pack");
+    expect(&device.check(&batch_code(2, LOT), None), Note, "No recall for this batch.");
 }
 
 pub(super) fn lost_lock(device: &mut Device) {

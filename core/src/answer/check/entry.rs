@@ -89,17 +89,24 @@ impl Entry {
         recalled == lot || (!self.is_current() && (coverage == Coverage::Covered || was_matched))
     }
 
-    pub(super) fn needs_batches(&self, client: &Client, mode: CheckMode) -> bool {
-        if self.is_current() {
-            // The verdict does not settle a recall that is remembered under another code of the same pack.
-            let time_ms = self.facts.item.as_ref().and_then(|item| item.time_ms);
-            let has_unsettled = learn::recalls_for(client, self).any(|recall| Some(recall.time_ms) < time_ms);
-            // A leaf that lists any lot may have dropped others.
-            let may_have_more = !self.listed.lots.is_empty() || self.listed.is_full;
-            (self.facts.ledger_lot().is_none() || has_unsettled || may_have_more) && !self.has(codes::UNKNOWN_PRODUCT)
-        } else {
-            mode == CheckMode::Anonymous
+    /// Returns true if the leaves of lots can add something. That lookup names the product and the batch.
+    pub(super) fn needs_batches(&self, client: &Client, mode: CheckMode, lists: Option<&SafetyLists>) -> bool {
+        if !self.is_current() {
+            return mode == CheckMode::Anonymous;
         }
+        // The verdict does not settle a recall that is remembered under another code of the same pack.
+        let time_ms = self.facts.item.as_ref().and_then(|item| item.time_ms);
+        let has_unsettled = learn::recalls_for(client, self).any(|recall| Some(recall.time_ms) < time_ms);
+        let has_no_leaf = self.facts.ledger_lot().is_none();
+        let is_open = match self.reading.as_ref().filter(|it| lists.is_some_and(|all| all.is_complete(client, it))) {
+            // The list lacks only a batch's expiry date, and the author of a recall.
+            Some(reading) => {
+                has_no_leaf && (reading.lot.is_some() || !lists::recalled_lots(client, reading).is_empty())
+            }
+            // A leaf that lists any lot may have dropped others.
+            None => has_no_leaf || !self.listed.lots.is_empty() || self.listed.is_full,
+        };
+        (is_open || has_unsettled) && !self.has(codes::UNKNOWN_PRODUCT)
     }
 
     /// Returns the registered product whose names are still missing.
@@ -138,9 +145,7 @@ impl Entry {
         let is_newer = known.is_none_or(|known| known.time_ms <= batch.time_ms);
         let is_usable = batch.is_conclusive() && !batch.has(codes::ABSENT_LOT);
         if is_anonymous && !self.is_current() && is_usable && is_covered && is_newer {
-            let is_pack = self.reading.as_ref().is_some_and(|reading| reading.serial.is_some());
-            self.facts.was_reported |=
-                is_pack && batch.has(codes::RECALL_REPORTED) && !self.has(codes::RECALL_REPORTED);
+            self.facts.was_reported |= batch.has(codes::RECALL_REPORTED) && !self.has(codes::RECALL_REPORTED);
             self.facts.batch = Some(batch.clone());
             self.facts.failure = None;
         } else if self.has(codes::NOT_RECORDED) && !self.has(codes::EXPIRED) && batch.has(codes::EXPIRED) {
@@ -251,11 +256,15 @@ impl Entry {
         if proved.fits() && !proved.has(codes::EXPIRY_DIFFERS) {
             self.facts.scan.clone_from(&code);
         }
+        // Without a safety list, a dismissed report looks like a withdrawn one, except in a registered pack's own leaf.
+        let is_settled = client.expects_safety_list()
+            || (proved.is_registered && reading.as_ref().is_some_and(|it| it.serial.is_some()))
+            || Measure::Order.lot_codes().iter().any(|code| proved.has(code));
+        self.facts.was_reported = !is_settled && (self.facts.was_reported || self.has(codes::RECALL_REPORTED));
         self.facts.was_split |= proved.is_split();
         self.facts.code = code;
         self.facts.item = Some(proved);
         self.facts.batch = None;
-        self.facts.was_reported = false;
         self.reading = reading;
     }
 }

@@ -122,6 +122,11 @@ impl SafetyLists {
         Some(listed)
     }
 
+    /// Returns true if this check has proved all notices for a reading's codes.
+    pub(super) fn is_complete(&self, client: &Client, reading: &Reading) -> bool {
+        self.is_swept && reading.product_codes().all(|code| self.missing(client, &code).next().is_none())
+    }
+
     fn missing(&self, client: &Client, code: &ProductCode) -> impl Iterator<Item = SafetySlice> {
         let codes = client.notices().with_canonical(&client.paths(), code);
         let slices = codes.into_iter().map(|code| client.paths().safety_slice(&code));

@@ -185,7 +185,9 @@ impl CheckRun {
         }
         (self.stage, self.waiting) = match self.stage {
             Stage::Header => (Stage::Verdicts, plan::verdicts(&self.entries, self.mode)),
-            Stage::Verdicts => (Stage::Batches, plan::batches(&self.entries, self.mode, client, &self.order)),
+            Stage::Verdicts => {
+                (Stage::Batches, plan::batches(&self.entries, self.mode, client, self.lists.as_ref(), &self.order))
+            }
             Stage::Batches => (Stage::Liftings, plan::liftings(&self.entries, client)),
             Stage::Liftings => (Stage::Details, plan::details(&self.entries, client)),
             Stage::Details | Stage::Finished => (Stage::Finished, Vec::new()),

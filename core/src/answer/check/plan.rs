@@ -1,6 +1,6 @@
 //! Chooses the lookups of each stage.
 
-use super::{entry::Entry, learn};
+use super::{entry::Entry, learn, lists::SafetyLists};
 use crate::{
     answer::{CheckMode, reasons::PACK_RECALL},
     plain::{Client, Inquiry, parse_scan, product_scan},
@@ -82,8 +82,14 @@ fn verdict(index: usize, entry: &Entry, lookup: &str) -> Option<Job> {
 
 /// Plans the lookups for items whose verdict does not cover their batch. Every node is asked, so that one honest node
 /// is enough. Remembered recalls are named too, because only a lot's own proof shows that its recall was lifted.
-pub(super) fn batches(entries: &[Entry], mode: CheckMode, client: &Client, nodes: &[String]) -> Vec<Job> {
-    let needing: Vec<&Entry> = entries.iter().filter(|entry| entry.needs_batches(client, mode)).collect();
+pub(super) fn batches(
+    entries: &[Entry],
+    mode: CheckMode,
+    client: &Client,
+    lists: Option<&SafetyLists>,
+    nodes: &[String],
+) -> Vec<Job> {
+    let needing: Vec<&Entry> = entries.iter().filter(|entry| entry.needs_batches(client, mode, lists)).collect();
     let mut products = Vec::new();
     needing.iter().flat_map(|entry| entry.products()).for_each(|product| add_new(&mut products, product));
     let mut jobs = Vec::new();
