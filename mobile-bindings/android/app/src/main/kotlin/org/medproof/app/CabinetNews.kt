@@ -26,4 +26,8 @@ fun cabinetNews(words: Words, packs: List<KeptPack>): CabinetNews {
 }
 
 private val Assessment.isAlarming
-    get() = tone == Tone.BAD || (tone == Tone.WARN && (recall != null || recalledBatches.isNotEmpty() || code == "answer.report-ended"))
+    get() = tone == Tone.BAD || (tone == Tone.WARN && (recall != null || recalledBatches.isNotEmpty() || code in NOTICE_CODES))
+
+/** The warnings about a notice that name no single recalled batch. */
+private val NOTICE_CODES =
+    setOf("answer.listed", "answer.hold-reported", "answer.expiry-reported", "answer.report-dismissed", "answer.report-ended")
