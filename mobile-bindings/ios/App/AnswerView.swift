@@ -4,6 +4,7 @@ import SwiftUI
 /// The answer about the pack in hand, with its question.
 struct AnswerView: View {
     @EnvironmentObject private var model: AppModel
+    @State private var batch = ""
 
     var body: some View {
         Screen(.answerTitle) {
@@ -12,6 +13,11 @@ struct AnswerView: View {
                     VerdictPanel(card: answer.card)
                     if let question = answer.question { rows(for: question) }
                     NextStepRow(card: answer.card)
+                }
+                if answer.asksForBatch {
+                    FieldSection(label: .printedBatch, hint: .printedBatchHint, text: $batch)
+                    Button(model.labels[.compareBatch]) { model.compare(batch: batch) }
+                    if let compared = answer.compared { CardSection(card: compared) }
                 }
                 Section { FieldRows(card: answer.card) }
                 Section { actions(for: answer) }
@@ -23,6 +29,8 @@ struct AnswerView: View {
         // A new verdict must appear at the top, wherever the pressed button was.
         .id(model.state.answer?.card.headline)
         .announcing(model.state.answer?.card.announcement)
+        .announcing(model.state.answer?.compared?.announcement)
+        .onChange(of: batch) { _ in model.compare(batch: nil) }
     }
 
     @ViewBuilder private func rows(for question: OpenQuestion) -> some View {

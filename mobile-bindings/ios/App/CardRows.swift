@@ -1,6 +1,18 @@
 import PatientModel
 import SwiftUI
 
+/// A verdict with its next step.
+struct CardSection: View {
+    let card: Card
+
+    var body: some View {
+        Section {
+            VerdictPanel(card: card)
+            NextStepRow(card: card)
+        }
+    }
+}
+
 /// The verdict in its tone's colour. A symbol and the words carry the meaning too.
 struct VerdictPanel: View {
     let card: Card

@@ -14,6 +14,7 @@ struct RootView: View {
                 case .typeCode: TypeCodeView()
                 case .answer: AnswerView()
                 case .medicines: MedicinesView()
+                case .recalls: RecallsView()
                 }
             }
         }

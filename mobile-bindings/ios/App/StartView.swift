@@ -7,16 +7,12 @@ struct StartView: View {
 
     var body: some View {
         Screen(.startTitle) {
-            ForEach(model.state.warnings) { card in
-                Section {
-                    VerdictPanel(card: card)
-                    NextStepRow(card: card)
-                }
-            }
+            ForEach(model.state.warnings) { CardSection(card: $0) }
             Section {
                 Text(model.labels[.startIntro])
                 link(.scan, .scanCode, symbol: "barcode.viewfinder")
                 link(.typeCode, .typeCode, symbol: "keyboard")
+                link(.recalls, .recallsLink, symbol: "magnifyingglass")
             }
             Section {
                 link(.medicines, .cabinetTitle, symbol: "pills")

@@ -8,27 +8,13 @@ struct TypeCodeView: View {
 
     var body: some View {
         Screen(.typeCode) {
-            field(.product, hint: .productHint, text: $code.product)
-            field(.serial, hint: .serialHint, text: $code.serial)
-            field(.lot, hint: .lotHint, text: $code.batch)
+            FieldSection(label: .product, hint: .productHint, text: $code.product)
+            FieldSection(label: .serial, hint: .serialHint, text: $code.serial)
+            FieldSection(label: .lot, hint: .lotHint, text: $code.batch)
             Section {
                 if let advice = code.advice { Text(model.labels[advice]) }
                 Button(model.labels[code.action]) { model.submit(code) }.disabled(!code.canSubmit)
             }
-        }
-    }
-
-    private func field(_ label: Labels.Key, hint: Labels.Key, text: Binding<String>) -> some View {
-        Section {
-            TextField(model.labels[label], text: text)
-                .font(.body.monospaced())
-                .keyboardType(.asciiCapable)
-                .textInputAutocapitalization(.never)
-                .autocorrectionDisabled()
-        } header: {
-            Text(model.labels[label])
-        } footer: {
-            Text(model.labels[hint])
         }
     }
 }

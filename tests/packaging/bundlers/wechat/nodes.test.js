@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { startDemo } from "../../../e2e/demo.js";
+import { asked, newMedicine } from "../../../e2e/staff.js";
 import { connect } from "./runtime.js";
 import { Phone, simulated } from "./simulator.js";
 
@@ -71,4 +72,33 @@ test("the sample remembers the recall of a scan with several readings", simulate
     await phone.scan(outcomes.recalled.scan.slice(3).replaceAll("\x1d", ""));
     assert.equal(phone.tone, "bad");
   }
+});
+
+test("the sample finds a recalled range offline, by barcode and by search", simulated, async (context) => {
+  const node = await startDemo();
+  context.after(node.stop);
+  const gtin = await newMedicine(node);
+  await asked(node, "/v1/recalls/letters", { kind: "recall", lines: [{ medicine: gtin, text: "K10~K20" }] });
+  const register = { anchor: node.demo.anchor, nodes: [node.url], stored: new Map(), timeoutMs: 60_000 };
+  await new Phone({ ...register, fetch }).app.onShow();
+
+  const phone = new Phone({ ...register, fetch: () => assert.fail("no network") });
+  const result = () => phone.page.dom.querySelector(".verdict.tile")?.classList[1];
+  await phone.scan(`01${gtin}`);
+  for (const [batch, tone] of Object.entries({ "": undefined, K21: "cannot-tell", k15: "bad" })) {
+    await phone.send("#batch", "submit", { value: { batch } });
+    assert.deepEqual([result(), phone.text.includes("as it is printed")], [tone, !tone], batch);
+  }
+  await phone.send("#printed", "input");
+  assert.equal(result(), undefined);
+
+  await phone.send("#again");
+  await phone.send("#recalls");
+  assert.match(phone.text, /Batches K10 to K20/);
+  for (const [batch, tone] of Object.entries({ "K1, K2": undefined, K21: "cannot-tell", K15: "warn" })) {
+    await phone.send("#form", "submit", { value: { name: "", batch } });
+    assert.deepEqual([result(), phone.text.includes("as it is printed")], [tone, !tone], batch);
+  }
+  await phone.send("#name", "input");
+  assert.equal(result(), undefined);
 });

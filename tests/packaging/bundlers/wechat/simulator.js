@@ -41,6 +41,7 @@ export class Phone {
   constructor({ fetch, stored, language = "en", ...register }) {
     templateOf ??= compileFunction(tool("miniprogram-compiler").wxmlToJs(root))();
     const globals = {
+      App: (app) => (this.app = app),
       Component: (definition) => (this.#definition = definition),
       setInterval: (callback) => this.intervals.add(callback) && callback,
       clearInterval: (callback) => this.intervals.delete(callback),
@@ -57,6 +58,7 @@ export class Phone {
       },
     });
     Object.assign(this.require("register").register, register);
+    this.require("app");
     this.#open(pages[0]);
   }
 

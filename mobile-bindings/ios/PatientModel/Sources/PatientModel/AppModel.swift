@@ -22,6 +22,7 @@ public final class AppModel {
     /// The latest check. Checks run one after another, so that older facts never replace newer ones.
     private(set) var work: Task<Void, Never>?
     private(set) var expiryTimer: Task<Void, Never>?
+    private(set) var search: Task<Void, Never>?
     private let configuration: AppConfiguration
     private let demoNotice: String?
     private var assessor: Assessor?
@@ -59,6 +60,7 @@ public final class AppModel {
         let leavesAnswer = pack != nil && path.last != .answer
         if leavesAnswer { pack = nil }
         if leavesAnswer || path.last == .medicines { recheckMedicines(.anonymous) }
+        if path.last == .recalls { searchRecalls() } else { clearRecalls() }
     }
 
     /// Takes the camera's permission and availability.
@@ -98,6 +100,39 @@ public final class AppModel {
         if let scan = choice.scan { return show(scan, replies, path: state.path) }
         pack?.stored.replies = replies
         if answer?.needsRecheck == true { checkAgain() } else { publish() }
+    }
+
+    /// Compares the printed batch of the pack in hand. Nil removes the result.
+    public func compare(batch: String?) {
+        pack?.typedBatch = batch
+        publish()
+    }
+
+    /// Searches the recalls, beside any running check. Repeating it for `more` doubles the list.
+    public func searchRecalls(name: String = "", batch: String = "", more: Bool = false) {
+        let limit = more ? state.recalls.count * 2 : 20
+        search?.cancel()
+        state.hasMoreRecalls = false
+        if !more { state.recalls = [Card(id: "", headline: labels[.checking])] }
+        search = Task {
+            do {
+                let found = try await connect().searchRecalls(name: name, batch: batch, limit: limit)
+                try Task.checkCancellation()
+                state.recalls = found.cards
+                state.hasMoreRecalls = found.total > found.medicines.count
+            } catch {
+                let isWrongBatch = (error as? MedProofError)?.code == "argument.batch"
+                let cause: Labels.Key = isWrongBatch ? .printedBatchWrong : .noStart
+                if !Task.isCancelled { state.recalls = [Card(id: "", headline: labels[cause])] }
+            }
+        }
+    }
+
+    /// Removes the search's result, which must not stay below another query.
+    public func clearRecalls() {
+        search?.cancel()
+        state.recalls = []
+        state.hasMoreRecalls = false
     }
 
     /// Adds the pack in hand to My medicines.
@@ -217,7 +252,8 @@ public final class AppModel {
         state.medicines = presenter.medicines(cabinetStatus)
         state.medicinesStatus = presenter.medicinesStatus(cabinetStatus)
         let shown = cabinet.medicines.records.values.map(\.stored) + [pack?.stored].compactMap { $0 }
-        publishAgain(at: shown.compactMap { presenter.assess($0)?.expiresAt }.min())
+        let answers = shown.map(presenter.assess) + [pack.flatMap(presenter.assessTyped)]
+        publishAgain(at: answers.compactMap { $0?.expiresAt }.min())
     }
 
     private func publishAgain(at expiry: Date?) {

@@ -41,6 +41,16 @@ extension Card {
     func withheld(_ status: String) -> Card { Card(id: id, name: name, headline: status, fields: fields) }
 }
 
+extension RecallSearch {
+    /// The summary, and then each medicine.
+    var cards: [Card] {
+        let listed = medicines.enumerated().map {
+            Card(id: "\($0)", name: $1.manufacturer, tone: $1.tone, headline: $1.label, lines: $1.lines)
+        }
+        return [Card(id: "", tone: tone, headline: headline, lines: lines, next: next)] + listed
+    }
+}
+
 /// Replaces invisible characters. A bidirectional override could make one number read as another.
 func printable(_ text: String) -> String {
     let hidden: [Unicode.GeneralCategory] = [.control, .format, .lineSeparator, .paragraphSeparator]

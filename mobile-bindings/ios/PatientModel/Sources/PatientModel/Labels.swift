@@ -10,6 +10,8 @@ public struct Labels: Sendable {
         case answerTitle, checking, confirmNo, keep, kept, recheck, again
         case codeProduct, codeSerial, codeUnit, codeLot, codeExpiry
         case cabinetTitle, cabinetIntro, cabinetEmpty, cabinetAll, cabinetOpen, cabinetRemove, noBackgroundCheck
+        case recallsLink, recallsTitle, recallsName, recallsNameHint, recallsSearch, recallsMore
+        case printedBatch, printedBatchHint, printedBatchWrong, compareBatch
         case storageFailed, damagedMedicine, damagedMemory, resetMemory
         case noStart = "app.noStart"
         case noStartDetail = "app.noStartDetail"

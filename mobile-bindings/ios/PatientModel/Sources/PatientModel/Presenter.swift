@@ -12,6 +12,7 @@ struct CurrentPack {
     var stored: Stored
     var proof: Data?
     var status = CheckStatus.pending
+    var typedBatch: String?
 }
 
 /// A converter of stored facts into cards at one moment. It needs no connection, so warnings show even without one.
@@ -41,7 +42,17 @@ struct Presenter {
         return AnswerState(
             card: Card(id: id, answer, labels), question: answer.question, alternatives: answer.alternatives,
             canSave: !isListed && isSettled && answer.item != nil && answer.source != .unproved,
-            isSaved: isListed && !cabinet.hasFailed)
+            isSaved: isListed && !cabinet.hasFailed,
+            asksForBatch: answer.tone == .warn && answer.item?.product != nil && answer.item?.batch == nil,
+            compared: comparison(pack))
+    }
+
+    /// Assesses the typed batch. Returns nil if there is none, or if the text is no batch number.
+    func assessTyped(_ pack: CurrentPack) -> Assessment? {
+        guard let batch = pack.typedBatch else { return nil }
+        return try? assessBatch(
+            stored: cabinet.withDenial(pack.stored), batch: batch, language: labels.language, nowMs: nowMs,
+            utcOffsetSeconds: utcOffsetSeconds())
     }
 
     /// Lists the saved medicines. Warnings show at once, and calm answers only after their check.
@@ -68,6 +79,13 @@ struct Presenter {
         case .failed(let advice): return advice
         case .done: return sources.allSatisfy { $0 == .node || $0 == .batch } ? nil : labels[.unconfirmed]
         }
+    }
+
+    private func comparison(_ pack: CurrentPack) -> Card? {
+        guard pack.typedBatch != nil else { return nil }
+        guard let answer = assessTyped(pack) else { return Card(id: "", headline: labels[.printedBatchWrong]) }
+        let card = Card(id: "", answer, labels)
+        return answer.expiresAt != nil && pack.status != .done ? card.withheld(labels[.noStart]) : card
     }
 
     private func listCard(_ id: String, _ answer: Assessment, _ status: CheckStatus) -> Card {

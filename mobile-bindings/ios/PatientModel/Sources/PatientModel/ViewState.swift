@@ -11,6 +11,9 @@ public struct ViewState: Equatable, Sendable {
     public internal(set) var medicines: [Card] = []
     /// The progress or failure of their check.
     public internal(set) var medicinesStatus: String?
+    /// The result of the search for recalls, and then its medicines.
+    public internal(set) var recalls: [Card] = []
+    public internal(set) var hasMoreRecalls = false
     /// The notices for every screen: failures, and that the register is a demonstration.
     public internal(set) var notices: [String] = []
     public internal(set) var canResetMemory = false
@@ -21,7 +24,7 @@ public struct ViewState: Equatable, Sendable {
 
 /// A screen.
 public enum Route: Hashable, Sendable {
-    case scan, typeCode, answer, medicines
+    case scan, typeCode, answer, medicines, recalls
 }
 
 /// The content of the answer screen.
@@ -31,6 +34,10 @@ public struct AnswerState: Equatable, Sendable {
     public internal(set) var alternatives: [Choice] = []
     public internal(set) var canSave = false
     public internal(set) var isSaved = false
+    /// Whether the printed batch can settle a warning.
+    public internal(set) var asksForBatch = false
+    /// The answer for the batch that the person has typed.
+    public internal(set) var compared: Card?
 }
 
 /// The state of the scan screen.

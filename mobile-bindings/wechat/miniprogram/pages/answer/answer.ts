@@ -37,6 +37,14 @@ Component({
       void wx.pageScrollTo({ scrollTop: 0 });
     },
 
+    compare(event: WechatMiniprogram.CustomEvent<{ value: { batch: string } }>) {
+      checks.get(this)?.compare(event.detail.value.batch);
+    },
+
+    editBatch() {
+      checks.get(this)?.compare(null);
+    },
+
     recheck() {
       checks.get(this)?.check();
       void wx.pageScrollTo({ scrollTop: 0 });

@@ -1,13 +1,15 @@
-import type { Assessment, CheckOptions, Choice } from "@medproof/verify/wechat";
-import { AbortController, MedProof } from "@medproof/verify/wechat";
-import { language } from "../../language";
+import type { Assessment, CheckOptions, Choice, MedProof } from "@medproof/verify/wechat";
+import { AbortController } from "@medproof/verify/wechat";
+import { connect, isWrongBatch } from "../../connection";
 import type { Entry } from "../../navigation";
-import { register } from "../../register";
 import { findRecalled, updateRecalled } from "./recalled";
 
 /** The data that the answer page renders. */
 export interface CheckState {
   answer: Assessment | null;
+  /** The answer for the batch that the person has typed. */
+  compared: Assessment | null;
+  isBatchWrong: boolean;
   isBusy: boolean;
   hasFailed: boolean;
 }
@@ -18,8 +20,9 @@ export function startCheck({ scan, typed }: Entry, render: (state: CheckState) =
   const { signal } = closing;
   // One long timer would be late after the phone has slept.
   const timer = setInterval(expire, 1_000);
-  let state: CheckState = { answer: null, isBusy: false, hasFailed: false };
+  let state: CheckState = { answer: null, ...UNCOMPARED, isBusy: false, hasFailed: false };
   let code = scan;
+  let batch = "";
   let medproof: MedProof | undefined;
 
   function update(change: Partial<CheckState>): void {
@@ -30,9 +33,9 @@ export function startCheck({ scan, typed }: Entry, render: (state: CheckState) =
 
   async function run(call: (connected: MedProof) => Promise<Assessment>): Promise<void> {
     if (state.isBusy) return;
-    update({ isBusy: true, hasFailed: false });
+    update({ ...UNCOMPARED, isBusy: true, hasFailed: false });
     try {
-      medproof = medproof ?? (await MedProof.connect({ ...register, language: language() }));
+      medproof = medproof ?? (await connect());
       update({ answer: await call(medproof), isBusy: false });
     } catch (error) {
       if (!signal.aborted) fail(error);
@@ -60,8 +63,20 @@ export function startCheck({ scan, typed }: Entry, render: (state: CheckState) =
     void run((connected) => connected.reply(answer, choice, { signal }));
   }
 
+  /** Compares a typed batch. `null` removes the result. */
+  function compare(text: string | null): void {
+    if (text === null || !medproof || !state.answer) return update(UNCOMPARED);
+    batch = text;
+    try {
+      update({ compared: medproof.assessBatch(state.answer, batch), isBatchWrong: false });
+    } catch (error) {
+      update({ compared: null, isBatchWrong: isWrongBatch(error), hasFailed: !isWrongBatch(error) });
+    }
+  }
+
   /** Lets the verifier decide whether a calm answer still holds. */
   function expire(): void {
+    if (state.compared?.expiresAt) compare(batch);
     if (!medproof || !state.answer?.expiresAt) return;
     try {
       const answer = medproof.assess(state.answer);
@@ -77,5 +92,7 @@ export function startCheck({ scan, typed }: Entry, render: (state: CheckState) =
   }
 
   check();
-  return { check, reply, expire, close };
+  return { check, reply, compare, expire, close };
 }
+
+const UNCOMPARED = { compared: null, isBatchWrong: false };

@@ -23,6 +23,10 @@ Component({
       void wx.navigateTo({ url: "/pages/type/type" });
     },
 
+    openRecalls() {
+      void wx.navigateTo({ url: "/pages/recalls/recalls" });
+    },
+
     switchLanguage() {
       switchLanguage();
       this.setData({ text: labels() });
