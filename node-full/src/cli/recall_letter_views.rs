@@ -125,6 +125,7 @@ fn line(output: &Printer, number: usize, line: &LetterLine, matches: &LineMatche
     )];
     let has_question = matches.medicines.iter().any(|found| found.relation == MedicineRelation::Possible);
     lines.extend((line.products.is_empty() && !has_question).then(|| output.phrase("letter.no-code", &[])));
+    lines.extend(matches.is_nameless.then(|| output.phrase("letter.no-name", &[])));
     if !matches.medicines.is_empty() {
         lines.extend(table(output, "columns.letter-medicines", matches.medicines.iter().map(medicine)));
     }

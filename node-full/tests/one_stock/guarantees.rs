@@ -266,9 +266,11 @@ async fn check_all(arrival: Arrival) {
     let node = region().await;
     Staff::of(&node, HOSPITAL).post("/v1/wards", json!({ "name": "ICU" })).await;
     let faults = [Fault::Recall, Fault::Notice, Fault::NoticeUnderOtherCode, Fault::Hold, Fault::Expired];
-    // The case without a fault shows that each request is valid, so that a refusal has no other cause.
-    let cases = faults.into_iter().flat_map(|fault| [(false, fault), (true, fault)]).chain([(false, Fault::None)]);
+    let cases = faults.into_iter().flat_map(|fault| [(false, fault), (true, fault)]);
     join_all(cases.zip(1..).map(|(case, number)| check(&node, arrival, case, number))).await;
+    // The case without a fault shows that each request is valid, so that a refusal has no other cause.
+    // It comes last, because a notice for a nameless code questions its batch number until the code is linked.
+    check(&node, arrival, (false, Fault::None), 11).await;
 }
 
 macro_rules! arrivals {

@@ -7,6 +7,7 @@ mod counter;
 mod guarantees;
 mod holds;
 mod letter_brands;
+mod letter_codes;
 mod letter_mistakes;
 mod letter_model;
 mod letters;

@@ -21,6 +21,16 @@ use std::sync::Arc;
 
 /// Checks a scan on a new device.
 pub(super) async fn check(node: &TestNode, scan: &str) -> Assessment {
+    check_with(node, scan, None).await
+}
+
+/// Waits for an answer. A token keeps the polling clear of the public's limit on lookups.
+pub(super) async fn wait_for_answer(node: &TestNode, scan: &str, fits: impl Fn(Assessment) -> bool) {
+    let token = Staff::of(node, HOSPITAL).token();
+    eventually(async || fits(check_with(node, scan, Some(&token)).await)).await;
+}
+
+async fn check_with(node: &TestNode, scan: &str, token: Option<&str>) -> Assessment {
     let mut client = Client::new(&node.call("GET", "/v1/anchor", None, "").await.body).unwrap();
     let items = vec![CheckItem { scan: scan.into(), ..CheckItem::default() }];
     let mut run = CheckRun::new(items, CheckMode::Exact).unwrap();
@@ -30,7 +40,7 @@ pub(super) async fn check(node: &TestNode, scan: &str) -> Assessment {
     while !questions.is_empty() {
         let mut replies = Vec::new();
         for question in &questions {
-            let response = node.call("GET", question.url.strip_prefix(&nodes[0]).unwrap(), None, "").await;
+            let response = node.call("GET", question.url.strip_prefix(&nodes[0]).unwrap(), token, "").await;
             replies.push(match response.status.as_u16() {
                 200 => Reply::Answered { body: response.body },
                 status => Reply::Refused { status, code: None, bits: None },
@@ -103,4 +113,19 @@ async fn an_order_for_serials_reaches_the_packs_of_other_members() {
         }
         staff.post("/v1/packs/dispense", json!([stock.packs[1]])).await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_letter_for_one_serial_counts_only_that_pack() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let stock = arrive(&node, Arrival::Shipment, 1).await;
+    let on_hand = async |packs: &[String]| {
+        let path =
+            staff.letter(json!({ "medicine": stock.product, "scope": "serials", "text": packs.join("\n") })).await;
+        staff.get(&path).await["matches"][0]["batches"][0]["on_hand"]["value"].as_u64().unwrap()
+    };
+    let one = on_hand(&stock.packs[..1]).await;
+    assert!(one > 0);
+    assert_eq!(on_hand(&stock.packs[1..3]).await, 2 * one);
 }

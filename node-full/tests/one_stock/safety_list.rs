@@ -5,7 +5,7 @@ use super::{
     guarantees::{Arrival, arrive},
     letters::{LETTERS, counted},
     pack_code,
-    public_recalls::check,
+    public_recalls::{check, wait_for_answer},
     region, tablets, trace_code,
 };
 use crate::{
@@ -219,6 +219,8 @@ async fn an_order_finds_another_members_patient_of_a_product_that_nobody_has_reg
     let newest = async |staff: Staff<'_>| staff.get(LETTERS).await["letters"][0].clone();
     eventually(async || newest(staff).await["status"] == "open" && newest(other).await["status"] == "closed").await;
     let path = format!("{LETTERS}/{}", newest(staff).await["id"].as_str().unwrap());
+    let author = LedgerIndex::new(&node.node.view()).member(MemberId(REGULATOR)).unwrap().unwrap();
+    assert_eq!(newest(staff).await["issuer"], author.name_zh);
     // The name follows the order. Until then, the letter asks about the record.
     eventually(async || staff.get(&path).await["patients"]["patients"] == 1).await;
     let answer = check(&node, &batch_code(&gtin(1), "K15")).await;
@@ -268,15 +270,17 @@ async fn an_order_for_an_unregistered_barcode_meets_the_same_medicine_under_a_tr
 
         staff.post(&format!("{path}/amend"), json!({ "included": [product] })).await;
         let unseen = trace_code(number, 9).1;
-        let is_reported = async || staff.get("/v1/recalls/listed").await.to_string().contains(&product);
-        eventually(&is_reported).await;
-        assert_eq!(check(&node, &unseen).await.tone, Tone::Warn);
-        assert!(check(&node, &scan).await.tone <= Tone::Warn);
+        wait_for_answer(&node, &unseen, |answer| answer.tone == Tone::Warn).await;
+        assert_eq!(check(&node, &scan).await.tone, Tone::Bad);
         assert!(number == 2 || other.get("/v1/recalls").await.to_string().contains(name));
         regulator.post(&format!("{order}/lift"), json!({ "reason": "Withdrawn" })).await;
-        eventually(async || !is_reported().await).await;
+        if number == 1 {
+            regulator
+                .post("/v1/recalls", json!({ "measure": "release-quarantine", "product": gtin(1), "lot": "K15" }))
+                .await;
+        }
+        wait_for_answer(&node, &unseen, |answer| answer.tone == Tone::Unknown).await;
         assert_eq!(newest(staff).await["status"], "lifted");
-        assert_eq!(check(&node, &unseen).await.tone, Tone::Unknown);
     }
 }
 
@@ -353,4 +357,30 @@ async fn a_makers_range_outlasts_a_regulators_letter_and_asks_about_an_unknown_b
     eventually(async || other.get(LETTERS).await["letters"][0]["status"] == "open").await;
     regulator.post(&format!("{first}/lift"), json!({ "reason": "Cleared" })).await;
     assert_eq!(check(&node, &batch_code(&gtin(1), "AB12")).await.code, "state.recalled-lot");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_report_alerts_the_regulator_although_no_batch_is_on_the_ledger() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let [staff, other, regulator] = [HOSPITAL, OTHER_HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    let path = staff.letter(json!({ "medicine": gtin(1), "text": "K10~K20, X7" })).await;
+    eventually(async || regulator.alerts("node.recall-reported").await.len() == 1).await;
+    staff.post(&format!("{path}/amend"), json!({ "severity": 1 })).await;
+    eventually(async || regulator.alerts("node.recall-reported").await.len() == 2).await;
+    assert!(other.alerts("node.recall-reported").await.is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn without_a_list_a_notice_is_published_only_if_the_ledger_has_all_its_batches() {
+    for (version, wide) in [(4, "unpublished"), (5, "published")] {
+        let node = TestNode::with_rules_version(version).await;
+        node.release_lot(GTIN, "AB12").await;
+        let staff = Staff::of(&node, 1);
+        for (lot, expected) in [(Some("ab12"), "published"), (None, wide)] {
+            let notice = json!({ "product": GTIN, "lot": lot, "issuer": "Example" });
+            staff.post("/v1/recalls/notices", notice).await;
+            assert_eq!(staff.get("/v1/recalls/notices").await["notices"][0]["publication"], expected, "{version}");
+        }
+    }
 }

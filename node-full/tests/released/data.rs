@@ -309,6 +309,10 @@ impl ReleaseFixture {
                     thread::sleep(Duration::from_millis(100));
                 }
             }
+            // This release called its notice for a whole product published, although an unknown batch did not show it.
+            if path == "/v1/recalls/notices" && self.release.ends_with("released-pharmacy/ebfe16b") {
+                before["notices"][1]["publication"] = json!("unpublished");
+            }
             // Stock levels count only unexpired packs, so ignore the pack count once the lot has expired.
             let is_outdated = path == "/v1/stock/levels" && has_expired(&verdict(self, &scan("A1"), "holder"));
             let before = without(before, if is_outdated { &["packs"] } else { &[] });
@@ -377,7 +381,7 @@ impl Drop for RunningNode {
 }
 
 /// Returns the rows of `expected.tsv`: scan, purpose, and the verdict with its reasons.
-fn expected_verdicts(release: &Path) -> Vec<(String, String, String)> {
+pub(super) fn expected_verdicts(release: &Path) -> Vec<(String, String, String)> {
     let table = read(release, "expected.tsv");
     let rows = table.lines().map(|line| {
         let cells: Vec<&str> = line.split('\t').collect();

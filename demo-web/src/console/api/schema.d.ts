@@ -6808,6 +6808,8 @@ export interface components {
         LineMatches: {
             /** @description The known batches that it covers or possibly covers. */
             batches: components["schemas"]["MatchedBatch"][];
+            /** @description Whether its codes have no name, so that it can miss stock under another code. */
+            is_nameless: boolean;
             /** @description The products that it is about, may be about, or resembles. */
             medicines: components["schemas"]["MatchedMedicine"][];
             /**
@@ -7356,7 +7358,7 @@ export interface components {
             is_published: boolean;
             /** @description The batch number. */
             lot: string;
-            /** @description The member's own stock of the whole batch. */
+            /** @description The member's own stock of the batch, or of `serials` if nothing else may be affected. */
             on_hand: components["schemas"]["Quantity"];
             /**
              * Format: uint64

@@ -251,8 +251,11 @@ fn is_recalled(node: &Node, index: &LedgerIndex<'_>, (member, product, lot): &Ba
 fn noticed(node: &Node, member: MemberId, letters: &[RecallLetter]) -> Result<Recalls> {
     let view = node.view();
     let mut recalls = Recalls::new();
-    for letter in letters.iter().filter(|letter| letter.kind == LetterKind::Notice) {
-        for (product, lots) in publication::covered(&LedgerIndex::new(&view), member, &letter.lines)? {
+    for letter in letters.iter().filter(|letter| letter.kind == LetterKind::Notice || letter.is_received) {
+        // Another member's order has the first code. Devices know nothing of those that staff have included or linked.
+        let ordered = letter.lines.first().filter(|_| letter.is_received).and_then(|line| line.codes().next());
+        let covered = publication::covered(&LedgerIndex::new(&view), member, &letter.lines)?;
+        for (product, lots) in covered.into_iter().filter(|(product, _)| Some(product) != ordered.as_ref()) {
             recalls.extend(lots.into_iter().map(|lot| ((member, product.clone(), lot), letter.class_and_cause())));
         }
     }

@@ -3,11 +3,20 @@
 //! Finding them searches all medicines, which is too slow for each dispensing. So they are stored when a recall appears.
 
 use super::{
-    letters::{foreign, medicines::MedicineFinder, store as letters, types::RecallLetter, unidentified},
+    letters::{
+        foreign,
+        medicines::MedicineFinder,
+        store as letters,
+        types::{LetterLine, RecallLetter},
+        unidentified,
+    },
     restricted::{self, RestrictedLots},
 };
 use crate::domain::medicines::service::{links, own};
-use medproof_basics::{db::Table, error::Result};
+use medproof_basics::{
+    db::{Table, Transaction},
+    error::Result,
+};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     log::LeafIndex,
@@ -103,6 +112,21 @@ pub(super) fn store(node: &Node, member: MemberId, (product, lot): &RestrictedBa
     let Some(info) = own::info(&index, member, product)? else { return Ok(()) };
     let Some(other) = links::lookalike(&index, member, (product, &info), lot.as_ref())? else { return Ok(()) };
     save(node, member, other, product)
+}
+
+/// Notes that staff have included a product in a line, or taken that back. A later measure for the line's other kind of
+/// code then reaches it too. Only a link makes that certain, because a line can be about several medicines.
+pub(super) fn set_included(
+    tx: &Transaction<'_>,
+    member: MemberId,
+    line: &LetterLine,
+    product: &ProductCode,
+    is_included: bool,
+) -> Result {
+    for code in line.codes().filter(|code| code.scheme() != product.scheme()) {
+        LOOKALIKES.set(tx, &(member, product.clone(), code), is_included.then_some(&()))?;
+    }
+    Ok(())
 }
 
 fn save(node: &Node, member: MemberId, code: ProductCode, restricted: &ProductCode) -> Result {

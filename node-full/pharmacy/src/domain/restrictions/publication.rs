@@ -13,6 +13,7 @@ use super::{
 };
 use medproof_basics::{db::Table, error::Result};
 use medproof_core::{
+    coverage::{LotKey, RecallScope},
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode},
     leaf::{Leaf, State},
@@ -30,6 +31,7 @@ use medproof_rules::{
         Severity, number,
     },
 };
+use std::collections::BTreeSet;
 use tokio::task::block_in_place;
 
 /// Reports the batch and marks the member's dispensed packs, as far as that is not done. Does nothing on a chain whose
@@ -126,7 +128,7 @@ pub(crate) fn covered(
     Ok(covered)
 }
 
-/// Returns the state of a hospital's letter in the safety list or, without one, that of its known batches.
+/// Returns the state of a hospital's letter in the safety list. Without one, only batches on the ledger can be published.
 pub(crate) fn of_notice(node: &Node, member: MemberId, letter: &RecallLetter) -> Result<Publication> {
     if letter.status == LetterStatus::Lifted || letter.kind != LetterKind::Notice {
         return Ok(Publication::Unpublished);
@@ -137,7 +139,16 @@ pub(crate) fn of_notice(node: &Node, member: MemberId, letter: &RecallLetter) ->
     }
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    state(node, &index, member, &covered(&index, member, &letter.lines)?)
+    let mut scope = Vec::new();
+    let mut is_whole = true;
+    for line in &letter.lines {
+        let own = covered(&index, member, std::slice::from_ref(line))?;
+        let known: BTreeSet<_> = own.iter().flat_map(|(_, lots)| lots).map(LotKey::from).collect();
+        is_whole &= line.scopes().iter().all(|it| matches!(it, RecallScope::Lot(lot) if known.contains(lot)));
+        scope.extend(own);
+    }
+    let state = state(node, &index, member, &scope)?;
+    Ok(if state == Publication::Published && !is_whole { Publication::Unpublished } else { state })
 }
 
 /// Returns how far the ledger shows the member's recall of these lots.

@@ -62,7 +62,7 @@ pub enum Restriction {
     Notice(String),
     /// A restriction of this similar batch, or this rule of a letter, possibly covers it.
     SimilarLot(String),
-    /// The batch is recalled under a code, name or approval number that may be the same medicine.
+    /// The batch is restricted under a code, name or approval number that may be the same medicine.
     SimilarMedicine,
     /// The member has put the whole batch or medicine on hold.
     Hold,
@@ -119,7 +119,8 @@ impl<'a> Usability<'a> {
         for other in product.map(|it| lookalikes::undecided(&self.index, self.member, it)).transpose()?.iter().flatten()
         {
             let products = links::products(&self.index, self.member, other)?;
-            if self.under_known_codes(&Goods { products, ..goods.clone() })?.iter().any(Restriction::is_recall) {
+            let of_other = self.under_known_codes(&Goods { products, ..goods.clone() })?;
+            if of_other.iter().any(|it| matches!(it, Restriction::Ledger { .. } | Restriction::Notice(_))) {
                 found.push(Restriction::SimilarMedicine);
             }
         }

@@ -43,6 +43,7 @@ export function LineMatches({ line, matches, medicineActions, batchActions }: Li
       )}
       {line.is_unconfirmed && line.rules.length > 1 && <Alert type="warning" showIcon title={t("several-batches")} />}
       {line.products.length === 0 && <Alert type={hasQuestion ? "info" : "warning"} showIcon title={t("noCode")} />}
+      {matches.is_nameless && <Alert type="warning" showIcon title={t("noName")} />}
       {hasOpenOffers(matches) && <Alert type="error" showIcon title={t("checkOffered")} />}
       {medicines.map((medicine) => (
         <Flex key={medicine.product} className="letter-medicine" gap="small" align="center" wrap>

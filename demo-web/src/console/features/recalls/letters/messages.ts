@@ -83,6 +83,10 @@ export const MESSAGES = defineMessages({
     "This line has no product code, so check its spelling. Goods with its name or number are questioned, also when they arrive later.",
     "本行尚未对应药品编码，请核对是否输错。同名或同批准文号的药品（含今后到货的）须经药师核对。",
   ],
+  noName: [
+    "Nobody has named this code, so stock and patients under the medicine's other codes can be missed. Give the name too: “name, code”.",
+    "该编码没有对应的药品名称，可能漏掉按其他编码入库的库存及相应患者。请按“药品名称，编码”填写。",
+  ],
   checkOffered: [
     "Is one of the medicines below meant? One that is marked as not blocked stays usable unless you include it.",
     "请核对下列药品是否为召回品种。标有“未停用”的，不纳入召回则仍可发药。",

@@ -4,8 +4,9 @@ use super::{
     profile::MedicineProfile,
     profile_index::ProfileIndex,
     resemblance::{is_typo, may_be_other_pack_size},
+    store::{self, LineInForce},
     types::{LetterLine, NewLetterLine, RecallLetter},
-    unidentified::ComparedProduct,
+    unidentified::{ComparedProduct, is_nameless},
 };
 use crate::domain::{
     medicines::service::{links, mass, own, synonyms},
@@ -111,7 +112,16 @@ impl<'a> MedicineFinder<'a> {
         if products.is_empty() && keys.is_empty() {
             return Err(invalid::parameter("medicine").because("invalid.letter-medicine"));
         }
-        let profile = self.profile(&products, Some(stated_details(new)), issuer)?;
+        let mut profile = self.profile(&products, Some(stated_details(new)), issuer)?;
+        // Earlier lines may say which medicine a bare code is, and which other codes it has.
+        let is_bare = profile.is_none();
+        for product in products.iter().filter(|_| is_bare) {
+            for LineInForce { line, .. } in store::lines_with(self.index.view(), self.member, product_text(product))? {
+                keys.extend(line.codes().filter(|code| !products.contains(code)).map(|code| product_key(&code)));
+                keys.extend(line.keys);
+                profile = profile.or(line.profile);
+            }
+        }
         let [products, excluded] = [products, excluded].map(|codes| codes.iter().map(product_text).collect());
         Ok(LetterLine { medicine, products, excluded, keys: Vec::from_iter(keys), profile, ..LetterLine::default() })
     }
@@ -177,7 +187,7 @@ impl<'a> MedicineFinder<'a> {
     pub(crate) fn unidentified(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
         let Self { index, member, .. } = self;
         let mut found = BTreeSet::new();
-        if line.profile.is_none() {
+        if line.profile.is_none() && !is_nameless(index, *member, line)? {
             return Ok(found);
         }
         for (product, batch) in self.profiles()?.resembling(index, line)? {

@@ -7,6 +7,7 @@ pub(crate) mod foreign;
 pub(crate) mod medicines;
 pub(crate) mod orders;
 pub(crate) mod pack_orders;
+pub(super) mod probable;
 mod profile;
 mod profile_index;
 pub(crate) mod reading;
@@ -19,7 +20,7 @@ pub(crate) mod unidentified;
 
 use super::{
     enforcement::{self, NoticeRelease},
-    safety_list,
+    lookalikes, safety_list,
 };
 use medicines::MedicineFinder;
 use medproof_basics::{
@@ -42,6 +43,7 @@ use medproof_platform::{
     submit::{Submitter, call::MemberRequest, role},
 };
 use medproof_rules::body::{RecallDepth, RecallReason, Severity, number};
+use std::collections::BTreeSet;
 use tokio::task::block_in_place;
 use types::{
     LetterAmendment, LetterChange, LetterChangeKind, LetterKind, LetterLine, LetterStatus, NewLetterLine,
@@ -91,17 +93,18 @@ pub async fn amend(
     let letter = update(node, caller.member, id, |tx, letter| {
         require_in_force(letter)?;
         if !new.released.is_empty() {
-            release(node, caller, letter, new)?;
+            release(node, tx, caller, letter, new)?;
             NoticeRelease::PENDING.insert(tx, &caller.member, &letter.id)?;
         }
-        lines.retain(|line| !letter.lines.contains(line));
+        lines.retain(|line| !letter.has_line(line));
+        lines.iter_mut().for_each(|line| letter.add_included(line));
         if !lines.is_empty() {
             letter.log(node, &caller.subject, LetterChangeKind::Extended, lines.len().to_string());
             letter.lines.append(&mut lines);
         }
         reading::require_size(letter.lines.len(), letter.lines.iter().map(|line| line.rules.len()).sum())?;
         new.severity.map_or(Ok(()), |severity| letter.raise(node, caller, severity))?;
-        decide(node, caller, letter, new)
+        decide(node, tx, caller, letter, new)
     })?;
     enforcement::enforce_letter(submitter, caller.member, &letter).await;
     if !new.released.is_empty() {
@@ -231,6 +234,27 @@ impl RecallLetter {
             .map_or(self.time_ms, |it| it.time_ms)
     }
 
+    /// Returns true if a new line repeats one of the letter's, about which staff may have decided since.
+    fn has_line(&self, new: &LetterLine) -> bool {
+        self.lines.iter().any(|old| {
+            (&old.medicine, &old.rules) == (&new.medicine, &new.rules)
+                && new.products.iter().all(|code| old.products.contains(code))
+        })
+    }
+
+    /// Gives a new line the codes that staff have included for its medicine. An exclusion may have been about the batches.
+    fn add_included(&self, new: &mut LetterLine) {
+        let is_included =
+            |code: &&String| self.changes.iter().any(|it| it.kind == LetterChangeKind::Included && it.detail == **code);
+        let is_same = |old: &&LetterLine| {
+            old.products.iter().any(|code| new.products.contains(code))
+                || (new.products.is_empty() && old.medicine == new.medicine)
+        };
+        let mut codes: BTreeSet<_> = self.lines.iter().filter(is_same).flat_map(|old| &old.products).collect();
+        codes.retain(|code| is_included(code) && !new.products.contains(code) && !new.excluded.contains(code));
+        new.products.extend(codes.into_iter().cloned());
+    }
+
     fn log(&mut self, node: &Node, by: &str, kind: LetterChangeKind, detail: String) {
         self.changes.push(LetterChange { kind, detail, by: by.into(), time_ms: node.clock().now().0 });
         self.status = match kind {
@@ -263,7 +287,13 @@ fn settled_lines(
 }
 
 /// Adds products to the lines that may mean them, or rules them out.
-fn decide(node: &Node, caller: &Caller, letter: &mut RecallLetter, new: &LetterAmendment) -> Result<(), Problem> {
+fn decide(
+    node: &Node,
+    tx: &Transaction<'_>,
+    caller: &Caller,
+    letter: &mut RecallLetter,
+    new: &LetterAmendment,
+) -> Result<(), Problem> {
     let view = node.view();
     let finder = MedicineFinder::new(LedgerIndex::new(&view), caller.member);
     for (codes, kind) in [(&new.included, LetterChangeKind::Included), (&new.excluded, LetterChangeKind::Excluded)] {
@@ -278,8 +308,12 @@ fn decide(node: &Node, caller: &Caller, letter: &mut RecallLetter, new: &LetterA
                     || (may_be_unidentified && finder.unidentified(line)?.contains(&product));
                 if new.line.map_or(may_mean, |chosen| chosen == at) && !finder.named(line)?.contains(&product) {
                     line.excluded.retain(|other| *other != code);
-                    if kind == LetterChangeKind::Included { &mut line.products } else { &mut line.excluded }
-                        .push(code.clone());
+                    if kind == LetterChangeKind::Included {
+                        lookalikes::set_included(tx, caller.member, line, &product, true)?;
+                        line.products.push(code.clone());
+                    } else {
+                        line.excluded.push(code.clone());
+                    }
                     is_found = true;
                 }
             }
@@ -294,7 +328,13 @@ fn decide(node: &Node, caller: &Caller, letter: &mut RecallLetter, new: &LetterA
 }
 
 /// Takes products out of a notice. The rest of it stays in force, with its calls to patients.
-fn release(node: &Node, caller: &Caller, letter: &mut RecallLetter, new: &LetterAmendment) -> Result<(), Problem> {
+fn release(
+    node: &Node,
+    tx: &Transaction<'_>,
+    caller: &Caller,
+    letter: &mut RecallLetter,
+    new: &LetterAmendment,
+) -> Result<(), Problem> {
     if letter.kind != LetterKind::Notice {
         return Err(invalid::parameter("released").because("invalid.letter-regulator-lifts"));
     }
@@ -302,10 +342,12 @@ fn release(node: &Node, caller: &Caller, letter: &mut RecallLetter, new: &Letter
         return Err(Problem::new(Code::AccessStaffRole));
     }
     let products = MedicineFinder::new(LedgerIndex::new(&node.view()), caller.member).parse_codes(&new.released)?;
-    for code in products.iter().map(product_text) {
+    for product in &products {
+        let code = product_text(product);
         let mut is_found = false;
         for (at, line) in letter.lines.iter_mut().enumerate() {
             if new.line.is_none_or(|chosen| chosen == at) && line.products.contains(&code) {
+                lookalikes::set_included(tx, caller.member, line, product, false)?;
                 line.products.retain(|other| *other != code);
                 line.excluded.push(code.clone());
                 is_found = true;

@@ -161,7 +161,7 @@ impl MedicineProfile {
         may_overlap(&self.makers, &other.makers, |one, other| may_be_same_maker(one, other))
     }
 
-    fn has_maker_of(&self, other: &Self) -> bool {
+    pub(super) fn has_maker_of(&self, other: &Self) -> bool {
         !self.maker_keys.is_disjoint(&other.maker_keys)
     }
 

@@ -64,14 +64,22 @@ impl ProfileIndex {
         Ok(found)
     }
 
-    /// Lists the products with one sign and a batch in the line's scope.
+    /// Lists the products with one sign and a batch in the line's scope. Without a name, the batch number is the only sign.
     pub(super) fn resembling(
         &self,
         index: &LedgerIndex<'_>,
         line: &LetterLine,
     ) -> Result<Vec<(ProductCode, SharedBatch)>> {
         let mut found = Vec::new();
-        let Some(stated) = &line.profile else { return Ok(found) };
+        let Some(stated) = &line.profile else {
+            let scopes = line.numbered_scopes();
+            for candidate in self.all.iter().filter(|it| !scopes.is_empty() && line.lacks_scheme_of(&it.product)) {
+                if candidate.lots(index)?.iter().any(|lot| may_cover(&scopes, lot.as_str())) {
+                    found.push((candidate.product.clone(), SharedBatch::Common));
+                }
+            }
+            return Ok(found);
+        };
         let scopes = line.scopes();
         let batches: BTreeSet<_> = line.batches().map(|lot| LotKey::from(&lot)).collect();
         let at_most = SharedBatch::of(&batches);

@@ -79,7 +79,8 @@ impl Reception<'_> {
         // Absence ends nothing, because a recovery may have lost the order.
         let mut rules = &old_rules - &self.orders.iter().map(|it| LineRule::from(&it.key.scope)).collect();
         rules.extend(active.iter().map(|it| LineRule::from(&it.key.scope)));
-        let Some(draft) = known.or_else(|| self.draft(&active)) else { return Ok(()) };
+        let issuer = self.issuer(&active)?;
+        let Some(draft) = known.or_else(|| self.draft(&active, issuer)) else { return Ok(()) };
         let line = LetterLine { rules: rules.iter().cloned().collect(), ..self.identify(draft.lines.first())? };
         let has_new_name = line.profile.is_some() && draft.lines.iter().all(|old| old.profile.is_none());
         let untried = rules.iter().filter(|rule| has_new_name || !old_rules.contains(rule)).cloned().collect();
@@ -138,13 +139,27 @@ impl Reception<'_> {
         Ok(false)
     }
 
-    fn draft(&self, active: &[&SafetyEntry]) -> Option<RecallLetter> {
+    /// Returns the name of the first member that the list shows behind an order, or nothing.
+    fn issuer(&self, active: &[&SafetyEntry]) -> error::Result<String> {
+        let index = &self.finder.index;
+        for order in active {
+            if let Some(member) = leaves::supporters(index, &order.key)?.members().first()
+                && let Some(info) = index.member(*member)?
+            {
+                return Ok(if info.name_zh.is_empty() { info.name_en } else { info.name_zh });
+            }
+        }
+        Ok(String::new())
+    }
+
+    fn draft(&self, active: &[&SafetyEntry], issuer: String) -> Option<RecallLetter> {
         let time_ms = active.iter().map(|it| it.changed.0).min()?;
         let hash = sha256(product_text(self.product).as_bytes());
         Some(RecallLetter {
             id: format!("{:012x}-{}", self.node.clock().now().0, to_hex(hash.0.get(..4)?)),
             kind: LetterKind::Withdrawal,
             is_received: true,
+            issuer,
             status: LetterStatus::Closed,
             depth: RecallDepth::Patients as u8,
             time_ms,

@@ -21,6 +21,18 @@ impl LetterLine {
         self.rules.iter().filter_map(|rule| if let LineRule::Batch { lot } = rule { Lot::new(lot).ok() } else { None })
     }
 
+    /// Lists the scopes that select goods by their batch numbers.
+    pub(super) fn numbered_scopes(&self) -> Vec<RecallScope> {
+        let is_other =
+            |rule: &LineRule| matches!(rule, LineRule::All | LineRule::Expiry { .. } | LineRule::Serial { .. });
+        self.rules.iter().filter(|rule| !is_other(rule)).map(LineRule::scope).collect()
+    }
+
+    /// Returns true if a box can have this code beside the line's. It has only one of each scheme.
+    pub(super) fn lacks_scheme_of(&self, product: &ProductCode) -> bool {
+        self.codes().all(|code| code.scheme() != product.scheme())
+    }
+
     pub(crate) fn serials(&self) -> impl Iterator<Item = Serial> {
         self.rules.iter().filter_map(|rule| match rule {
             LineRule::Serial { serial, .. } => Serial::new(serial).ok(),

@@ -6,6 +6,7 @@
 use super::{
     foreign,
     medicines::{MedicineFinder, is_decided, keys_of},
+    probable,
     profile::{MedicineProfile, SharedBatch},
     resemblance::{is_contraction, is_typo, near_hints},
     store,
@@ -72,12 +73,12 @@ impl<'a> ComparedProduct<'a> {
 
     /// Returns the open question about a line that would cover the product's goods.
     pub(super) fn question(&self, line: &LetterLine, batch: SharedBatch) -> Result<Option<Question>> {
-        let Some(stated) = line.profile.as_ref().filter(|it| it.resembles(&self.profile, batch)) else {
-            return Ok(None);
-        };
-        if is_decided(&self.index, self.member, (line, ""), &self.codes, None)? {
+        if !self.resembles(line, batch) || is_decided(&self.index, self.member, (line, ""), &self.codes, None)? {
             return Ok(None);
         }
+        let Some(stated) = &line.profile else {
+            return Ok(is_nameless(&self.index, self.member, line)?.then_some(Question::Decision));
+        };
         let generic = synonyms::generic_name(self.index.view(), self.member, &stated.name)?;
         let names = medicine_keys::counterparts(&medicine_keys::of_name(generic.as_deref().unwrap_or_default()));
         if stated.has_name_of(&self.profile) || line.keys.iter().chain(&names).any(|key| self.keys.contains(key)) {
@@ -95,6 +96,17 @@ impl<'a> ComparedProduct<'a> {
             _ => Question::GenericName(own.name),
         }))
     }
+
+    fn resembles(&self, line: &LetterLine, batch: SharedBatch) -> bool {
+        let may_share_box = || self.codes.iter().all(|code| line.lacks_scheme_of(code));
+        line.profile.as_ref().map_or_else(may_share_box, |stated| stated.resembles(&self.profile, batch))
+    }
+}
+
+/// Returns true if a line has only codes, and neither the ledger nor the member has a name for any.
+pub(crate) fn is_nameless(index: &LedgerIndex<'_>, member: MemberId, line: &LetterLine) -> Result<bool> {
+    let finder = MedicineFinder::new(*index, member);
+    Ok(line.profile.is_none() && !line.products.is_empty() && finder.profile(&finder.named(line)?, None, "")?.is_none())
 }
 
 /// Compares goods with letters. Returns each open question with its letter's ID.
@@ -114,11 +126,10 @@ pub(crate) fn questions(
     let goods = goods.clone().units(None);
     for letter in letters.iter().filter(|letter| letter.status != LetterStatus::Lifted) {
         for line in &letter.lines {
-            let may_resemble = line
-                .profile
-                .as_ref()
-                .is_some_and(|it| it.resembles(&product.profile, SharedBatch::of(&goods.label.lot)));
-            if may_resemble && Matcher::new(index, member).best(&goods, &line.scopes())?.is_some() {
+            let scopes = || if line.profile.is_some() { line.scopes() } else { line.numbered_scopes() };
+            if product.resembles(line, SharedBatch::of(&goods.label.lot))
+                && Matcher::new(index, member).best(&goods, &scopes())?.is_some()
+            {
                 let shared =
                     goods.label.lot.as_ref().filter(|own| line.batches().any(|lot| LotKey::from(&lot) == **own));
                 let batch = SharedBatch::of(shared);
@@ -194,6 +205,17 @@ pub(crate) fn save(tx: &Transaction<'_>, member: MemberId, product: &ProductCode
 
 /// Compares letters with the finder's products. Stores the new questions, and removes the settled ones.
 pub(crate) fn refresh(node: &Node, finder: &MedicineFinder<'_>, letters: &[RecallLetter]) -> Result {
+    replace(node, finder, letters, &LETTERS, |line| finder.unidentified(line))?;
+    replace(node, finder, letters, &probable::LETTERS, |line| probable::find(finder, line))
+}
+
+fn replace(
+    node: &Node,
+    finder: &MedicineFinder<'_>,
+    letters: &[RecallLetter],
+    table: &Table<(MemberId, ProductCode, String), ()>,
+    find: impl Fn(&LetterLine) -> Result<BTreeSet<ProductCode>>,
+) -> Result {
     let MedicineFinder { index, member, .. } = finder;
     if letters.is_empty() {
         return Ok(());
@@ -201,17 +223,17 @@ pub(crate) fn refresh(node: &Node, finder: &MedicineFinder<'_>, letters: &[Recal
     let mut open = BTreeSet::new();
     for letter in letters.iter().filter(|letter| letter.status != LetterStatus::Lifted) {
         for line in &letter.lines {
-            open.extend(finder.unidentified(line)?.into_iter().map(|product| (*member, product, letter.id.clone())));
+            open.extend(find(line)?.into_iter().map(|product| (*member, product, letter.id.clone())));
         }
     }
     let ids: BTreeSet<_> = letters.iter().map(|letter| &letter.id).collect();
-    let mut stored = LETTERS.under(index.view(), member).keys().collect::<Result<BTreeSet<_>>>()?;
+    let mut stored = table.under(index.view(), member).keys().collect::<Result<BTreeSet<_>>>()?;
     stored.retain(|(_, product, id)| ids.contains(id) && finder.searches(product));
     if stored == open {
         return Ok(());
     }
     node.db().write(*member, |tx| {
-        stored.symmetric_difference(&open).try_for_each(|key| LETTERS.set(tx, key, open.contains(key).then_some(&())))
+        stored.symmetric_difference(&open).try_for_each(|key| table.set(tx, key, open.contains(key).then_some(&())))
     })
 }
 

@@ -1,14 +1,18 @@
-//! A hospital's reports beside its letters: suspected batches, shortened expiry dates, and orders under a linked code.
+//! A hospital's reports beside its letters: suspected and probably recalled batches, shortened expiry dates, and orders under a linked code.
 //!
 //! Other holds and corrections stay local. One broken refrigerator must not warn other hospitals' patients.
 
 use super::orders;
 use crate::domain::{
-    medicines::service::{corrections, links},
+    medicines::service::{corrections, links, own},
     restrictions::{
-        letters::types::{LetterKind, RecallLetter},
-        stock_holds,
+        letters::{
+            probable,
+            types::{LetterKind, RecallLetter},
+        },
+        lookalikes, stock_holds,
         types::HoldReason,
+        usability::{Restriction, Usability},
     },
 };
 use medproof_basics::{error::Result, identifiers::product_text};
@@ -40,6 +44,10 @@ pub(super) fn list(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, V
             found.push((notice(format!("hold {}", hold.id), RecallReason::Falsified as u8), keys));
         }
     }
+    for (product, lot) in probably_recalled(node, index, member)? {
+        let keys = under_all_codes(&product, SafetyScope::Lot(lot), SafetyMeasure::Quarantine)?;
+        found.push((notice(format!("question {}", product_text(&product)), 0), keys));
+    }
     for ((_, product, lot), day) in corrections::shortened(&index, member)? {
         let keys = under_all_codes(&product, SafetyScope::Lot(lot), SafetyMeasure::Expiry(day))?;
         found.push((notice(format!("expiry {}", product_text(&product)), 0), keys));
@@ -58,4 +66,23 @@ pub(super) fn list(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, V
         }
     }
     Ok(found)
+}
+
+/// Lists the member's outside batches that wait for a decision about their medicine. A member maker names its own codes.
+fn probably_recalled(node: &Node, index: LedgerIndex<'_>, member: MemberId) -> Result<Vec<(ProductCode, Lot)>> {
+    let usability = Usability::new(node, index, member);
+    let mut products = probable::products(index.view(), member)?;
+    products.extend(lookalikes::questions(&index, member)?.into_iter().map(|(product, _)| product));
+    let mut batches = Vec::new();
+    for product in products {
+        for leaf in index.lots(&product)?.into_iter().filter(|leaf| !usability.has_passed(leaf.expiry)) {
+            let Some(recorder) = own::batch_recorder(&index, &product, &leaf.lot)? else { continue };
+            let is_own = recorder == member
+                || index.stock(Some(&product), Some(&leaf.lot))?.iter().any(|it| it.member == member);
+            if is_own && usability.restrictions(&product, &leaf.lot)?.contains(&Restriction::SimilarMedicine) {
+                batches.push((product.clone(), leaf.lot));
+            }
+        }
+    }
+    Ok(batches)
 }

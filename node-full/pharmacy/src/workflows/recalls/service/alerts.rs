@@ -5,7 +5,7 @@ use crate::domain::{
         service::{links, own},
         types::MedicineInfo,
     },
-    restrictions::safety_list::leaves,
+    restrictions::{letters::types::LineRule, matching::Matcher, safety_list::leaves},
     stock::has_had,
 };
 use medproof_basics::{
@@ -13,6 +13,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
+    leaf::{SafetyKey, SafetyMeasure},
     log::LeafIndex,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -25,6 +26,7 @@ use medproof_rules::{
     body::{Act, number},
 };
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 
 /// The projection from reports and disputes to alerts.
 pub struct HospitalAlerts<'a>(pub &'a Node);
@@ -79,6 +81,12 @@ fn finding(
             let details = json!({ "item": item(&report.product, &report.lot), "severity": report.severity as u8, "cause": report.reason as u8 });
             is_concerned.then_some((Code::NodeRecallReported, details))
         }
+        Act::NoticeSet(notice) if is_regulator && member != sender => unmirrored_report(index, sender, &notice.keys)?
+            .map(|product| {
+                let item = json!({ "product": product_text(product) });
+                let details = json!({ "item": item, "severity": notice.severity as u8, "cause": notice.reason as u8 });
+                (Code::NodeRecallReported, details)
+            }),
         Act::ProductDispute(dispute) => {
             let recorders = [
                 own::product_recorder(index, &dispute.product)?,
@@ -94,4 +102,22 @@ fn finding(
         }
         _ => None,
     })
+}
+
+/// Returns a reported product, unless the keys cover a lot on the ledger. That lot's own report raises the alert.
+fn unmirrored_report<'a>(
+    index: &LedgerIndex<'_>,
+    sender: MemberId,
+    keys: &'a [SafetyKey],
+) -> Result<Option<&'a ProductCode>> {
+    let mut reported = BTreeMap::<_, Vec<_>>::new();
+    for key in keys.iter().filter(|key| key.is_report && key.measure == SafetyMeasure::Recall) {
+        reported.entry(&key.product).or_default().push(LineRule::from(&key.scope).scope());
+    }
+    for (product, scopes) in &reported {
+        if !Matcher::new(*index, sender).covered_lots(product, scopes)?.is_empty() {
+            return Ok(None);
+        }
+    }
+    Ok(reported.into_keys().next())
 }

@@ -13,7 +13,8 @@ use crate::{
                 self,
                 medicines::{MedicineFinder, product_key},
                 orders, pack_orders, reading, store,
-                types::{LetterKind, LetterLine, LetterStatus, LineRule, NewRecallLetter, RecallLetter},
+                types::{LetterKind, LetterLine, LetterStatus, NewRecallLetter, RecallLetter},
+                unidentified::is_nameless,
             },
             matching::Matcher,
             publication,
@@ -21,7 +22,10 @@ use crate::{
             safety_list::lines,
             types::Publication,
         },
-        stock::{has_had, inventory::service::book::StockBook},
+        stock::{
+            has_had,
+            inventory::service::book::{BookedPack, StockBook},
+        },
     },
     workflows::recalls::types::{
         letters::{
@@ -187,16 +191,22 @@ impl Survey<'_> {
         let MedicineFinder { index, member, .. } = self.finder;
         let matcher = Matcher::new(index, member);
         let selection = Selection::of_line(&self.finder, line)?;
-        let mut matches = LineMatches { medicines: self.medicines(line, &selection)?, ..LineMatches::default() };
+        let mut matches = LineMatches {
+            medicines: self.medicines(line, &selection)?,
+            is_nameless: is_nameless(&index, member, line)?,
+            ..LineMatches::default()
+        };
         let mut known = BTreeSet::new();
         for product in selection.products() {
             let amounts = self.book.amounts(Some(product))?;
-            let mut serials = BTreeMap::<Lot, Vec<String>>::new();
+            let mut serials = BTreeMap::<Lot, (Vec<String>, u64)>::new();
             for serial in line.serials() {
                 let pack = PackId { product: product.clone(), serial: serial.clone() };
                 matches.uncollected_serials += u64::from(collection::is_on_shelf(self.book, member, &pack)?);
-                let lot = boxes::batch(&index, member, &pack)?;
-                lot.into_iter().for_each(|lot| serials.entry(lot).or_default().push(serial.as_str().into()));
+                let Some(lot) = boxes::batch(&index, member, &pack)? else { continue };
+                let (numbers, units) = serials.entry(lot).or_default();
+                numbers.push(serial.as_str().into());
+                *units += self.book.pack(&pack)?.filter(BookedPack::is_on_hand).map_or(0, |it| u64::from(it.units));
             }
             for leaf in index.lots(product)? {
                 known.extend((leaf.expiry != own::UNKNOWN_EXPIRY).then(|| LotKey::from(&leaf.lot)));
@@ -204,9 +214,10 @@ impl Survey<'_> {
                 let goods = matcher.goods(product, Some(&leaf.lot))?;
                 let goods = if own().any(|(key, ..)| !key.is_serialised) { goods.units(None) } else { goods };
                 let found = selection.include(matcher, &goods)?;
-                let serials = serials.remove(&leaf.lot).unwrap_or_default();
+                let (serials, listed_units) = serials.remove(&leaf.lot).unwrap_or_default();
                 if found.is_some() || !serials.is_empty() {
-                    let batch = self.batch(product, &leaf, own().map(|(.., units)| units).sum())?;
+                    let units = if found.is_some() { own().map(|(.., units)| units).sum() } else { listed_units };
+                    let batch = self.batch(product, &leaf, units)?;
                     matches.batches.push(MatchedBatch { doubt: found.and_then(|found| found.doubt), serials, ..batch });
                 }
             }
@@ -291,11 +302,7 @@ impl Survey<'_> {
             if state == Publication::Dismissed {
                 return Ok(LetterPublication::Dismissed);
             }
-            let is_known =
-                state == Publication::Published && matches.iter().all(|line| line.unknown_batches.is_empty());
-            let is_listed = |line: &LetterLine| line.rules.iter().all(|rule| matches!(rule, LineRule::Batch { .. }));
-            is_all &= listed.is_some()
-                || (is_known && letter.lines.iter().all(|line| !line.products.is_empty() && is_listed(line)));
+            is_all &= listed.is_some() || state == Publication::Published;
         } else {
             let targets = orders::targets(node, *member, letter)?;
             is_any |= pack_orders::has_lock(&self.finder, letter)?;

@@ -133,7 +133,10 @@ fn of_product(
         is_possibly_recalled: !is_recalled && (is_suspect || hit.is_some() || restrictions.iter().any(is_doubtful)),
         names: None,
         cause: letter.as_ref().map_or(0, |letter| letter.cause),
-        publication: letter.map(|letter| publication::of_notice(node, member, &letter)).transpose()?,
+        publication: letter
+            .filter(|letter| !letter.is_received)
+            .map(|letter| publication::of_notice(node, member, &letter))
+            .transpose()?,
         expiry: expiry.transpose()?.filter(|(own, ledger)| own < ledger).map(|(own, _)| format_day(own)),
     })
 }

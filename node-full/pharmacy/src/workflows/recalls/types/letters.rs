@@ -77,6 +77,8 @@ pub struct LineMatches {
     pub unknown_batches: Vec<String>,
     /// The member's packs that it recalls by their serials, and that are still on a shelf.
     pub uncollected_serials: u64,
+    /// Whether its codes have no name, so that it can miss stock under another code.
+    pub is_nameless: bool,
 }
 
 /// A product beside a line.
@@ -125,7 +127,7 @@ pub struct MatchedBatch {
     pub doubt: Option<Doubt>,
     /// The recalled serials that are known to be of this batch, if the line recalls only serials.
     pub serials: Vec<String>,
-    /// The member's own stock of the whole batch.
+    /// The member's own stock of the batch, or of `serials` if nothing else may be affected.
     pub on_hand: Quantity,
     /// The packs with serials that other members hold. Only for the issuer and a regulator.
     pub packs_elsewhere: Option<u64>,
