@@ -23,6 +23,8 @@ mod record;
 mod routes;
 #[path = "released/rust_paths.rs"]
 mod rust_paths;
+#[path = "released/safety_list.rs"]
+mod safety_list;
 #[path = "released/succession.rs"]
 mod succession;
 

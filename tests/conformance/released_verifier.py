@@ -4,6 +4,8 @@ Usage: `python3 tests/conformance/released_verifier.py COMMIT`. The Python verif
 git history and answers today's vectors. 22be789 must never present a hospital's record as the manufacturer's, and
 6fa3dd4 must never accept a pack whose recall a hospital has reported. ebfe16b must give today's verdicts under rules
 version 5.
+
+With a second argument, it answers the cases in that file instead. Each has a node's proof and the expected `overall`.
 """
 
 from __future__ import annotations
@@ -13,6 +15,7 @@ import json
 import subprocess
 import sys
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -39,11 +42,21 @@ def is_cautious(answer: dict[str, Any], *, may_name_issuer: bool) -> bool:
     return verdict["overall"] in ("cannot-tell", "do-not-use") and (may_name_issuer or not has_issuer)
 
 
-def main(commit: str) -> int:
+def check_recorded(verify: Callable[[dict[str, Any]], dict[str, Any]], file: str) -> int:
+    """Prints the cases with another result, and returns the exit status."""
+    cases = json.loads(Path(file).read_text(encoding="utf-8"))
+    wrong = [(case["scan"], answer) for case in cases if (answer := verify(case))["overall"] != case["overall"]]
+    print(*wrong, sep="\n")
+    return 1 if wrong or not cases else 0
+
+
+def main(commit: str, cases_file: str | None = None) -> int:
     with tempfile.TemporaryDirectory() as folder:
         extract(commit, folder)
         sys.path.insert(0, folder)
         answers = importlib.import_module("cases").ANSWERS
+    if cases_file:
+        return check_recorded(answers["verify.json"], cases_file)
     passed = failed = 0
     _, prefix, files = RELEASES[commit]
     for file in files:
@@ -67,6 +80,6 @@ def main(commit: str) -> int:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit("usage: released_verifier.py COMMIT")
-    sys.exit(main(sys.argv[1]))
+    if len(sys.argv) not in (2, 3):
+        sys.exit("usage: released_verifier.py COMMIT [CASES]")
+    sys.exit(main(*sys.argv[1:]))

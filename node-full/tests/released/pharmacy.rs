@@ -6,27 +6,17 @@ use super::{
     read,
 };
 use crate::testnet::wait_until;
-use medproof_basics::folder::DataFolder;
-use medproof_core::{
-    anchor::Anchor,
-    client::Client,
-    coverage::ItemLabel,
-    encoding::Message,
-    identity::{Day, ProductCode},
-    leaf::{Leaf, SafetySlice},
-};
-use medproof_ledger::{index::LedgerIndex, node::store_key};
-use medproof_store::{Store, StoreOptions};
+use medproof_core::identity::Day;
 use medproof_tests::{calendar, suites};
 use serde_json::{Value, json};
-use std::{fs, process::Command};
+use std::fs;
 
 /// A node that was killed, under rules version 3.
 const KILLED: &str = "../released-pharmacy/6fa3dd4";
 const KILLED_PATIENT: &str = "W-90017";
 
 /// A node that was stopped, with prices, a prescription and a paper key, under rules version 4.
-const WITH_PRESCRIPTIONS: &str = "../released-pharmacy/ebfe16b";
+pub(super) const WITH_PRESCRIPTIONS: &str = "../released-pharmacy/ebfe16b";
 
 #[test]
 fn the_year_opens_from_its_write_ahead_log_and_continues() {
@@ -113,50 +103,7 @@ fn the_continuous_backup_brings_the_patient_back() {
     assert_eq!(dispensings(&ApiClient::new(&fixture), KILLED_PATIENT), Some(1));
 }
 
-#[test]
-fn a_whole_product_notice_reaches_an_unknown_batch_after_a_kill_during_the_sweep() {
-    let Some(release) = suites::find(WITH_PRESCRIPTIONS) else { return };
-    // On a stalled machine, the sweep can finish before the kill.
-    let mut attempts = (0..3).map(|_| ReleaseFixture::unpack(release.clone()));
-    let fixture = attempts.find(activate_and_kill).expect("a kill during the sweep");
-    fs::remove_file(fixture.data().join("run.json")).unwrap();
-    let node = fixture.run();
-    let api = ApiClient::new(&fixture);
-    let check = |gtin, lot| {
-        let mut client = Client::new(Anchor::from_bytes(&api.get_bytes("/v1/anchor")).unwrap());
-        let list = client.verify_safety_list(&api.get_bytes("/v1/safety?slices=all"), client.newest().time()).unwrap();
-        let check = list.check(&ProductCode::from_gtin14(gtin).unwrap(), &ItemLabel::of_lot(lot), list.as_of().time);
-        let mut entries = SafetySlice::all().flat_map(|slice| list.entries(slice));
-        check.gap.is_none().then(|| (!check.matches.is_empty(), entries.any(|entry| !entry.key.is_report)))
-    };
-    wait_until("the list has the notice and the year's orders", || {
-        check("09504000059101", "UNSEEN") == Some((true, true))
-    });
-    assert_eq!(["m5", "M6"].map(|lot| check("09504000059118", lot)), [Some((true, true)), Some((false, true))]);
-    // Released verifiers read only single proofs, which must say what they said before.
-    fixture.assert_verdicts();
-    node.stop();
-    fixture.assert_fsck_clean();
-}
-
-/// Activates the safety list and kills the node. Returns true if the directory was still sweeping.
-fn activate_and_kill(fixture: &ReleaseFixture) -> bool {
-    let node = fixture.upgrade_and_run();
-    activate(fixture, "5");
-    drop(node);
-    // Read a copy, so that the node has to recover from the kill by itself.
-    let copy = fixture.file("killed");
-    assert!(Command::new("cp").arg("-R").arg(fixture.data()).arg(&copy).status().unwrap().success());
-    let key = store_key(&DataFolder::new(fixture.data())).unwrap();
-    let store = Store::open(&DataFolder::new(copy).store(), &key, &StoreOptions::default()).unwrap();
-    let view = store.view();
-    let index = LedgerIndex::new(&view);
-    let leaf = index.leaf(&index.paths().safety_directory()).unwrap();
-    let Some(Leaf::SafetyDirectory(directory)) = leaf else { panic!("the kill lost the activation") };
-    directory.sweep.is_some()
-}
-
-fn activate(fixture: &ReleaseFixture, version: &str) {
+pub(super) fn activate(fixture: &ReleaseFixture, version: &str) {
     let request = fixture.file("rules.json");
     fixture.json(&["parameters", "change", "--rules-version", version, "--for-approval", &request]);
     fixture.json(&["approval", "sign", &request, "--yes"]);
