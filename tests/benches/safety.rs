@@ -28,7 +28,7 @@ fn main() {
     let measure = |slices: &[SafetySlice]| {
         let bytes = chain.prove(&block, slices, usize::MAX).to_bytes();
         // The node compresses at this level.
-        let mut gzip = GzEncoder::new(Vec::new(), Compression::fast());
+        let mut gzip = GzEncoder::new(Vec::new(), Compression::new(2));
         gzip.write_all(&bytes).expect("memory");
         let start = Instant::now();
         chain.client.clone().verify_safety_list(&bytes, NOW).expect("honest");

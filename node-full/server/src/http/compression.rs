@@ -49,11 +49,13 @@ pub(crate) async fn compress(response: Response) -> Response {
     if is_compressed || !has_suitable_size || !media_type.is_some_and(is_compressible) {
         return response;
     }
+    // Every visitor downloads a part of the safety list, often over a mobile network.
+    let level = if media_type == Some(SAFETY) { Compression::new(2) } else { Compression::fast() };
     let (mut parts, body) = response.into_parts();
     let Ok(contents) = axum::body::to_bytes(body, usize::MAX).await else {
         return Response::from_parts(parts, Body::empty());
     };
-    let body = match gzip(&contents, Compression::fast()) {
+    let body = match gzip(&contents, level) {
         Some(compressed) => {
             mark_gzip(&mut parts.headers);
             compressed
