@@ -6,7 +6,7 @@ import { join } from "node:path";
 
 export const SIZES = { phone: { width: 375, height: 812 }, desktop: { width: 1280, height: 900 }, narrow: { width: 320, height: 640 } };
 
-const messages = (crate, language) => JSON.parse(readFileSync(join("../..", crate, "messages", `${language}.json`), "utf8"));
+const messages = (crate, language) => JSON.parse(readFileSync(join(import.meta.dirname, "../..", crate, "messages", `${language}.json`), "utf8"));
 const CATALOGUES = Object.fromEntries(["en", "zh-Hans"].map((language) =>
   [language, { ...messages("core", language), ...messages("node-full", language) }]));
 

@@ -145,7 +145,9 @@ impl MedicineCommand {
             Self::Link { product, other, different } => {
                 let view = node.post("/v1/medicines/link", &[], &CodeLink { product, other, is_same: !different })?;
                 let codes = typed::<LinkedCodes>(&view)?.codes.join(", ");
-                Ok(CommandOutput::lines(vec![output.phrase("done.medicine-link", &[("codes", &codes)])], view))
+                let mut lines = vec![output.phrase("done.medicine-link", &[("codes", &codes)])];
+                lines.extend(different.then(|| output.phrase("note.codes-differ", &[])));
+                Ok(CommandOutput::lines(lines, view))
             }
             Self::GiveUp { product } => {
                 let receipt = node.post("/v1/medicines/give-up", &[], &GiveUpRequest { product: product.clone() })?;

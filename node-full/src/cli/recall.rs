@@ -60,6 +60,8 @@ pub(crate) enum RecallCommand {
     End {
         /// Its ID in `medproof recall listed`.
         id: String,
+        #[command(flatten)]
+        confirmation: ConfirmationArgs,
     },
     /// Declare that your batch is not the restricted one with a similar number.
     Distinct(BatchTargetArgs),
@@ -147,7 +149,8 @@ impl RecallCommand {
             }
             Self::Reports => recall_progress::reports(context, &node),
             Self::Listed => recall_progress::listed(context, &node),
-            Self::End { id } => {
+            Self::End { id, confirmation } => {
+                confirmation.require(|| context.output.phrase("ask.recall-end", &[("id", &id)]))?;
                 let receipt =
                     NodeClient::as_regulator(context)?.post("/v1/recalls/listed/end", &[], &json!({ "id": id }))?;
                 context.output.recorded("done.recall-end", &[], receipt)

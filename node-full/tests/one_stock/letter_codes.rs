@@ -69,6 +69,7 @@ async fn a_dispensed_box_warns_until_a_pharmacist_decides_and_a_dismissal_does_n
         let [neighbour, _] = boxes(staff, number, 260_612).await;
         let order = regulator.letter(line).await;
         wait_for_answer(&node, &given, |answer| answer.code == "answer.hold-reported").await;
+        assert!(!regulator.get("/v1/recalls/listed").await.to_string().contains(r#""is_undecided":true"#));
         let amend = format!("{}/amend", newest_letter(staff).await);
         if number == 3 {
             staff.post(&amend, json!({ "excluded": [product] })).await;
@@ -144,4 +145,36 @@ async fn releasing_a_mistaken_code_frees_its_stock() {
         staff.post(&amend, json!({ change: [trace_code(1, 0).0] })).await;
     }
     staff.post(DISPENSE, json!([held])).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_nameless_recall_of_all_batches_asks_about_the_code_that_shares_an_earlier_one() {
+    let node = region().await;
+    let [staff, regulator] = [HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    boxes(staff, 1, 2611).await;
+    let [[_, held], [_, unrelated]] = [boxes(staff, 1, 2612).await, boxes(staff, 2, 2612).await];
+    for (measure, lot) in [("recall", Some("2611")), ("recall", None), ("lift", Some("2611"))] {
+        let done = regulator.send("/v1/recalls", &json!({ "measure": measure, "product": gtin(1), "lot": lot })).await;
+        assert!(done.status.is_success(), "{}", done.text());
+        assert_eq!(warnings(&done).contains("unknown-product"), measure == "recall");
+    }
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    eventually(async || staff.get("/v1/stock/tasks").await.to_string().contains(&trace_code(1, 0).0)).await;
+    for (scan, expected) in [(held, "unidentified-medicine"), (unrelated, "")] {
+        assert_eq!(warnings(&staff.send(DISPENSE, &json!([scan])).await), expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_name_reopens_the_decision_about_a_bare_code() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let product = trace_code(1, 0).0;
+    let [[_, first], [_, second]] = [boxes(staff, 1, 2611).await, boxes(staff, 1, 2612).await];
+    Staff::of(&node, REGULATOR).letter(json!({ "medicine": gtin(1), "text": "2611" })).await;
+    staff.post("/v1/medicines/link", json!({ "product": product, "other": gtin(1), "is_same": false })).await;
+    let path = staff.letter(named_line(1, "2612")).await;
+    assert_eq!(staff.refusal(DISPENSE, json!([second])).await, "node.stock.similar-medicine");
+    staff.post(&format!("{path}/amend"), json!({ "included": [product] })).await;
+    assert_eq!(staff.refusal(DISPENSE, json!([first])).await, "node.stock.similar-medicine");
 }

@@ -178,7 +178,8 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
 
 /** Links to the page on which an alert about a batch is followed up. */
 function nextStep({ cause, code, details: { item } }: Alert, t: Translate<keyof typeof MESSAGES>): ReactNode {
-  if (code === "node.recall-reported") return <Link to="/recalls?tab=reports">{t("showReports")}</Link>;
+  if (code === "node.recall-reported")
+    return <Link to={`/recalls?tab=${item?.lot ? "reports" : "listed"}`}>{t("showReports")}</Link>;
   if (cause !== "stock" || !item?.product || !item.lot) return null;
   if (code === "node.stock.unusable-given" || code === "node.stock.serial-refused")
     return <Link to={`${paths.recall(item.product, item.lot)}?tab=patients`}>{t("showPatients")}</Link>;

@@ -124,6 +124,9 @@ pub(super) fn set_included(
     is_included: bool,
 ) -> Result {
     for code in line.codes().filter(|code| code.scheme() != product.scheme()) {
+        if is_included {
+            links::reopen(tx, member, product, &code)?;
+        }
         LOOKALIKES.set(tx, &(member, product.clone(), code), is_included.then_some(&()))?;
     }
     Ok(())

@@ -159,6 +159,12 @@ pub(crate) fn is_decided(
         || DISTINCT.contains(index.view(), &(member, one.clone(), other.clone()))?)
 }
 
+/// Takes back the decision that two codes are different medicines.
+pub(crate) fn reopen(tx: &Transaction<'_>, member: MemberId, one: &ProductCode, other: &ProductCode) -> Result {
+    DISTINCT.remove(tx, &(member, one.clone(), other.clone()))?;
+    DISTINCT.remove(tx, &(member, other.clone(), one.clone()))
+}
+
 /// Lists the codes that are part of any of the member's links.
 pub(crate) fn all_linked(index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<ProductCode>> {
     let links = MAIN_CODES.under(index.view(), &member).collect::<Result<Vec<_>>>()?;

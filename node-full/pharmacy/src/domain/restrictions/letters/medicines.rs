@@ -190,7 +190,7 @@ impl<'a> MedicineFinder<'a> {
         if line.profile.is_none() && !is_nameless(index, *member, line)? {
             return Ok(found);
         }
-        for (product, batch) in self.profiles()?.resembling(index, line)? {
+        for (product, batch) in self.profiles()?.resembling(index, *member, line)? {
             let linked = links::products(index, *member, &product)?;
             if let Some(compared) = ComparedProduct::read(*index, *member, linked, None)? {
                 found.extend(compared.question(line, batch)?.map(|_| product));
@@ -386,7 +386,12 @@ pub(crate) fn is_decided(
 ) -> Result<bool> {
     let mut is_decided = codes.iter().any(|code| line.excluded.contains(&product_text(code)));
     for (named, code) in line.codes().flat_map(|named| codes.iter().map(move |code| (named.clone(), code))) {
-        is_decided = is_decided || links::is_decided(index, member, &named, code)?;
+        // Staff who have told a product from a bare code did not know the name that this line gives it.
+        is_decided = is_decided
+            || (links::is_decided(index, member, &named, code)?
+                && (line.profile.is_none()
+                    || codes.contains(&named)
+                    || own::info(index, member, &named)?.is_some_and(|info| info != ProductInfo::default())));
     }
     if is_decided || !key.starts_with(SAME_MAKE) {
         return Ok(is_decided);

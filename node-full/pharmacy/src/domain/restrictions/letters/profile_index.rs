@@ -3,10 +3,15 @@
 use super::{
     profile::{MedicineProfile, SharedBatch, Signs},
     rule::may_cover,
+    store,
     types::LetterLine,
 };
-use medproof_basics::error::Result;
-use medproof_core::{coverage::LotKey, identity::ProductCode, info::ProductInfo};
+use medproof_basics::{error::Result, identifiers::product_text};
+use medproof_core::{
+    coverage::{LotKey, RecallScope},
+    identity::{MemberId, ProductCode},
+    info::ProductInfo,
+};
 use medproof_ledger::index::LedgerIndex;
 use std::{
     cell::OnceCell,
@@ -68,11 +73,12 @@ impl ProfileIndex {
     pub(super) fn resembling(
         &self,
         index: &LedgerIndex<'_>,
+        member: MemberId,
         line: &LetterLine,
     ) -> Result<Vec<(ProductCode, SharedBatch)>> {
         let mut found = Vec::new();
         let Some(stated) = &line.profile else {
-            let scopes = line.numbered_scopes();
+            let scopes = known_numbers(index, member, line)?;
             for candidate in self.all.iter().filter(|it| !scopes.is_empty() && line.lacks_scheme_of(&it.product)) {
                 if candidate.lots(index)?.iter().any(|lot| may_cover(&scopes, lot.as_str())) {
                     found.push((candidate.product.clone(), SharedBatch::Common));
@@ -92,6 +98,18 @@ impl ProfileIndex {
         }
         Ok(found)
     }
+}
+
+/// Lists a line's batch numbers. One that covers more also has those of its codes on the ledger and in other letters.
+pub(super) fn known_numbers(index: &LedgerIndex<'_>, member: MemberId, line: &LetterLine) -> Result<Vec<RecallScope>> {
+    let mut scopes = line.numbered_scopes();
+    let is_wider = scopes.len() < line.rules.len();
+    for code in line.codes().filter(|_| is_wider) {
+        scopes.extend(index.lot_numbers_of(&code)?.iter().map(|lot| RecallScope::Lot(lot.into())));
+        let others = store::lines_with(index.view(), member, product_text(&code))?;
+        scopes.extend(others.iter().flat_map(|other| other.line.numbered_scopes()));
+    }
+    Ok(scopes)
 }
 
 impl Candidate {

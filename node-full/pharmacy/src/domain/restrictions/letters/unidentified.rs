@@ -8,7 +8,9 @@ use super::{
     medicines::{MedicineFinder, is_decided, keys_of},
     probable,
     profile::{MedicineProfile, SharedBatch},
+    profile_index::known_numbers,
     resemblance::{is_contraction, is_typo, near_hints},
+    rule::may_cover,
     store,
     types::{LetterLine, LetterStatus, RecallLetter},
 };
@@ -97,6 +99,13 @@ impl<'a> ComparedProduct<'a> {
         }))
     }
 
+    /// Returns true if this batch or another of the product has a number that is known of the line's code.
+    fn has_number_of(&self, line: &LetterLine, lot: Option<&Lot>) -> Result<bool> {
+        let numbers = known_numbers(&self.index, self.member, line)?;
+        let others = self.codes.iter().map(|code| self.index.lot_numbers_of(code)).collect::<Result<Vec<_>>>()?;
+        Ok(others.iter().flatten().chain(lot).any(|lot| may_cover(&numbers, lot.as_str())))
+    }
+
     fn resembles(&self, line: &LetterLine, batch: SharedBatch) -> bool {
         let may_share_box = || self.codes.iter().all(|code| line.lacks_scheme_of(code));
         line.profile.as_ref().map_or_else(may_share_box, |stated| stated.resembles(&self.profile, batch))
@@ -126,9 +135,9 @@ pub(crate) fn questions(
     let goods = goods.clone().units(None);
     for letter in letters.iter().filter(|letter| letter.status != LetterStatus::Lifted) {
         for line in &letter.lines {
-            let scopes = || if line.profile.is_some() { line.scopes() } else { line.numbered_scopes() };
             if product.resembles(line, SharedBatch::of(&goods.label.lot))
-                && Matcher::new(index, member).best(&goods, &scopes())?.is_some()
+                && Matcher::new(index, member).best(&goods, &line.scopes())?.is_some()
+                && (line.profile.is_some() || product.has_number_of(line, goods.lot.as_ref())?)
             {
                 let shared =
                     goods.label.lot.as_ref().filter(|own| line.batches().any(|lot| LotKey::from(&lot) == **own));

@@ -102,7 +102,9 @@ fn groups(index: &LedgerIndex<'_>) -> error::Result<Vec<Group>> {
         let members = leaves::supporters(index, &entry.key)?.members().to_vec();
         if !members.is_empty() && !leaves::is_mirrored(index, &entry.key)? {
             let is_confirmed = [scope, &SafetyScope::All].iter().any(|scope| ordered.contains(&(product, *scope)));
-            alike.entry((entry.changed, product, measure, is_report, !is_confirmed, members)).or_default().push(entry);
+            // A hold without a cause mirrors a measure under another code. Its hospital ends it.
+            let is_undecided = !is_confirmed && !(*measure == SafetyMeasure::Quarantine && entry.causes <= 1);
+            alike.entry((entry.changed, product, measure, is_report, is_undecided, members)).or_default().push(entry);
         }
     }
     let mut groups = Vec::new();

@@ -10,6 +10,7 @@ use crate::{
             orders,
             reading::read_unattended,
             types::{LetterKind, NewRecallLetter, RecallLetter},
+            unidentified::is_nameless,
         },
         restricted::is_recalled,
     },
@@ -36,6 +37,11 @@ pub async fn restrict(
     let is_retry = call.sent_before(node)?.is_some();
     let unknown = unseen::record(submitter, call, &request).await?;
     let done = apply(submitter, call, &request).await?;
+    // A blank product is on the ledger after its first recall, but still has no name.
+    let unknown = match letter.lines.first().filter(|_| request.lot.is_none()) {
+        Some(line) if is_nameless(&LedgerIndex::new(&node.view()), member, line)? => Some(Warning::UnknownProduct),
+        _ => unknown,
+    };
     letter.id = format!("{:012x}-{}", done.recorded.time_ms, done.recorded.event.get(..8).unwrap_or_default());
     let target = (names::product(&request.product)?, request.lot.as_deref().map(names::lot).transpose()?);
     // A retry may have chosen another first batch, for which it has sent nothing.
