@@ -1,7 +1,7 @@
 //! Tests recalls that name a shop barcode, while the hospital keeps the medicine under its trace code.
 
 use super::{
-    HOSPITAL, REGULATOR, Staff, gtin,
+    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, gtin,
     letters::LETTERS,
     public_recalls::{check, wait_for_answer},
     region, trace_code, warnings,
@@ -177,4 +177,19 @@ async fn a_name_reopens_the_decision_about_a_bare_code() {
     assert_eq!(staff.refusal(DISPENSE, json!([second])).await, "node.stock.similar-medicine");
     staff.post(&format!("{path}/amend"), json!({ "included": [product] })).await;
     assert_eq!(staff.refusal(DISPENSE, json!([first])).await, "node.stock.similar-medicine");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hospitals_wrong_name_for_a_barcode_does_not_hide_the_regulators() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let [staff, regulator] = [HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    for (number, member) in [(1, HOSPITAL), (2, OTHER_HOSPITAL)] {
+        let [given, held] = boxes(staff, number, 2611).await;
+        Staff::of(&node, member).letter(json!({ "medicine": NAMES[2], "number": gtin(number), "text": "X7" })).await;
+        wait_for_answer(&node, &gtin(number), |answer| answer.medicine.is_some()).await;
+        regulator.letter(named_line(number, "2610~2612")).await;
+        wait_for_answer(&node, &given, |answer| answer.code == "answer.hold-reported").await;
+        assert_eq!(staff.refusal(DISPENSE, json!([held])).await, "node.stock.similar-medicine");
+    }
 }

@@ -100,7 +100,6 @@ function EndDialog({ notice, onClose }: { notice: Notice; onClose: () => void })
       </p>
       <p>{rulesText(notice.rules, language)}</p>
       {notice.is_report && <p>{recalls("dismissEffect")}</p>}
-      {notice.is_report && <p>{t("otherCode")}</p>}
       <p>{t("batchesStay")}</p>
     </FormDialog>
   );
@@ -112,10 +111,6 @@ const MESSAGES = defineMessages({
     "公众扫描以下范围内的药品时也会看到提示。监管部门录入相同范围的召回函，即为确认上报。",
   ],
   none: ["No further notices", "暂无其他条目"],
-  otherCode: [
-    "A hospital's report or hold may stand for an order under another code of the medicine. Without it, scans of this code do not warn.",
-    "医院的上报或暂停使用提示，可能对应该药品另一编码的召回。终止后，扫描本编码将不再警示。",
-  ],
   todo: ["Reported ranges and holds to confirm or dismiss: {count}", "{count} 条上报的召回范围或风险提示待确认或驳回"],
   member: ["Entered by", "录入单位"],
   recall: ["Recall", "召回"],

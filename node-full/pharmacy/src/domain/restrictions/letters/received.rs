@@ -82,7 +82,7 @@ impl Reception<'_> {
         let issuer = self.issuer(&active)?;
         let Some(draft) = known.or_else(|| self.draft(&active, issuer)) else { return Ok(()) };
         let line = LetterLine { rules: rules.iter().cloned().collect(), ..self.identify(draft.lines.first())? };
-        let has_new_name = line.profile.is_some() && draft.lines.iter().all(|old| old.profile.is_none());
+        let has_new_name = line.profile.is_some() && draft.lines.iter().all(|old| old.profile != line.profile);
         let untried = rules.iter().filter(|rule| has_new_name || !old_rules.contains(rule)).cloned().collect();
         let has_stock = self.meets_stock(&LetterLine { rules: untried, ..line.clone() })?;
         let settled = self.settled_lots(&active)?;
@@ -167,20 +167,24 @@ impl Reception<'_> {
         })
     }
 
-    /// Describes the medicine. The name of an unregistered one reaches the list after its first order.
+    /// Describes the medicine. An unregistered one gets its name after its first order, and a regulator can replace it.
     fn identify(&self, known: Option<&LetterLine>) -> Result<LetterLine, Problem> {
-        if let Some(named) = known.filter(|line| line.profile.is_some()) {
-            return Ok(named.clone());
-        }
         let by_code = NewLetterLine { products: vec![product_text(self.product)], ..NewLetterLine::default() };
-        let line = self.finder.identify(&by_code, "")?;
-        let Some(info) = leaves::names(&self.finder.index, self.product)?.filter(|_| line.profile.is_none()) else {
-            let medicine = line.profile.as_ref().map(|it| it.name.clone()).unwrap_or_default();
-            return Ok(LetterLine { medicine, ..line });
+        let mut line = match known.filter(|line| line.profile.is_some()) {
+            Some(named) => named.clone(),
+            None => {
+                let line = self.finder.identify(&by_code, "")?;
+                LetterLine { medicine: line.profile.as_ref().map(|it| it.name.clone()).unwrap_or_default(), ..line }
+            }
         };
+        let Some(info) = leaves::stand_in_names(&self.finder.index, self.product)? else { return Ok(line) };
         let medicine = if info.name_zh.is_empty() { info.name_en } else { info.name_zh };
         // Another member's unreadable name must not keep its order out.
-        Ok(self.finder.identify(&NewLetterLine { medicine, maker: info.holder, ..by_code }, "").unwrap_or(line))
+        if let Ok(listed) = self.finder.identify(&NewLetterLine { medicine, maker: info.holder, ..by_code }, "") {
+            let keys: BTreeSet<_> = line.keys.into_iter().chain(listed.keys).collect();
+            line = LetterLine { keys: Vec::from_iter(keys), ..listed };
+        }
+        Ok(line)
     }
 
     fn revise(
