@@ -103,7 +103,8 @@ fn groups(index: &LedgerIndex<'_>) -> error::Result<Vec<Group>> {
         if !members.is_empty() && !leaves::is_mirrored(index, &entry.key)? {
             let is_confirmed = [scope, &SafetyScope::All].iter().any(|scope| ordered.contains(&(product, *scope)));
             // A hold without a cause mirrors a measure under another code. Its hospital ends it.
-            let is_undecided = !is_confirmed && !(*measure == SafetyMeasure::Quarantine && entry.causes <= 1);
+            let is_mirror = *measure == SafetyMeasure::Quarantine && entry.causes <= 1;
+            let is_undecided = !is_confirmed && !is_mirror;
             alike.entry((entry.changed, product, measure, is_report, is_undecided, members)).or_default().push(entry);
         }
     }
