@@ -362,6 +362,6 @@ test("24 seals share one header check and ask in parallel", OPTIONS, async (cont
   context.diagnostic(`${count("/v1/")} API requests`);
   assert.deepEqual(
     [count("/v1/updates"), count("/v1/safety"), count("/v1/"), count("/widget/v1/en.json")],
-    [1, 24, 73, 1],
+    [1, 24, 49, 1],
   );
 });
