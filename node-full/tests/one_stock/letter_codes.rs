@@ -193,3 +193,31 @@ async fn a_hospitals_wrong_name_for_a_barcode_does_not_hide_the_regulators() {
         assert_eq!(staff.refusal(DISPENSE, json!([held])).await, "node.stock.similar-medicine");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_wrong_name_at_goods_in_yields_to_the_regulators_or_to_a_correction() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let [staff, regulator] = [HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    for (number, wrong) in (1..).zip(["阿莫西林胶囊", "头孢克肟片", "氯雷他定片"]) {
+        let at = number as usize - 1;
+        let medicine = json!({ "name_zh": wrong, "pack_size": "10片", "holder": MAKERS[at] });
+        staff.counted(number, medicine).await;
+        let [given, held] = boxes(staff, number, 2610 + number).await;
+        let all = json!({ "medicine": NAMES[at], "products": [gtin(number)], "maker": MAKERS[at], "scope": "all" });
+        let lines = [all, named_line(number, "2612"), json!({ "medicine": gtin(number), "scope": "all" })];
+        regulator.letter(lines[at].clone()).await;
+        if number == 3 {
+            wait_for_answer(&node, &gtin(number), |answer| answer.tone == Tone::Bad).await;
+            let apart = json!({ "product": gtin(number), "other": trace_code(number, 0).0, "is_same": false });
+            staff.post("/v1/medicines/link", apart).await;
+            let mut details =
+                staff.get(&format!("/v1/medicines/details?product={}", gtin(number))).await["info"].clone();
+            (details["product"], details["name_zh"]) = (json!(gtin(number)), json!(NAMES[at]));
+            staff.post("/v1/medicines/change", details).await;
+            eventually(async || !staff.get("/v1/recalls").await.to_string().contains(wrong)).await;
+        }
+        wait_for_answer(&node, &given, |answer| answer.code == "answer.hold-reported").await;
+        assert_eq!(staff.refusal(DISPENSE, json!([held])).await, "node.stock.similar-medicine", "{number}");
+    }
+}

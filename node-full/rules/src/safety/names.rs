@@ -17,7 +17,7 @@ fields! {
     ListName {
         /// An active entry of the product.
         key: SafetyKey,
-        /// The details that the product's leaf commits to. If it has none, those in a letter.
+        /// The details that the product's leaf commits to. If no manufacturer answers for it, also those in a letter.
         info: ProductInfo,
     }
 }
@@ -38,13 +38,13 @@ pub(crate) fn set(
     require(entries::find(context, key)?.is_some_and(|it| it.status == SafetyStatus::Active), Rule::SafetyUpkeep)?;
     let path = context.paths.safety_name(&key.product);
     let before = context.leaves.leaf(&path)?.cloned();
-    let committed = match context.leaves.leaf(&context.paths.product(&key.product))? {
-        Some(Leaf::Product(product)) => Some(product.info_hash),
-        Some(Leaf::RecordedProduct(recorded)) => Some(recorded.product.info_hash),
-        _ => None,
+    let (committed, is_typed) = match context.leaves.leaf(&context.paths.product(&key.product))? {
+        Some(Leaf::Product(product)) => (Some(product.info_hash), false),
+        Some(Leaf::RecordedProduct(recorded)) => (Some(recorded.product.info_hash), !recorded.is_taken_over),
+        _ => (None, false),
     };
     let is_allowed = match committed.filter(|hash| *hash != ProductInfo::default().hash()) {
-        Some(hash) => hash == info.hash(),
+        Some(hash) => hash == info.hash() || (is_typed && context.is_regulator()),
         None if context.is_regulator() => true,
         None => before.is_none() && Supporters::load(context, key)?.contains(context.sender()),
     };

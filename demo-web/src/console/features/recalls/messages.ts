@@ -199,8 +199,8 @@ export const MESSAGES = defineMessages({
   confirmReport: ["Confirm the recall", "确认召回"],
   dismiss: ["Dismiss the report", "驳回上报"],
   dismissEffect: [
-    "The public warning ends. If it stood for an order under another code of the medicine, recall this code too, or its scans will not warn. The reporters' notices still apply to their own stock and patients.",
-    "驳回后不再向公众提示。如该上报对应同一药品另一编码的召回，请同时召回本编码，否则扫码将不再警示。上报单位的通知对其库存和患者仍然有效。",
+    "The public warning ends. If it stood for an order under another code of the medicine, recall this code too, or its scans will not warn. The reporters' stock stays blocked, and their patients stay on their call lists. Only packs with serials that they dispensed still warn when scanned.",
+    "驳回后不再向公众提示。如该上报对应同一药品另一编码的召回，请同时召回本编码，否则扫码将不再警示。上报单位的库存仍停用，患者仍在其联系名单中；扫码时，仅其已发出且有追溯码的药品仍会警示。",
   ],
   reportDismissed: ["The report is dismissed", "已驳回"],
 });

@@ -37,15 +37,20 @@ pub(super) struct LookalikeSearch {
     products: BTreeSet<ProductCode>,
     /// The size of the log at the last run.
     position: u64,
+    /// The revision of each member's own details at the last run.
+    revisions: Vec<u64>,
 }
 
 impl LookalikeSearch {
-    /// Compares new recalls with all medicines, or all recalls if a hospital has recorded a new medicine or batch.
+    /// Compares new recalls with all medicines, or all recalls if a hospital has recorded or corrected a medicine.
     pub(super) fn refresh(&mut self, node: &Node) -> Result {
         let rows = Projected::read(node, &[&RestrictedLots])?;
         let has_new = |kind| rows.index().of_kinds_since(&[kind], LeafIndex(self.position), 1).map(|it| !it.is_empty());
         let has_new_batch = has_new(number::LOT_RECORD)?;
-        if has_new(number::PRODUCT_RECORD)? {
+        let revisions = node.author().members().into_iter().map(|member| own::revision(&rows, member));
+        let revisions = revisions.collect::<Result<Vec<_>>>()?;
+        let is_corrected = revisions != self.revisions || has_new(number::PRODUCT_CHANGE)?;
+        if is_corrected || has_new(number::PRODUCT_RECORD)? {
             self.compared.clear();
         }
         let kinds = [number::PRODUCT_WITHDRAW, number::PRODUCT_RECALL, number::PRODUCT_RECALL_REASON];
@@ -54,7 +59,8 @@ impl LookalikeSearch {
             self.products.extend(history::product_and_lot(&act).map(|(product, _)| product.clone()));
             self.compared.retain(|(_, (_, lot))| lot.is_some());
         }
-        let changed = self.changed_products(&rows.index())?;
+        let changed = self.changed_products(&rows.index())?.filter(|_| !is_corrected);
+        self.revisions = revisions;
         self.position = rows.position();
         for member in node.author().members() {
             let finder = MedicineFinder::new(rows.index(), member);

@@ -165,6 +165,24 @@ pub(crate) fn reopen(tx: &Transaction<'_>, member: MemberId, one: &ProductCode, 
     DISTINCT.remove(tx, &(member, other.clone(), one.clone()))
 }
 
+/// Takes back each such decision about a product whose `corrected` details now look like the other code's.
+pub(super) fn reconsider(
+    node: &Node,
+    member: MemberId,
+    product: &ProductCode,
+    [earlier, corrected]: [&ProductInfo; 2],
+) -> Result {
+    let view = node.view();
+    for key in DISTINCT.under(&view, &(member, product.clone())).keys() {
+        let (_, _, other) = key?;
+        let info = own::info(&LedgerIndex::new(&view), member, &other)?.unwrap_or_default();
+        if looks_same(corrected, &info) && (!looks_same(earlier, &info) || earlier.holder != corrected.holder) {
+            node.db().write(member, |tx| reopen(tx, member, product, &other))?;
+        }
+    }
+    Ok(())
+}
+
 /// Lists the codes that are part of any of the member's links.
 pub(crate) fn all_linked(index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<ProductCode>> {
     let links = MAIN_CODES.under(index.view(), &member).collect::<Result<Vec<_>>>()?;

@@ -40,6 +40,7 @@ use medproof_rules::{
     Rule,
     body::{Act, ProductAlias, ProductChange, ProductRegister},
 };
+pub(crate) use pack_size::is_whole_pack;
 pub use pack_size::{pack_contents, units_of_product, units_per_pack};
 use search_index::SearchIndex;
 
@@ -132,15 +133,20 @@ pub async fn change(
         && fields.new_issuer.is_none()
         && !node.roles(member)?.contains(&Role::Regulator)
         && node.roles(member)?.contains(&Role::Hospital);
-    if is_own_only {
-        check_info(&fields.info)?;
-        node.db().write(member, |tx| own::set_info(tx, member, &fields.product, Some(&fields.info)))?;
-        return Ok(ChangeResult::Own { is_own_only });
-    }
-    let product = fields.product.clone();
-    let receipt = call.submit(submitter, Act::ProductChange(fields)).await?;
-    node.db().write(member, |tx| own::set_info(tx, member, &product, None))?;
-    Ok(ChangeResult::Ledger(receipt))
+    let (product, info) = (fields.product.clone(), fields.info.clone());
+    let earlier = own::info(&LedgerIndex::new(&node.view()), member, &product)?.unwrap_or_default();
+    let result = if is_own_only {
+        check_info(&info)?;
+        ChangeResult::Own { is_own_only }
+    } else {
+        ChangeResult::Ledger(call.submit(submitter, Act::ProductChange(fields)).await?)
+    };
+    links::reconsider(node, member, &product, [&earlier, &info])?;
+    node.db().write(member, |tx| {
+        own::set_info(tx, member, &product, is_own_only.then_some(&info))?;
+        changes::note(tx, member, &product)
+    })?;
+    Ok(result)
 }
 
 /// Registers another code for a product. Only the issuer or a regulator may do so for the whole network, so a hospital's

@@ -39,7 +39,13 @@ pub(crate) fn set_info(
     product: &ProductCode,
     info: Option<&ProductInfo>,
 ) -> Result {
+    REVISIONS.insert(tx, &member, &revision(tx, member)?.wrapping_add(1))?;
     DETAILS.set(tx, &(member, product.clone()), info.map(MedicineInfo::from).as_ref())
+}
+
+/// Returns a number that changes with the member's own details of any product. No event shows such a change.
+pub(crate) fn revision(rows: &impl Readable, member: MemberId) -> Result<u64> {
+    Ok(REVISIONS.get(rows, &member)?.unwrap_or(0))
 }
 
 /// Returns the member that recorded a product, unless a manufacturer answers for it.
@@ -239,3 +245,4 @@ const PRINTED_LOTS: Table<BatchKey, String> = Table::new("own-printed-lot");
 const PACK_SIZES: Table<BatchKey, u16> = Table::new("own-pack-size");
 /// Expiry dates, each with the log size at the time when it was stated.
 const EXPIRY_DATES: Table<BatchKey, (Day, LeafIndex)> = Table::new("own-expiry");
+const REVISIONS: Table<MemberId, u64> = Table::new("medicine-own-revision");

@@ -40,6 +40,23 @@ pub fn units_of_product(index: &LedgerIndex<'_>, code: &ProductCode) -> Result<N
     Ok(index.product_info(&product)?.as_ref().map_or(NonZeroU16::MIN, units_per_pack))
 }
 
+/// Returns true if `word` names the one container that a pack is, such as 瓶 for `100片/瓶` or "bottle" for `100 mL`.
+pub(crate) fn is_whole_pack(info: &ProductInfo, word: &str) -> bool {
+    let word = word.trim().trim_matches(['{', '}']).to_lowercase();
+    let is_word = |name: &str| word == name || word.strip_suffix(['s', 'n']) == Some(name);
+    let Some(names) = CONTAINERS.iter().find(|names| names.split(' ').any(is_word)) else { return false };
+    let text = normalize(&info.pack_size);
+    let is_stated = |names: &str| names.split(' ').any(|name| text.contains(name));
+    let mut counts = terms(&text);
+    counts.retain(|term| term.noun != Noun::Measure && term.number != "1");
+    let is_single = match counts.as_slice() {
+        [] => is_stated(names) || !CONTAINERS.into_iter().any(is_stated),
+        [only] => only.noun == Noun::Dose && is_stated(names),
+        _ => false,
+    };
+    is_single && pack_contents(info).per_pack.is_some()
+}
+
 /// A number with the text around it, up to the neighbouring numbers.
 struct Term<'a> {
     before: &'a str,
@@ -136,6 +153,9 @@ fn normalize(text: &str) -> String {
     }
     normalized
 }
+
+/// The words for each container that can be a whole pack.
+const CONTAINERS: [&str; 4] = ["bottle btl bot flasche flacon frasco 瓶", "tube 支 管", "jar 罐", "bag 袋 包"];
 
 /// The known words of each noun. A word that ends in `-` matches any ending. The first match counts.
 const NOUNS: [(Noun, &str); 5] = [

@@ -15,7 +15,7 @@ use crate::domain::{
 use medproof_basics::{
     error::Result,
     identifiers::{named_products, product_text},
-    search::medicine_keys,
+    search::{medicine_keys, name_kind::NameKinds},
 };
 use medproof_core::{
     coverage::LotKey,
@@ -113,6 +113,10 @@ impl<'a> MedicineFinder<'a> {
             return Err(invalid::parameter("medicine").because("invalid.letter-medicine"));
         }
         let mut profile = self.profile(&products, Some(stated_details(new)), issuer)?;
+        let name = stated_name(new).trim().to_owned();
+        if let Some(profile) = profile.as_mut().filter(|it| it.name != name && !name.is_empty() && !has_same_start) {
+            profile.stated = (!NameKinds::of([&name]).is_only_brand()).then(|| [name, new.maker.trim().into()]);
+        }
         // Earlier lines may say which medicine a bare code is, and which other codes it has.
         let is_bare = profile.is_none();
         for product in products.iter().filter(|_| is_bare) {

@@ -23,6 +23,9 @@ use std::collections::BTreeSet;
 pub(crate) struct MedicineProfile {
     /// The first name, as it is written.
     pub(crate) name: String,
+    /// The generic name and the maker in the letter, if its products are on record under another name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) stated: Option<[String; 2]>,
     pub(crate) kinds: NameKinds,
     /// The key of each name's start.
     pub(super) names: BTreeSet<String>,
@@ -81,6 +84,7 @@ impl MedicineProfile {
         Some(Self {
             forms: forms.filter_map(|words| words.split(' ').next()).map(Into::into).collect(),
             name,
+            stated: None,
             kinds: NameKinds::of(names()),
             names: names().filter_map(|name| medicine_keys::of_name(name).into_iter().next()).collect(),
             maker_keys: likely_makers.filter_map(maker_key).take(MAX_MAKERS).collect(),

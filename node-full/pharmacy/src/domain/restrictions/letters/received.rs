@@ -111,7 +111,7 @@ impl Reception<'_> {
     /// Selects the orders in force that the letter has, or that nothing else on this node shows.
     fn active(&self, known: &BTreeSet<LineRule>) -> error::Result<Vec<&SafetyEntry>> {
         let MedicineFinder { index, member, .. } = &self.finder;
-        let has_only_listed_names = leaves::stand_in_names(index, self.product)?.is_some();
+        let has_only_listed_names = leaves::stand_in_names(index, *member, self.product)?.is_some();
         let mut active = Vec::new();
         for order in self.orders.iter().filter(|it| it.status == SafetyStatus::Active) {
             // The entries may be older than this state of the ledger.
@@ -177,7 +177,9 @@ impl Reception<'_> {
                 LetterLine { medicine: line.profile.as_ref().map(|it| it.name.clone()).unwrap_or_default(), ..line }
             }
         };
-        let Some(info) = leaves::stand_in_names(&self.finder.index, self.product)? else { return Ok(line) };
+        let Some(info) = leaves::stand_in_names(&self.finder.index, self.finder.member, self.product)? else {
+            return Ok(line);
+        };
         let medicine = if info.name_zh.is_empty() { info.name_en } else { info.name_zh };
         // Another member's unreadable name must not keep its order out.
         if let Ok(listed) = self.finder.identify(&NewLetterLine { medicine, maker: info.holder, ..by_code }, "") {

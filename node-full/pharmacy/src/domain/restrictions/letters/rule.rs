@@ -56,9 +56,10 @@ impl LetterLine {
             text.char_indices().take_while(|(at, it)| at + it.len_utf8() <= MAX_NAME_BYTES).map(|it| it.1).collect()
         };
         let profile = self.profile.as_ref()?;
-        let mut info =
-            ProductInfo { holder: profile.makers.first().map(cut).unwrap_or_default(), ..ProductInfo::default() };
-        *if profile.name.is_ascii() { &mut info.name_en } else { &mut info.name_zh } = cut(&profile.name);
+        let known = || [profile.name.clone(), profile.makers.first().cloned().unwrap_or_default()];
+        let [name, maker] = profile.stated.clone().unwrap_or_else(known);
+        let mut info = ProductInfo { holder: cut(&maker), ..ProductInfo::default() };
+        *if name.is_ascii() { &mut info.name_en } else { &mut info.name_zh } = cut(&name);
         Some(info)
     }
 

@@ -1,10 +1,11 @@
 //! Reads the leaves of the safety list.
 
 use super::orders::state_of;
-use crate::domain::restrictions::letters::orders;
+use crate::domain::{medicines::service::own, restrictions::letters::orders};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
+    search::medicine_keys::of_name,
 };
 use medproof_core::{
     identity::{Day, MemberId, ProductCode},
@@ -43,10 +44,23 @@ pub(crate) fn names(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<Op
     Ok(if let Some(Leaf::SafetyName(_, info)) = leaf { Some(*info) } else { None })
 }
 
-/// Returns the names in the list, if the ledger has no details of the product.
-pub(crate) fn stand_in_names(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<Option<ProductInfo>> {
-    let is_blank = index.product_info(product)?.is_none_or(|info| info == ProductInfo::default());
-    if is_blank { names(index, product) } else { Ok(None) }
+/// Returns the names in the list, if the member has no details of the product, or those of another medicine.
+pub(crate) fn stand_in_names(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+) -> Result<Option<ProductInfo>> {
+    let Some(listed) = names(index, product)? else { return Ok(None) };
+    let known = own::info(index, member, product)?.unwrap_or_default();
+    let is_typed = own::product_recorder(index, product)?.is_some();
+    Ok(Some(listed).filter(|listed| known == ProductInfo::default() || (is_typed && is_other_medicine(listed, &known))))
+}
+
+/// Returns true if both have a name in one language, and no such names start alike.
+pub(super) fn is_other_medicine(one: &ProductInfo, other: &ProductInfo) -> bool {
+    let start = |name| of_name(name).into_iter().next();
+    let pairs = [(&one.name_zh, &other.name_zh), (&one.name_en, &other.name_en)];
+    pairs.into_iter().filter_map(|(one, other)| Some(start(one)? != start(other)?)).min().unwrap_or(false)
 }
 
 pub(crate) fn supporters(index: &LedgerIndex<'_>, key: &SafetyKey) -> Result<Supporters> {

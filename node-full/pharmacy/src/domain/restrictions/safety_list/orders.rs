@@ -19,16 +19,22 @@ pub(crate) fn of_product(index: &LedgerIndex<'_>, product: &ProductCode) -> Resu
     of_batch(index, product, None)
 }
 
+/// Lists a product's entries, also reports and ended ones.
+pub(super) fn entries_of(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<Vec<SafetyEntry>> {
+    let mut entries = leaves::entries(index, &owner_prefix(&index.paths().safety_alias(product)))?;
+    entries.retain(|it| it.key.product == *product);
+    Ok(entries)
+}
+
 /// Like [`of_product`], without the orders that a regulator has taken the batch out of.
 pub(crate) fn of_batch(
     index: &LedgerIndex<'_>,
     product: &ProductCode,
     lot: Option<&LotKey>,
 ) -> Result<Vec<(SafetyEntry, State)>> {
-    let entries = leaves::entries(index, &owner_prefix(&index.paths().safety_alias(product)))?;
+    let entries = entries_of(index, product)?;
     let applies = |it: &&SafetyEntry| {
-        it.key.product == *product
-            && it.status == SafetyStatus::Active
+        it.status == SafetyStatus::Active
             && !it.key.is_report
             && it.exempt_lots(&entries).into_iter().all(|exempt| lot != Some(&exempt.into()))
     };

@@ -38,7 +38,9 @@ pub(super) async fn run(submitter: Submitter<'_>, timeout: Duration) -> Result {
             let codes = block_in_place(|| read_codes(node))?;
             while let Some(act) = block_in_place(|| next_step(node, &codes))?
                 && send(submitter, act).await?
-            {}
+            {
+                tokio::time::sleep(STEP_INTERVAL).await;
+            }
         }
     }
     for keys in block_in_place(|| expired(node))?.chunks(MAX_KEYS) {
@@ -93,3 +95,6 @@ fn expired(node: &Node) -> Result<Vec<SafetyKey>> {
     let entries = leaves::entries(&LedgerIndex::new(&view), &list_prefix())?;
     Ok(entries.into_iter().filter(|entry| entry.has_expired(yesterday)).map(|entry| entry.key).collect())
 }
+
+/// The pause between two steps of the sweep, so that it does not fill every block.
+const STEP_INTERVAL: Duration = Duration::from_millis(500);

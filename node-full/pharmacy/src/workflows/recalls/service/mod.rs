@@ -105,8 +105,7 @@ pub fn in_force(node: &Node, member: MemberId) -> Result<RestrictionList, Proble
     };
     let (mut products, mut lots) = (Vec::new(), Vec::new());
     for (product, info) in index.products()? {
-        let is_nameless = info.name_zh.is_empty() && info.name_en.is_empty();
-        let stated = if is_nameless { leaves::stand_in_names(&index, &product)? } else { None };
+        let stated = leaves::stand_in_names(&index, member, &product)?;
         let names = BilingualNames::from(&stated.unwrap_or(info));
         if let Some((_, leaf)) = index.product(&product)?
             && let state = state_of(&product, None, leaf.state)
