@@ -289,6 +289,7 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
             uri: release.replace("{id}", held["holds"][0]["id"].as_str().expect("an ID")),
             ..json_request(release, "", json!({ "reason": "Checked" }))
         },
+        json_request("/v1/dispensings/discard", "", json!({ "dispensing": given.json()["id"], "amount": "0 mL" })),
         json_request("/v1/dispensings/return", "", json!({ "dispensing": given.json()["id"] })),
         json_request("/v1/medicines/link", "", json!({ "product": product, "other": "3:8123456", "is_same": true })),
         json_request(
@@ -570,7 +571,9 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
             || matches!(call.route, "/v1/medicines/link" | "/v1/lots/distinct" | "/v1/dispensings/return")
             || matches!(call.route, "/v1/settings" | "/v1/stock/prices" | "/v1/stock/costs" | "/v1/stock/controlled")
-            || ["/v1/prescription", "/v1/recalls/synonyms"].iter().any(|start| call.route.starts_with(start))
+            || ["/v1/prescription", "/v1/dispensings/discard", "/v1/recalls/synonyms"]
+                .iter()
+                .any(|start| call.route.starts_with(start))
             || call.route.starts_with("/v1/stock/holds")
             || call.route.starts_with("/v1/import/mappings")
             || call.route.starts_with("/epcis/queries");

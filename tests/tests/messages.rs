@@ -182,6 +182,7 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
     ("node.quorum-lost", &["name"]),
     ("node.rules-newer", &["found", "known"]),
     ("node.server-late", &["name"]),
+    ("request.medicines-differ", &["expected", "found"]),
     ("node.stock.shortfall", &["count"]),
     ("node.witness.", &["name"]),
     ("node.anchor.", &["found"]),

@@ -1,7 +1,7 @@
 //! The second person who confirms a request about a controlled medicine. They enter their own credentials for each
 //! request, and the node stores their name with the movement.
 
-use crate::auth::service::accounts::AuthenticatedUser;
+use crate::auth::{service::accounts::AuthenticatedUser, types::account::Account};
 use medproof_basics::{
     caller::{Caller, StaffRole},
     db::{Readable, Table, Transaction},
@@ -17,12 +17,21 @@ tokio::task_local! {
 /// knows a first password, so that does not count.
 pub fn may_confirm(user: &AuthenticatedUser, caller: &Caller) -> bool {
     let second = user.caller();
-    let has_role =
-        second.staff.iter().any(|role| matches!(role, StaffRole::Nurse | StaffRole::Pharmacist | StaffRole::Qa));
-    has_role
+    second.staff.iter().any(|role| ROLES.contains(role))
         && !user.is_initial
         && second.member == caller.member
         && second.subject.to_lowercase() != caller.subject.to_lowercase()
+}
+
+/// Returns true if one of the member's accounts could confirm a request of `caller`.
+pub fn has_colleague(accounts: &[Account], caller: &Caller) -> bool {
+    let has_role = |account: &Account| ROLES.iter().any(|role| account.staff.iter().any(|name| name == role.name()));
+    accounts.iter().any(|it| !it.is_closed && has_role(it) && it.name.to_lowercase() != caller.subject.to_lowercase())
+}
+
+/// Like [`scope`], for the part of a request that runs in a transaction.
+pub fn sync_scope<T>(name: Option<String>, work: impl FnOnce() -> T) -> T {
+    NAME.sync_scope(name, work)
 }
 
 /// Runs a request that the person `name` has confirmed.
@@ -45,4 +54,5 @@ pub(crate) fn save(tx: &Transaction<'_>, member: MemberId, request: &Digest) -> 
     current().map_or(Ok(()), |name| NAMES.insert(tx, &(member, *request), &name))
 }
 
+const ROLES: [StaffRole; 3] = [StaffRole::Nurse, StaffRole::Pharmacist, StaffRole::Qa];
 const NAMES: Table<(MemberId, Digest), String> = Table::new("countersigner");

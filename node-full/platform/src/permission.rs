@@ -149,6 +149,9 @@ pub const CALL_CONTRACT: Permission = Permission::staff(&[Admin, Machine]);
 /// Permission to maintain prices, controlled medicines and the codes of prescriptions.
 pub const MAINTAIN_MEDICINES: Permission = Permission::staff(&[Pharmacist, Machine]).members(SUPPLY_CHAIN);
 
+/// Permission to end the stop of a prescription.
+pub const RESUME_PRESCRIPTIONS: Permission = Permission::staff(&[Pharmacist]).members(CARE_PROVIDERS).purposes(CARE);
+
 /// Permission to list and export a period's dispensings.
 pub const REVIEW_DISPENSINGS: Permission =
     Permission::staff(&[Pharmacist, Machine]).members(CARE_PROVIDERS).purposes(CARE);

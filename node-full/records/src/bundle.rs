@@ -1,7 +1,7 @@
 //! Parses FHIR bundles, which write patients and records either atomically (`transaction`) or independently (`batch`).
 
 use crate::{
-    FhirResource, FhirResourceType, FhirSearch, ResourceId, element,
+    FhirResource, FhirResourceType, FhirSearch, ResourceId, element, reference,
     resource::{expected_format, invalid_element},
 };
 use medproof_basics::{
@@ -21,6 +21,8 @@ pub struct FhirBundle {
     unsupported: BTreeMap<usize, String>,
     /// The `fullUrl` values of those entries.
     unsupported_urls: BTreeSet<String>,
+    /// The reason for each skipped prescription, by index.
+    refusals: BTreeMap<usize, NodeError>,
 }
 
 /// One resource and the operation to perform on it.
@@ -64,7 +66,35 @@ impl FhirBundle {
     /// Like [`Self::read`], but accepts resource types that this node does not store. Their entries are never written;
     /// [`Self::unsupported_type`] identifies them.
     pub fn read_skipping_unsupported(text: &str) -> Result<Self> {
-        Self::parse(text)?.within_limit()
+        let mut bundle = Self::parse(text)?;
+        let excess: Vec<_> =
+            (0..bundle.len()).filter(|at| bundle.is_new_prescription(*at)).skip(MAX_SUPPORTED_ENTRIES).collect();
+        for at in excess {
+            bundle.skip(at, NodeError::new(Code::RecordFields).with("most", MAX_SUPPORTED_ENTRIES));
+        }
+        bundle.within_limit()
+    }
+
+    /// Returns true if the entry writes a prescription that this node does not have. Releases that stored no
+    /// prescriptions skipped such entries on request, whatever they contained.
+    pub(crate) fn is_new_prescription(&self, at: usize) -> bool {
+        self.entries.get(at).is_some_and(|entry| {
+            let kind = FhirResourceType::MedicationRequest;
+            entry.request.method != "GET"
+                && entry.url_type() == kind.name()
+                && reference::parse(&entry.request.url, kind).is_none()
+        })
+    }
+
+    /// Returns the reason why the prescription at index `at` was skipped.
+    pub fn refusal(&self, at: usize) -> Option<&NodeError> {
+        self.refusals.get(&at)
+    }
+
+    pub(crate) fn skip(&mut self, at: usize, refusal: NodeError) {
+        self.unsupported.insert(at, FhirResourceType::MedicationRequest.name().into());
+        self.unsupported_urls.extend(self.entries.get(at).map(|entry| entry.full_url.clone()));
+        self.refusals.insert(at, refusal);
     }
 
     fn parse(text: &str) -> Result<Self> {
@@ -84,8 +114,13 @@ impl FhirBundle {
         if entries.len() > MAX_ENTRIES {
             return Err(NodeError::new(Code::RecordFields).with("most", MAX_ENTRIES));
         }
-        let mut bundle =
-            Self { entries: Vec::new(), is_batch, unsupported: BTreeMap::new(), unsupported_urls: BTreeSet::new() };
+        let mut bundle = Self {
+            entries: Vec::new(),
+            is_batch,
+            unsupported: BTreeMap::new(),
+            unsupported_urls: BTreeSet::new(),
+            refusals: BTreeMap::new(),
+        };
         for (at, entry) in entries.iter().enumerate() {
             let entry: FhirBundleEntry = serde_json::from_str(entry.get())
                 .map_err(|_| expected_format(&format!("entry[{at}]"), "resource, request.method, request.url"))?;

@@ -103,7 +103,12 @@ fn is_timestamp(text: &str) -> bool {
     let zone = time.find(['Z', '+', '-']).and_then(|at| time.get(at..)).unwrap_or_default();
     let is_zone = zone == "Z" || (zone.len() == 6 && zone.get(3..4) == Some(":"));
     let is_clock = time.get(2..3) == Some(":") && !time.contains(',');
-    day.len() == 10 && is_date(day) && is_clock && is_zone && text.parse::<jiff::Timestamp>().is_ok()
+    // The last day of 9999, which means "no end", is beyond the range of a `Timestamp`.
+    day.len() == 10
+        && is_date(day)
+        && is_clock
+        && is_zone
+        && format!("2000-01-01T{time}").parse::<jiff::Timestamp>().is_ok()
 }
 
 #[cfg(test)]

@@ -47,7 +47,7 @@ mod merge;
 mod order;
 mod plausibility;
 mod prescription;
-mod prescription_index;
+mod recipient;
 mod record_filter;
 mod reference;
 mod report_store;
@@ -80,6 +80,7 @@ pub use given::{GivenBatch, RecordsByPatient, code_key, coding_key};
 pub use id::ResourceId;
 pub use invitation::Invitation;
 use invitation::InvitationStore;
+use jiff::tz::TimeZone;
 pub use kind::FhirResourceType;
 pub use link::PAGE_PARAMETER;
 use link::PagingLinkKey;
@@ -93,8 +94,11 @@ use medproof_basics::{
 };
 use medproof_core::{disclosure::Disclosure, header::UnixMillis};
 pub use order::SortOrder;
-pub use prescription::{Fill, MedicationOrder, MedicineCoding, PAPER_SYSTEM, UNIT_SYSTEM};
-pub use prescription_index::Prescription;
+pub use prescription::{
+    Course, DatedFill, Fill, FillLimits, MedicationOrder, MedicineCoding, OrderIdentity, PAPER_SYSTEM, Prescription,
+    StaffStop, UNIT_SYSTEM,
+};
+pub use recipient::DispensingRecipient;
 use record_filter::RecordFilter;
 pub use reference::rewrite_references;
 pub use report_store::{ReportId, ReportStore, ReportText};
@@ -103,7 +107,7 @@ pub use search::{FhirSearch, codes};
 pub use search_terms::SearchParameter;
 pub use search_value::SearchValue;
 use serde::{Deserialize, Serialize};
-use std::cmp::Reverse;
+use std::{cmp::Reverse, sync::OnceLock};
 use storage::{RecordKeys, ResourceMeta};
 pub use stored::StoredResource;
 use tables::RecordTransaction;
@@ -117,6 +121,7 @@ pub struct PatientRecordStore {
     keys: RecordKeys,
     invitations: InvitationStore,
     links: PagingLinkKey,
+    time_zone: OnceLock<TimeZone>,
 }
 
 /// The caller who is accessing records, and the time of the access.
@@ -220,6 +225,11 @@ impl AccessContext<'_> {
 }
 
 impl PatientRecordStore {
+    /// Sets the time zone of the days in searches, which is otherwise the system's. Only the first call has an effect.
+    pub fn set_time_zone(&self, zone: TimeZone) {
+        self.time_zone.get_or_init(|| zone);
+    }
+
     /// Reads the newest or a specific version of a resource.
     pub fn read(
         &self,

@@ -23,7 +23,7 @@ pub(crate) enum RecordCriterion {
 pub(crate) struct DateValue {
     day: SearchValue,
     /// The prefix and the time, if the value has a time of day.
-    time: Option<(String, Timestamp)>,
+    time: Option<(String, String)>,
 }
 
 /// All conditions that a record must meet.
@@ -35,6 +35,8 @@ pub(crate) struct RecordFilter<'a> {
     /// All codes of the products that `code` stands for.
     pub(crate) product_codes: &'a [String],
     pub(crate) lot: Option<&'a str>,
+    /// The node's time zone, if it is not the system's.
+    pub(crate) zone: Option<&'a TimeZone>,
 }
 
 impl RecordCriterion {
@@ -59,7 +61,7 @@ impl RecordCriterion {
         }
     }
 
-    fn matches(&self, record: &FhirResource) -> bool {
+    fn matches(&self, record: &FhirResource, zone: Option<&TimeZone>) -> bool {
         match self {
             Self::Status { values, is_negated } => {
                 values.iter().any(|status| record.value("status") == Some(status.as_str())) != *is_negated
@@ -68,7 +70,8 @@ impl RecordCriterion {
                 record.prescription_references().any(|reference| reference.split('/').any(|part| part == id))
             }
             Self::Date { path, values } => {
-                record.value(path).is_some_and(|date| values.iter().any(|value| value.matches(date)))
+                let zone = zone.cloned().unwrap_or_else(TimeZone::system);
+                record.value(path).is_some_and(|date| values.iter().any(|value| value.matches(date, &zone)))
             }
         }
     }
@@ -83,14 +86,15 @@ impl DateValue {
         let (prefix, time) = text.split_at_checked(text.find(|c: char| c.is_ascii_digit())?)?;
         // A plus sign that was not escaped in the URL arrives as a space.
         let time = time.replace(' ', "+");
-        let local = || TimeZone::system().to_timestamp(time.parse::<DateTime>().ok()?).ok();
-        Some(Self { day, time: Some((prefix.to_owned(), time.parse().ok().or_else(local)?)) })
+        moment(&time, &TimeZone::UTC).map(|_| Self { day, time: Some((prefix.to_owned(), time)) })
     }
 
     /// Compares times to the second if both have one, and otherwise days.
-    fn matches(&self, date: &str) -> bool {
+    fn matches(&self, date: &str, zone: &TimeZone) -> bool {
         let time = date.parse::<Timestamp>().ok();
-        if let Some(((prefix, bound), time)) = self.time.as_ref().zip(time) {
+        if let Some(((prefix, bound), time)) = self.time.as_ref().zip(time)
+            && let Some(bound) = moment(bound, zone)
+        {
             let order = time.as_second().cmp(&bound.as_second());
             return match prefix.as_str() {
                 "ne" => order.is_ne(),
@@ -103,7 +107,7 @@ impl DateValue {
         }
         // The node writes times in UTC, but staff mean the local day. Other offsets already state it.
         let day = match time.filter(|_| date.ends_with('Z')) {
-            Some(time) => TimeZone::system().to_datetime(time).date().to_string(),
+            Some(time) => zone.to_datetime(time).date().to_string(),
             None => date.split('T').next().unwrap_or_default().to_owned(),
         };
         self.day.matches(&IndexedTerm::Normalized(day))
@@ -118,7 +122,7 @@ impl RecordFilter<'_> {
 
     /// Returns true if the record has the status and the date.
     pub(crate) fn meets_criteria(&self, record: &FhirResource) -> bool {
-        self.criteria.iter().all(|criterion| criterion.matches(record))
+        self.criteria.iter().all(|criterion| criterion.matches(record, self.zone))
     }
 
     /// Returns true if the resource states the code and the lot.
@@ -154,6 +158,11 @@ impl RecordTransaction<'_> {
         let Some(meta) = self.metadata(id)? else { return Ok(false) };
         Ok(filter.is_medicine(&self.version(id, &meta, meta.version)?.0.resource))
     }
+}
+
+/// Parses a time, which is local if it has no offset.
+fn moment(text: &str, zone: &TimeZone) -> Option<Timestamp> {
+    text.parse().ok().or_else(|| zone.to_timestamp(text.parse::<DateTime>().ok()?).ok())
 }
 
 /// Returns the name of a record's date parameter, and the path of its element.

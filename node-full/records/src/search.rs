@@ -217,8 +217,13 @@ impl FhirSearch {
         codes: &[String],
     ) -> Result<SearchResults> {
         let kind = self.kind.ok_or_else(|| invalid_parameter("patient"))?;
-        let filter =
-            RecordFilter { criteria: &self.record_criteria, code: self.code(), product_codes: codes, lot: self.lot() };
+        let filter = RecordFilter {
+            criteria: &self.record_criteria,
+            code: self.code(),
+            product_codes: codes,
+            lot: self.lot(),
+            zone: records.time_zone.get(),
+        };
         let has_medicine = self.lot.is_some() || self.code.is_some();
         let mut found = match self.patient {
             None if has_medicine && self.criteria.is_empty() => self.across_patients(records, context, kind, filter)?,

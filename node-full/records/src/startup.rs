@@ -16,7 +16,10 @@ use medproof_basics::{
     folder::DataFolder,
     rows::RowStore,
 };
-use std::{sync::Arc, thread};
+use std::{
+    sync::{Arc, OnceLock},
+    thread,
+};
 
 impl PatientRecordStore {
     /// Opens the records in `rows`, with the secrets in `folder`. If that fails, patient requests get the error and the
@@ -68,6 +71,7 @@ impl PatientRecordStore {
             keys: RecordKeys::new(EpochSecrets::new(folder)),
             invitations: InvitationStore::default(),
             links: PagingLinkKey::default(),
+            time_zone: OnceLock::new(),
         }
     }
 

@@ -342,3 +342,32 @@ impl RowStore for FailingRows {
         if self.is_full.load(Ordering::Relaxed) { Err(NodeError::new(Code::NodeStore)) } else { self.rows.put(changes) }
     }
 }
+
+#[test]
+fn a_prescription_of_the_first_row_format_keeps_its_stop_and_counts_only_handovers() {
+    use crate::tables::PRESCRIPTIONS;
+    use FhirResourceType::{MedicationDispense, MedicationRequest};
+    use serde_json::json;
+    let fixture = Fixture::new();
+    let patient = fixture.patient("Lin");
+    let enter = |kind: FhirResourceType, rest: &str| {
+        let about =
+            format!(r#""subject":{{"reference":"Patient/{patient}"}},"medicationCodeableConcept":{{"text":"A"}}"#);
+        fixture.enter(kind, &format!(r#"{{"resourceType":"{}",{about},{rest}}}"#, kind.name()))
+    };
+    let id = enter(MedicationRequest, r#""status":"active","intent":"order","reportedBoolean":true"#);
+    let filled = format!(r#""authorizingPrescription":[{{"reference":"MedicationRequest/{id}"}}]"#);
+    for status in ["completed", "preparation"] {
+        enter(MedicationDispense, &format!(r#""status":"{status}","quantity":{{"value":3,"unit":"TAB"}},{filled}"#));
+    }
+    fixture.records.stop_prescription(context(&nurse()), id, "Allergy").expect("stopped");
+    let old = json!({ "order": { "status": "stopped", "identity": "RX1" }, "fills": [{ "value": 6, "unit": "TAB" }] });
+    let lines = fixture.records.transaction(|storage| {
+        storage.metadata(patient)?.expect("the patient").save_row(storage.tx, PRESCRIPTIONS, id, &old)?;
+        storage.prescriptions(context(&nurse()), patient, &|_| Ok(true))
+    });
+    let line = lines.expect("upgraded").pop().expect("a line");
+    let fills: Vec<_> = line.fills.iter().map(|fill| fill.value).collect();
+    let found = json!([line.stop.map(|stop| stop.reason), line.order.status, line.order.is_reported, fills]);
+    assert_eq!(found, json!(["Allergy", "active", true, [3.0]]));
+}

@@ -55,6 +55,12 @@ struct Transaction<'a, 'tx> {
     aliases: BTreeMap<String, BTreeSet<String>>,
 }
 
+/// The entries without which a transaction is tried again.
+struct Failures<'a> {
+    is_skippable: &'a dyn Fn(usize, &NodeError) -> bool,
+    skipped: Vec<(usize, NodeError)>,
+}
+
 impl PatientRecordStore {
     /// Writes all resources of a transaction atomically, and returns them in the bundle's order. Entries of unsupported
     /// types have no result.
@@ -65,7 +71,29 @@ impl PatientRecordStore {
         bundle: &FhirBundle,
     ) -> Result<Vec<WriteResult>> {
         let steps = bundle.supported_entries().map(|(at, entry)| Step::new(at, entry, request_id));
-        self.write_atomically(context, bundle, steps.collect::<Result<_>>()?)
+        self.write_atomically(context, bundle, steps.collect::<Result<_>>()?, &mut Failures::fatal())
+    }
+
+    /// Like [`Self::transact`], but skips each new prescription that fails with an error for which `is_refusal` is true.
+    pub fn transact_skipping(
+        &self,
+        context: AccessContext<'_>,
+        request_id: &Digest,
+        bundle: &mut FhirBundle,
+        is_refusal: fn(&NodeError) -> bool,
+    ) -> Result<Vec<WriteResult>> {
+        loop {
+            let is_skippable = |at, error: &NodeError| bundle.is_new_prescription(at) && is_refusal(error);
+            let mut failures = Failures { is_skippable: &is_skippable, skipped: Vec::new() };
+            let steps =
+                failures.phase(bundle.supported_entries().map(|(at, entry)| (at, Step::new(at, entry, request_id))));
+            let result = steps.and_then(|steps| self.write_atomically(context, bundle, steps, &mut failures));
+            let skipped = failures.skipped;
+            if skipped.is_empty() {
+                return result;
+            }
+            skipped.into_iter().for_each(|(at, error)| bundle.skip(at, error));
+        }
     }
 
     /// Writes the resource of one entry.
@@ -77,7 +105,9 @@ impl PatientRecordStore {
         at: usize,
     ) -> Result<WriteResult> {
         let step = Step::new(at, bundle.supported_entry(at)?, request_id)?;
-        self.write_atomically(context, bundle, vec![step])?.pop().ok_or_else(|| invalid_element("entry"))
+        self.write_atomically(context, bundle, vec![step], &mut Failures::fatal())?
+            .pop()
+            .ok_or_else(|| invalid_element("entry"))
     }
 
     fn write_atomically(
@@ -85,32 +115,28 @@ impl PatientRecordStore {
         context: AccessContext<'_>,
         bundle: &FhirBundle,
         mut steps: Vec<Step<'_>>,
+        failures: &mut Failures<'_>,
     ) -> Result<Vec<WriteResult>> {
         // A record's ID contains its patient's, and a condition must see the entries that have none.
         steps.sort_by_key(|step| (step.rank(), step.is_conditional(), step.entry.sort_key()));
         self.transaction(|storage| {
-            Transaction { records: self, storage, context, bundle, aliases: BTreeMap::new() }.run(&steps)
+            Transaction { records: self, storage, context, bundle, aliases: BTreeMap::new() }.run(&steps, failures)
         })
     }
 }
 
 impl Transaction<'_, '_> {
-    fn run(mut self, steps: &[Step<'_>]) -> Result<Vec<WriteResult>> {
-        let mut planned = Vec::new();
-        for step in steps {
-            planned.push((step, self.plan(step).map_err(|error| in_entry(step.at, &error))?));
-        }
-        let mut resolved = Vec::new();
-        for (step, target) in planned {
-            let resource = self.with_resolver(|resolver| resolver.resolve(&step.draft));
-            resolved.push((step, target, resource.map_err(|error| in_entry(step.at, &error))?));
-        }
-        resolved.sort_by_key(|(step, target, resource)| (step.rank(), target.write_order(resource)));
-        let mut done = BTreeMap::new();
-        for (step, target, resource) in resolved {
-            done.insert(step.at, self.write(step, target, resource).map_err(|error| in_entry(step.at, &error))?);
-        }
-        Ok(done.into_values().collect())
+    fn run(mut self, steps: &[Step<'_>], failures: &mut Failures<'_>) -> Result<Vec<WriteResult>> {
+        let planned = failures.phase(steps.iter().map(|step| step.outcome(self.plan(step))))?;
+        let mut resolved = failures.phase(planned.into_iter().map(|(step, target)| {
+            step.outcome(self.with_resolver(|resolver| Ok((target, resolver.resolve(&step.draft)?))))
+        }))?;
+        resolved.sort_by_key(|(step, (target, resource))| (step.rank(), target.write_order(resource)));
+        let writes =
+            resolved.into_iter().map(|(step, (target, resource))| step.outcome(self.write(step, target, resource)));
+        let mut done = failures.phase(writes)?;
+        done.sort_by_key(|(step, _)| step.at);
+        Ok(done.into_iter().map(|(_, written)| written).collect())
     }
 
     /// Decides what an entry does, and makes it visible to references and conditions.
@@ -180,11 +206,34 @@ impl Transaction<'_, '_> {
     }
 }
 
+impl Failures<'_> {
+    fn fatal() -> Self {
+        Self { is_skippable: &|_, _| false, skipped: Vec::new() }
+    }
+
+    /// Runs one phase for all entries. It fails only at its end for skippable ones, so that few attempts find them all.
+    fn phase<T>(&mut self, results: impl Iterator<Item = (usize, Result<T>)>) -> Result<Vec<T>> {
+        let mut done = Vec::new();
+        for (at, result) in results {
+            match result {
+                Err(error) if (self.is_skippable)(at, &error) => self.skipped.push((at, error)),
+                result => done.push(result?),
+            }
+        }
+        self.skipped.first().map_or(Ok(done), |(_, error)| Err(error.clone()))
+    }
+}
+
 impl<'a> Step<'a> {
     fn new(at: usize, entry: &'a FhirBundleEntry, request_id: &Digest) -> Result<Self> {
         let draft = entry.draft().map_err(|error| in_entry(at, &error))?;
         let operation = entry.operation(&draft).map_err(|error| in_entry(at, &error))?;
         Ok(Self { at, entry, draft, operation, request_id: entry_request_id(request_id, at) })
+    }
+
+    /// Pairs a result with this step, and names the entry in its error.
+    fn outcome<T>(&self, result: Result<T>) -> (usize, Result<(&Self, T)>) {
+        (self.at, result.map(|value| (self, value)).map_err(|error| in_entry(self.at, &error)))
     }
 
     const fn rank(&self) -> u8 {

@@ -166,7 +166,7 @@ impl PatientRecordStore {
         storage.save_metadata(id, &meta)?;
         let previous = storage.previous(id, &meta)?;
         storage.reindex((meta.member, id), previous.as_ref(), Some(&resource))?;
-        storage.index_prescriptions((id, &meta), previous.as_ref(), &resource)?;
+        storage.index_prescriptions((id, &meta), previous.as_ref(), &resource, context.now)?;
         let action = if meta.version == 1 { AccessAction::Create } else { AccessAction::Update };
         storage.log_access(context, &[(id, &meta)], action)?;
         Ok(StoredResource { id, version: meta.version, time: context.now, resource })

@@ -23,6 +23,7 @@ use medproof_pharmacy::{
         trade::service::{orders::index::OrderIndex, parties::StepsByMember, returns::ReturnAlerts},
     },
     queries::explorer::service::hashes,
+    queries::stock::unwitnessed,
     workflows::{
         dispensing::service::{batch_correction::BatchCorrection, counted, counted_box::Identification},
         goods_in::service::execution::Receiving,
@@ -88,6 +89,8 @@ impl Services {
         let audit = Arc::new(AuditLog::open(Arc::clone(&rows))?);
         notices::migrate(&node)?;
         suspects::service::migrate(&node)?;
+        let records = PatientRecordStore::open(node.folder(), Arc::clone(&rows), node.config().records.clone());
+        records.set_time_zone(node.time_zone().clone());
         Ok(Self {
             events: replication::events(&node),
             accounts: AccountStore::new(Arc::clone(&rows)).with_failure_quota(node.config().api.limits.report),
@@ -99,7 +102,7 @@ impl Services {
             sent: InFlightEvents::default(),
             parties: TradeIndex,
             subscriptions: Arc::new(SubscriptionService::new(Arc::clone(&node), Arc::clone(&rows))),
-            records: PatientRecordStore::open(node.folder(), Arc::clone(&rows), node.config().records.clone()),
+            records,
             witnesses: Arc::new(WitnessClient::new(Arc::clone(&node))?),
             rows,
             node,
@@ -267,6 +270,9 @@ impl Services {
             [&HoldNotes, &OpenedPackList, &OrderIndex, &StepsByMember, &GoodsEvents, &ReadingEvents, &RestrictedLots];
         shared.into_iter().try_for_each(|shared| projection::refresh_if_used(&self.node, shared))?;
         projection::refresh(&self.node, &hashes::BlockHashes)?;
+        if let Err(problem) = unwitnessed::check_all(&self.node) {
+            tracing::error!(code = problem.code(), "the movements of controlled medicines were not checked");
+        }
         book::refresh(&self.node)
     }
 

@@ -45,6 +45,9 @@ pub(crate) enum MedicineCommand {
         /// Declare them different medicines, and remove their link.
         #[arg(long)]
         different: bool,
+        /// Confirm that the medicines may replace each other, although their names, strengths or forms differ.
+        #[arg(long, conflicts_with = "different")]
+        confirm: bool,
     },
     /// Stop being the manufacturer of a medicine that you registered by mistake.
     GiveUp {
@@ -142,8 +145,12 @@ impl MedicineCommand {
                 let product = labels.product(&new.product);
                 output.recorded("done.medicine-alias", &[("alias", &new.alias), ("product", &product)], receipt)
             }
-            Self::Link { product, other, different } => {
-                let view = node.post("/v1/medicines/link", &[], &CodeLink { product, other, is_same: !different })?;
+            Self::Link { product, other, different, confirm } => {
+                let view = node.post(
+                    "/v1/medicines/link",
+                    confirm.then_some(("confirm", "true")).as_slice(),
+                    &CodeLink { product, other, is_same: !different },
+                )?;
                 let codes = typed::<LinkedCodes>(&view)?.codes.join(", ");
                 let mut lines = vec![output.phrase("done.medicine-link", &[("codes", &codes)])];
                 lines.extend(different.then(|| output.phrase("note.codes-differ", &[])));

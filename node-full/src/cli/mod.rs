@@ -103,6 +103,7 @@ mod standby;
 mod status;
 mod stock;
 mod stock_holds;
+mod stock_register;
 mod stock_reports;
 mod stock_tables;
 mod stock_value;

@@ -144,6 +144,9 @@ pub(crate) enum PackCommand {
         /// Reverse this dispensing, as listed by `pack dispensings`, and update the patient's record.
         #[arg(long, value_name = "ID", conflicts_with = "kind")]
         dispensing: Option<String>,
+        /// The reason for undoing a mistake, for the stock card.
+        #[arg(long, conflicts_with = "amount", requires = "dispensing")]
+        reason: Option<String>,
         /// Number of units that the patient returns; if omitted, the whole dispensing is undone as a mistake.
         #[arg(long, requires = "dispensing")]
         amount: Option<NonZeroU16>,
@@ -249,7 +252,9 @@ impl PackCommand {
             }
             Self::CorrectBatch(args) => return args.perform(context),
             Self::Dispensings { scan } => return dispensing::list(&context.output, &NodeClient::new(context)?, &scan),
-            Self::Undo { dispensing: Some(id), amount, args, .. } => return args.undo_dispensing(context, id, amount),
+            Self::Undo { dispensing: Some(id), amount, reason, args, .. } => {
+                return args.undo_dispensing(context, id, amount, reason);
+            }
             Self::Undo { kind, args, .. } => ("undo", optional_param("kind", kind), args),
             Self::TakeBack(args) => ("take-back", Vec::new(), args),
             Self::Lock(ActionWithReasonArgs { reason, args }) => ("lock", optional_param("reason", reason), args),
@@ -283,11 +288,14 @@ impl PackActionArgs {
         context: &CommandContext,
         dispensing: String,
         amount: Option<NonZeroU16>,
+        reason: Option<String>,
     ) -> Result<CommandOutput> {
         let Ok([code]) = <[String; 1]>::try_from(self.scans.required()?) else {
             return Err(NodeError::new(Code::CliOnePack).into());
         };
-        let query = [optional_param("site", self.site), optional_param("as", self.role)].concat();
+        let query =
+            [optional_param("site", self.site), optional_param("as", self.role), optional_param("reason", reason)]
+                .concat();
         let query: Vec<(&str, &str)> = query.iter().map(|(name, value)| (*name, value.as_str())).collect();
         dispensing::undo(
             &NodeClient::new(context)?,

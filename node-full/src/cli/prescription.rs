@@ -14,8 +14,8 @@ use medproof_basics::messages::Language;
 use medproof_pharmacy::domain::{
     medicines::types::quantity::BaseUnit,
     prescriptions::types::{
-        CodeMapping, CodeMappings, MappedProduct, NewPrescription, NewPrescriptionLine, PrescriptionIds,
-        PrescriptionLine, PrescriptionList, StopPrescription,
+        CodeMapping, CodeMappings, MappedProduct, NewPrescription, NewPrescriptionLine, PaperPrescription,
+        PrescriptionIds, PrescriptionLine, PrescriptionList, StopPrescription,
     },
 };
 use medproof_server::http::path_segment;
@@ -34,13 +34,9 @@ pub(crate) enum PrescriptionCommand {
         all: bool,
     },
     /// Stop one line of a prescription.
-    Stop {
-        /// The line's ID, as listed by `prescription list`.
-        id: String,
-        /// The reason, for the patient's record.
-        #[arg(long)]
-        reason: String,
-    },
+    Stop(StopArgs),
+    /// End the pharmacy's stop of a prescription.
+    Resume(StopArgs),
     /// Name the medicines that fill prescriptions with a code.
     Map {
         /// The code in the prescriptions: `CODE` or `SYSTEM|CODE`.
@@ -54,6 +50,9 @@ pub(crate) enum PrescriptionCommand {
         /// Remove the mapping.
         #[arg(long, conflicts_with_all = ["products", "unit"])]
         remove: bool,
+        /// Confirm that the medicines may replace each other, although their names, strengths or forms differ.
+        #[arg(long, conflicts_with = "remove")]
+        confirm: bool,
     },
     /// List the mapped codes.
     Codes,
@@ -78,18 +77,47 @@ pub(crate) struct AddArgs {
     /// The prescriber's name.
     #[arg(long, value_name = "NAME")]
     prescriber: Option<String>,
+    /// The day on which it was written, YYYY-MM-DD; defaults to today.
+    #[arg(long, value_name = "DAY")]
+    written: Option<String>,
     /// The last day on which it may be filled, YYYY-MM-DD.
     #[arg(long, value_name = "DAY")]
     valid_until: Option<String>,
+}
+
+/// A line to stop or resume.
+#[derive(Debug, Args)]
+pub(crate) struct StopArgs {
+    /// The line's ID, as listed by `prescription list`.
+    id: String,
+    /// The reason, for the patient's record.
+    #[arg(long)]
+    reason: String,
+}
+
+impl StopArgs {
+    fn send(self, node: &NodeClient, action: &str, done: String) -> Result<CommandOutput> {
+        let id = path_segment(self.id.trim_start_matches("MedicationRequest/"));
+        let view =
+            node.post(&format!("/v1/prescriptions/{id}/{action}"), &[], &StopPrescription { reason: self.reason })?;
+        Ok(CommandOutput::lines(vec![done], view))
+    }
 }
 
 impl PrescriptionCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let (node, output) = (NodeClient::new(context)?, &context.output);
         match self {
-            Self::Add(AddArgs { patient, product, quantity, dosage, number, prescriber, valid_until }) => {
+            Self::Add(AddArgs { patient, product, quantity, dosage, number, prescriber, written, valid_until }) => {
                 let line = quantity.given().map(|quantity| NewPrescriptionLine { product, quantity, dosage });
-                let new = NewPrescription { patient, number, prescriber, valid_until, lines: Vec::from_iter(line) };
+                let mut new = PaperPrescription::from(NewPrescription {
+                    patient,
+                    number,
+                    prescriber,
+                    valid_until,
+                    lines: Vec::from_iter(line),
+                });
+                new.authored_on = written;
                 let view = node.post("/v1/prescriptions", &[], &new)?;
                 output.note(&output.phrase("done.prescription-add", &[]));
                 Ok(CommandOutput::lines(typed::<PrescriptionIds>(&view)?.ids, view))
@@ -99,16 +127,16 @@ impl PrescriptionCommand {
                 let rows = typed::<PrescriptionList>(&view)?.lines.into_iter().map(|line| cells(context, line));
                 Ok(CommandOutput::lines(table(output, "columns.prescriptions", rows), view))
             }
-            Self::Stop { id, reason } => {
-                let path =
-                    format!("/v1/prescriptions/{}/stop", path_segment(id.trim_start_matches("MedicationRequest/")));
-                let view = node.post(&path, &[], &StopPrescription { reason })?;
-                Ok(CommandOutput::lines(vec![output.phrase("done.prescription-stop", &[])], view))
-            }
-            Self::Map { code, products, unit, remove: _ } => {
+            Self::Stop(args) => args.send(&node, "stop", output.phrase("done.prescription-stop", &[])),
+            Self::Resume(args) => args.send(&node, "resume", output.phrase("done.prescription-resume", &[])),
+            Self::Map { code, products, unit, remove: _, confirm } => {
                 let (system, code) = code.split_once('|').unwrap_or(("", &code));
                 let products = products.iter().map(|text| mapped_product(output, text)).collect::<Result<_>>()?;
-                node.post(CODES, &[], &CodeMapping { system: system.into(), code: code.into(), unit, products })?;
+                node.post(
+                    CODES,
+                    confirm.then_some(("confirm", "true")).as_slice(),
+                    &CodeMapping { system: system.into(), code: code.into(), unit, products },
+                )?;
                 codes(context, &node)
             }
             Self::Codes => codes(context, &node),
@@ -143,8 +171,18 @@ fn cells(context: &CommandContext, line: PrescriptionLine) -> [String; 8] {
     } else {
         output.list(&line.products.iter().map(|product| labels.product(product)).collect::<Vec<_>>())
     };
-    let (prescribed, remaining) = (quantity(line.quantity), quantity(line.remaining));
-    let state = word(output, "prescription-state", line.state);
+    let [prescribed, mut remaining, available] = [line.quantity, line.remaining, line.available].map(quantity);
+    if available != remaining {
+        remaining = output.phrase("label.prescription-fill", &[("value", &remaining), ("found", &available)]);
+    }
+    let state = if line.is_prohibition {
+        output.phrase("prescription-state.forbidden", &[])
+    } else {
+        word(output, "prescription-state", line.state)
+    };
+    let is_chinese = output.language() == Language::Chinese;
+    let remarks = line.remarks.into_iter().map(|it| if is_chinese { it.text_zh } else { it.text_en });
+    let dosage = if is_chinese { line.dosage_zh } else { line.dosage };
     [
         line.id,
         line.number.unwrap_or_default(),
@@ -153,7 +191,7 @@ fn cells(context: &CommandContext, line: PrescriptionLine) -> [String; 8] {
         remaining,
         state,
         line.valid_until,
-        line.dosage.unwrap_or_default(),
+        dosage.into_iter().chain(remarks).collect::<Vec<_>>().join(" · "),
     ]
 }
 

@@ -18,7 +18,7 @@ pub(crate) struct SettingsCommand {
     /// The number of days for which a prescription without an end date is valid.
     #[arg(long, value_name = "DAYS")]
     prescription_days: Option<u16>,
-    /// Ask for a second person when a controlled medicine leaves the stock.
+    /// Ask for a second person when a controlled medicine enters or leaves the stock.
     #[arg(long)]
     require_countersigner: Option<bool>,
     /// The currency of prices, such as CNY.

@@ -93,6 +93,9 @@ pub(crate) enum StockCommand {
     Undo {
         /// The dispensing's ID, as listed by `stock dispensings`.
         dispensing: String,
+        /// The reason for undoing a mistake, for the stock card.
+        #[arg(long, conflicts_with = "amount")]
+        reason: Option<String>,
         /// Number of units that the patient returns; if omitted, the whole dispensing is undone as a mistake.
         #[arg(long)]
         amount: Option<NonZeroU16>,
@@ -235,9 +238,9 @@ impl StockCommand {
                 let query = present([("code", &scan), ("product", &product), ("lot", &lot), ("before", &before)]);
                 dispensing::list_counted(output, node, &query)
             }
-            Self::Undo { dispensing, amount, location } => dispensing::undo(
+            Self::Undo { dispensing, amount, location, reason } => dispensing::undo(
                 node,
-                &[],
+                &present([("reason", &reason)]),
                 &UndoDispensingRequest { code: String::new(), dispensing, amount, location },
             ),
             Self::Wards { add } => wards(output, node, add),

@@ -56,7 +56,7 @@ pub(crate) enum StockValueCommand {
         #[command(flatten)]
         page: PageArgs,
     },
-    /// List the controlled medicines, or change the list. `stock card` shows the register of one.
+    /// List the controlled medicines, or change the list. `stock register` shows the register of one.
     Controlled {
         /// The code of a medicine to mark as controlled.
         #[arg(long, value_name = "CODE")]

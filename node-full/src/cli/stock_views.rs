@@ -5,7 +5,8 @@ use super::{
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
     stock::present,
-    stock_reports::{PageArgs, word},
+    stock_register::{DiscardArgs, RegisterArgs, origin_cells},
+    stock_reports::PageArgs,
     stock_tables::Locations,
     table::{local_time_ms, table},
 };
@@ -41,6 +42,10 @@ pub(crate) enum StockViewCommand {
     },
     /// List the questions that wait for a pharmacist.
     Tasks,
+    /// Show a period of a controlled medicine's register.
+    Register(RegisterArgs),
+    /// Record the discarded rest of a dispensing, such as half an ampoule.
+    Discard(DiscardArgs),
 }
 
 impl StockViewCommand {
@@ -50,6 +55,8 @@ impl StockViewCommand {
             Self::Card { product, lot, page } => {
                 card(context, node, &present([("product", &Some(product)), ("lot", &lot)]), &page)
             }
+            Self::Register(args) => args.perform(context, node),
+            Self::Discard(args) => args.perform(context, node),
             Self::Tasks => tasks(&context.output, node),
         }
     }
@@ -89,18 +96,16 @@ fn card(context: &CommandContext, node: &NodeClient, query: &[(&str, &str)], pag
     let view = page.get(node, "/v1/stock/card", query)?;
     let StockCard { entries, next, .. } = typed(&view)?;
     let row = |entry: CardEntry| {
+        let [kind, staff, document] = origin_cells(context, &entry);
         [
             local_time_ms(entry.time_ms),
-            word(output, "flow", entry.kind.replace('_', "-")),
+            kind,
             entry.lot,
             locations.of(entry.ward),
             entry.change.text(output.language()).to_owned(),
             entry.balance.map(|balance| balance.text(output.language()).to_owned()).unwrap_or_default(),
-            [entry.staff, entry.countersigner].into_iter().flatten().collect::<Vec<_>>().join(" + "),
-            entry
-                .document
-                .map(|text| if text == "shortfall" { output.phrase("entry.shortfall", &[]) } else { text })
-                .unwrap_or_default(),
+            staff,
+            document,
         ]
     };
     let mut lines = table(output, "stock-report.card", entries.into_iter().map(row));

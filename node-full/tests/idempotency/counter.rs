@@ -13,6 +13,10 @@ pub(super) async fn requests(server: &TestNode, token: &str) -> Vec<TestRequest>
     let uri = format!("/v1/prescriptions/{}/stop", earlier["ids"][0].as_str().expect("an ID"));
     vec![
         json_request("/v1/prescriptions", "", new),
+        TestRequest {
+            uri: uri.replace("stop", "resume"),
+            ..json_request("/v1/prescriptions/{id}/resume", "", json!({ "reason": "Cleared" }))
+        },
         TestRequest { uri, ..json_request("/v1/prescriptions/{id}/stop", "", json!({ "reason": "Changed" })) },
         json_request(
             "/v1/prescription-codes",

@@ -1,27 +1,32 @@
 //! The second person for controlled medicines.
 
 use super::{
-    HOSPITAL, Staff,
+    HOSPITAL, Staff, batch_code,
     guarantees::{Arrival, arrive},
-    prescriptions::packs,
-    region,
+    pack_code,
+    prescriptions::{packs, with},
+    region, units,
 };
-use crate::stock_balance::fields;
-use serde_json::json;
+use crate::{jobs::unlimited, stock_balance::fields, test_node::TestNode};
+use medproof_pharmacy::queries::stock::unwitnessed;
+use serde_json::{Value, json};
+
+/// Creates an account, and returns its credentials. Di keeps the first password.
+async fn account(staff: Staff<'_>, name: &str, role: &str) -> String {
+    let first = staff.post("/v1/accounts", json!({ "name": name, "staff": [role] })).await["password"].clone();
+    if name != "Di" {
+        let change = json!({ "name": name, "password": first, "new": "three quiet words" }).to_string();
+        assert_eq!(staff.node.call("POST", "/v1/login/password", None, &change).await.status, 204);
+    }
+    let password = if name == "Di" { first.as_str().unwrap() } else { "three quiet words" };
+    format!("name={name}&password={}", medproof_server::http::path_segment(password))
+}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_way_out_of_stock_for_a_controlled_medicine_needs_a_second_person() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
-    let account = async |name: &str, role: &str| {
-        let first = staff.post("/v1/accounts", json!({ "name": name, "staff": [role] })).await["password"].clone();
-        if name != "Di" {
-            let change = json!({ "name": name, "password": first, "new": "three quiet words" }).to_string();
-            assert_eq!(node.call("POST", "/v1/login/password", None, &change).await.status, 204);
-        }
-        let password = if name == "Di" { first.as_str().unwrap() } else { "three quiet words" };
-        format!("name={name}&password={}", medproof_server::http::path_segment(password))
-    };
+    let account = async |name, role| account(staff, name, role).await;
     let (nurse, auditor) = (account("Bo", "nurse").await, account("Cy", "auditor").await);
     let with_first_password = account("Di", "nurse").await;
     let (boxes, bags) = (arrive(&node, Arrival::ScannedPack, 1).await, arrive(&node, Arrival::Counted, 2).await);
@@ -66,4 +71,118 @@ async fn every_way_out_of_stock_for_a_controlled_medicine_needs_a_second_person(
         let names = fields(&card["entries"], &["countersigner"]);
         assert_eq!(names.as_array().unwrap().iter().filter(|name| name[0] == "Bo").count(), confirmed, "{card}");
     }
+}
+
+/// Checks that a request is refused without the second person, and sends it with them.
+async fn witnessed(staff: Staff<'_>, second: &str, path: &str, body: Value) -> Value {
+    assert_eq!(staff.refusal(path, body.clone()).await, "request.countersigner-needed", "{path}");
+    let headers = [("authorization", &*staff.token()), ("medproof-countersigner", second)];
+    let done = staff.node.call_with("POST", path, &headers, &body.to_string()).await;
+    assert!(done.status.is_success(), "{path}: {}", done.text());
+    done.json()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_register_has_every_step_with_its_second_person_and_forgets_an_erased_patient() {
+    let node = TestNode::region_with(&unlimited(), |config| config.records.keep_days = 0).await;
+    node.node.clock().follow_wall();
+    let staff = Staff::of(&node, HOSPITAL);
+    let nurse = account(staff, "Bo", "nurse").await;
+    let send = async |path: &str, body| witnessed(staff, &nurse, path, body).await;
+    staff.post("/v1/settings", json!({ "requires_countersigner": true, "checks_prescriptions": true })).await;
+    for (number, arrival) in [(1, Arrival::ScannedPack), (2, Arrival::Counted)] {
+        let stock = arrive(&node, arrival, number).await;
+        let (product, patient) = (&stock.product, &stock.patient);
+        staff.post("/v1/stock/controlled", json!({ "product": product, "is_controlled": true })).await;
+        let lines = [
+            json!({ "code": pack_code(&super::gtin(1), &stock.lot, "NEW") }),
+            json!({ "code": batch_code(&super::gtin(2), &stock.lot), "quantity": 1 }),
+        ];
+        send("/v1/goods-in", json!({ "lines": [lines[number as usize - 1]] })).await;
+        let paper =
+            json!({ "patient": patient, "number": "N-1", "lines": [{ "product": product, "quantity": packs(1) }] });
+        staff.post("/v1/prescriptions", paper).await;
+        let dispense = async || {
+            let done = send("/v1/dispensings", stock.dispensing(0, units(3))).await;
+            json!({ "dispensing": done["id"], "code": stock.packs.first().map_or("", String::as_str) })
+        };
+        let mistake = dispense().await;
+        assert_eq!(staff.refusal("/v1/dispensings/undo", mistake.clone()).await, "request.parameter");
+        send("/v1/dispensings/undo?reason=Misread", mistake).await;
+        let given = dispense().await;
+        for amount in ["25 mg", "２５mg", "4片", "5"] {
+            assert_eq!(
+                staff.refusal("/v1/dispensings/discard", with(given.clone(), "amount", amount)).await,
+                "request.parameter"
+            );
+        }
+        for amount in ["5 mg", "2.5 mg"] {
+            send("/v1/dispensings/discard", with(given.clone(), "amount", amount)).await;
+        }
+        assert!(staff.send("/v1/dispensings/undo?reason=Any", &given).await.text().contains("2.5 mg"));
+        assert_eq!(
+            staff.refusal("/v1/dispensings/return", with(given.clone(), "quantity", units(3))).await,
+            "request.parameter"
+        );
+        send("/v1/dispensings/return", with(given, "quantity", units(1))).await;
+
+        let path = format!("/v1/stock/register/patients?from=2020-01-01&product={product}");
+        let register = staff.get(&path).await.to_string();
+        for (text, count) in [
+            (r#""Bo""#, 7),
+            (r#""is_replaced":true"#, 1),
+            (r#""undo""#, 1),
+            (r#""return""#, 1),
+            ("Misread", 1),
+            ("2.5 mg", 1),
+            ("N-1", 4),
+        ] {
+            assert_eq!(register.matches(text).count(), count, "{text}: {register}");
+        }
+        assert!(!staff.get(&path.replace("/patients", "")).await.to_string().contains("N-1"));
+        let erased = staff.send(&format!("/fhir/Patient/{patient}/$erase"), &json!({})).await;
+        assert!(erased.status.is_success(), "{}", erased.text());
+        assert!(!staff.get(&path).await.to_string().contains(r#""patient""#));
+    }
+    unwitnessed::check_all(&node.node).unwrap();
+    assert_eq!(staff.alerts("node.stock.unwitnessed").await, [] as [Value; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nobody_gets_around_the_second_person_unnoticed() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let (boxes, bags) = (arrive(&node, Arrival::ScannedPack, 1).await, arrive(&node, Arrival::Counted, 2).await);
+    let alerts = async || staff.alerts("node.stock.unwitnessed").await.len();
+    for is_on in [true, false, true] {
+        staff.post("/v1/settings", json!({ "requires_countersigner": is_on })).await;
+    }
+    assert_eq!(alerts().await, 1);
+    let nurse = account(staff, "Bo", "nurse").await;
+    for stock in [&boxes, &bags] {
+        staff.post("/v1/stock/controlled", json!({ "product": stock.product, "is_controlled": true })).await;
+    }
+    staff.post("/v1/stocktakes", json!({ "products": [bags.product] })).await;
+    staff
+        .post(
+            "/v1/stocktakes/1/count",
+            json!({ "batches": [{ "product": bags.product, "lot": bags.lot, "quantity": 5 }] }),
+        )
+        .await;
+    witnessed(staff, &nurse, "/v1/stocktakes/1/approve", json!({ "reason": "Count" })).await;
+    let details = staff.get(&format!("/v1/medicines/details?product={}", bags.product)).await["info"].clone();
+    witnessed(
+        staff,
+        &nurse,
+        "/v1/medicines/change",
+        with(with(details, "pack_size", "5 tablets"), "product", &*bags.product),
+    )
+    .await;
+    staff.post("/v1/packs/stolen", json!([boxes.packs[0]])).await;
+    let link = json!({ "product": bags.product, "other": super::gtin(9), "is_same": true });
+    staff.post("/v1/medicines/link", link.clone()).await;
+    witnessed(staff, &nurse, "/v1/medicines/link", with(link, "is_same", false)).await;
+    witnessed(staff, &nurse, "/v1/stock/controlled", json!({ "product": boxes.product, "is_controlled": false })).await;
+    witnessed(staff, &nurse, "/v1/settings", json!({ "requires_countersigner": false })).await;
+    assert_eq!(alerts().await, 2);
 }

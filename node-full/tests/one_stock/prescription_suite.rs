@@ -35,6 +35,14 @@ async fn every_example_is_stored_or_refused_and_none_matches_without_a_mapping()
         }
         let lines = staff.lines(&patient).await;
         assert_eq!((lines.len(), &lines[0]["products"]), (1, &json!([])), "{}", example["id"]);
+        let labels = ["dosage", "dosage_zh"].map(|name| lines[0][name].as_str().unwrap_or_default());
+        println!("{}\n  {}\n  {}", example["id"], labels[0], labels[1]);
+        // The texts of these two state another frequency than their timing.
+        let is_contradictory = example["id"] == "medrx0302" || example["id"] == "medrx0309";
+        assert_eq!(labels[1] == "详见处方", is_contradictory);
+        for label in labels.iter().filter(|_| !is_contradictory) {
+            assert_worded(&example["dosageInstruction"], "", label);
+        }
         let refusal = staff.refusal("/v1/dispensings", request(&patient, &product, units(1))).await;
         open += usize::from(refusal == "prescription.not-compared");
         assert!(matches!(refusal.as_str(), "prescription.not-compared" | "prescription.not-prescribed"), "{refusal}");
@@ -43,4 +51,18 @@ async fn every_example_is_stored_or_refused_and_none_matches_without_a_mapping()
     // This example refers to a `Medication` that is not in the suite.
     assert!(matches!(&refused[..], [(id, cause)] if id == "medrx002" && cause.contains("edication")), "{refused:#?}");
     assert_eq!(staff.balanced_units(&product).await, 100);
+}
+
+/// Checks that the label has every text of the prescriber, every date, and every number but 1.
+fn assert_worded(element: &Value, name: &str, label: &str) {
+    let expected = match element {
+        Value::Array(items) => return items.iter().for_each(|item| assert_worded(item, name, label)),
+        Value::Object(members) => return members.iter().for_each(|(name, value)| assert_worded(value, name, label)),
+        Value::Number(number) if name != "sequence" => number.as_f64().unwrap().to_string(),
+        Value::String(text) if ["text", "patientInstruction", "start", "end"].contains(&name) => {
+            text.replace(" (qualifier value)", "")
+        }
+        _ => return,
+    };
+    assert!(expected == "1" || label.contains(expected.trim()), "{name} {expected}: {label}");
 }

@@ -9,7 +9,7 @@ use crate::patient_merge::merge_parameters;
 use futures_util::future::join_all;
 use serde_json::{Value, json};
 
-const DISPENSE: &str = "/v1/dispensings";
+pub(super) const DISPENSE: &str = "/v1/dispensings";
 
 impl Staff<'_> {
     pub(super) async fn check_prescriptions(self) {
@@ -32,7 +32,7 @@ impl Staff<'_> {
     }
 
     /// Stores a `MedicationRequest` for the code `X1`, with the given elements replaced.
-    async fn order(self, patient: &str, elements: Value) -> String {
+    pub(super) async fn order(self, patient: &str, elements: Value) -> String {
         let mut request = json!({
             "resourceType": "MedicationRequest", "status": "active", "intent": "order",
             "subject": { "reference": format!("Patient/{patient}") },
@@ -40,14 +40,15 @@ impl Staff<'_> {
             "dispenseRequest": { "quantity": { "value": 20, "unit": "TAB" } },
         });
         request.as_object_mut().unwrap().extend(elements.as_object().unwrap().clone());
+        request.as_object_mut().unwrap().retain(|_, value| !value.is_null());
         let stored = self.send("/fhir/MedicationRequest", &request).await;
         assert_eq!(stored.status, 201, "{}", stored.text());
         stored.headers["location"].to_str().unwrap().split('/').nth(3).unwrap().to_owned()
     }
 
-    async fn map(self, unit: Option<&str>, products: Value) {
+    pub(super) async fn map(self, unit: Option<&str>, products: Value) {
         let mapping = json!({ "system": "urn:example:his", "code": "X1", "unit": unit, "products": products });
-        self.post("/v1/prescription-codes", mapping).await;
+        self.post("/v1/prescription-codes?confirm=true", mapping).await;
     }
 
     async fn remaining(self, patient: &str) -> Option<f64> {
@@ -202,14 +203,14 @@ async fn a_substitute_counts_with_its_own_pack_size() {
 
 /// open-msupply#6353: two stock lines doubled the prescribed quantity. O3-4460: a repeat needs a warning.
 #[tokio::test(flavor = "multi_thread")]
-async fn batches_share_a_line_and_repeats_are_counted() {
+async fn batches_share_a_fill_and_a_repeated_scan_warns() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);
     staff.check_prescriptions().await;
     let (product, patient) = (staff.counted(1, tablets("Examplol")).await, staff.patient().await);
     staff.receive(json!([{ "code": batch_code(&product, "ZZ99"), "quantity": 5 }])).await;
     staff.map(None, json!([{ "product": product }])).await;
-    let quantity = json!({ "value": 10, "unit": "Tab" });
+    let quantity = json!({ "value": 30, "unit": "Tab" });
     staff.order(&patient, json!({ "dispenseRequest": { "quantity": quantity, "numberOfRepeatsAllowed": 2 } })).await;
     let one = request(&patient, &product, packs(1));
     staff.post(DISPENSE, one.clone()).await;
@@ -278,15 +279,21 @@ async fn a_line_that_is_sent_or_typed_again_allows_its_quantity_once() {
     }
     assert_eq!(staff.refusal(DISPENSE, request(&patient, &product, packs(1))).await, "prescription.too-much");
     line["dosageInstruction"][0]["text"] = "Week 2".into();
-    staff.order(&patient, line).await;
-    staff.post(DISPENSE, request(&patient, &product, packs(1))).await;
+    staff.order(&patient, line.clone()).await;
+    assert_eq!(staff.refusal(DISPENSE, request(&patient, &product, packs(1))).await, "prescription.too-much");
+    line["dispenseRequest"] = json!({ "quantity": { "value": 30, "unit": "TAB" } });
+    let raised = staff.order(&patient, line).await;
+    assert_eq!(staff.refusal(DISPENSE, request(&patient, &product, packs(1))).await, "prescription.several");
+    staff.post(DISPENSE, with(request(&patient, &product, packs(1)), "prescription", raised)).await;
 
     let patient = staff.patient().await;
-    let paper = json!({ "patient": patient, "number": "R9", "lines": [{ "product": product, "quantity": packs(1) }] });
+    let mut paper =
+        json!({ "patient": patient, "number": "R9", "lines": [{ "product": product, "quantity": packs(1) }] });
     let id = staff.post("/v1/prescriptions", paper.clone()).await["ids"][0].as_str().unwrap().to_owned();
     assert_eq!(staff.refusal("/v1/prescriptions", paper.clone()).await, "prescription.entered-before");
     staff.post(DISPENSE, request(&patient, &product, packs(1))).await;
     staff.post(&format!("/v1/prescriptions/{id}/stop"), json!({ "reason": "Wrong directions" })).await;
+    paper["lines"][0]["dosage"] = "At night".into();
     staff.post("/v1/prescriptions", paper).await;
     assert_eq!(staff.refusal(DISPENSE, request(&patient, &product, packs(1))).await, "prescription.too-much");
 }

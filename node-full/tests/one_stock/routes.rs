@@ -54,7 +54,7 @@ const NO_STOCK: &str = "/demo /epcis/queries /fhir/$ /fhir/Patient/ /fhir/{kind}
     /v1/deliveries/check /v1/forks /v1/goods-in/preview /v1/import/ /v1/labels /v1/leaflets /v1/login /v1/lots /v1/medicines \
     /v1/members /v1/my/ /v1/orders /v1/packs/alias /v1/packs/verify /v1/parameters /v1/proofs /v1/purchase-orders /v1/recalls \
     /v1/readings/preview /v1/reports /v1/search /v1/serials /v1/setup /v1/ssccs /v1/stock/anchor /v1/stock/levels /v1/stocktakes /v1/validators /v1/wards \
-    /v1/prescription /v1/sales/compare /v1/settings /v1/stock/controlled /v1/stock/costs /v1/stock/prices";
+    /v1/dispensings/discard /v1/prescription /v1/sales/compare /v1/settings /v1/stock/controlled /v1/stock/costs /v1/stock/prices";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_route_that_changes_something_is_classified() {

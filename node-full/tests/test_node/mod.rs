@@ -120,10 +120,15 @@ impl TestNode {
 
     /// Creates a node for the demo region, with the keys of all its members and no events yet.
     pub(crate) async fn region(quotas: &RateLimits) -> Self {
+        Self::region_with(quotas, |_| ()).await
+    }
+
+    pub(crate) async fn region_with(quotas: &RateLimits, configure: fn(&mut Config)) -> Self {
         let temp_dir = tempfile::tempdir().expect("a folder");
         let folder = DataFolder::new(temp_dir.path().join("data"));
         medproof_demo::create(&folder, Config::default()).expect("made");
-        let config = config(&folder, quotas);
+        let mut config = config(&folder, quotas);
+        configure(&mut config);
         let node = medproof_demo::open(folder, config).expect("opened");
         Self::started(temp_dir, node).await
     }

@@ -31,6 +31,8 @@ test("by scanner alone, only the prescribed box is green", async (t) => {
   await prescribe(await hospital.patient("Hopper"), other.gtin);
   const page = await open(t, "/settings?tab=pharmacy");
   await page.getByLabel("Compare each dispensing").check();
+  await checkScreen(page, "settings-validity");
+  await click(page, "3 days");
   await click(page, "Save");
   await shows(page, "The settings are saved");
   await checkScreen(page, "settings-pharmacy");
@@ -131,7 +133,62 @@ test("a code is mapped once, and a person chooses among several lines", async (t
   await row(page, "Stopped").waitFor();
   await goTo(page, "/dispense");
   await wristband(page, "Noether", "Noether");
-  await scanFor(page, codes[1], "error", "Not dispensed");
+  await scanFor(page, codes[1], "error", "Stopped in the pharmacy: Changed");
+  await goTo(page, `/patients/${patient}?tab=prescriptions`);
+  await click(page, "Resume");
+  await fill(page, { Reason: "The prescriber has confirmed it" });
+  await checkScreen(page, "prescription-resume");
+  await click(page, "Resume");
+  await row(page, "Open").waitFor();
+});
+
+test("a brand is confirmed once, a fill takes part of a box, and its label has the whole dosage", async (t) => {
+  await call("/v1/settings", { checks_prescriptions: true });
+  const { gtin, codes } = await boxes("0690123400025", "Examplex", "2.5 mg");
+  const patient = await hospital.patient("Franklin");
+  const order = (more) =>
+    entered(
+      { url: hospital.node.url, demo: { tokens: { nurse: hospital.token } } },
+      {
+        resourceType: "MedicationRequest",
+        status: "active",
+        intent: "order",
+        subject: { reference: `Patient/${patient}` },
+        medicationCodeableConcept: { coding: [{ code: "YP8" }], text: "Methotrexate 2.5 mg" },
+        ...more,
+      },
+    );
+  await order({
+    dosageInstruction: [
+      {
+        text: "after food",
+        timing: { code: { text: "qw" } },
+        doseAndRate: [{ doseQuantity: { value: 3, unit: "TAB" } }],
+      },
+    ],
+    dispenseRequest: { quantity: { value: 6, unit: "TAB" }, numberOfRepeatsAllowed: 2 },
+  });
+  const page = await open(t, `/patients/${patient}?tab=prescriptions`);
+  await click(page, "Map code");
+  await choose(page, "Medicines", "Examplex", "Examplex");
+  await page.getByText("On the prescription").click();
+  await click(page, "Save");
+  await page.getByLabel("I have compared them").check();
+  await checkScreen(page, "prescription-difference");
+  await click(page, "Save");
+  await row(page, /Examplex.*18 TAB.*This fill: 6 TAB/).waitFor();
+  await goTo(page, "/dispense");
+  await wristband(page, "Franklin", "Franklin");
+  await scanFor(page, codes[0], "error", "More than prescribed");
+  await checkScreen(page, "prescription-rest", { widths: [1440, 390] });
+  await click(page, "Dispense only 6 tablets");
+  await answers(page, "success", "It matches the prescription");
+  assert.deepEqual(await stock(gtin), ["P1: 34 / 34"]);
+  await order({ doNotPerform: true });
+  await scanFor(page, codes[1], "error", "the prescriber has forbidden");
+  await checkScreen(page, "prescription-forbidden");
+  await click(page, "Label");
+  await checkPaper(page, "label-structured", [/3 tablets each time, once a\s+week\s+\(after\s+food\)/]);
 });
 
 test("a controlled medicine needs a second person, who is in its register", async (t) => {
@@ -156,7 +213,7 @@ test("a controlled medicine needs a second person, who is in its register", asyn
   await goTo(page, "/dispense");
   await wristband(page, "Meitner", "Meitner");
   await scan(page, codes[0]);
-  await shows(page, "Morphine 10 mg · 1 whole pack · Meitner");
+  await shows(page, "Morphine 10 mg · batch P1 · 1 pack · Meitner");
   await click(page, "Cancel");
   await answers(page, "error", "A second person must confirm");
   await scan(page, codes[0]);
@@ -168,7 +225,19 @@ test("a controlled medicine needs a second person, who is in its register", asyn
   await checkScreen(page, "countersigner");
   await click(page, "Confirm");
   await answers(page, "success", "Dispensed to Meitner");
+  await click(page, "Discard rest");
+  await fill(page, { "Discarded amount, with its unit": "5 mg" });
+  await click(page, "Record a discarded rest");
+  await shows(page, "Discarded rest · Morphine 10 mg · batch P1 · 5 mg");
+  await fill(page, { "Second person's user name": "Bo", "Second person's password": password });
+  await click(page, "Confirm");
+  await shows(page, "The rest is in the register");
   await goTo(page, "/stock?tab=controlled");
-  await click(page, "Register");
-  await checkPaper(page, "register", ["Morphine 10 mg", /4 packs.*3 packs\s*staff-1\s*Bo/]);
+  await click(page, "With patients");
+  await checkPaper(page, "register", [
+    "Morphine 10 mg",
+    "Meitner",
+    "5 mg discarded",
+    /40 tablets.*30 tablets\s*staff-1\s*Bo/,
+  ]);
 });

@@ -96,7 +96,11 @@ async function fetchCountersigned(request: Request): Promise<Response> {
       else if (!needed || !/^access\.(countersigner|login-wait)$/.test(error.told.code)) throw error;
       if (request.headers.get(COUNTERSIGNER_HEADER)?.startsWith("badge="))
         apiEvents.dispatchEvent(new Event("badge-refused"));
-      const subject = { product: needed.told.product ?? "", body: (await request.clone().json()) as Subject["body"] };
+      const subject = {
+        told: needed.told,
+        path: new URL(request.url).pathname,
+        body: (await request.clone().json()) as Subject["body"],
+      };
       const credentials = await askCountersigner(subject, error === needed ? undefined : error);
       if (credentials === undefined) throw needed;
       request.headers.set(COUNTERSIGNER_HEADER, credentials);

@@ -1,11 +1,18 @@
 // The question for a second person, which any request about a controlled medicine can raise.
 
+import type { Told } from "../../shared/hospital/node.js";
 import type { Schema } from "./client.js";
 
-/** The controlled medicine, and the body of the request about it. */
+/** A request, and the refusal that asks for a second person. */
 export interface Subject {
-  product: string;
-  body: string[] | (Partial<Schema<"DispenseRequest">> & { lines?: Schema<"CountedLine">[] });
+  told: Told;
+  path: string;
+  body:
+    | string[]
+    | (Partial<Pick<Schema<"DispenseRequest">, "patient" | "quantity">> & {
+        lines?: Schema<"CountedLine">[];
+        amount?: string;
+      });
 }
 
 /** A request that waits for a second person. */

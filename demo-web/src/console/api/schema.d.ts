@@ -1310,6 +1310,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/dispensings/discard": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Records the discarded rest of a dispensing in the register */
+        post: operations["post_dispensings_discard"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/dispensings/return": {
         parameters: {
             query?: never;
@@ -2716,6 +2733,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/prescriptions/{id}/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Ends the pharmacy's stop of a prescription */
+        post: operations["post_prescriptions_id_resume"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/prescriptions/{id}/stop": {
         parameters: {
             query?: never;
@@ -3726,6 +3760,40 @@ export interface paths {
         put?: never;
         /** Receives stock without serials */
         post: operations["post_stock_receive"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/register": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns a period of a controlled medicine's register */
+        get: operations["get_stock_register"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/register/patients": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns the register with patients and prescriptions */
+        get: operations["get_stock_register_patients"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -5255,8 +5323,20 @@ export interface components {
         };
         /** @description A member's controlled medicines. */
         ControlledMedicines: {
+            /**
+             * @description The same with the linked codes.
+             * @default []
+             */
+            codes: string[];
             /** @description Their product codes. A mark also covers linked codes. */
             products: string[];
+        };
+        /** @description A period of a controlled medicine's register. */
+        ControlledRegister: {
+            /** @description The movements, oldest first. */
+            entries: components["schemas"]["RegisterEntry"][];
+            /** @description The stock at the start. Null if its batches have different units. */
+            opening: components["schemas"]["Quantity"] | null;
         };
         /** @description The number of items with each outcome. */
         Count: {
@@ -5462,6 +5542,34 @@ export interface components {
         DemoToken: {
             /** @description The bearer token, valid for one hour. */
             token: string;
+        };
+        /** @description A request to record the discarded rest of a dispensing, such as half an ampoule. */
+        DiscardRequest: {
+            /** @description All that was discarded of this dispensing, with its unit, such as `5 mg`. It replaces an earlier entry. */
+            amount: string;
+            /**
+             * @description The scanned code of the pack. Optional for stock without serials.
+             * @default
+             */
+            code?: string;
+            /** @description The id of the dispensing. */
+            dispensing: string;
+        };
+        /** @description The part of a dispensed unit that was not used, and was destroyed. */
+        DiscardedRest: {
+            /** @description The amount with its unit, such as `5 mg`. */
+            amount: string;
+            /** @description The second person who confirmed it. */
+            countersigner: string | null;
+            /** @description True if a later entry states the amount instead. */
+            is_replaced: boolean;
+            /** @description The person who entered it. */
+            staff: string;
+            /**
+             * Format: uint64
+             * @description The time of the entry, in Unix ms.
+             */
+            time_ms: number;
         };
         /** @description Request to dispense from a pack and write the patient's record. */
         DispenseRequest: {
@@ -8257,6 +8365,8 @@ export interface components {
         };
         /** @description A prescription that is typed in from paper. */
         NewPrescription: {
+            /** @description The day on which it was written, `YYYY-MM-DD`. Defaults to today. */
+            authored_on?: string | null;
             /** @description From 1 to 50 lines. */
             lines: components["schemas"]["NewPrescriptionLine"][];
             /** @description The number on the paper. A medicine is entered only once under it. */
@@ -8923,11 +9033,16 @@ export interface components {
             /** @description The ISO 4217 code of the currency. Prices in another one count as missing. */
             currency: string;
             /**
+             * @description False while nobody has chosen `prescription_days`.
+             * @default false
+             */
+            is_validity_chosen: boolean;
+            /**
              * Format: uint16
              * @description The number of days for which a prescription without an end date is valid.
              */
             prescription_days: number;
-            /** @description Whether taking a controlled medicine out of stock needs a second person. */
+            /** @description Whether receiving a controlled medicine, or taking it out of stock, needs a second person. */
             requires_countersigner: boolean;
         };
         /** @description A code by which prescriptions name a medicine. */
@@ -8953,13 +9068,30 @@ export interface components {
         };
         /** @description One line of a prescription. */
         PrescriptionLine: {
+            /**
+             * Format: double
+             * @description The part of `remaining` that the current fill allows.
+             */
+            available: number | null;
             /** @description The medicine's codes on the prescription. */
             codes: components["schemas"]["PrescribedCode"][];
-            /** @description The dosage instructions. */
+            /** @description The whole dosage in English, or "See the prescription". The prescriber's own words are not translated. */
             dosage: string | null;
+            /** @description The same in Chinese. */
+            dosage_zh: string | null;
             /** @description The ID of its `MedicationRequest`. */
             id: string;
-            /** @description The medicine's name on the prescription. It is never compared. */
+            /**
+             * @description True if it forbids the medicine now.
+             * @default false
+             */
+            is_prohibition: boolean;
+            /**
+             * @description True if staff have stopped its order. Only a pharmacist can end that.
+             * @default false
+             */
+            is_stopped_by_staff: boolean;
+            /** @description The medicine's name on the prescription. It never makes a match. */
             name: string | null;
             /** @description The prescription's number. */
             number: string | null;
@@ -8982,6 +9114,11 @@ export interface components {
              * @description The quantity that may still be dispensed. Null if it cannot be calculated.
              */
             remaining: number | null;
+            /**
+             * @description The prescriber's notes, and the reason why it is stopped or cannot be compared.
+             * @default []
+             */
+            remarks: components["schemas"]["PrescriptionRemark"][];
             /** @description Its state. */
             state: components["schemas"]["PrescriptionState"];
             /** @description The unit on the prescription. */
@@ -8991,8 +9128,17 @@ export interface components {
         };
         /** @description A patient's prescriptions. */
         PrescriptionList: {
-            /** @description The open lines, and then the newest others. */
+            /** @description The prohibitions, the open lines, and then the newest others. */
             lines: components["schemas"]["PrescriptionLine"][];
+        };
+        /** @description A text for the staff at the counter. */
+        PrescriptionRemark: {
+            /** @description True if the check objects for this reason. */
+            is_warning: boolean;
+            /** @description The English text. */
+            text_en: string;
+            /** @description The Chinese text. */
+            text_zh: string;
         };
         /** @description The result of a check. */
         PrescriptionResult: "matches" | "not-prescribed" | "stopped-or-expired" | "too-much" | "not-compared";
@@ -9605,6 +9751,30 @@ export interface components {
              */
             time_ms: number;
         };
+        /** @description One line of a register. */
+        RegisterEntry: {
+            /** @description The rests of this dispensing that were destroyed. */
+            discarded: components["schemas"]["DiscardedRest"][];
+            /** @description The batch's expiry date. */
+            expiry: string | null;
+            /** @description Its time in the node's time zone, `YYYY-MM-DD HH:MM`. */
+            local_time: string;
+            /** @description The marketing authorisation holder. */
+            manufacturer: string;
+            /** @description The movement. */
+            movement: components["schemas"]["StockCardEntry"];
+            /** @description The patients, if they were requested and have not been erased. */
+            recipients: components["schemas"]["RegisterRecipient"][];
+        };
+        /** @description The patient of a dispensing, an undo or a return. */
+        RegisterRecipient: {
+            /** @description The `name` and `identifier` of the FHIR `Patient`. */
+            patient: unknown;
+            /** @description The prescriber's name. */
+            prescriber: string | null;
+            /** @description The prescription's number. */
+            prescription: string | null;
+        };
         /** @description The number of items that an import registered. */
         Registered: {
             /**
@@ -9799,7 +9969,7 @@ export interface components {
             reports: components["schemas"]["ReportedRecall"][];
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped";
         /** @description A quantity in a request. */
         RequestedQuantity: {
             /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
@@ -9962,7 +10132,7 @@ export interface components {
              * @description The number of days for which a prescription without an end date is valid, from 1 to 3,650.
              */
             prescription_days?: number | null;
-            /** @description Whether taking a controlled medicine out of stock needs a second person. */
+            /** @description Whether receiving a controlled medicine, or taking it out of stock, needs a second person. */
             requires_countersigner?: boolean | null;
         };
         /** @description A request to record an alert's outcome. */
@@ -10055,6 +10225,8 @@ export interface components {
             lot: string;
             /** @description The code under which the batch is booked. */
             product: string;
+            /** @description For `dispensed` stock that came back: `undo` or `return`. */
+            reversal?: components["schemas"]["SaleKind"] | null;
             /** @description The person or client application, if this node knows it. */
             staff: string | null;
             /**
@@ -10299,7 +10471,7 @@ export interface components {
             unidentified_name?: string | null;
         };
         /** @description The kind of a task, with the call that settles it. */
-        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine";
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity";
         /** @description The questions that wait for a pharmacist. */
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */
@@ -10642,6 +10814,8 @@ export interface components {
         StocktakeSignOff: {
             /** @description The person or client application. */
             by: string;
+            /** @description The second person who confirmed it. */
+            countersigner?: string | null;
             /** @description The reason. */
             reason?: string | null;
             /**
@@ -10652,7 +10826,7 @@ export interface components {
         };
         /** @description The status of a stocktake. */
         StocktakeStatus: "open" | "booking" | "approved" | "cancelled";
-        /** @description A request to stop a line. */
+        /** @description A request to stop a line, or to end its stop. */
         StopPrescription: {
             /** @description The reason. */
             reason: string;
@@ -12202,7 +12376,7 @@ export interface operations {
     post_fhir: {
         parameters: {
             query?: {
-                /** @description `true` skips the resource types that the node does not store. */
+                /** @description `true` skips the resource types that the node does not store, and new prescriptions that it cannot store. */
                 "skip-unsupported"?: string;
             };
             header?: {
@@ -14628,6 +14802,51 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    post_dispensings_discard: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DiscardRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DiscardedRest"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DiscardedRest"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     post_dispensings_return: {
         parameters: {
             query?: {
@@ -14676,6 +14895,8 @@ export interface operations {
     post_dispensings_undo: {
         parameters: {
             query?: {
+                /** @description The reason, for the stock card. Required where the undo needs a second person. It must not name the patient. */
+                reason?: string;
                 /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
                 /** @description The member role in which to act. */
@@ -16551,7 +16772,10 @@ export interface operations {
     };
     post_medicines_link: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `true` is a pharmacist's confirmation of different names, strengths or forms, and `false` refuses them. Otherwise they get a warning, and are not compared with prescriptions. */
+                confirm?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -18553,7 +18777,12 @@ export interface operations {
     };
     post_prescription_codes: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The medicine's name on it, to compare with the products. */
+                name?: string;
+                /** @description `true` is a pharmacist's confirmation of different names, strengths or forms, and `false` refuses them. Otherwise they get a warning, and are not compared with prescriptions. */
+                confirm?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -18600,6 +18829,8 @@ export interface operations {
                 patient: string;
                 /** @description `true` also lists the newest 200 lines that are not open. */
                 all?: string;
+                /** @description The ID of the only line to list, whatever its state. */
+                id?: string;
             };
             header?: never;
             path?: never;
@@ -18649,6 +18880,50 @@ export interface operations {
         requestBody: {
             content: {
                 "application/json": components["schemas"]["NewPrescription"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PrescriptionIds"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PrescriptionIds"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_prescriptions_id_resume: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StopPrescription"];
             };
         };
         responses: {
@@ -21435,6 +21710,80 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["JournalPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_stock_register: {
+        parameters: {
+            query: {
+                /** @description Any code of the medicine: GTIN-14, or scheme:code. */
+                product: string;
+                /** @description The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month. */
+                from?: string;
+                /** @description The last day; defaults to today. */
+                to?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ControlledRegister"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ControlledRegister"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_stock_register_patients: {
+        parameters: {
+            query: {
+                /** @description Any code of the medicine: GTIN-14, or scheme:code. */
+                product: string;
+                /** @description The first day, YYYY-MM-DD in the node's time zone; defaults to the first day of the last day's month. */
+                from?: string;
+                /** @description The last day; defaults to today. */
+                to?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ControlledRegister"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ControlledRegister"];
                 };
             };
             default: components["responses"]["Problem"];

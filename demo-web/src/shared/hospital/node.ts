@@ -14,6 +14,10 @@ export interface Told {
   prescriptions?: string[];
   /** The medicine that needs a second person. */
   product?: string;
+  /** The batches that the second person must check. */
+  goods?: { product: string; lot: string | null; quantity: { text_en: string; text_zh: string } | null }[];
+  /** The base units that a prescription still allows. */
+  availableUnits?: number;
   /** The index of the request's line that was refused. */
   item?: number;
   /** What became of each thing, where the call was about many. */
@@ -104,10 +108,10 @@ const posted = (body: BodyInit, type: string) => ({ method: "POST", body, header
 
 /** A problem as RFC 9457 has it, or as FHIR has it. */
 export function toldIn(answer: unknown): Told {
-  const { type, title, detail, next, contract, issue, item, items, prescriptions, product, is_confirmable: isConfirmable } = (answer ?? {}) as Answered & { issue?: Issue[]; item?: number; items?: Answered[]; prescriptions?: string[]; product?: string };
+  const { type, title, detail, next, contract, issue, item, items, prescriptions, product, goods, available_units: availableUnits, is_confirmable: isConfirmable } = (answer ?? {}) as Answered & { issue?: Issue[]; item?: number; items?: Answered[]; prescriptions?: string[]; product?: string; goods?: Told["goods"]; available_units?: number };
   const [first] = issue ?? [];
   if (first) return { code: first.details?.coding?.[0]?.code ?? "", title: first.details?.text ?? "", detail: first.diagnostics ?? "", next: "" };
-  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(contract !== undefined && { contract }), ...(item !== undefined && { item }), ...(items && { items }), ...(prescriptions && { prescriptions }), ...(product && { product }), ...(isConfirmable && { isConfirmable }) };
+  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(contract !== undefined && { contract }), ...(item !== undefined && { item }), ...(items && { items }), ...(prescriptions && { prescriptions }), ...(product && { product }), ...(goods && { goods }), ...(availableUnits && { availableUnits }), ...(isConfirmable && { isConfirmable }) };
 }
 
 interface Issue {

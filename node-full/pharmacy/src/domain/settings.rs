@@ -19,7 +19,10 @@ pub struct PharmacySettings {
     pub checks_prescriptions: bool,
     /// The number of days for which a prescription without an end date is valid.
     pub prescription_days: u16,
-    /// Whether taking a controlled medicine out of stock needs a second person.
+    /// False while nobody has chosen `prescription_days`.
+    #[serde(default)]
+    pub is_validity_chosen: bool,
+    /// Whether receiving a controlled medicine, or taking it out of stock, needs a second person.
     pub requires_countersigner: bool,
     /// The ISO 4217 code of the currency. Prices in another one count as missing.
     pub currency: String,
@@ -33,7 +36,7 @@ pub struct SettingsChange {
     pub checks_prescriptions: Option<bool>,
     /// The number of days for which a prescription without an end date is valid, from 1 to 3,650.
     pub prescription_days: Option<u16>,
-    /// Whether taking a controlled medicine out of stock needs a second person.
+    /// Whether receiving a controlled medicine, or taking it out of stock, needs a second person.
     pub requires_countersigner: Option<bool>,
     /// The ISO 4217 code of the currency.
     pub currency: Option<String>,
@@ -46,12 +49,15 @@ pub fn get(node: &Node, member: MemberId) -> Result<PharmacySettings, NodeError>
 
 /// Reads a member's settings in a view or a transaction.
 pub(crate) fn read(rows: &impl Readable, member: MemberId) -> Result<PharmacySettings, NodeError> {
-    Ok(SETTINGS.get(rows, &member)?.unwrap_or_else(|| PharmacySettings {
+    let stored = SETTINGS.get(rows, &member)?.unwrap_or_else(|| PharmacySettings {
         checks_prescriptions: false,
-        prescription_days: 90,
+        prescription_days: DEFAULT_PRESCRIPTION_DAYS,
+        is_validity_chosen: false,
         requires_countersigner: false,
         currency: "CNY".into(),
-    }))
+    });
+    let is_validity_chosen = stored.is_validity_chosen || stored.prescription_days != DEFAULT_PRESCRIPTION_DAYS;
+    Ok(PharmacySettings { is_validity_chosen, ..stored })
 }
 
 /// Changes a member's settings, and returns all of them.
@@ -66,6 +72,7 @@ pub fn change(node: &Node, member: MemberId, change: &SettingsChange) -> Result<
         let new = PharmacySettings {
             checks_prescriptions: change.checks_prescriptions.unwrap_or(old.checks_prescriptions),
             prescription_days: change.prescription_days.unwrap_or(old.prescription_days),
+            is_validity_chosen: old.is_validity_chosen || change.prescription_days.is_some(),
             requires_countersigner: change.requires_countersigner.unwrap_or(old.requires_countersigner),
             currency: currency.unwrap_or(old.currency),
         };
@@ -75,4 +82,5 @@ pub fn change(node: &Node, member: MemberId, change: &SettingsChange) -> Result<
 }
 
 const SETTINGS: Table<MemberId, Json<PharmacySettings>> = Table::new("pharmacy-settings");
+const DEFAULT_PRESCRIPTION_DAYS: u16 = 90;
 const MAX_PRESCRIPTION_DAYS: u16 = 3_650;

@@ -57,6 +57,10 @@ pub enum Warning {
     PossiblyRecalled,
     /// The node cannot tell some goods from the medicine of a recall letter. They are not blocked; a task has the question.
     UnidentifiedMedicine,
+    /// The linked or mapped medicines differ. They are not compared with prescriptions until a pharmacist confirms.
+    MedicinesDiffer,
+    /// A prescription in the bundle was not stored. Its entry in the response has the reason.
+    PrescriptionSkipped,
 }
 
 impl Warning {

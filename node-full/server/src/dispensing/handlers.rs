@@ -74,16 +74,37 @@ pub(crate) async fn list(
     Ok(response::json(&block_in_place(|| service::list(&app.node, &app.records, caller, code))?))
 }
 
+/// The reason for an undo.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ReasonParams {
+    /// The reason, for the stock card. Required where the undo needs a second person. It must not name the patient.
+    reason: Option<String>,
+}
+
 /// Reverses one dispensing, or a part of it.
 pub(crate) async fn undo(
     State(app): State<SharedState>,
+    why: Query<ReasonParams>,
     query: Query<SiteParams>,
     context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
     let site = ActionQueryParams::new(&app, context.caller()?.member).at_site(query.site).site()?;
-    Ok(response::json(&service::undo(app.submitter(), &app.records, member_request(&context)?, site, &request).await?))
+    let call = (member_request(&context)?, site);
+    Ok(response::json(
+        &service::witnessed::undo(app.submitter(), &app.records, call, &request, why.reason.as_deref()).await?,
+    ))
+}
+
+/// Records a discarded rest.
+pub(crate) async fn discard(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (request, call) = (request::json(&context, &bytes)?, member_request(&context)?);
+    Ok(response::json(&block_in_place(|| service::witnessed::discard(&app.node, call, &request))?))
 }
 
 /// Books medicine that a patient brings back, and puts it on hold.

@@ -5,8 +5,12 @@ use crate::{
     dispensing::{handlers, handlers::SiteParams},
     http::{handler::on, query::describe, route::Route},
 };
-use medproof_pharmacy::workflows::dispensing::types::{
-    BatchCorrectionRequest, DispenseRequest, DispensingList, DispensingRecord, PatientReturn, UndoDispensingRequest,
+use medproof_pharmacy::{
+    domain::controlled::DiscardedRest,
+    workflows::dispensing::types::{
+        BatchCorrectionRequest, DiscardRequest, DispenseRequest, DispensingList, DispensingRecord, PatientReturn,
+        UndoDispensingRequest,
+    },
 };
 use medproof_platform::{
     permission::{CARE_PROVIDERS, CORRECT_BATCH, TREATMENT, UNDO_DISPENSING},
@@ -36,6 +40,11 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow(UNDO_DISPENSING)
         .body::<PatientReturn>()
         .returns::<DispensingRecord>(),
+    Route::post("/v1/dispensings/discard", |method| on(method, handlers::discard))
+        .summary("Records the discarded rest of a dispensing in the register")
+        .allow(UNDO_DISPENSING)
+        .body::<DiscardRequest>()
+        .returns::<DiscardedRest>(),
     Route::post("/v1/packs/correct-batch", |method| on(method, handlers::correct_batch))
         .summary("Corrects the batch of a recorded pack, and its patients' records")
         .allow(CORRECT_BATCH)

@@ -19,9 +19,11 @@ use medproof_pharmacy::{
         controlled::{ControlledChange, ControlledMedicines},
         settings::{PharmacySettings, SettingsChange},
     },
-    queries::stock::types::{StockCard, StockLines, StockTasks, Transfers},
+    queries::stock::types::{Register, StockCard, StockLines, StockTasks, Transfers},
 };
-use medproof_platform::permission::{ALL_STAFF, CARE_PROVIDERS, MAINTAIN_MEDICINES, STOCK_READERS, SUPPLY_CHAIN};
+use medproof_platform::permission::{
+    ALL_STAFF, CARE_PROVIDERS, MAINTAIN_MEDICINES, REVIEW_DISPENSINGS, STOCK_READERS, SUPPLY_CHAIN,
+};
 use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -78,13 +80,21 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns a medicine's stock card, newest first")
         .staff(STOCK_READERS)
         .returns::<StockCard>(),
+    Route::get("/v1/stock/register", |method| on(method, stock::register))
+        .summary("Returns a period of a controlled medicine's register")
+        .staff(STOCK_READERS)
+        .returns::<Register>(),
+    Route::get("/v1/stock/register/patients", |method| on(method, stock::register_with_patients))
+        .summary("Returns the register with patients and prescriptions")
+        .allow(REVIEW_DISPENSINGS)
+        .returns::<Register>(),
     Route::get("/v1/stock/transfers", |method| on(method, stock::transfers))
         .summary("Lists a period's moves between locations, for transfer slips")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine])
         .returns::<Transfers>(),
     Route::get("/v1/stock/controlled", |method| on(method, handlers::controlled))
         .summary("Lists the controlled medicines")
-        .staff(STOCK_READERS)
+        .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine])
         .returns::<ControlledMedicines>(),
     Route::post("/v1/stock/controlled", |method| on(method, handlers::set_controlled))
         .summary("Marks a medicine as controlled, or removes the mark")

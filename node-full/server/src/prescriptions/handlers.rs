@@ -5,7 +5,7 @@ use crate::http::{
     idempotency::DoNotCache,
     query::Query,
     request::{self, MemberContext, RequestContext},
-    response,
+    response, warnings,
 };
 use axum::{
     body::Bytes,
@@ -14,7 +14,7 @@ use axum::{
     response::Response,
 };
 use medproof_pharmacy::{
-    domain::prescriptions::{codes, entry},
+    domain::prescriptions::{codes, entry, equivalence, types::ConfirmParams},
     workflows::dispensing::service::admission,
 };
 use medproof_platform::api::problem::Problem;
@@ -32,6 +32,15 @@ pub(crate) struct ListParams {
     /// `true` also lists the newest 200 lines that are not open.
     #[serde(default)]
     all: bool,
+    /// The ID of the only line to list, whatever its state.
+    id: Option<String>,
+}
+
+/// The prescription for which a code is mapped.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct MappingParams {
+    /// The medicine's name on it, to compare with the products.
+    name: Option<String>,
 }
 
 /// Lists a patient's prescriptions.
@@ -41,13 +50,16 @@ pub(crate) async fn list(
     query: Query<ListParams>,
 ) -> HandlerResult {
     let reader = (context.caller()?, entry::patient_id(&query.patient)?);
-    Ok(response::json(&block_in_place(|| admission::prescriptions(app.submitter(), &app.records, reader, query.all))?))
+    Ok(response::json(&block_in_place(|| match &query.id {
+        Some(id) => admission::prescription(app.submitter(), &app.records, reader, id.parse()?),
+        None => admission::prescriptions(app.submitter(), &app.records, reader, query.all),
+    })?))
 }
 
 /// Enters a prescription from paper.
 pub(crate) async fn enter(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
     let (new, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-    let entered = block_in_place(|| entry::enter(&app.node, &app.records, call, &new))?;
+    let entered = block_in_place(|| entry::enter_paper(&app.node, &app.records, call, &new))?;
     Ok(uncached(response::with_status(StatusCode::CREATED, &entered)))
 }
 
@@ -62,6 +74,17 @@ pub(crate) async fn stop(
     Ok(uncached(response::json(&block_in_place(|| entry::stop(&app.node, &app.records, (caller, &id), &request))?)))
 }
 
+/// Ends a line's stop.
+pub(crate) async fn resume(
+    State(app): State<SharedState>,
+    Path(id): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (request, caller) = (request::json(&context, &bytes)?, context.caller()?);
+    Ok(uncached(response::json(&block_in_place(|| entry::resume(&app.node, &app.records, (caller, &id), &request))?)))
+}
+
 /// Lists the mappings.
 pub(crate) async fn mappings(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     let member = context.caller()?.member;
@@ -69,9 +92,17 @@ pub(crate) async fn mappings(State(app): State<SharedState>, context: RequestCon
 }
 
 /// Stores or removes a mapping.
-pub(crate) async fn map_code(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    let (mapping, member) = (request::json(&context, &bytes)?, context.caller()?.member);
-    Ok(response::json(&block_in_place(|| codes::set(&app.node, member, &mapping))?))
+pub(crate) async fn map_code(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<MappingParams>,
+    answer: Query<ConfirmParams>,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (new, caller) = (request::json(&context, &bytes)?, context.caller()?);
+    let (mapping, warning) =
+        block_in_place(|| equivalence::map(&app.node, caller, &new, query.name.as_deref(), &answer))?;
+    Ok(warnings::attach(response::json(&mapping), warning))
 }
 
 /// Keeps a response out of the idempotency cache, where it would survive the patient's erasure.

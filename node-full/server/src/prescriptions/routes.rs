@@ -6,9 +6,9 @@ use crate::{
     prescriptions::handlers,
 };
 use medproof_pharmacy::domain::prescriptions::types::{
-    CodeMapping, CodeMappings, NewPrescription, PrescriptionIds, PrescriptionList, StopPrescription,
+    CodeMapping, CodeMappings, PaperPrescription, PrescriptionIds, PrescriptionList, StopPrescription,
 };
-use medproof_platform::permission::{MAINTAIN_MEDICINES, WRITE_RECORDS};
+use medproof_platform::permission::{MAINTAIN_MEDICINES, RESUME_PRESCRIPTIONS, WRITE_RECORDS};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/prescriptions", |method| on(method, handlers::list))
@@ -18,11 +18,16 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/prescriptions", |method| on(method, handlers::enter))
         .summary("Enters a prescription from paper")
         .allow(WRITE_RECORDS)
-        .body::<NewPrescription>()
+        .body::<PaperPrescription>()
         .returns::<PrescriptionIds>(),
     Route::post("/v1/prescriptions/{id}/stop", |method| on(method, handlers::stop))
         .summary("Stops one line of a prescription")
         .allow(WRITE_RECORDS)
+        .body::<StopPrescription>()
+        .returns::<PrescriptionIds>(),
+    Route::post("/v1/prescriptions/{id}/resume", |method| on(method, handlers::resume))
+        .summary("Ends the pharmacy's stop of a prescription")
+        .allow(RESUME_PRESCRIPTIONS)
         .body::<StopPrescription>()
         .returns::<PrescriptionIds>(),
     Route::get("/v1/prescription-codes", |method| on(method, handlers::mappings))

@@ -108,6 +108,13 @@ const KINDS: Record<string, Kind> = {
       "不足部分已按库存调整补记。请核查是否漏记入库或调拨，并盘点库存。",
     ],
   },
+  "node.stock.unwitnessed": {
+    title: ["Controlled medicines: no second person", "特殊管理药品未经双人复核"],
+    advice: [
+      "Stock changed by a route that cannot ask for a second person, or that rule was switched off. Check the register and the stock with a colleague.",
+      "库存经无法复核的途径发生变动，或双人复核已被关闭。请双人核对专用账册和实物。",
+    ],
+  },
   "node.stock.unusable-given": {
     title: ["A patient got stock that must not be used", "患者使用了已停用的药品"],
     advice: [

@@ -108,6 +108,13 @@ export const ACTIONS: readonly Action[] = [
   ["GET /v1/prescriptions", ["Read prescriptions", "查看处方"], "Read prescriptions"],
   ["POST /v1/prescriptions", ["Enter a prescription", "录入处方"], "Entered a prescription"],
   ["POST /v1/prescriptions/{id}/stop", ["Stop a prescription", "停用处方"], "Stopped a prescription"],
+  ["POST /v1/prescriptions/{id}/resume", ["Resume a prescription", "解除处方停用"], "Resumed a prescription"],
+  ["POST /v1/dispensings/discard", ["Record a discarded rest", "登记残余量"], "Recorded a discarded rest"],
+  [
+    "GET /v1/stock/register/patients",
+    ["Read a register with patients", "查看专册登记"],
+    "Read a register with patients",
+  ],
   ["POST /v1/prescription-codes", ["Map a prescription code", "处方编码对照"], "Mapped a prescription code"],
   [
     "GET /v1/sales,GET /v1/sales/export",

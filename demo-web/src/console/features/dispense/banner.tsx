@@ -1,13 +1,16 @@
 // The answer to the latest scan, and the failures that must stay in sight.
 
+import { useQuery } from "@tanstack/react-query";
 import { Alert, type AlertProps, Button, Flex } from "antd";
 import type { ReactNode } from "react";
 import { useUser } from "../../auth/user.js";
 import { LinkButton } from "../../components/display.js";
+import { formatUnits } from "../../components/quantity.js";
+import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { patientName } from "../patients/api.js";
-import { REPORT } from "./api.js";
+import { loadContents, REPORT } from "./api.js";
 import { checkObjection, isPack, type Line } from "./lines.js";
 import { MESSAGES, OUTBOX_MESSAGES } from "./messages.js";
 import { OUTBOX_PATH, useDesk, useDeskState } from "./provider.js";
@@ -45,6 +48,7 @@ export function Banner({ onReport }: { onReport: (line: Line) => void }): ReactN
   const action = (
     <Flex gap="small" wrap>
       {outcome.state === "queued" && <LinkButton to={OUTBOX_PATH}>{outbox("title")}</LinkButton>}
+      <RestButton line={line} />
       {mayOverride && <Button onClick={() => desk.override(line.id)}>{t("override")}</Button>}
       {isSuspect && <LinkButton to={paths.item(line.code)}>{t("journey")}</LinkButton>}
       {isSuspect && user.may(REPORT) && (
@@ -65,6 +69,26 @@ export function Banner({ onReport }: { onReport: (line: Line) => void }): ReactN
     ),
     action,
   });
+}
+
+/** Offers the quantity that the prescription has left, if the pack holds more. */
+function RestButton({ line }: { line: Line }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const language = useLanguage();
+  const desk = useDesk();
+  const units = checkObjection(line)?.availableUnits;
+  const pack = useQuery({
+    queryKey: ["pack-contents", line.code],
+    queryFn: () => loadContents(line.code),
+    enabled: Boolean(units) && !line.shelf,
+  });
+  const contents = line.shelf?.contents ?? pack.data;
+  if (!units || !contents) return null;
+  return (
+    <Button type="primary" onClick={() => desk.dispenseRest(line.id)}>
+      {t("dispenseRest", { quantity: formatUnits(units, contents, language) })}
+    </Button>
+  );
 }
 
 /** Lists the dispensings whose response was lost, and the failures that the user may have missed. */

@@ -134,13 +134,14 @@ export class Desk {
 
   /** Asks for the reason to dispense a line that the prescription check has refused. */
   override(id: number): void {
-    this.#enqueue(() => {
-      const line = this.#line(id);
-      const objection = checkObjection(line);
-      if (!objection || line.round !== this.#state.round || this.#state.needsConfirmation) return;
-      // The typed quantity has outlasted the refusal, and now belongs to this line again.
-      if (line.quantity) this.setNextAmount(undefined);
-      this.#update(id, { outcome: ask({ about: "override", objection }), isPinned: false });
+    this.#reconsider(id, ({ title }) => this.#update(id, { outcome: ask({ about: "override", objection: title }) }));
+  }
+
+  /** Dispenses what the prescription has left, from a pack that holds more. */
+  dispenseRest(id: number): void {
+    this.#reconsider(id, ({ availableUnits: value = 0 }) => {
+      this.#update(id, { quantity: { value, unit: "unit" }, outcome: { state: "checking" } });
+      return this.#send(id);
     });
   }
 
@@ -190,6 +191,19 @@ export class Desk {
       this.#update(line.id, { outcome, isPinned: outcome.state === "rejected" });
       if (outcome.state === "rejected") playSound("refusal");
     }
+  }
+
+  /** Acts on a line that the prescription check has refused, if its patient is still at the desk. */
+  #reconsider(id: number, act: (objection: Refusal["told"]) => unknown): void {
+    this.#enqueue(async () => {
+      const line = this.#line(id);
+      const objection = checkObjection(line);
+      if (!objection || line.round !== this.#state.round || this.#state.needsConfirmation) return;
+      // The typed quantity has outlasted the refusal, and now belongs to this line again.
+      if (line.quantity) this.setNextAmount(undefined);
+      this.#update(id, { isPinned: false });
+      await act(objection);
+    });
   }
 
   #requireConfirmation(): void {

@@ -3,7 +3,6 @@ import { Button, Flex, Grid } from "antd";
 import dayjs from "dayjs";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
-import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, type Tone } from "../../components/display.js";
 import { COMMON } from "../../i18n/common.js";
@@ -13,7 +12,7 @@ import { MESSAGES as LEAFLET_MESSAGES } from "../leaflets/messages.js";
 import { patientName } from "../patients/api.js";
 import { dispensingOf, expiryOf, isGiven, isPack, type Line, lotOf } from "./lines.js";
 import { MESSAGES } from "./messages.js";
-import { allowedReversals, type Reversal } from "./reversal_dialog.js";
+import { type Reversal, useReversals } from "./reversal_dialog.js";
 import { useLineWords } from "./wording.js";
 
 interface LineTableProps {
@@ -26,7 +25,8 @@ interface LineTableProps {
 
 /** A table of scans and their outcomes. On narrow screens it has fewer columns, so that the result stays in sight. */
 export function LineTable({ lines, showsPatient, onReverse, onLeaflet, onLabel }: LineTableProps): ReactNode {
-  const [t, common, words, user] = [useMessages(MESSAGES), useMessages(COMMON), useLineWords(), useUser()];
+  const [t, common, words] = [useMessages(MESSAGES), useMessages(COMMON), useLineWords()];
+  const reversalsOf = useReversals();
   const leaflets = useMessages(LEAFLET_MESSAGES);
   const { md: isWide = true, xl: isWidest = true } = Grid.useBreakpoint();
   const nameOf = ({ round }: Line): string => (round ? patientName(round.patient) : "");
@@ -54,7 +54,7 @@ export function LineTable({ lines, showsPatient, onReverse, onLeaflet, onLabel }
       {onReverse &&
         line.outcome.state === "dispensed" &&
         isGiven(line) &&
-        allowedReversals(user).map((kind) => (
+        reversalsOf(line.shelf?.product ?? line.medicine?.product).map((kind) => (
           <Button key={kind} type="link" size="small" onClick={() => onReverse(line, kind)}>
             {t(kind)}
           </Button>

@@ -1,6 +1,6 @@
 // The record of one scan at the dispensing desk.
 
-import type { Schema } from "../../api/client.js";
+import type { Refusal, Schema } from "../../api/client.js";
 import type { Patient } from "../patients/api.js";
 import { isCheckRefusal } from "../prescriptions/api.js";
 import { type Check, type Dispensing, outstanding, type Source } from "./api.js";
@@ -86,10 +86,10 @@ export const isCountedBox = ({ check }: Line): boolean => check?.counted_lots !=
 export const hasWarning = ({ warnings = [], counted }: Dispensing): boolean =>
   warnings.length > 0 || Boolean(counted?.shortfall);
 
-/** Returns the title of the prescription check's refusal, if that is why the line was not dispensed. */
-export function checkObjection({ outcome }: Line): string | undefined {
+/** Returns the prescription check's refusal, if that is why the line was not dispensed. */
+export function checkObjection({ outcome }: Line): Refusal["told"] | undefined {
   const error = outcome.state === "refused" && "error" in outcome.cause && outcome.cause.error;
-  return isCheckRefusal(error) ? error.told.title : undefined;
+  return isCheckRefusal(error) ? error.told : undefined;
 }
 
 /** Returns true for a vaccine, which has an ATC code in group J07. */

@@ -43,7 +43,7 @@ function remainderOf(line: Line): number {
 export function ChoiceQuestion({ line, ids }: { line: Line; ids: string[] }): ReactNode {
   const t = useMessages(MESSAGES);
   const desk = useDesk();
-  const query = usePrescriptions(line.round?.patient.id ?? "", false, `question ${line.id}`);
+  const query = usePrescriptions(line.round?.patient.id ?? "", true, `question ${line.id}`);
   const texts = useLineTexts(query.data ?? []);
   return (
     <QuestionForm<{ prescription: string }>
@@ -61,7 +61,7 @@ export function ChoiceQuestion({ line, ids }: { line: Line; ids: string[] }): Re
                 .filter(({ id }) => ids.includes(id))
                 .map((one) => {
                   const left = t("leftUntil", { left: texts.remaining(one), day: one.valid_until });
-                  const parts = [one.number, one.prescriber, one.dosage, left];
+                  const parts = [one.number, one.prescriber, texts.dosage(one), left];
                   return { value: one.id, label: printable(parts.filter(Boolean).join(" · ")) };
                 })}
             />

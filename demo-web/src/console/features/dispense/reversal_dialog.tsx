@@ -1,10 +1,11 @@
 import { useQuery } from "@tanstack/react-query";
-import { Alert, Form, Select } from "antd";
+import { Alert, Form, Input, Select } from "antd";
 import type { ReactNode } from "react";
 import type { Entry } from "../../../shared/hospital/fhir.js";
 import { printable } from "../../../shared/printable.js";
 import { api, body } from "../../api/client.js";
-import type { User } from "../../auth/user.js";
+import { productCode } from "../../api/queries.js";
+import { useUser } from "../../auth/user.js";
 import { InputError, Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { formatUnits, unitName } from "../../components/quantity.js";
@@ -12,17 +13,25 @@ import { formatTime } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { loadPatient, patientName, readFhir } from "../patients/api.js";
+import { controlledQuery } from "../stock/queries.js";
 import { type Dispensing, listDispensings, outstanding, type Source } from "./api.js";
 import { REVERSAL_MESSAGES } from "./messages.js";
 import { useDesk } from "./provider.js";
 import { QuantityField, toQuantity } from "./quantity_field.js";
 
-/** The undo of a mistake, which restocks, or a patient's return, which goes on hold. */
-export type Reversal = "undo" | "return";
+/** The undo of a mistake, which restocks, a patient's return, which goes on hold, or a rest that was destroyed. */
+export type Reversal = "undo" | "return" | "discard";
 
-/** Lists the reversals that the user may book. */
-export const allowedReversals = (user: User): Reversal[] =>
-  (["return", "undo"] as const).filter((kind) => user.may(`post /v1/dispensings/${kind}`));
+/** Returns a function that lists the reversals that the user may book for a product. */
+export function useReversals(): (product: string | undefined) => Reversal[] {
+  const user = useUser();
+  const controlled = useQuery({ ...controlledQuery, enabled: user.may("get /v1/stock/controlled") }).data?.codes ?? [];
+  const isControlled = (product: string): boolean => controlled.map(productCode).includes(productCode(product));
+  return (product) =>
+    (["return", "undo", "discard"] as const).filter(
+      (kind) => user.may(`post /v1/dispensings/${kind}`) && (kind !== "discard" || isControlled(product ?? "")),
+    );
+}
 
 interface ReversalDialogProps {
   kind: Reversal;
@@ -41,6 +50,8 @@ interface ReversalDialogProps {
 interface Values {
   id?: string;
   quantity?: string;
+  /** The reason for an undo, or the discarded amount. */
+  text?: string;
 }
 
 /** Undoes a dispensing, or takes back what a patient returns. */
@@ -72,13 +83,17 @@ export function ReversalDialog({
   const choose = (id: string | undefined): Dispensing | undefined =>
     candidates.data?.find((found, _, all) => found.id === id || all.length === 1);
   const chosen = choose(Form.useWatch("id", form));
-  const submit = async ({ id, quantity = "" }: Values): Promise<void> => {
+  const submit = async ({ id, quantity = "", text = "" }: Values): Promise<void> => {
     const dispensing = choose(id);
     if (!dispensing) throw new InputError(t(candidates.data?.length ? "chooseOne" : "nothing"));
     const request = { ...("code" in source && source), dispensing: dispensing.id };
+    if (kind === "discard") {
+      await api.POST("/v1/dispensings/discard", { body: { ...request, amount: text } });
+      return;
+    }
     const pending =
       kind === "undo"
-        ? api.POST("/v1/dispensings/undo", { body: request })
+        ? api.POST("/v1/dispensings/undo", { params: { query: text.trim() ? { reason: text } : {} }, body: request })
         : api.POST("/v1/dispensings/return", {
             body: { ...request, quantity: toQuantity(quantity, dispensing.quantity.unit) },
           });
@@ -87,7 +102,7 @@ export function ReversalDialog({
   return (
     <FormDialog<Values>
       title={t(kind)}
-      submitLabel={t(kind === "undo" ? "undo" : "returnSubmit")}
+      submitLabel={t(kind === "return" ? "returnSubmit" : kind)}
       form={form}
       success={t(`${kind}Done`)}
       onSubmit={submit}
@@ -133,12 +148,26 @@ export function ReversalDialog({
                   max={outstanding(chosen)}
                 />
               )}
-              {chosen && !chosen.record && <p className="secondary">{t("noRecord")}</p>}
+              {kind !== "return" && <TextField kind={kind} />}
+              {kind !== "discard" && chosen && !chosen.record && <p className="secondary">{t("noRecord")}</p>}
             </>
           )
         }
       </Loaded>
     </FormDialog>
+  );
+}
+
+function TextField({ kind }: { kind: Reversal }): ReactNode {
+  const t = useMessages(REVERSAL_MESSAGES);
+  const props =
+    kind === "undo"
+      ? { label: t("undoReason"), extra: t("undoReasonHint") }
+      : { label: t("discardedAmount"), rules: [{ required: true, whitespace: true }] };
+  return (
+    <Form.Item name="text" {...props}>
+      <Input autoComplete="off" maxLength={100} />
+    </Form.Item>
   );
 }
 

@@ -15,6 +15,7 @@ import { normaliseCode, parseCode } from "../../scanner/codes.js";
 import { playSound } from "../../scanner/sounds.js";
 import { fromLimits, LimitFields, type LimitValues, toLimits } from "../medicines/limit_fields.js";
 import { ProductSelect } from "../orders/product_select.js";
+import { useDifferenceConfirmation } from "../prescriptions/difference.js";
 import { Subject, useAnnounceChange } from "./action_dialog.js";
 import { INFO_FIELDS } from "./history.js";
 import { FORM_MESSAGES, MESSAGES } from "./messages.js";
@@ -122,6 +123,7 @@ export function LinkDialog({ medicine, onClose }: MedicineDialogProps): ReactNod
   const [form] = Form.useForm<{ other: string }>();
   const other = Form.useWatch("other", form);
   const { product } = medicine;
+  const confirmation = useDifferenceConfirmation(other ?? "");
   const takeScan = async (scan: string): Promise<void> => {
     const value = (await parseCode(await normaliseCode(scan))).readings[0]?.products[0];
     playSound(value ? "success" : "refusal");
@@ -129,7 +131,9 @@ export function LinkDialog({ medicine, onClose }: MedicineDialogProps): ReactNod
   };
   const submit = (values: { other: string }): Promise<unknown> => {
     if (values.other === product) throw new InputError(t("sameCode"));
-    return api.POST("/v1/medicines/link", { body: { product, ...values, is_same: true } });
+    return confirmation.send((confirm) =>
+      api.POST("/v1/medicines/link", { params: { query: { confirm } }, body: { product, ...values, is_same: true } }),
+    );
   };
   return (
     <FormDialog
@@ -150,6 +154,7 @@ export function LinkDialog({ medicine, onClose }: MedicineDialogProps): ReactNod
       >
         <ProductSelect />
       </Form.Item>
+      {confirmation.field}
     </FormDialog>
   );
 }

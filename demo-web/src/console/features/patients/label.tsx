@@ -4,19 +4,21 @@ import { lotOf, productOf } from "../../../shared/hospital/batches.js";
 import { whatIn } from "../../../shared/hospital/fhir.js";
 import { quantityIn } from "../../../shared/hospital/units.js";
 import { printable } from "../../../shared/printable.js";
+import { api, body } from "../../api/client.js";
 import { productCode, useMedicineNames, useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { Loaded } from "../../components/error_alert.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { defineMessages, useMessages } from "../../i18n/messages.js";
+import { dosageOf, type PrescriptionLine } from "../prescriptions/api.js";
 import { loadPatient, type Patient, patientName, patientNumber, patientPlace, readFhir } from "./api.js";
 import { type PatientRecord, timeOf } from "./records.js";
 
 interface LabelData {
   record: PatientRecord;
   patient: Patient;
-  dosage: string;
+  prescription: PrescriptionLine | undefined;
 }
 
 /** The label for a dispensed medicine. It is built from the stored record, so a reprint is the same. */
@@ -25,13 +27,14 @@ export function DispensingLabel({ recordId }: { recordId: string }): ReactNode {
   return <Loaded query={query}>{(data) => <Label {...data} />}</Loaded>;
 }
 
-function Label({ record, patient, dosage }: LabelData): ReactNode {
+function Label({ record, patient, prescription }: LabelData): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const language = useLanguage();
   const organisation = useMemberNames()(useUser().member);
   const product = productOf(record);
   const nameOf = useMedicineNames(product ? [product] : []);
   const name = product && nameOf(product) !== productCode(product) ? nameOf(product) : whatIn(record);
+  const dosage = dosageOf(prescription, language) || t("asDirected");
   const expiry = record.contained?.[0]?.batch?.expirationDate;
   const line = (...parts: (string | undefined)[]): string => printable(parts.filter(Boolean).join(" · "));
   return (
@@ -44,7 +47,7 @@ function Label({ record, patient, dosage }: LabelData): ReactNode {
       </div>
       <div>
         {t("dosage")}
-        <strong>{printable(dosage) || t("asDirected")}</strong>
+        {new Blob([dosage]).size > MAX_LARGE_BYTES ? dosage : <strong>{dosage}</strong>}
       </div>
       <div>
         {line(lotOf(record) && `${common("batch")} ${lotOf(record)}`, expiry && `${common("expiry")} ${expiry}`)}
@@ -61,15 +64,14 @@ async function loadLabel(recordId: string): Promise<LabelData> {
   // Another system's record may name a prescription that this node does not have.
   const isChecked = record.extension?.some(({ url }) => url === "urn:medproof:prescription-check");
   const id = isChecked && record.authorizingPrescription?.[0]?.reference?.split("/").at(-1);
-  const prescription = id
-    ? await readFhir<{ dosageInstruction?: { text?: string }[] }>(`/fhir/MedicationRequest/${encodeURIComponent(id)}`)
-    : {};
-  return {
-    record,
-    patient,
-    dosage: prescription.dosageInstruction?.flatMap(({ text }) => text ?? []).join("; ") ?? "",
-  };
+  const list = id
+    ? await body(api.GET("/v1/prescriptions", { params: { query: { patient: patient.id, id } } }))
+    : undefined;
+  return { record, patient, prescription: list?.lines[0] };
 }
+
+/** Longer directions are printed smaller, so that they fit the label. */
+const MAX_LARGE_BYTES = 130;
 
 const MESSAGES = defineMessages({
   dosage: ["Directions: ", "用法用量："],

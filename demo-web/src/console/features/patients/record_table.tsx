@@ -17,7 +17,7 @@ import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import type { Source } from "../dispense/api.js";
 import { REVERSAL_MESSAGES } from "../dispense/messages.js";
-import { allowedReversals, type Reversal, ReversalDialog } from "../dispense/reversal_dialog.js";
+import { type Reversal, ReversalDialog, useReversals } from "../dispense/reversal_dialog.js";
 import { updateResource } from "./changes.js";
 import { DispensingLabel } from "./label.js";
 import { MESSAGES } from "./messages.js";
@@ -36,7 +36,8 @@ export function RecordTable({
   const [t, common, reversal] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(REVERSAL_MESSAGES)];
   const user = useUser();
   const language = useLanguage();
-  const reversals = allowedReversals(user);
+  const reversalsOf = useReversals();
+  const mayReverse = reversalsOf(undefined).length > 0;
   const [mistake, setMistake] = useState<PatientRecord>();
   const [reversed, setReversed] = useState<{ kind: Reversal; record: PatientRecord; name: string }>();
   const source = reversed && sourceOf(reversed.record);
@@ -111,18 +112,18 @@ export function RecordTable({
               </Flex>
             ),
           },
-          (mayMark || reversals.length > 0) && {
+          (mayMark || mayReverse) && {
             title: common("actions"),
             render: ({ record, name }) =>
               wasGiven(record) && (
                 <>
                   {sourceOf(record) &&
-                    reversals.map((kind) => (
+                    reversalsOf(productOf(record)).map((kind) => (
                       <Button key={kind} type="link" size="small" onClick={() => setReversed({ kind, record, name })}>
                         {reversal(kind)}
                       </Button>
                     ))}
-                  {reversals.length > 0 && !isVaccines && (
+                  {mayReverse && !isVaccines && (
                     <PrintButton type="link" size="small" label={t("label")}>
                       <DispensingLabel recordId={record.id} />
                     </PrintButton>

@@ -1,6 +1,8 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { printable } from "../../../shared/printable.js";
 import { api, body, Refusal, type Schema } from "../../api/client.js";
 import type { Operation } from "../../api/operations.js";
+import type { Language } from "../../i18n/language.js";
 
 /** One medicine of a prescription. */
 export type PrescriptionLine = Schema<"PrescriptionLine">;
@@ -30,3 +32,14 @@ export function useMappings(): UseQueryResult<Schema<"CodeMapping">[]> {
 /** Returns true if the prescription check refused a dispensing. */
 export const isCheckRefusal = (error: unknown): error is Refusal =>
   error instanceof Refusal && error.told.prescriptions !== undefined;
+
+/** Returns the whole dosage in the user's language, or an empty string. */
+export const dosageOf = (line: PrescriptionLine | undefined, language: Language): string =>
+  printable((language === "en" ? line?.dosage : line?.dosage_zh) ?? "");
+
+/** Returns the change that staff can make to a line. */
+export function changeOf(line: PrescriptionLine): "stop" | "resume" | "lift" | undefined {
+  if (line.is_prohibition) return "lift";
+  if (line.is_stopped_by_staff) return "resume";
+  return ["open", "not-started"].includes(line.state) ? "stop" : undefined;
+}

@@ -17,6 +17,7 @@ import { MESSAGES } from "./messages.js";
 interface Values {
   number?: string;
   prescriber?: string;
+  written?: string;
   validUntil?: string;
   lines: { product?: string; quantity?: string; unit?: "pack" | "unit"; dosage?: string }[];
 }
@@ -25,7 +26,7 @@ interface Values {
 export function EntryDialog({ patientId, onClose }: { patientId: string; onClose: () => void }): ReactNode {
   const t = useMessages(MESSAGES);
   const days = useSettings().data?.prescription_days;
-  const submit = ({ number, prescriber, validUntil = "", lines }: Values): Promise<unknown> => {
+  const submit = ({ number, prescriber, written = "", validUntil = "", lines }: Values): Promise<unknown> => {
     const toLine = ({
       product = "",
       quantity = "",
@@ -39,6 +40,7 @@ export function EntryDialog({ patientId, onClose }: { patientId: string; onClose
     const papers = {
       number: given(number),
       prescriber: given(prescriber),
+      authored_on: given(normaliseDate(written)),
       valid_until: given(normaliseDate(validUntil)),
     };
     return api.POST("/v1/prescriptions", { body: { patient: patientId, ...papers, lines: lines.map(toLine) } });
@@ -53,14 +55,16 @@ export function EntryDialog({ patientId, onClose }: { patientId: string; onClose
       onClose={onClose}
     >
       <Row gutter={16}>
-        {(["number", "prescriber", "validUntil"] as const).map((name) => (
-          <Col key={name} xs={24} sm={8}>
+        {(["number", "prescriber", "written", "validUntil"] as const).map((name) => (
+          <Col key={name} xs={24} sm={12}>
             <Form.Item
               name={name}
               label={t(name)}
-              extra={name === "validUntil" && days && t("validHint", { count: days })}
+              extra={
+                name === "written" ? t("writtenHint") : name === "validUntil" && days && t("validHint", { count: days })
+              }
             >
-              <Input autoComplete="off" placeholder={name === "validUntil" ? "YYYY-MM-DD" : ""} />
+              <Input autoComplete="off" placeholder={name === "written" || name === "validUntil" ? "YYYY-MM-DD" : ""} />
             </Form.Item>
           </Col>
         ))}

@@ -1,4 +1,4 @@
-import { Button, Flex } from "antd";
+import { Button, Flex, Typography } from "antd";
 import { type ReactNode, useState } from "react";
 import { printable } from "../../../shared/printable.js";
 import { useMedicineNames, useMedicines } from "../../api/queries.js";
@@ -9,12 +9,15 @@ import { formatRecorded } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
-import { MAP_CODES, type PrescriptionLine } from "./api.js";
+import { changeOf, dosageOf, MAP_CODES, type PrescriptionLine } from "./api.js";
 import { MappingDialog } from "./mappings.js";
 import { MESSAGES, STATES } from "./messages.js";
 
 /** Functions that put a line into words. */
-export type LineTexts = Record<"medicine" | "prescribed" | "remaining", (line: PrescriptionLine) => string>;
+export type LineTexts = Record<
+  "medicine" | "prescribed" | "remaining" | "fill" | "dosage",
+  (line: PrescriptionLine) => string
+>;
 
 /** Returns the texts for these lines. A mapped line is named after the medicines that fill it. */
 export function useLineTexts(lines: PrescriptionLine[]): LineTexts {
@@ -30,6 +33,11 @@ export function useLineTexts(lines: PrescriptionLine[]): LineTexts {
       [...new Set(products.map(nameOf))].join(" / ") || printable(name ?? codes[0]?.code ?? ""),
     prescribed: ({ quantity, unit }) => (typeof quantity === "number" ? amount(quantity, unit) : t("notStated")),
     remaining: ({ remaining, unit }) => (typeof remaining === "number" ? amount(remaining, unit) : t("notCompared")),
+    fill: ({ available, remaining, unit }) =>
+      typeof available === "number" && available !== remaining
+        ? t("thisFill", { quantity: amount(available, unit) })
+        : "",
+    dosage: (line) => dosageOf(line, language),
   };
 }
 
@@ -57,7 +65,8 @@ export function PrescriptionTable({
   const isFull = onStop !== undefined;
   const medicine = (line: PrescriptionLine): ReactNode => (
     <>
-      {texts.medicine(line)} <span className="secondary">{packSizes(line)}</span>{" "}
+      {line.is_prohibition && <StatusTag tone="error">{t("forbidden")}</StatusTag>} {texts.medicine(line)}{" "}
+      <span className="secondary">{packSizes(line)}</span>{" "}
       {line.products.length === 0 && <StatusTag tone="warning">{t("unmapped")}</StatusTag>}
       {isFull && (
         <div className="secondary">{printable([line.number, line.prescriber].filter(Boolean).join(" · "))}</div>
@@ -71,11 +80,7 @@ export function PrescriptionTable({
           {t("map")}
         </Button>
       )}
-      {["open", "not-started"].includes(line.state) && (
-        <Button type="link" size="small" onClick={() => onStop?.(line)}>
-          {t("stop")}
-        </Button>
-      )}
+      <ChangeButton line={line} onClick={() => onStop?.(line)} />
     </Flex>
   );
   return (
@@ -90,19 +95,63 @@ export function PrescriptionTable({
         tableProps={{ size: "small" }}
         columns={[
           { title: common("medicine"), render: medicine },
-          { title: t("dosage"), render: ({ dosage }) => printable(dosage ?? "") },
-          { title: t("prescribed"), align: "right", render: texts.prescribed },
-          { title: t("remaining"), align: "right", render: (line) => <strong>{texts.remaining(line)}</strong> },
-          isFull && { title: t("validUntil"), width: 120, value: (line) => line.valid_until },
+          { title: t("dosage"), render: (line) => <Directions line={line} /> },
+          { title: t("prescribed"), align: "right", render: (line) => !line.is_prohibition && texts.prescribed(line) },
+          {
+            title: t("remaining"),
+            align: "right",
+            render: (line) =>
+              !line.is_prohibition && (
+                <>
+                  <strong>{texts.remaining(line)}</strong>
+                  <div>{texts.fill(line)}</div>
+                </>
+              ),
+          },
+          isFull && {
+            title: t("validUntil"),
+            width: 120,
+            value: ({ valid_until: day }) => (day.startsWith("9999") ? t("noEnd") : day),
+          },
           isFull && {
             title: common("status"),
-            render: ({ state }) => <StatusTag tone={state === "open" ? "info" : "neutral"}>{states(state)}</StatusTag>,
+            render: ({ state, is_prohibition }) =>
+              !is_prohibition && <StatusTag tone={state === "open" ? "info" : "neutral"}>{states(state)}</StatusTag>,
           },
           isFull && { title: common("actions"), render: actions },
         ]}
       />
       {mapped && <MappingDialog code={mappableCode(mapped)} name={mapped.name} onClose={() => setMapped(undefined)} />}
     </>
+  );
+}
+
+/** The dosage and the remarks of a line. */
+export function Directions({ line }: { line: PrescriptionLine }): ReactNode {
+  const language = useLanguage();
+  return (
+    <>
+      {dosageOf(line, language)}
+      {line.remarks?.map(({ text_en, text_zh, is_warning }) => (
+        <div key={text_en}>
+          <Typography.Text {...(is_warning && { type: "danger" })}>
+            {printable(language === "en" ? text_en : text_zh)}
+          </Typography.Text>
+        </div>
+      ))}
+    </>
+  );
+}
+
+function ChangeButton({ line, onClick }: { line: PrescriptionLine; onClick: () => void }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const isPharmacist = useUser().may("post /v1/prescriptions/{id}/resume");
+  const change = changeOf(line);
+  if (!change || (change !== "stop" && !isPharmacist)) return null;
+  return (
+    <Button type="link" size="small" onClick={onClick}>
+      {t(change)}
+    </Button>
   );
 }
 

@@ -12,6 +12,7 @@ import { FormDialog } from "../../components/form_dialog.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { useMappings } from "./api.js";
+import { useDifferenceConfirmation } from "./difference.js";
 import { MESSAGES } from "./messages.js";
 
 type Code = Pick<Schema<"CodeMapping">, "system" | "code">;
@@ -93,6 +94,7 @@ function MappingForm({
   const chosen = Form.useWatch("products", form) ?? [];
   const ownUnit = Form.useWatch("unit", form)?.trim();
   const nameOf = useMedicineNames(chosen);
+  const confirmation = useDifferenceConfirmation(chosen.join());
   const initialValues = {
     system: code?.system ?? "",
     code: code?.code ?? "",
@@ -102,7 +104,10 @@ function MappingForm({
   };
   const submit = ({ unit, products, perPack, ...values }: Values): Promise<unknown> => {
     const mapped = products.map((product) => ({ product, per_pack: unit.trim() ? (perPack[product] ?? null) : null }));
-    return api.POST("/v1/prescription-codes", { body: { ...values, unit: unit.trim() || null, products: mapped } });
+    const body = { ...values, unit: unit.trim() || null, products: mapped };
+    return confirmation.send((confirm) =>
+      api.POST("/v1/prescription-codes", { params: { query: { confirm, ...(name && { name }) } }, body }),
+    );
   };
   return (
     <FormDialog
@@ -141,6 +146,7 @@ function MappingForm({
             <InputNumber suffix={printable(ownUnit)} controls={false} />
           </Form.Item>
         ))}
+      {confirmation.field}
     </FormDialog>
   );
 }

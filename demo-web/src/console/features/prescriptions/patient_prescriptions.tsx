@@ -5,12 +5,12 @@ import { Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
-import { type PrescriptionLine, usePrescriptions } from "./api.js";
+import { changeOf, type PrescriptionLine, usePrescriptions } from "./api.js";
 import { EntryDialog } from "./entry_dialog.js";
-import { PrescriptionTable, useLineTexts } from "./line_table.js";
+import { Directions, PrescriptionTable, useLineTexts } from "./line_table.js";
 import { MESSAGES } from "./messages.js";
 
-/** A patient's prescriptions, with the ways to enter and stop them. */
+/** A patient's prescriptions, with the ways to enter, stop and resume them. */
 export function PatientPrescriptions({ patientId }: { patientId: string }): ReactNode {
   const t = useMessages(MESSAGES);
   const [isEntering, setEntering] = useState(false);
@@ -30,15 +30,15 @@ export function PatientPrescriptions({ patientId }: { patientId: string }): Reac
 function StopDialog({ line, onClose }: { line: PrescriptionLine; onClose: () => void }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const texts = useLineTexts([line]);
+  const change = changeOf(line) ?? "stop";
+  const path = change === "resume" ? "/v1/prescriptions/{id}/resume" : "/v1/prescriptions/{id}/stop";
   return (
     <FormDialog<{ reason: string }>
-      title={t("stopTitle")}
-      submitLabel={t("stop")}
-      success={t("stopped")}
+      title={t(`${change}Title`)}
+      submitLabel={t(change)}
+      success={t(`${change}Done`)}
       isDangerous
-      onSubmit={({ reason }) =>
-        api.POST("/v1/prescriptions/{id}/stop", { params: { path: { id: line.id } }, body: { reason } })
-      }
+      onSubmit={({ reason }) => api.POST(path, { params: { path: { id: line.id } }, body: { reason } })}
       onClose={onClose}
     >
       <p>
@@ -46,7 +46,10 @@ function StopDialog({ line, onClose }: { line: PrescriptionLine; onClose: () => 
           {texts.medicine(line)} · {texts.prescribed(line)}
         </strong>
       </p>
-      <p>{t("stopHint")}</p>
+      <div className="spaced">
+        <Directions line={line} />
+      </div>
+      <p>{t(`${change}Hint`)}</p>
       <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true }]}>
         <Input autoFocus autoComplete="off" />
       </Form.Item>

@@ -10,10 +10,19 @@ export const MESSAGES = defineMessages({
     "开启后，发放处方以外的药品（含疫苗）须填写原因。",
   ],
   prescriptionDays: ["Days for which a prescription without an end date is valid", "未注明有效期的处方的有效天数"],
+  daysHint: [
+    "In China it is the day of writing, or at most 3 days if the prescriber notes that.",
+    "《处方管理办法》第十八条：处方开具当日有效，医师注明的最长不超过 3 天。",
+  ],
+  askDays: [
+    "How long is a prescription valid? Without a choice, it is 90 days.",
+    "处方几天内有效？不设置则按 90 天计。",
+  ],
+  threeDays: ["3 days", "设为 3 天"],
   requireCountersigner: ["Ask for a second person for controlled medicines", "特殊管理药品须双人复核"],
   countersignerHint: [
-    "A colleague confirms each dispensing, write-off and return with their own account. Mark the medicines under Stock.",
-    "发药、报损和退货时，由另一位同事用本人账号复核。药品目录在“库存”中设置。",
+    "A colleague confirms each receipt, dispensing, undo, write-off, return and stocktake difference with their own account. Mark the medicines under Stock.",
+    "入库、发药、撤销、报损、退货和盘点盈亏时，由另一位同事用本人账号复核。药品目录在“库存”中设置。",
   ],
   currency: ["Currency", "币种"],
   currencyHint: ["Prices in another currency count as missing.", "以其他币种录入的价格将显示为未录入。"],

@@ -1,5 +1,5 @@
 import { useMutation } from "@tanstack/react-query";
-import { App, Button, Card, Checkbox, Flex, Form, Input, InputNumber } from "antd";
+import { Alert, App, Button, Card, Checkbox, Flex, Form, Input, InputNumber } from "antd";
 import type { ReactNode } from "react";
 import { api, type Schema } from "../../api/client.js";
 import { useSettings } from "../../api/queries.js";
@@ -24,16 +24,21 @@ export function PharmacySettings(): ReactNode {
             key={JSON.stringify(settings)}
             name="pharmacy"
             layout="vertical"
-            initialValues={settings}
+            initialValues={{
+              ...settings,
+              prescription_days: settings.is_validity_chosen ? settings.prescription_days : null,
+            }}
             onFinish={(values) => save.mutate(values)}
           >
             <Form.Item name="checks_prescriptions" valuePropName="checked" extra={t("checkHint")}>
               <Checkbox>{t("checkPrescriptions")}</Checkbox>
             </Form.Item>
+            <ValidityQuestion />
             <Form.Item
               name="prescription_days"
               label={t("prescriptionDays")}
-              rules={[{ required: true, type: "integer", min: 1, max: 3650 }]}
+              extra={t("daysHint")}
+              rules={[{ required: settings.is_validity_chosen ?? false, type: "integer", min: 1, max: 3650 }]}
             >
               <InputNumber />
             </Form.Item>
@@ -54,4 +59,15 @@ export function PharmacySettings(): ReactNode {
       )}
     </Loaded>
   );
+}
+
+/** Asks for the validity while the check is on without one. */
+function ValidityQuestion(): ReactNode {
+  const t = useMessages(MESSAGES);
+  const form = Form.useFormInstance();
+  const isOpen = Form.useWatch(
+    (values: Schema<"SettingsChange">) => values.checks_prescriptions && !values.prescription_days,
+  );
+  const action = <Button onClick={() => form.setFieldsValue({ prescription_days: 3 })}>{t("threeDays")}</Button>;
+  return isOpen && <Alert className="spaced" type="warning" showIcon title={t("askDays")} action={action} />;
 }

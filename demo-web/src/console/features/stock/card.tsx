@@ -102,8 +102,8 @@ export const documentOf = (entry: Schema<"StockCardEntry">): string =>
   kindOf(entry) === "shortfall" ? "" : (entry.document ?? "");
 
 /** Returns the key of the text that names an entry's kind. */
-export function kindOf({ kind, change, document }: Schema<"StockCardEntry">): keyof typeof MESSAGES {
-  if (kind === "dispensed" && change.value > 0) return "takenBack";
+export function kindOf({ kind, reversal, document }: Schema<"StockCardEntry">): keyof typeof MESSAGES {
+  if (reversal) return reversal === "undo" ? "undone" : "takenBack";
   if (kind === "adjusted" && document === "shortfall") return "shortfall";
   if (kind === "batch_corrected") return "batchCorrected";
   return FIGURES.find((figure) => figure === kind) ?? "adjusted";

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Button, Flex, Form } from "antd";
 import { type ReactNode, useState } from "react";
-import { api, body, type Schema } from "../../api/client.js";
+import { api } from "../../api/client.js";
 import { productCode, useMedicineNames, useSettings } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
@@ -9,27 +9,23 @@ import { LinkButton } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
 import { MedicineSelect } from "../../components/fields.js";
 import { FormDialog } from "../../components/form_dialog.js";
-import { PrintButton, Sheet } from "../../components/printout.js";
-import { quantityText } from "../../components/quantity.js";
+import { PrintButton } from "../../components/printout.js";
 import { COMMON } from "../../i18n/common.js";
-import { formatDate, formatTime } from "../../i18n/format.js";
-import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { documentOf, kindOf } from "./card.js";
 import { MESSAGES } from "./messages.js";
-import { type Period, PeriodPicker, usePeriod } from "./period.js";
-import { useLocationNames } from "./queries.js";
-
-type Entry = Schema<"StockCardEntry">;
+import { PeriodPicker, usePeriod } from "./period.js";
+import { controlledQuery } from "./queries.js";
+import { Register } from "./register.js";
 
 /** The controlled medicines, each with its register. */
 export function Controlled(): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const mayEdit = useUser().may("post /v1/stock/controlled");
+  const user = useUser();
+  const mayEdit = user.may("post /v1/stock/controlled");
   const period = usePeriod();
   const settings = useSettings().data;
-  const query = useQuery({ queryKey: ["stock", "controlled"], queryFn: () => body(api.GET("/v1/stock/controlled")) });
+  const query = useQuery(controlledQuery);
   const nameOf = useMedicineNames(query.data?.products ?? []);
   const [change, setChange] = useState<{ removed?: string }>();
   const actions = ({ product }: { product: string }): ReactNode => (
@@ -37,6 +33,11 @@ export function Controlled(): ReactNode {
       <PrintButton type="link" size="small" label={t("register")}>
         <Register product={product} period={period} />
       </PrintButton>
+      {user.may("get /v1/stock/register/patients") && (
+        <PrintButton type="link" size="small" label={t("withPatients")}>
+          <Register product={product} period={period} hasPatients />
+        </PrintButton>
+      )}
       <LinkButton type="link" size="small" to={paths.stockCard(product)}>
         {t("card")}
       </LinkButton>
@@ -88,65 +89,4 @@ export function Controlled(): ReactNode {
       )}
     </Flex>
   );
-}
-
-/** One medicine's movements in a period, oldest first, with the running balance. */
-function Register({ product, period }: { product: string; period: Required<Period> }): ReactNode {
-  const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const language = useLanguage();
-  const locationOf = useLocationNames();
-  const nameOf = useMedicineNames([product]);
-  const query = useQuery({
-    queryKey: ["stock", "register", product, period],
-    queryFn: () => loadRegister(product, period),
-    gcTime: 0,
-  });
-  const text = (quantity: Entry["balance"]): string => (quantity ? quantityText(quantity, language) : "–");
-  return (
-    <Loaded query={query}>
-      {({ entries, previous }) => (
-        <Sheet
-          title={t("registerTitle")}
-          isLandscape
-          facts={[
-            [common("medicine"), nameOf(product)],
-            [common("productCode"), productCode(product)],
-            [t("period"), `${period.from} – ${period.to}`],
-            [t("opening"), previous ? text(previous.balance) : "0"],
-          ]}
-          rows={entries}
-          columns={[
-            { title: common("time"), kind: "whole", text: (entry) => formatTime(entry.time_ms) },
-            { title: t("entryKind"), text: (entry) => t(kindOf(entry)) },
-            { title: t("document"), text: documentOf },
-            { title: common("batch"), kind: "whole", text: ({ lot }) => lot },
-            { title: common("location"), text: ({ ward }) => locationOf(ward) },
-            { title: common("quantity"), kind: "number", text: ({ change }) => text(change) },
-            { title: t("remaining"), kind: "number", text: ({ balance }) => text(balance) },
-            { title: t("staff"), text: ({ staff }) => staff },
-            { title: t("countersigner"), text: ({ countersigner }) => countersigner },
-          ]}
-          signatures={[t("signKeeper"), t("signHead")]}
-        />
-      )}
-    </Loaded>
-  );
-}
-
-/** Loads the period's entries, and the last one before it. */
-async function loadRegister(
-  product: string,
-  { from, to }: Required<Period>,
-): Promise<{ entries: Entry[]; previous: Entry | undefined }> {
-  const loaded: Entry[] = [];
-  const isEarlier = (entry: Entry): boolean => formatDate(entry.time_ms) < from;
-  let offset: number | null | undefined = 0;
-  while (typeof offset === "number" && !loaded.some(isEarlier)) {
-    const query: { product: string; offset: string; most: string } = { product, offset: String(offset), most: "2000" };
-    const page = await body(api.GET("/v1/stock/card", { params: { query } }));
-    loaded.push(...page.entries);
-    offset = page.next;
-  }
-  const entries = loaded.filter((entry) => !isEarlier(entry) && formatDate(entry.time_ms) <= to);
-  return { entries: entries.toReversed(), previous: loaded.find(isEarlier) };
 }

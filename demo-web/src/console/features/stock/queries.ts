@@ -57,3 +57,9 @@ export async function loadAllPages<Row>(
 }
 
 const MAX_PAGE_SIZE = 10_000;
+
+/** The controlled medicines. */
+export const controlledQuery = queryOptions({
+  queryKey: ["stock", "controlled"],
+  queryFn: () => body(api.GET("/v1/stock/controlled")),
+});

@@ -95,7 +95,7 @@ function describe({ kind, names, product, lot, other }: Task, language: Language
       name: localName(names ?? {}, language),
       code: productCode(product ?? ""),
       lot: lot ?? "",
-      other: kind === "duplicate" ? productCode(other ?? "") : (other ?? ""),
+      other: kind === "duplicate" || kind === "unconfirmed-link" ? productCode(other ?? "") : (other ?? ""),
     }),
   );
 }
@@ -106,6 +106,7 @@ function TaskActions({ task }: { task: Task }): ReactNode {
   const user = useUser();
   const product = task.product ?? "";
   const other = task.other ?? "";
+  const query = task.kind === "unconfirmed-link" ? { confirm: "true" } : {};
   const link = (operation: Operation, label: string, to: string): ReactNode =>
     user.may(operation) && (
       <LinkButton size="small" to={to}>
@@ -113,6 +114,11 @@ function TaskActions({ task }: { task: Task }): ReactNode {
       </LinkButton>
     );
   switch (task.kind) {
+    case "unconfirmed-mapping":
+      return link("post /v1/prescription-codes", t("openSettings"), "/settings?tab=codes");
+    case "prescription-validity":
+      return link("post /v1/settings", t("openSettings"), "/settings?tab=pharmacy");
+    case "unconfirmed-link":
     case "duplicate":
       return (
         user.may("post /v1/medicines/link") &&
@@ -120,7 +126,12 @@ function TaskActions({ task }: { task: Task }): ReactNode {
           <Decision
             key={answer}
             answer={answer}
-            send={() => api.POST("/v1/medicines/link", { body: { product, other, is_same: answer === "same" } })}
+            send={() =>
+              api.POST("/v1/medicines/link", {
+                params: { query },
+                body: { product, other, is_same: answer === "same" },
+              })
+            }
           >
             <MedicineFacts product={product} />
             <MedicineFacts product={other} />
@@ -209,6 +220,9 @@ const SEVERITIES: Record<Task["kind"], Todo["severity"]> = {
   "unidentified-medicine": "error",
   "similar-lot": "error",
   duplicate: "warning",
+  "unconfirmed-link": "warning",
+  "unconfirmed-mapping": "warning",
+  "prescription-validity": "warning",
   "owned-by-mistake": "warning",
   "overdue-order": "warning",
   "unknown-pack-size": "info",

@@ -49,7 +49,7 @@ pub(crate) fn find(
 }
 
 /// Checks the products. Without a unit of its own, a mapping counts tablets alike, so they must have one strength.
-fn checked_products(
+pub(super) fn checked_products(
     index: &LedgerIndex<'_>,
     member: MemberId,
     new: &CodeMapping,

@@ -2,8 +2,15 @@
 
 pub(crate) mod check;
 pub mod codes;
+mod copies;
 pub mod entry;
+pub mod equivalence;
+mod likeness;
 pub(crate) mod list;
 mod measure;
+mod objections;
+mod orders;
+mod remainder;
+mod rivals;
 pub mod types;
 mod validity;

@@ -7,6 +7,26 @@ use serde::{Deserialize, Serialize};
 /// A prescription that is typed in from paper.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "NewPrescription")]
+#[non_exhaustive]
+pub struct PaperPrescription {
+    /// The ID of the FHIR `Patient`.
+    pub patient: String,
+    /// The number on the paper. A medicine is entered only once under it.
+    pub number: Option<String>,
+    /// The prescriber's name.
+    pub prescriber: Option<String>,
+    /// The day on which it was written, `YYYY-MM-DD`. Defaults to today.
+    pub authored_on: Option<String>,
+    /// The last day on which it may be filled, `YYYY-MM-DD`. Defaults to the member's `prescription_days`.
+    pub valid_until: Option<String>,
+    /// From 1 to 50 lines.
+    pub lines: Vec<NewPrescriptionLine>,
+}
+
+/// A [`PaperPrescription`] that was written today.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
 pub struct NewPrescription {
     /// The ID of the FHIR `Patient`.
     pub patient: String,
@@ -18,6 +38,12 @@ pub struct NewPrescription {
     pub valid_until: Option<String>,
     /// From 1 to 50 lines.
     pub lines: Vec<NewPrescriptionLine>,
+}
+
+impl From<NewPrescription> for PaperPrescription {
+    fn from(NewPrescription { patient, number, prescriber, valid_until, lines }: NewPrescription) -> Self {
+        Self { patient, number, prescriber, authored_on: None, valid_until, lines }
+    }
 }
 
 /// One medicine of a new prescription.
@@ -40,7 +66,7 @@ pub struct PrescriptionIds {
     pub ids: Vec<String>,
 }
 
-/// A request to stop a line.
+/// A request to stop a line, or to end its stop.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct StopPrescription {
@@ -52,7 +78,7 @@ pub struct StopPrescription {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct PrescriptionList {
-    /// The open lines, and then the newest others.
+    /// The prohibitions, the open lines, and then the newest others.
     pub lines: Vec<PrescriptionLine>,
 }
 
@@ -64,9 +90,18 @@ pub struct PrescriptionLine {
     pub id: String,
     /// Its state.
     pub state: LineState,
+    /// True if it forbids the medicine now.
+    #[serde(default)]
+    pub is_prohibition: bool,
+    /// True if staff have stopped its order. Only a pharmacist can end that.
+    #[serde(default)]
+    pub is_stopped_by_staff: bool,
+    /// The prescriber's notes, and the reason why it is stopped or cannot be compared.
+    #[serde(default)]
+    pub remarks: Vec<LineRemark>,
     /// The prescription's number.
     pub number: Option<String>,
-    /// The medicine's name on the prescription. It is never compared.
+    /// The medicine's name on the prescription. It never makes a match.
     pub name: Option<String>,
     /// The medicine's codes on the prescription.
     pub codes: Vec<PrescribedCode>,
@@ -78,14 +113,40 @@ pub struct PrescriptionLine {
     pub unit: Option<String>,
     /// The quantity that may still be dispensed. Null if it cannot be calculated.
     pub remaining: Option<f64>,
-    /// The dosage instructions.
+    /// The part of `remaining` that the current fill allows.
+    pub available: Option<f64>,
+    /// The whole dosage in English, or "See the prescription". The prescriber's own words are not translated.
     pub dosage: Option<String>,
+    /// The same in Chinese.
+    pub dosage_zh: Option<String>,
     /// The prescriber's name.
     pub prescriber: Option<String>,
     /// The time at which the node got it, in Unix ms.
     pub received_ms: u64,
     /// The last day on which it may be filled, `YYYY-MM-DD`.
     pub valid_until: String,
+}
+
+/// A text for the staff at the counter.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "PrescriptionRemark")]
+#[non_exhaustive]
+pub struct LineRemark {
+    /// The English text.
+    pub text_en: String,
+    /// The Chinese text.
+    pub text_zh: String,
+    /// True if the check objects for this reason.
+    pub is_warning: bool,
+}
+
+/// The answer to a difference between medicines that are linked or mapped together.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ConfirmParams {
+    /// `true` is a pharmacist's confirmation of different names, strengths or forms, and `false` refuses them. Otherwise
+    /// they get a warning, and are not compared with prescriptions.
+    pub confirm: Option<bool>,
 }
 
 /// The state of a line.

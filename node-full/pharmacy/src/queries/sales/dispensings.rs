@@ -85,7 +85,7 @@ fn add_medicine(
         if row.key.is_serialised && !seen.insert((row.position, row.key.product.clone(), row.key.lot.clone())) {
             return Ok(());
         }
-        for Handover { kind, pack, lot, units, staff, sold_at, link } in handovers::read(books, movement)? {
+        for Handover { kind, pack, lot, units, staff, sold_at, link, .. } in handovers::read(books, movement)? {
             let price = prices.and_then(|prices| prices.at(sold_at)?.unit_value(contents, currency));
             let per_pack = |value: UnitValue| value.per_pack(contents.size(), currency).to_string();
             let batch = (row.key.product.clone(), lot.clone());

@@ -11,11 +11,12 @@ use crate::domain::{
         service::{dispensing::Dispensing, journal},
         types::EntryKind,
     },
+    stock::inventory::service::book::{CardRow, StockBook},
 };
 use medproof_basics::{error::Result, keyring::from_hex};
 use medproof_core::{
     hash::Digest,
-    identity::{Lot, PackId},
+    identity::{Lot, MemberId, PackId},
     log::LeafIndex,
 };
 use medproof_ledger::{
@@ -27,17 +28,19 @@ use medproof_records::DispensingKey;
 use medproof_rules::body::{Act, number};
 
 /// The units that went to a patient from one pack or batch, or came back.
-pub(super) struct Handover {
-    pub(super) kind: SaleKind,
-    pub(super) pack: Option<PackId>,
-    pub(super) lot: Lot,
+pub(crate) struct Handover {
+    /// The dispensing's ID.
+    pub(crate) id: Digest,
+    pub(crate) kind: SaleKind,
+    pub(crate) pack: Option<PackId>,
+    pub(crate) lot: Lot,
     /// Negative for a reversal.
-    pub(super) units: i64,
-    pub(super) staff: Option<String>,
+    pub(crate) units: i64,
+    pub(crate) staff: Option<String>,
     /// The place of the dispensing, which decides the price.
-    pub(super) sold_at: Position,
+    pub(crate) sold_at: Position,
     /// The key of the dispensing's link to its patient.
-    pub(super) link: DispensingKey,
+    pub(crate) link: DispensingKey,
 }
 
 /// Returns the position that decides a movement's selling price.
@@ -51,15 +54,16 @@ pub(super) fn sold_at(books: &Books, movement: &Movement) -> Result<Position> {
 
 /// Lists the handovers of a movement. For an event, these are all of its batch, at any location.
 pub(super) fn read(books: &Books, movement: &Movement) -> Result<Vec<Handover>> {
-    if movement.row.key.is_serialised {
-        of_event(books, movement)
-    } else {
-        of_entry(books, movement).map(|found| vec![found])
-    }
+    of_row(&books.book, books.member, &movement.row, movement.flows.dispensed)
 }
 
-fn of_entry(books: &Books, Movement { row, flows, .. }: &Movement) -> Result<Handover> {
-    let (rows, index, member) = (books.book.rows(), books.book.index(), books.member);
+/// Like [`read`], for a row of the stock card that dispensed `units`.
+pub(crate) fn of_row(book: &StockBook, member: MemberId, row: &CardRow, units: i64) -> Result<Vec<Handover>> {
+    if row.key.is_serialised { of_event(book, member, row) } else { Ok(vec![of_entry(book, member, row, units)?]) }
+}
+
+fn of_entry(book: &StockBook, member: MemberId, row: &CardRow, units: i64) -> Result<Handover> {
+    let (rows, index) = (book.rows(), book.index());
     let entry = journal::entry(rows, member, row.position)?;
     let id = entry.details.dispensing.as_deref().and_then(from_hex).map_or(Digest::ZERO, Digest);
     let kind = match entry.kind {
@@ -82,23 +86,15 @@ fn of_entry(books: &Books, Movement { row, flows, .. }: &Movement) -> Result<Han
         .as_ref()
         .map_or_else(|| index.paths().lot(&row.key.product, &row.key.lot), |pack| index.paths().pack(pack));
     let link = DispensingKey::new(member, &id, &path);
-    Ok(Handover {
-        kind,
-        pack,
-        lot: row.key.lot.clone(),
-        units: flows.dispensed,
-        staff: Some(entry.staff),
-        sold_at,
-        link,
-    })
+    Ok(Handover { kind, pack, lot: row.key.lot.clone(), units, id, staff: Some(entry.staff), sold_at, link })
 }
 
-fn of_event(books: &Books, Movement { row, .. }: &Movement) -> Result<Vec<Handover>> {
-    let (index, member) = (books.book.index(), books.member);
+fn of_event(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Vec<Handover>> {
+    let index = book.index();
     let head = history::event_at(&index, LeafIndex(row.position))?.head().clone();
     let body = history::body_at(&index, LeafIndex(row.position))?;
     let request = if body.idempotency == Digest::ZERO { head.id() } else { body.idempotency };
-    let actor = RequestActor::find(books.book.rows(), member, &request)?;
+    let actor = RequestActor::find(book.rows(), member, &request)?;
     let kind = match head.kind {
         number::DISPENSE | number::DISPENSE_PARTLY => SaleKind::Dispensing,
         _ if actor.as_ref().is_some_and(|actor| actor.is_return) => SaleKind::Return,
@@ -122,7 +118,8 @@ fn of_event(books: &Books, Movement { row, .. }: &Movement) -> Result<Vec<Handov
         };
         found.push(Handover {
             kind,
-            lot: books.book.pack(&pack)?.map_or_else(|| row.key.lot.clone(), |booked| booked.lot),
+            id: dispensing.id,
+            lot: book.pack(&pack)?.map_or_else(|| row.key.lot.clone(), |booked| booked.lot),
             units,
             staff: actor.as_ref().map(|actor| actor.subject.clone()),
             sold_at: Position::Log(index.event_index(&dispensing.head.id())?.map_or(row.position, |at| at.0)),

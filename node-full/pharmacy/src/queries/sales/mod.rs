@@ -5,7 +5,7 @@
 pub mod comparison;
 pub mod dispensings;
 pub mod export;
-mod handovers;
+pub(crate) mod handovers;
 mod holding;
 mod movements;
 pub mod types;

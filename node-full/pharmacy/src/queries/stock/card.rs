@@ -1,27 +1,34 @@
 //! The stock card of a medicine. It works backwards from today's stock, so it reads only the requested movements.
 
 use super::types::{CardEntry, StockCard};
-use crate::domain::{
-    medicines::{
-        service::{corrections::canonical, links},
-        types::quantity::PackContents,
+use crate::{
+    domain::{
+        controlled,
+        medicines::{
+            service::{corrections::canonical, links},
+            types::quantity::PackContents,
+        },
+        stock::{
+            counted::{
+                service::{batch::signed, journal},
+                types::{EntryKind, JournalEntry},
+            },
+            inventory::{
+                service::book::{CardRow, Location, StockBook, StockKey},
+                types::balance::StockFlows,
+            },
+            notes::{BATCH_CORRECTED, MovementNote},
+        },
     },
-    stock::{
-        counted::{
-            service::{batch::signed, journal},
-            types::{EntryKind, JournalEntry},
-        },
-        inventory::{
-            service::book::{CardRow, Location, StockBook, StockKey},
-            types::balance::StockFlows,
-        },
-        notes::{BATCH_CORRECTED, MovementNote},
+    queries::sales::{
+        handovers::{self, Handover},
+        types::SaleKind,
     },
 };
 use medproof_basics::identifiers::product_text;
 use medproof_core::{
     coverage::LotKey,
-    identity::{Lot, MemberId},
+    identity::{Lot, MemberId, ProductCode},
     log::LeafIndex,
 };
 use medproof_ledger::{
@@ -44,9 +51,22 @@ pub fn read(
     page: Page,
 ) -> Result<StockCard, Problem> {
     let book = StockBook::open(node, member)?;
+    let movements =
+        movements(&book, member, (&canonical(&book.index(), product)?, lot), |shown, _| shown > page.end())?;
+    let next = (movements.len() > page.end()).then_some(page.end());
+    Ok(StockCard { entries: page.of(movements).map(|(_, entry)| entry).collect(), next })
+}
+
+/// Lists the newest movements. Under each code, it stops after the one for which `is_last` is true, given their number.
+pub(super) fn movements(
+    book: &StockBook,
+    member: MemberId,
+    (product, lot): (&ProductCode, Option<&Lot>),
+    is_last: impl Fn(usize, &CardRow) -> bool,
+) -> Result<Vec<(CardRow, CardEntry)>, Problem> {
     let is_listed = |other: &Lot| lot.is_none_or(|lot| lot.is_same(other));
     let (mut rows, mut balances, mut units) = (Vec::new(), BTreeMap::<_, i64>::new(), Vec::<PackContents>::new());
-    for code in links::products(&book.index(), member, &canonical(&book.index(), product)?)? {
+    for code in links::products(&book.index(), member, product)? {
         for (key, _, on_hand) in book.amounts(Some(&code))?.into_iter().filter(|(key, ..)| is_listed(&key.lot)) {
             let contents = book.contents(&key)?;
             units.push(contents);
@@ -55,17 +75,19 @@ pub fn read(
         let mut shown = 0;
         for row in book.card(&code).filter(|row| row.as_ref().map_or(true, |row| is_listed(&row.key.lot))) {
             let row = row?;
-            let origin = origin(&book, member, &row)?;
+            let origin = origin(book, member, &row)?;
             shown += usize::from(origin.is_some());
             units.push(book.contents(&row.key)?);
+            let is_done = origin.is_some() && is_last(shown, &row);
             rows.push((row, origin));
-            if shown > page.end() {
+            if is_done {
                 break;
             }
         }
     }
     rows.sort_by_key(|(row, _)| Reverse(row.time));
     let has_one_unit = units.iter().all(|contents| Some(contents.unit) == units.first().map(|first| first.unit));
+    let has_one_size = units.iter().all(|contents| Some(contents) == units.first());
     let mut total: i64 = balances.values().sum();
     let mut movements = Vec::new();
     for (row, origin) in rows {
@@ -76,10 +98,10 @@ pub fn read(
         *balance -= flows.net();
         total -= flows.net();
     }
-    let next = (movements.len() > page.end()).then_some(page.end());
     let mut entries = Vec::new();
-    for (row, origin, flows, contents, balance, total) in page.of(movements) {
-        entries.push(CardEntry {
+    for (row, origin, flows, contents, balance, total) in movements {
+        let mut entry = CardEntry {
+            reversal: None,
             time_ms: row.time.0,
             kind: if origin.is_correction { "batch_corrected" } else { kind(flows) }.to_owned(),
             product: product_text(&row.key.product),
@@ -87,13 +109,42 @@ pub fn read(
             ward: row.key.location.ward(),
             change: contents.quantity(flows.net()),
             line_balance: contents.quantity(balance),
-            balance: has_one_unit.then(|| contents.quantity(total)),
+            balance: has_one_unit
+                .then(|| contents.quantity(total))
+                .map(|it| if has_one_size { it } else { it.in_units() }),
             staff: origin.staff,
             countersigner: origin.countersigner,
             document: (!origin.papers.is_empty()).then(|| origin.papers.join(" · ")),
-        });
+        };
+        describe_reversal(book, member, &row, &mut entry)?;
+        entries.push((row, entry));
     }
-    Ok(StockCard { entries, next })
+    Ok(entries)
+}
+
+/// Lists the dispensings that a movement makes or reverses.
+pub(super) fn handovers(
+    book: &StockBook,
+    member: MemberId,
+    row: &CardRow,
+    entry: &CardEntry,
+) -> Result<Vec<Handover>, Problem> {
+    Ok(if entry.kind == "dispensed" { handovers::of_row(book, member, row, -entry.change.value)? } else { Vec::new() })
+}
+
+/// Tells a patient's return from an undo, and adds the undo's reason.
+fn describe_reversal(book: &StockBook, member: MemberId, row: &CardRow, entry: &mut CardEntry) -> Result<(), Problem> {
+    if entry.kind != "dispensed" || entry.change.value <= 0 {
+        return Ok(());
+    }
+    let found = handovers(book, member, row, entry)?.pop();
+    entry.reversal = Some(found.as_ref().map_or(SaleKind::Undo, |it| it.kind));
+    if let Some(undone) = found.filter(|it| it.kind == SaleKind::Undo)
+        && let Some(reason) = controlled::UNDO_REASONS.get(book.rows(), &(member, undone.id))?
+    {
+        entry.document = Some(entry.document.take().into_iter().chain([reason]).collect::<Vec<_>>().join(" · "));
+    }
+    Ok(())
 }
 
 /// Identifies a batch at a location across the codes of its medicine. Stock in another pack size stays apart.

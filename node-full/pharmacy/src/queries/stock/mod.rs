@@ -2,6 +2,8 @@
 
 pub mod card;
 pub mod lines;
+pub mod register;
 pub mod tasks;
 pub mod transfers;
 pub mod types;
+pub mod unwitnessed;

@@ -7,6 +7,7 @@ use crate::{
             service::{links, own},
             types::BilingualNames,
         },
+        prescriptions::equivalence,
         restrictions::{
             letters::{
                 foreign,
@@ -17,6 +18,7 @@ use crate::{
             restricted::RestrictedLots,
             usability::{Restriction, Usability},
         },
+        settings,
         stock::{has_had, inventory::service::book::StockBook},
         trade::service::orders,
     },
@@ -93,6 +95,7 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
     let overdue = |number| StockTask::new(TaskKind::OverdueOrder, Some(number));
     tasks.extend(orders::overdue(node, member)?.into_iter().map(overdue));
     tasks.extend(unidentified_medicines(node, index, member)?);
+    tasks.extend(prescription_check(node, &index, member)?);
     tasks.sort_by_key(|task| {
         (!matches!(task.kind, TaskKind::PossibleRecall | TaskKind::UnidentifiedMedicine), task.kind)
     });
@@ -108,6 +111,22 @@ impl StockTask {
         let lot = lot.map(|lot| lot.as_str().to_owned());
         Self { product: Some(product_text(product)), names: Some(BilingualNames::from(info)), lot, ..self }
     }
+}
+
+/// Lists what the prescription check waits for, if it is on.
+fn prescription_check(node: &Node, index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<StockTask>, Problem> {
+    let settings = settings::read(index.view(), member)?;
+    if !settings.checks_prescriptions {
+        return Ok(Vec::new());
+    }
+    let mappings = equivalence::unconfirmed_mappings(node, index, member)?.into_iter();
+    let mut tasks: Vec<_> = mappings.map(|code| StockTask::new(TaskKind::UnconfirmedMapping, Some(code))).collect();
+    for [product, other] in equivalence::unconfirmed_links(index, member)? {
+        let info = own::info(index, member, &product)?.unwrap_or_default();
+        tasks.push(StockTask::new(TaskKind::UnconfirmedLink, Some(product_text(&other))).about(&product, &info, None));
+    }
+    tasks.extend((!settings.is_validity_chosen).then(|| StockTask::new(TaskKind::PrescriptionValidity, None)));
+    Ok(tasks)
 }
 
 /// Lists one task for each name to identify, however many letters and products wait for it. It outlasts the stock.

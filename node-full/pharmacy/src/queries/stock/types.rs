@@ -1,8 +1,12 @@
 //! Stock lines, stock cards and tasks.
 
-use crate::domain::{
-    medicines::types::{BilingualNames, quantity::Quantity},
-    restrictions::types::UnusableReason,
+use crate::{
+    domain::controlled::DiscardedRest,
+    domain::{
+        medicines::types::{BilingualNames, quantity::Quantity},
+        restrictions::types::UnusableReason,
+    },
+    queries::sales::types::SaleKind,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -69,6 +73,9 @@ pub struct CardEntry {
     /// The kind of movement, named like a column of the stock balance, such as `received` or `written_off`, or
     /// `batch_corrected`.
     pub kind: String,
+    /// For `dispensed` stock that came back: `undo` or `return`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reversal: Option<SaleKind>,
     /// The code under which the batch is booked.
     pub product: String,
     /// The batch number.
@@ -88,6 +95,47 @@ pub struct CardEntry {
     pub countersigner: Option<String>,
     /// The supplier and the delivery note, or the reason.
     pub document: Option<String>,
+}
+
+/// A period of a controlled medicine's register.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "ControlledRegister")]
+#[non_exhaustive]
+pub struct Register {
+    /// The stock at the start. Null if its batches have different units.
+    pub opening: Option<Quantity>,
+    /// The movements, oldest first.
+    pub entries: Vec<RegisterEntry>,
+}
+
+/// One line of a register.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RegisterEntry {
+    /// The movement.
+    pub movement: CardEntry,
+    /// Its time in the node's time zone, `YYYY-MM-DD HH:MM`.
+    pub local_time: String,
+    /// The batch's expiry date.
+    pub expiry: Option<String>,
+    /// The marketing authorisation holder.
+    pub manufacturer: String,
+    /// The rests of this dispensing that were destroyed.
+    pub discarded: Vec<DiscardedRest>,
+    /// The patients, if they were requested and have not been erased.
+    pub recipients: Vec<RegisterRecipient>,
+}
+
+/// The patient of a dispensing, an undo or a return.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RegisterRecipient {
+    /// The `name` and `identifier` of the FHIR `Patient`.
+    pub patient: serde_json::Value,
+    /// The prescription's number.
+    pub prescription: Option<String>,
+    /// The prescriber's name.
+    pub prescriber: Option<String>,
 }
 
 /// The questions that wait for a pharmacist.
@@ -138,6 +186,12 @@ pub enum TaskKind {
     /// A product cannot be told from a letter's medicine. Give the generic name of `unidentified_name` with
     /// `POST /v1/recalls/synonyms`, or amend the letter.
     UnidentifiedMedicine,
+    /// Two linked codes differ in name, strength or form: `POST /v1/medicines/link?confirm=true`, or separate them.
+    UnconfirmedLink,
+    /// The medicines of the mapped code `other` differ: `POST /v1/prescription-codes?confirm=true`.
+    UnconfirmedMapping,
+    /// Prescriptions are checked, and nobody has chosen `prescription_days`: `POST /v1/settings`.
+    PrescriptionValidity,
 }
 
 /// The moves between a member's locations in a period.

@@ -83,6 +83,20 @@ pub struct PatientReturn {
     pub location: Option<String>,
 }
 
+/// A request to record the discarded rest of a dispensing, such as half an ampoule.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct DiscardRequest {
+    /// The id of the dispensing.
+    pub dispensing: String,
+    /// The scanned code of the pack. Optional for stock without serials.
+    #[serde(default)]
+    pub code: String,
+    /// All that was discarded of this dispensing, with its unit, such as `5 mg`. It replaces an earlier entry.
+    pub amount: String,
+}
+
 /// A request to correct the batch of a recorded pack.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

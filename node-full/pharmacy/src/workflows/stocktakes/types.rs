@@ -75,6 +75,9 @@ pub enum StocktakeStatus {
 pub struct SignOff {
     /// The person or client application.
     pub by: String,
+    /// The second person who confirmed it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub countersigner: Option<String>,
     /// The time, Unix ms.
     pub time_ms: u64,
     /// The reason.

@@ -13,9 +13,9 @@ use crate::http::{
     warnings,
 };
 use axum::{body::Bytes, extract::State};
-use medproof_basics::{clock, code::Code};
+use medproof_basics::{clock, code::Code, error::NodeError};
 use medproof_interop::fhir::service::warnings::of_given;
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{problem::Problem, warning::Warning};
 use medproof_records::{FhirBundle, WriteResult};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -37,7 +37,7 @@ struct ResponseEntry {
 /// The options for a bundle.
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct BundleParams {
-    /// `true` skips the resource types that the node does not store.
+    /// `true` skips the resource types that the node does not store, and new prescriptions that it cannot store.
     #[serde(rename = "skip-unsupported", default)]
     skip_unsupported: bool,
 }
@@ -52,17 +52,24 @@ pub(crate) async fn process(
 ) -> HandlerResult {
     let is_skipping = query.skip_unsupported;
     let read = if is_skipping { FhirBundle::read_skipping_unsupported } else { FhirBundle::read };
-    let bundle = read(&normalized_body(&preferences, &context, &bytes)?)?;
+    let mut bundle = read(&normalized_body(&preferences, &context, &bytes)?)?;
     if bundle.is_batch() {
         return process_batch(&app, &preferences, &context, &bundle, is_skipping);
     }
     let actor = request_actor(&app, &context)?;
-    let written = block_in_place(|| app.records.transact(actor, &context.call, &bundle))?;
+    let written = block_in_place(|| {
+        if is_skipping {
+            app.records.transact_skipping(actor, &context.call, &mut bundle, is_refusal)
+        } else {
+            app.records.transact(actor, &context.call, &bundle)
+        }
+    })?;
     let check = |written: &WriteResult| of_given(&app.node, &app.records, actor.caller.member, &written.kept);
-    let found: BTreeSet<_> = block_in_place(|| written.iter().filter_map(check).collect());
+    let mut found: BTreeSet<_> = block_in_place(|| written.iter().filter_map(check).collect());
+    found.extend((0..bundle.len()).find_map(|at| bundle.refusal(at)).map(|_| Warning::PrescriptionSkipped));
     let mut written = written.into_iter();
     let respond = |at| match bundle.unsupported_type(at) {
-        Some(name) => Ok(skipped_entry(name, &context)),
+        Some(name) => Ok(skipped_entry(name, bundle.refusal(at), &context)),
         None => entry(&written.next().ok_or_else(|| Problem::new(Code::RecordDamaged))?),
     };
     let entry = (0..bundle.len()).map(respond).collect::<Result<Vec<ResponseEntry>, Problem>>()?;
@@ -95,7 +102,7 @@ fn process_batch(
             Ok(entry)
         }
         None => match bundle.unsupported_type(at).filter(|_| is_skipping) {
-            Some(name) => Ok(skipped_entry(name, context)),
+            Some(name) => Ok(skipped_entry(name, bundle.refusal(at), context)),
             None => block_in_place(|| {
                 let written = app.records.write_one(actor, &context.call, bundle, at)?;
                 found.extend(of_given(&app.node, &app.records, actor.caller.member, &written.kept));
@@ -145,14 +152,19 @@ fn entry(written: &WriteResult) -> Result<ResponseEntry, Problem> {
     Ok(ResponseEntry { resource: None, response })
 }
 
-/// Builds the response to a skipped entry: no location, and a warning that names the resource type.
-fn skipped_entry(name: &str, context: &RequestContext) -> ResponseEntry {
-    let mut outcome = Problem::new(Code::RecordSkipped).with("name", name).to_outcome(context.language);
+/// Builds the response to a skipped entry: no location, and a warning that names the resource type or the refusal.
+fn skipped_entry(name: &str, refusal: Option<&NodeError>, context: &RequestContext) -> ResponseEntry {
+    let problem = refusal.cloned().map_or_else(|| Problem::new(Code::RecordSkipped).with("name", name), Problem::from);
+    let mut outcome = problem.to_outcome(context.language);
     if let Some(issue) = outcome.pointer_mut("/issue/0") {
         set(issue, "severity", "warning");
         set(issue, "code", "not-supported");
     }
     ResponseEntry { resource: None, response: json!({ "status": "204 No Content", "outcome": outcome }) }
+}
+
+fn is_refusal(error: &NodeError) -> bool {
+    !Problem::from(error.clone()).is_server_error()
 }
 
 /// Once a response exceeds this size, further reads in the batch are refused.

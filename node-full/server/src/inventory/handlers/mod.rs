@@ -11,7 +11,8 @@ use medproof_pharmacy::domain::stock::inventory::{
     types::{NewWard, WardList},
 };
 use medproof_pharmacy::domain::{controlled, settings};
-use medproof_platform::api::problem::Problem;
+use medproof_pharmacy::queries::stock::unwitnessed;
+use medproof_platform::{api::problem::Problem, countersigner};
 use tokio::task::block_in_place;
 
 type HandlerResult = Result<Response, Problem>;
@@ -58,7 +59,9 @@ pub(crate) async fn set_controlled(
     bytes: Bytes,
 ) -> HandlerResult {
     let (change, member) = (request::json(&context, &bytes)?, context.caller()?.member);
-    block_in_place(|| controlled::set(&app.node, member, &change))?;
+    block_in_place(|| {
+        unwitnessed::check(&app.node, member).and_then(|()| controlled::set(&app.node, member, &change))
+    })?;
     controlled(State(app), context).await
 }
 
@@ -73,6 +76,14 @@ pub(crate) async fn change_settings(
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    let (change, member) = (request::json(&context, &bytes)?, context.caller()?.member);
-    Ok(response::json(&block_in_place(|| settings::change(&app.node, member, &change))?))
+    let change: settings::SettingsChange = request::json(&context, &bytes)?;
+    let caller = context.caller()?;
+    block_in_place(|| {
+        unwitnessed::check(&app.node, caller.member)?;
+        if change.requires_countersigner == Some(false) {
+            let has_colleague = countersigner::has_colleague(&app.accounts.list(caller.member)?, caller);
+            controlled::admit_switch_off(&app.node, caller, has_colleague)?;
+        }
+        Ok(response::json(&settings::change(&app.node, caller.member, &change)?))
+    })
 }

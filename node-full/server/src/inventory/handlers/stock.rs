@@ -67,6 +67,43 @@ pub(crate) async fn card(
     Ok(response::json(&block_in_place(|| stock::card::read(&app.node, member, (&query.product, lot.as_ref()), page))?))
 }
 
+/// The medicine of a register.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct RegisterParams {
+    /// Any code of the medicine: GTIN-14, or scheme:code.
+    product: String,
+}
+
+/// Returns a period of a medicine's register.
+pub(crate) async fn register(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<RegisterParams>,
+    period: Query<PeriodParams>,
+) -> Result<Response, Problem> {
+    let read = || stock::register::read(&app.node, context.caller()?, &query.product, period.checked(&app.node)?, None);
+    Ok(response::json(&block_in_place(read)?))
+}
+
+/// Like [`register`], with patients and prescriptions.
+pub(crate) async fn register_with_patients(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<RegisterParams>,
+    period: Query<PeriodParams>,
+) -> Result<Response, Problem> {
+    let read = || {
+        stock::register::read(
+            &app.node,
+            context.caller()?,
+            &query.product,
+            period.checked(&app.node)?,
+            Some(&app.records),
+        )
+    };
+    Ok(response::json(&block_in_place(read)?))
+}
+
 /// Lists a period's transfers.
 pub(crate) async fn transfers(
     State(app): State<SharedState>,

@@ -9,12 +9,19 @@ use crate::http::{
     query::Query,
     request,
     request::{MemberContext, RequestContext},
-    response,
+    response, warnings,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
-use medproof_pharmacy::domain::{
-    medicines::{service, service::MedicineQuery},
-    restrictions::enforcement,
+use medproof_pharmacy::{
+    domain::{
+        controlled,
+        medicines::types::NewMedicine,
+        prescriptions::{equivalence, types::ConfirmParams},
+    },
+    domain::{
+        medicines::{service, service::MedicineQuery},
+        restrictions::enforcement,
+    },
 };
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
@@ -77,7 +84,8 @@ pub(crate) async fn change(
     context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = request::json(&context, &bytes)?;
+    let request: NewMedicine = request::json(&context, &bytes)?;
+    controlled::admit_change(&app.node, context.caller()?.member, &request.product)?;
     Ok(response::with_status(
         StatusCode::CREATED,
         &service::change(app.submitter(), &request::member_request(&context)?, request).await?,
@@ -101,10 +109,11 @@ pub(crate) async fn alias(
 pub(crate) async fn link(
     State(app): State<SharedState>,
     context: RequestContext,
+    answer: Query<ConfirmParams>,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let (request, member) = (request::json(&context, &bytes)?, context.caller()?.member);
-    let codes = block_in_place(|| service::links::decide(&app.node, member, &request))?;
-    enforcement::enforce_now(app.submitter(), member).await;
-    Ok(response::json(&codes))
+    let (request, caller) = (request::json(&context, &bytes)?, context.caller()?);
+    let (codes, warning) = block_in_place(|| equivalence::link(&app.node, caller, &request, &answer))?;
+    enforcement::enforce_now(app.submitter(), caller.member).await;
+    Ok(warnings::attach(response::json(&codes), warning))
 }

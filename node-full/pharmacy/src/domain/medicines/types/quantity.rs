@@ -122,6 +122,12 @@ impl PackContents {
 }
 
 impl Quantity {
+    /// Words the quantity in base units alone, for a sum over several pack sizes.
+    pub(crate) fn in_units(&self) -> Self {
+        PackContents { per_pack: self.contents.per_pack.and(Some(NonZeroU16::MIN)), ..self.contents }
+            .quantity(self.value)
+    }
+
     /// Returns the quantity for people.
     pub fn text(&self, language: Language) -> &str {
         if language == Language::Chinese { &self.text_zh } else { &self.text_en }
@@ -139,6 +145,9 @@ impl BaseUnit {
         let word = word.trim().trim_matches(['{', '}']).to_lowercase();
         let is_word = |name: &str| word == name || word.strip_suffix('s') == Some(name);
         let Some((_, english, chinese, stems)) = UNITS.iter().find(|row| row.0 == self) else { return false };
+        if self == Self::Pack && PACK_WORDS.split(' ').any(is_word) {
+            return true;
+        }
         // In a Chinese pharmacy 件 is usually a case.
         (word == *chinese && self != Self::Pack) || english.iter().copied().chain(stems.split(' ')).any(is_word)
     }
@@ -153,6 +162,9 @@ impl BaseUnit {
         }
     }
 }
+
+/// Further words for a pack on prescriptions.
+const PACK_WORDS: &str = "boxes package pkg pck pk packung packungen schachtel caja envase confezione verpakking 小盒";
 
 /// Each unit with its English and Chinese names, and the beginnings of the words that mean it.
 const UNITS: [(BaseUnit, [&str; 2], &str, &str); 15] = [

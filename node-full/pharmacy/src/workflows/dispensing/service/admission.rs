@@ -14,7 +14,7 @@ use crate::{
         pack_history::HistoryReader,
         prescriptions::{
             check::{Finding, check},
-            list,
+            list::{self, Selection},
             types::{CheckResult, PrescriptionCheck, PrescriptionList},
         },
         stock::counted::service::dispensing::Dispensing,
@@ -27,7 +27,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     hash::Digest,
-    identity::{MemberId, PackId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
@@ -42,6 +42,7 @@ use tokio::sync::OwnedMutexGuard;
 /// The medicine that is about to be handed out.
 pub(super) struct Goods<'a> {
     pub(super) product: &'a ProductCode,
+    pub(super) lot: Option<Lot>,
     pub(super) contents: PackContents,
     pub(super) units: u64,
     /// The scanned box, if it is counted stock.
@@ -59,9 +60,20 @@ pub fn prescriptions(
     Ok(list::read(
         (submitter.node, records),
         (caller, patient),
-        if has_closed { MAX_CLOSED } else { 0 },
+        Selection::Newest(if has_closed { MAX_CLOSED } else { 0 }),
         &may_dispense,
     )?)
+}
+
+/// Lists one line of a patient's prescriptions, whatever its state.
+pub fn prescription(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    (caller, patient): (&Caller, ResourceId),
+    line: ResourceId,
+) -> Result<PrescriptionList, Problem> {
+    let may_dispense = |request: &Digest| may_dispense(submitter, caller.member, request);
+    Ok(list::read((submitter.node, records), (caller, patient), Selection::One(line), &may_dispense)?)
 }
 
 /// Returns true for a refusal that a person can answer: with a reason, a choice or a second person.
@@ -95,13 +107,14 @@ impl Handout<'_> {
         let view = self.node.view();
         let index = LedgerIndex::new(&view);
         let mut goods =
-            Goods { product: &pack.product, contents: PackContents::default(), units: 1, counted_box: None };
-        if !self.is_checked() || index.quantity_left(pack)?.is_none() {
+            Goods { product: &pack.product, lot: None, contents: PackContents::default(), units: 1, counted_box: None };
+        if !(self.is_checked() || self.settings.requires_countersigner) || index.quantity_left(pack)?.is_none() {
             return Ok((amount, goods));
         }
         let history = HistoryReader::new(&index).read(pack)?;
         let amount = amount.or(NonZeroU16::new(history.leaf.quantity_left)).or(NonZeroU16::new(history.full));
         goods.contents = own::pack_contents_of(&index, self.call.caller.member, &pack.product, history.full)?;
+        goods.lot = index.lot_of(pack)?.map(|leaf| leaf.lot);
         goods.units = amount.map_or(1, |amount| amount.get().into());
         Ok((amount, goods))
     }
@@ -159,21 +172,24 @@ impl Handout<'_> {
         }
         let fill = self.is_checked().then(|| goods.fill());
         if let Some(fill) = &fill {
-            let Some((finding, line)) = self.compare(link, goods.product, fill)? else {
+            let Some(finding) = self.compare(link, goods.product, fill)? else {
                 return Ok(Err(invalid::parameter("prescription").because("invalid.prescription-id")));
             };
             if let Some(problem) = finding.refusal(notes.override_reason.is_some()) {
                 finding.lines.iter().try_for_each(|line| link.log_read(*line))?;
                 return Ok(Err(problem));
             }
-            notes.prescription = line.map(|id| id.to_string());
+            notes.prescription = finding.line.map(|id| id.to_string());
             notes.check = json!(finding.outcome.result()).as_str().map(str::to_owned);
             notes.override_reason = notes.override_reason.filter(|_| !finding.outcome.passes());
             notes.pack_size = fill.pack_size;
         }
         if self.settings.requires_countersigner
-            && let Err(problem) =
-                controlled::require_countersigner(&LedgerIndex::new(&self.node.view()), member, [goods.product])
+            && let Err(problem) = controlled::require_countersigner_for(
+                &LedgerIndex::new(&self.node.view()),
+                member,
+                [(goods.product, goods.lot.as_ref(), Some(goods.contents.quantity(goods.units)))],
+            )
         {
             return Ok(Err(problem));
         }
@@ -181,28 +197,25 @@ impl Handout<'_> {
         RequestActor::insert(link.transaction(), &self.call, false).map(Ok)
     }
 
-    /// Returns the check's finding and the line to fill, or `None` if the request names a line that is not the patient's.
+    /// Returns the check's finding, or `None` if the request names a line that is not the patient's.
     fn compare(
         &self,
         link: &DispensingLink<'_>,
         product: &ProductCode,
         fill: &Fill,
-    ) -> Result<Option<(Finding, Option<ResourceId>)>, NodeError> {
+    ) -> Result<Option<Finding>, NodeError> {
         let member = self.call.caller.member;
         let is_other =
             |request: &Digest| Ok(*request != self.call.id && may_dispense(self.submitter, member, request)?);
-        let mut lines = link.prescriptions(&is_other)?;
+        let lines = link.prescriptions(&is_other)?;
         let mut chosen = None;
         if let Some(text) = &self.request.prescription {
             chosen = text.trim().trim_start_matches("MedicationRequest/").parse().ok();
-            lines.retain(|line| Some(line.id) == chosen);
-            if lines.is_empty() {
+            if !lines.iter().any(|line| Some(line.id) == chosen) {
                 return Ok(None);
             }
         }
-        let finding = check(self.node, (member, &self.settings), (product, fill), &lines)?;
-        let line = chosen.or_else(|| finding.line());
-        Ok(Some((finding, line)))
+        check(self.node, (member, &self.settings), (product, fill), &lines, chosen).map(Some)
     }
 }
 

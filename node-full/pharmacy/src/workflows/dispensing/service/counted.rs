@@ -106,7 +106,7 @@ pub(super) fn book(
         let units = demand.amount.units(contents)?.unsigned_abs();
         handout.link(
             &link_key(node, member, &call.id, batch),
-            &Goods { product: &batch.product, contents, units, counted_box },
+            &Goods { product: &batch.product, lot: Some(batch.lot.clone()), contents, units, counted_box },
         )
     };
     let dispensing = journal::dispense(node, booking(call), demand, link)?;

@@ -138,7 +138,13 @@ fn begin(
     }
     // Check the patient before the books change.
     let units = loose.unwrap_or_else(|| stock.contents.size());
-    let goods = Goods { product: &batch.product, contents: stock.contents, units, counted_box: Some(pack) };
+    let goods = Goods {
+        product: &batch.product,
+        lot: Some(batch.lot.clone()),
+        contents: stock.contents,
+        units,
+        counted_box: Some(pack),
+    };
     handout.link(&DispensingKey::new(member, &call.id, &index.paths().pack(pack)), &goods)?;
     let delivery = delivery(&index, member, (pack, batch), (site, stock.contents))?;
     let is_booked = !writer::booked_under(&view, member, &call.id, EntryKind::Dispense)?.is_empty();
@@ -205,8 +211,16 @@ fn dispense_late(handout: &Handout<'_>, key: &(MemberId, PackId)) -> Result<Opti
     let wanted = handout.amount_from(intent.contents)?;
     let link = DispensingKey::new(*member, &call.id, &index.paths().pack(pack));
     let units = wanted.map_or_else(|| intent.left(), NonZeroU16::get).into();
-    handout
-        .link(&link, &Goods { product: &batch.product, contents: intent.contents, units, counted_box: Some(pack) })?;
+    handout.link(
+        &link,
+        &Goods {
+            product: &batch.product,
+            lot: Some(batch.lot.clone()),
+            contents: intent.contents,
+            units,
+            counted_box: Some(pack),
+        },
+    )?;
     let added = node.db().write(*member, |tx| {
         let Some(mut intent) = Identification::PENDING.get(tx, key)? else { return Ok(None) };
         let late = intent.add(call.id, wanted, node.clock().now())?;

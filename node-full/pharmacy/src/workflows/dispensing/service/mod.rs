@@ -19,6 +19,7 @@ mod returned_box;
 pub mod returns;
 pub mod sync;
 mod undo;
+pub mod witnessed;
 
 use crate::{
     domain::{

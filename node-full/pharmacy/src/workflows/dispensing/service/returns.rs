@@ -3,7 +3,7 @@
 //! Units from a pack with a serial do not go into that pack again. They become counted stock of its batch, so the return
 //! needs no event and has no deadline.
 
-use super::{completed, counted, scanned_pack, sync};
+use super::{completed, counted, scanned_pack, sync, witnessed};
 use crate::{
     domain::{
         medicines::service::own,
@@ -24,14 +24,14 @@ use crate::{
     },
     workflows::dispensing::types::{DispensingRecord, PatientReturn},
 };
-use medproof_basics::{code::Code, db::Table, error::NodeError, keyring::from_hex};
+use medproof_basics::{code::Code, db::Table, error::NodeError};
 use medproof_core::{
     hash::Digest,
     identity::{MemberId, PackId},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
-    api::{invalid::parameter, problem::Problem},
+    api::problem::Problem,
     submit::{
         actor::{self, RequestActor},
         call::MemberRequest,
@@ -48,7 +48,9 @@ pub fn book(
     call: MemberRequest<'_>,
     request: &PatientReturn,
 ) -> Result<DispensingRecord, Problem> {
-    let id = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
+    let id = witnessed::parse_id(&request.dispensing)?;
+    witnessed::check_return(node, call.caller.member, id, request)?;
+    witnessed::require_countersigner(node, call.caller.member, (&id, &request.code), request.quantity.is_none())?;
     let call = actor::ensure_request_id(call)?;
     let reversal =
         |_: &_, contents| Ok(Reversal::OnHold(request.quantity.map(|it| Amount::requested(it, contents)).transpose()?));

@@ -4,7 +4,7 @@
 //! needs a `DispenseReturn` event, which requires rules version 3. On older chains such a request is rejected, because
 //! an undo would change the pack's quantity by the wrong amount.
 
-use super::{completed, counted, scanned_pack, sync};
+use super::{completed, counted, scanned_pack, sync, witnessed};
 use crate::{
     domain::{
         action::ActionParams,
@@ -23,7 +23,7 @@ use crate::{
         },
     },
 };
-use medproof_basics::{caller::Caller, clock::day_of, code::Code, error::NodeError, keyring::from_hex};
+use medproof_basics::{caller::Caller, clock::day_of, code::Code, error::NodeError};
 use medproof_core::{event::EventKind, hash::Digest, identity::PackId};
 use medproof_ledger::{
     index::LedgerIndex,
@@ -32,7 +32,7 @@ use medproof_ledger::{
     pool::EventReceipt,
 };
 use medproof_platform::{
-    api::{names::parameter, problem::Problem},
+    api::problem::Problem,
     submit::{
         Submitter, actor,
         actor::RequestActor,
@@ -65,7 +65,13 @@ pub async fn undo(
     site: SiteId,
     request: &UndoDispensingRequest,
 ) -> Result<DispensingRecord, Problem> {
-    let dispensing = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
+    let dispensing = witnessed::parse_id(&request.dispensing)?;
+    witnessed::require_countersigner(
+        submitter.node,
+        call.caller.member,
+        (&dispensing, &request.code),
+        request.amount.is_none(),
+    )?;
     let reversal = |found: &Dispensing, _| {
         Ok(match request.amount.map(|amount| u64::from(amount.get())) {
             None => Reversal::Mistake,

@@ -40,7 +40,7 @@ use medproof_ledger::{contracts::OverrideRequest, index::LedgerIndex, local_chan
 use medproof_platform::{
     api::{invalid::parameter, names, problem::Problem},
     contract_log::record_objection,
-    job,
+    countersigner, job,
     job::Job,
     submit::{Submitter, call::MemberRequest},
 };
@@ -67,6 +67,7 @@ pub struct Intent {
     subject: String,
     staff: Vec<StaffRole>,
     role: Option<String>,
+    countersigner: Option<String>,
     /// The overridden contracts, and the reason.
     contract_override: Option<(Vec<u32>, String)>,
 }
@@ -75,6 +76,7 @@ pub struct Intent {
 pub struct Progress {
     purchase: Option<Purchase>,
     override_reason: Option<String>,
+    countersigner: Option<String>,
     source: Source,
     /// The delivery's plan, or the refusal that ended it.
     plan: Result<Plan, Problem>,
@@ -101,6 +103,7 @@ pub(super) fn start(
         source,
         subject: call.caller.subject.clone(),
         staff: call.caller.staff.clone(),
+        countersigner: countersigner::current(),
         role: call.role.map(str::to_owned),
         contract_override: contract_override.map(|(ids, reason)| (ids.iter().map(|id| id.0).collect(), reason)),
     };
@@ -147,7 +150,8 @@ impl Job for Receiving<'_> {
         let contract_override = intent.contract_override.as_ref();
         let contract_override = contract_override
             .map(|(ids, reason)| OverrideRequest::new(ids.iter().copied().map(ContractId).collect(), reason));
-        let plan = match OverrideRequest::scope(contract_override.transpose()?, self.send_events(call, intent)).await {
+        let sending = countersigner::scope(intent.countersigner.clone(), self.send_events(call, intent));
+        let plan = match OverrideRequest::scope(contract_override.transpose()?, sending).await {
             Err(problem) if problem.is_server_error() => return Err(problem),
             plan => plan,
         };
@@ -156,6 +160,7 @@ impl Job for Receiving<'_> {
             purchase,
             override_reason: intent.delivery.override_reason.clone(),
             source: intent.source,
+            countersigner: intent.countersigner.clone(),
             plan,
         }))
     }
@@ -163,7 +168,8 @@ impl Job for Receiving<'_> {
     fn finish(&self, tx: &Transaction<'_>, key: &ReceiptKey, progress: Progress) -> Result<(), Problem> {
         let stored = RECEIPTS.require(tx, key)?;
         let request = Digest(stored.id);
-        match tx.savepoint(|tx| self.book(tx, key, stored, &progress)) {
+        let book = || tx.savepoint(|tx| self.book(tx, key, stored, &progress));
+        match countersigner::sync_scope(progress.countersigner.clone(), book) {
             Err(refusal) if !refusal.is_server_error() => {
                 tracing::warn!(receipt = key.1, code = refusal.code(), "a goods receipt stays incomplete");
                 self.refusal.get_or_init(|| refusal);

@@ -12,6 +12,7 @@ pub mod adapters;
 mod advices;
 mod checks;
 mod contracts;
+mod controlled;
 mod costs;
 mod counted;
 mod details;
@@ -68,6 +69,8 @@ use tokio::task::block_in_place;
 enum Source {
     #[default]
     GoodsIn,
+    /// An imported list. It is received in parts, so it cannot ask for a second person.
+    List,
     /// `POST /v1/stock/receive`, which books every call and every line by itself.
     Stock,
 }
@@ -125,6 +128,16 @@ pub async fn receive(
     receive_from(submitter, ensure_request_id(call)?, delivery, Source::GoodsIn, language).await
 }
 
+/// Like [`receive`], for a part of an imported list.
+pub(crate) async fn receive_listed(
+    submitter: Submitter<'_>,
+    call: MemberRequest<'_>,
+    delivery: &NewDelivery,
+    language: Language,
+) -> Result<GoodsReceipt, Problem> {
+    receive_from(submitter, ensure_request_id(call)?, delivery, Source::List, language).await
+}
+
 async fn receive_from(
     submitter: Submitter<'_>,
     call: MemberRequest<'_>,
@@ -146,6 +159,9 @@ async fn begin(
 ) -> Result<u64, Problem> {
     let member = call.caller.member;
     let (plan, papers) = throttle::run(delivery, || inspect(node, call, (delivery, source), language)).await?;
+    if source != Source::List {
+        controlled::require_countersigner(node, member, &plan)?;
+    }
     let content = if source == Source::Stock { call.id } else { content_hash(&papers, &plan, delivery) };
     let has_open_order =
         delivery.supplier.is_some() && !block_in_place(|| open_orders(node, member, delivery, &plan))?.is_empty();

@@ -135,7 +135,7 @@ impl ImportPlan {
             }
             let Some(first) = ready.first() else { continue };
             let step = call.step(format!("delivery {number}").as_bytes());
-            match goods_in::receive(submitter, step, &self.delivery(&ready), language).await {
+            match goods_in::receive_listed(submitter, step, &self.delivery(&ready), language).await {
                 Err(problem) if problem.is_server_error() => return Err(problem),
                 Err(problem) => refused.push((self.row(*first), problem)),
                 Ok(_) => ready.iter().for_each(|entry| match entry {

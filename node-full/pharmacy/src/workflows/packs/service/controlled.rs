@@ -1,4 +1,4 @@
-//! The second person for actions that take controlled medicines out of stock. Reporting a theft never waits for one.
+//! The second person for actions that change the stock of controlled medicines. Reporting a theft never waits for one.
 
 use super::{PackAction, entry::ParsedItem};
 use crate::domain::{action::ActionParams, controlled};
@@ -12,7 +12,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     pub(super) fn require_countersigner(&self, entries: &[ParsedItem]) -> Result<(), Problem> {
         let (view, member) = (self.submitter.node.view(), self.call.caller.member);
         let index = LedgerIndex::new(&view);
-        let removes = matches!(
+        let changes_stock = matches!(
             self.kind,
             number::DISPENSE
                 | number::DISPENSE_PARTLY
@@ -24,8 +24,11 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
                 | number::RETURN
                 | number::RETURN_OUTSIDE
                 | number::EXPORT
+                | number::RECEIVE
+                | number::SHIP_CANCEL
+                | number::UNDO
         );
-        if !removes || !controlled::lacks_countersigner(&index, member)? {
+        if !changes_stock || !controlled::lacks_countersigner(&index, member)? {
             return Ok(());
         }
         let mut products = BTreeSet::new();

@@ -41,7 +41,7 @@ use medproof_ledger::{
 };
 use medproof_platform::{
     api::{names, problem::Problem},
-    job,
+    countersigner, job,
     job::Job,
     submit::{
         Submitter,
@@ -105,7 +105,9 @@ impl Job for StocktakeBooking<'_> {
     }
 
     async fn advance(&self, id: &StocktakeId, (): &()) -> Result<Option<()>, Problem> {
-        book_pending(self.0, *id).await.map(Some)
+        let stocktake = id.load(&self.0.node.view())?.stocktake;
+        let second = stocktake.written_off.or(stocktake.approved).and_then(|decision| decision.countersigner);
+        countersigner::scope(second, book_pending(self.0, *id)).await.map(Some)
     }
 
     fn finish(&self, tx: &Transaction<'_>, id: &StocktakeId, (): ()) -> Result<(), Problem> {

@@ -16,6 +16,7 @@ mod storage;
 use self::storage::SCOPE;
 use crate::{
     domain::{
+        controlled,
         medicines::service::{corrections, links},
         stock::{
             counted as bulk,
@@ -27,14 +28,16 @@ use crate::{
         },
     },
     workflows::stocktakes::types::{
-        ApprovalRequest, DifferenceKind, NewStocktake, Outcome, SignOff, Stocktake, StocktakeList, StocktakeStatus,
+        ApprovalRequest, Difference, DifferenceKind, NewStocktake, Outcome, SignOff, Stocktake, StocktakeList,
+        StocktakeStatus,
     },
 };
 use medproof_basics::{caller::Caller, code::Code, db::Transaction, identifiers::product_text, text::check_name};
 use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
-    api::{invalid, page::Page, problem::Problem},
+    api::{invalid, names, page::Page, problem::Problem},
+    countersigner,
     submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
 };
 use medproof_rules::body::SiteId;
@@ -151,6 +154,7 @@ pub fn approve(
         if request.differences.is_some_and(|seen| seen != found.len()) {
             return Err(Problem::new(Code::RequestStocktakeChanged).with("count", found.len()));
         }
+        require_countersigner(&book.index(), id.member, &found)?;
         (record.stocktake.status, record.stocktake.approved) = (StocktakeStatus::Booking, Some(approved));
         record.approved_at = book.position();
         id.save(tx, &record)?;
@@ -181,6 +185,11 @@ pub fn write_off(node: &Node, id: StocktakeId, caller: &Caller, reason: &str) ->
         if record.stocktake.status != StocktakeStatus::Approved || missing.is_empty() {
             return Err(Problem::new(Code::RequestStocktakeNoneMissing).with("number", id.number));
         }
+        require_countersigner(
+            &LedgerIndex::new(&node.view()),
+            id.member,
+            missing.iter().map(|(_, line)| &line.difference),
+        )?;
         (record.stocktake.status, record.stocktake.written_off) = (StocktakeStatus::Booking, Some(written_off));
         for (key, mut line) in missing {
             line.difference.outcome = Some(Outcome::Pending);
@@ -188,6 +197,28 @@ pub fn write_off(node: &Node, id: StocktakeId, caller: &Caller, reason: &str) ->
         }
         Ok(id.save(tx, &record)?)
     })
+}
+
+/// Refuses to book a loss or a surplus of a controlled medicine without the second person.
+fn require_countersigner<'a>(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    differences: impl IntoIterator<Item = &'a Difference>,
+) -> Result<(), Problem> {
+    let mut goods = Vec::new();
+    for difference in differences {
+        if matches!(difference.kind, DifferenceKind::Quantity | DifferenceKind::Contents | DifferenceKind::Missing) {
+            let quantities = difference.found_quantity.as_ref().zip(difference.booked_quantity.as_ref());
+            let change = quantities.map(|(found, booked)| found.contents.quantity(found.value - booked.value));
+            goods.push((
+                names::product(&difference.product)?,
+                difference.lot.as_deref().map(names::lot).transpose()?,
+                change,
+            ));
+        }
+    }
+    let goods = goods.iter().map(|(product, lot, change)| (product, lot.as_ref(), change.clone()));
+    controlled::require_countersigner_for(index, member, goods)
 }
 
 /// Resolves a ward's name or number. A number without a name is accepted only if stock is booked there.
@@ -240,7 +271,12 @@ fn sign_off(node: &Node, caller: &Caller, reason: Option<&str>) -> Result<SignOf
             return Err(invalid::parameter("reason").because("invalid.stock-text").with("max", MAX_REASON_CHARS));
         }
     }
-    Ok(SignOff { by: caller.subject.clone(), time_ms: node.clock().now().0, reason: reason.map(str::to_owned) })
+    Ok(SignOff {
+        by: caller.subject.clone(),
+        countersigner: countersigner::current(),
+        time_ms: node.clock().now().0,
+        reason: reason.map(str::to_owned),
+    })
 }
 
 /// Returns true if the same person has already taken this step for the same reason.

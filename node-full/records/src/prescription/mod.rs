@@ -1,20 +1,35 @@
 //! Reads the terms of a FHIR `MedicationRequest`, and the quantity with which a dispensing fills one.
 
+mod dosage;
+mod elements;
+mod frequency;
+mod identity;
+mod index;
+mod limits;
+mod staff;
+mod wording;
+
+pub use identity::OrderIdentity;
+pub use index::{DatedFill, Prescription, StaffStop};
+pub use limits::{Course, FillLimits};
+
 use crate::{
     FhirResource, FhirResourceType, ResourceId,
-    coding::product_in,
+    coding::{ATC, product_in},
     dispensing_notes::PRESCRIPTION_EXTENSION,
     element::ScalarElement,
     reference,
     resource::{expected_format, invalid_element},
 };
-use medproof_basics::{error::Result, keyring::to_hex};
+use medproof_basics::{error::Result, messages::Language};
 use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
+use serde_json::Value;
 use std::collections::BTreeSet;
+use wording::Wording;
 
 /// The terms of one line of a prescription. Dates are FHIR `dateTime` values.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
+#[serde(default)]
 #[non_exhaustive]
 pub struct MedicationOrder {
     /// The FHIR status.
@@ -33,12 +48,15 @@ pub struct MedicationOrder {
     pub name: Option<String>,
     /// The prescription's number.
     pub number: Option<String>,
-    /// The same for a line that was sent twice, or typed in again under its number.
-    pub(crate) identity: Option<String>,
+    /// Its relations to other lines.
+    #[serde(rename = "relations")]
+    pub identity: OrderIdentity,
     /// The prescriber's name.
     pub prescriber: Option<String>,
-    /// The dosage instructions.
+    /// The dosage instructions, worded in English.
     pub dosage: Option<String>,
+    /// The same in Chinese.
+    pub dosage_zh: Option<String>,
     /// The date on which it was written.
     pub authored: Option<String>,
     /// The start of its validity.
@@ -53,6 +71,20 @@ pub struct MedicationOrder {
     pub has_own_unit: bool,
     /// False if the prescriber forbids another product.
     pub allows_substitution: bool,
+    /// Whether the rule about substitutes has an unknown meaning.
+    pub is_substitution_unclear: bool,
+    /// The limits of one fill, if there are several.
+    pub fill_limits: Option<FillLimits>,
+    /// The time of each dosage.
+    pub courses: Vec<Course>,
+    /// Whether it is an order for a patient on a ward.
+    pub is_inpatient: bool,
+    /// Whether it is a second-hand record of a prescription.
+    pub is_reported: bool,
+    /// An element that may restrict it, and cannot be evaluated.
+    pub unread: Option<String>,
+    /// The elements that staff should see, each with its English and Chinese text.
+    pub remarks: Vec<(String, [String; 2])>,
 }
 
 /// One code of a prescribed medicine.
@@ -90,12 +122,16 @@ impl MedicationOrder {
     pub(crate) fn new(request: &FhirResource) -> Self {
         let text = |path: &str| request.value(path).map(|value| value.trim().to_owned());
         let repeats: u32 = request.parsed(REPEATS).unwrap_or(0);
-        let is_dosage = |path: &str| {
-            path.strip_prefix("dosageInstruction[")
-                .and_then(|rest| rest.split_once("]."))
-                .is_some_and(|it| it.1 == "text")
-        };
-        let dosage: Vec<_> = request.elements().filter(|it| is_dosage(&it.path)).map(|it| it.value.trim()).collect();
+        let json: Value = serde_json::from_str(request.text()).unwrap_or_default();
+        let directions = |wording: Wording| Some(wording.directions(json.get("dosageInstruction")?));
+        let [dosage, dosage_zh] = WORDINGS.map(|wording| directions(wording).filter(|text| !text.is_empty()));
+        let fills = limits::fills(&json);
+        let courses = limits::courses(&json);
+        let unread =
+            fills.err().or_else(|| courses.as_ref().err().copied()).or_else(|| json.is_null().then_some("JSON"));
+        let fill_limits = fills.unwrap_or_default();
+        let total = |each: f64| each.mul_add(repeats.into(), fill_limits.map_or(each, |it| it.first)).max(each);
+        let allows_substitution = limits::allows_substitution(&json);
         let mut order = Self {
             status: text("status").unwrap_or_default(),
             is_order: request.value("intent").is_some_and(|intent| intent.ends_with("order")),
@@ -105,24 +141,40 @@ impl MedicationOrder {
             medication: request.medicine().map(|id| id.to_string()),
             name: text("medicationReference.display"),
             number: text("groupIdentifier.value").or_else(|| text("identifier[0].value")),
-            identity: identity(request),
+            identity: OrderIdentity::new(request, &json),
             prescriber: text("requester.display"),
-            dosage: (!dosage.is_empty()).then(|| dosage.join("; ")),
+            dosage,
+            dosage_zh,
             authored: text("authoredOn"),
             start: text("dispenseRequest.validityPeriod.start"),
             end: text("dispenseRequest.validityPeriod.end"),
-            quantity: request.parsed(QUANTITY).map(|each: f64| each * (f64::from(repeats) + 1.0)),
+            quantity: request.parsed(QUANTITY).map(total),
             units: ["unit", "code"]
                 .iter()
                 .filter_map(|name| text(&format!("dispenseRequest.quantity.{name}")))
                 .collect(),
             has_own_unit: request.value("dispenseRequest.quantity.system") == Some(UNIT_SYSTEM),
-            allows_substitution: request
-                .parsed("substitution.allowedBoolean")
-                .unwrap_or_else(|| request.value("substitution.allowedCodeableConcept.coding[0].code") != Some("N")),
+            allows_substitution: allows_substitution.unwrap_or(true),
+            is_substitution_unclear: allows_substitution.is_none(),
+            fill_limits,
+            courses: courses.unwrap_or_default(),
+            is_inpatient: request.elements().any(|it| it.path.starts_with("category") && it.value == "inpatient"),
+            is_reported: request.parsed("reportedBoolean").unwrap_or_else(|| json.get("reportedReference").is_some()),
+            unread: elements::first_unread(request).or_else(|| unread.map(Into::into)),
+            remarks: elements::shown().filter_map(|path| remark(&json, path)).collect(),
         };
         order.read_medicine(request, &request.contained_code().unwrap_or_else(|| "medicationCodeableConcept".into()));
         order
+    }
+
+    /// Returns true if its sender has ended it for good.
+    pub fn has_ended(&self) -> bool {
+        matches!(self.status.as_str(), "stopped" | "cancelled" | "completed" | "entered-in-error")
+    }
+
+    /// Returns true if both name their medicine by the same code. An ATC code covers many medicines.
+    pub fn has_code_of(&self, other: &Self) -> bool {
+        self.codings.iter().any(|own| own.system != ATC && other.codings.iter().any(|other| other.code == own.code))
     }
 
     /// Takes the codes and the name from the `CodeableConcept` at `path`.
@@ -138,6 +190,15 @@ impl MedicationOrder {
         }
         let name = resource.value(&format!("{path}.text")).or_else(|| resource.value(&format!("{list}0].display")));
         self.name = name.map(str::to_owned).or(self.name.take());
+        let Some(medication) = path.strip_suffix("code") else { return };
+        let restriction = resource.elements().find_map(|element| {
+            let name = element.path.strip_prefix(medication)?;
+            let restricts = name == "batch.lotNumber"
+                || name.contains("modifierExtension")
+                || (name == "status" && element.value != "active");
+            restricts.then(|| format!("Medication.{name}"))
+        });
+        self.unread = self.unread.take().or(restriction);
     }
 }
 
@@ -161,7 +222,8 @@ impl FhirResource {
         let element = if self.kind() == FhirResourceType::Immunization { "doseQuantity" } else { "quantity" };
         let value = self.parsed(&format!("{element}.value")).filter(|value| (0.0..=MAX_QUANTITY).contains(value));
         let unit = self.value(&format!("{element}.unit")).or_else(|| self.value(&format!("{element}.code")));
-        self.was_given().then(|| Fill {
+        let is_pending = self.value("status").is_some_and(|status| NOT_HANDED_OVER.contains(&status));
+        (self.was_given() && !is_pending).then(|| Fill {
             product: self.medicine_codings().find_map(|(system, code)| product_in(system, code)),
             value: value.unwrap_or(1.0),
             unit: unit.filter(|_| value.is_some()).unwrap_or_default().trim().to_owned(),
@@ -179,23 +241,9 @@ impl FhirResource {
     }
 }
 
-/// Some systems give several lines one identifier, so only a copy with the same terms is the same line.
-fn identity(request: &FhirResource) -> Option<String> {
-    if request.value("groupIdentifier.system") == Some(PAPER_SYSTEM) {
-        return request.value("groupIdentifier.value").map(str::to_uppercase);
-    }
-    request.value("identifier[0].value")?;
-    let is_term = |path: &str| {
-        ["identifier[0].", "authoredOn", "dispenseRequest.", "dosageInstruction["]
-            .iter()
-            .any(|start| path.starts_with(start))
-    };
-    let terms: BTreeSet<_> = request
-        .elements()
-        .filter(|element| is_term(&element.path))
-        .map(|element| (&element.path, &element.value))
-        .collect();
-    Some(to_hex(&Sha256::digest(format!("{terms:?}"))))
+fn remark(request: &Value, path: String) -> Option<(String, [String; 2])> {
+    let value = path.split('.').try_fold(request, |parent, name| parent.get(name)).filter(|it| *it != "routine")?;
+    Some((path, WORDINGS.map(|wording| wording.remark(value))))
 }
 
 /// Refuses a misspelled or malformed limit of a `MedicationRequest`, which the check would otherwise overlook.
@@ -221,6 +269,10 @@ pub const UNIT_SYSTEM: &str = "urn:medproof:unit";
 
 /// The identifier system of the numbers on prescriptions from paper.
 pub const PAPER_SYSTEM: &str = "urn:medproof:paper-prescription";
+
+/// Statuses of a dispensing that uses up no prescription. A recall still lists its patient.
+const NOT_HANDED_OVER: [&str; 4] = ["preparation", "in-progress", "on-hold", "stopped"];
+const WORDINGS: [Wording; 2] = [Wording(Language::English), Wording(Language::Chinese)];
 
 const QUANTITY: &str = "dispenseRequest.quantity.value";
 const REPEATS: &str = "dispenseRequest.numberOfRepeatsAllowed";

@@ -1,0 +1,60 @@
+//! Finds an order that a line with another medicine may have changed or stopped. Some systems give all lines of a
+//! prescription one identifier, so a shared one alone says nothing.
+
+use super::orders::{Line, Order, Orders};
+use medproof_basics::error::Result;
+use medproof_records::MedicationOrder;
+
+impl Orders<'_> {
+    /// Returns true if another order under the line's number may be a later version of it, or an earlier one
+    /// that has supplied its substance.
+    pub(super) fn has_rival(&self, order: &Order<'_>, line: &Line<'_>) -> Result<bool> {
+        for other in self.with_number_of(line) {
+            for rival in other.in_force().filter(|rival| !rival.coverage.has_medicine_of(&line.coverage)) {
+                let is_supplied = !other.fills.is_empty() && !other.is_replaced && has_same_substance(line, rival)?;
+                if self.is_rival((order, line), (other, rival))?
+                    || (is_supplied && self.is_rival((other, rival), (order, line))?)
+                {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
+    }
+
+    fn is_rival(
+        &self,
+        (order, line): (&Order<'_>, &Line<'_>),
+        (other, rival): (&Order<'_>, &Line<'_>),
+    ) -> Result<bool> {
+        let (old, new) = (&line.request.order, &rival.request.order);
+        let was = |one: &MedicationOrder, other: &MedicationOrder| {
+            other.codings.iter().any(|it| one.identity.earlier_codes.contains(&it.code))
+        };
+        let is_related = other.is_replaced || old.identity.based_on != new.identity.based_on;
+        if new.identity.is_typed || is_related || old.identity.is_other_line(&new.identity) || was(old, new) {
+            return Ok(false);
+        }
+        if was(new, old) || (rival.coverage.products.is_empty() && (new.has_ended() || new.status == "on-hold")) {
+            return Ok(true);
+        }
+        let has_substance = has_same_substance(line, rival)?;
+        if old.identity.is_typed || old.identity.identifiers.is_empty() {
+            return Ok(old.identity.is_typed && has_substance);
+        }
+        let first = other.copies.first().map_or(new, |copy| &copy.request.order);
+        let stated = [(&old.identity.updated, &first.identity.updated), (&old.authored, &first.authored)];
+        let stated = stated.into_iter().find_map(|(old, new)| self.validity.gap_ms(old.as_deref()?, new.as_deref()?));
+        let gap_ms = stated.unwrap_or_else(|| other.received().0.cast_signed() - order.received().0.cast_signed());
+        Ok(gap_ms >= MIN_GAP_MS || (gap_ms > 0 && (has_substance || old.identity.has_group)))
+    }
+}
+
+fn has_same_substance(line: &Line<'_>, rival: &Line<'_>) -> Result<bool> {
+    let names: Vec<_> =
+        rival.coverage.medicines()?.iter().map(|it| it.name()).chain(rival.request.order.name.clone()).collect();
+    Ok(line.coverage.medicines()?.iter().any(|own| names.iter().any(|name| own.has_substance_of(name) == Some(true))))
+}
+
+/// The time after which a line is no longer part of the same prescription's first message.
+const MIN_GAP_MS: i64 = 60_000;

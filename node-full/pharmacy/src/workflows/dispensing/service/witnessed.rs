@@ -1,0 +1,173 @@
+//! The steps after a dispensing that a controlled medicine's register shows: its reversal, and a discarded rest.
+
+use super::scanned_pack;
+use crate::{
+    domain::{
+        controlled::{self, DiscardedRest},
+        medicines::{
+            service::{mass, own},
+            types::quantity::{BaseUnit, Quantity},
+        },
+        pack_history::HistoryReader,
+        settings,
+        stock::counted::service::{batch::Amount, dispensing::Dispensing},
+        trade::service::orders::checked_text,
+    },
+    workflows::dispensing::types::{DiscardRequest, DispensingRecord, PatientReturn, UndoDispensingRequest},
+};
+use medproof_basics::{code::Code, keyring::from_hex};
+use medproof_core::{
+    coverage::narrow,
+    hash::Digest,
+    identity::{Lot, MemberId, ProductCode},
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::{
+    api::{invalid, problem::Problem},
+    countersigner,
+    submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
+};
+use medproof_records::PatientRecordStore;
+use medproof_rules::{Rule, body::SiteId};
+
+/// Like [`super::undo`], and keeps the reason for the stock card. An undo that needs a second person needs a reason too.
+pub async fn undo(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    (call, site): (MemberRequest<'_>, SiteId),
+    request: &UndoDispensingRequest,
+    reason: Option<&str>,
+) -> Result<DispensingRecord, Problem> {
+    let (node, member) = (submitter.node, call.caller.member);
+    let id = parse_id(&request.dispensing)?;
+    require_intact(node, member, id)?;
+    let reason = reason.map(|text| checked_text("reason", text)).transpose()?;
+    if reason.is_none()
+        && request.amount.is_none()
+        && settings::get(node, member)?.requires_countersigner
+        && let Some((product, ..)) = outstanding(node, member, &id, &request.code)?
+        && controlled::is_controlled(&LedgerIndex::new(&node.view()), member, &product)?
+    {
+        return Err(invalid::parameter("reason").because("invalid.undo-reason"));
+    }
+    let done = super::undo(submitter, records, call, site, request).await?;
+    if let Some(reason) = reason.filter(|_| request.amount.is_none()) {
+        node.db().write(member, |tx| controlled::UNDO_REASONS.insert(tx, &(member, id), &reason))?;
+    }
+    Ok(done)
+}
+
+/// Records that a part of a dispensed unit was not used, and was destroyed. No stock moves. A second entry replaces the first.
+pub fn discard(node: &Node, call: MemberRequest<'_>, request: &DiscardRequest) -> Result<DiscardedRest, Problem> {
+    let member = call.caller.member;
+    let id = parse_id(&request.dispensing)?;
+    let key = (member, id, ensure_request_id(call)?.id);
+    if let Some(earlier) = controlled::DISCARDED.get(&node.view(), &key)? {
+        return Ok(earlier);
+    }
+    let amount = checked_text("amount", &request.amount.chars().map(narrow).collect::<String>())?;
+    if !amount.contains(char::is_alphabetic) {
+        return Err(invalid::value("amount", &amount, "invalid.discarded-amount"));
+    }
+    let (product, lot, quantity) =
+        outstanding(node, member, &id, &request.code)?.ok_or_else(|| Problem::new(Code::NodeUndoUnknown))?;
+    if quantity.value == 0 {
+        return Err(Problem::new(Rule::UndoNothing));
+    }
+    let strength = own::info(&LedgerIndex::new(&node.view()), member, &product)?.unwrap_or_default().strength;
+    if exceeds(&amount, &strength, &quantity) {
+        return Err(invalid::value("amount", &amount, "invalid.discarded-over").with("expected", strength));
+    }
+    controlled::require_countersigner_for(&LedgerIndex::new(&node.view()), member, [(&product, Some(&lot), None)])?;
+    let staff = call.caller.subject.clone();
+    let rest = DiscardedRest {
+        amount,
+        is_replaced: false,
+        time_ms: node.clock().now().0,
+        staff,
+        countersigner: countersigner::current(),
+    };
+    node.db().write(member, |tx| controlled::DISCARDED.insert(tx, &key, &rest))?;
+    Ok(rest)
+}
+
+/// Returns true if a mass, a volume or a count is more than was dispensed. A concentration does not tell one unit's contents.
+fn exceeds(amount: &str, strength: &str, dispensed: &Quantity) -> bool {
+    let [amount, strength] = [amount, strength].map(|text| text.to_lowercase().replace("毫升", "ml"));
+    let units = dispensed.value.unsigned_abs();
+    let (count, unit) = amount.split_at(amount.find(char::is_alphabetic).unwrap_or(0));
+    if dispensed.contents.unit.is_named(unit) {
+        return count.trim().parse().is_ok_and(|count: f64| count.ceil() as u64 > units);
+    }
+    // Volumes are read like masses, once those are hidden.
+    let comparable =
+        |text: &String| if unit == "ml" { text.replace(['g', '克'], "?").replace("ml", "g") } else { text.clone() };
+    let [rest, per_unit] = [&amount, &strength].map(|text| mass::find_all(&comparable(text)).into_iter().max());
+    let is_known = !strength.contains('/') && !matches!(dispensed.contents.unit, BaseUnit::Pack | BaseUnit::Bottle);
+    is_known && rest.zip(per_unit).is_some_and(|(rest, each)| rest > each.saturating_mul(units))
+}
+
+/// Refuses to take back all of a dispensing of which a part was discarded.
+pub(super) fn check_return(node: &Node, member: MemberId, id: Digest, request: &PatientReturn) -> Result<(), Problem> {
+    let Err(refusal) = require_intact(node, member, id) else { return Ok(()) };
+    match request.quantity.zip(outstanding(node, member, &id, &request.code)?) {
+        Some((part, (.., all))) if Amount::requested(part, all.contents)?.units(all.contents)? < all.value => Ok(()),
+        _ => Err(refusal),
+    }
+}
+
+fn require_intact(node: &Node, member: MemberId, id: Digest) -> Result<(), Problem> {
+    let is_zero = |amount: &str| amount.contains('0') && !amount.contains(|c| matches!(c, '1'..='9'));
+    if let Some(rest) = controlled::discarded(&node.view(), member, id)?.pop().filter(|it| !is_zero(&it.amount)) {
+        return Err(invalid::value("dispensing", &rest.amount, "invalid.undo-discarded"));
+    }
+    Ok(())
+}
+
+/// Refuses to reverse the dispensing of a controlled medicine without the second person. `is_whole` shows them its quantity.
+pub(super) fn require_countersigner(
+    node: &Node,
+    member: MemberId,
+    (id, code): (&Digest, &str),
+    is_whole: bool,
+) -> Result<(), Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    if controlled::lacks_countersigner(&index, member)?
+        && let Some((product, lot, quantity)) = outstanding(node, member, id, code)?
+    {
+        return controlled::require_countersigner_for(
+            &index,
+            member,
+            [(&product, Some(&lot), is_whole.then_some(quantity))],
+        );
+    }
+    Ok(())
+}
+
+/// Returns the batch of one of the member's dispensings, and the quantity that has not come back.
+fn outstanding(
+    node: &Node,
+    member: MemberId,
+    id: &Digest,
+    code: &str,
+) -> Result<Option<(ProductCode, Lot, Quantity)>, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    if let Some(found) = Dispensing::find(&view, member, id)? {
+        let (_, batch) = found.entry_and_batch(node)?;
+        let contents = own::batch_contents(&view, &index, &batch.key(member))?;
+        let quantity = contents.quantity(u64::from(found.amount - found.returned) * found.factor(contents));
+        return Ok(Some((batch.product, batch.lot, quantity)));
+    }
+    let Ok(pack) = scanned_pack(&index, code) else { return Ok(None) };
+    let Some(leaf) = index.lot_of(&pack)? else { return Ok(None) };
+    let history = HistoryReader::new(&index).read(&pack)?;
+    let Some(found) = history.find(id).filter(|it| it.head.member == member) else { return Ok(None) };
+    let quantity = own::pack_contents_of(&index, member, &pack.product, found.full)?.quantity(found.outstanding());
+    Ok(Some((pack.product, leaf.lot, quantity)))
+}
+
+pub(super) fn parse_id(text: &str) -> Result<Digest, Problem> {
+    from_hex(text).map(Digest).ok_or_else(|| invalid::parameter("dispensing"))
+}
