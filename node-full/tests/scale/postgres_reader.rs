@@ -104,7 +104,7 @@ impl ThreeNodeFixture {
                 "anchor" | "node" | "audit" | "events/stream" | "buckets/{bits}/{hex}" | "safety" => {}
                 "audit/entries" | "ledger/blocks" | "ledger/blocks/{block}" => {}
                 // Only the writer node has the patients and the staff's names.
-                "prescriptions" | "sales" | "sales/export" | "stock/transfers" => {}
+                "prescriptions" | "sales" | "sales/export" | "stock/transfers" | "stock/register/patients" => {}
                 // A letter stays on the node where it was entered, like its patients.
                 "recalls/letters" | "recalls/letters/{id}" | "recalls/recipients" => {}
                 "contracts/{contract}/proof" => requests.push(path.replace("{contract}", "1") + "?key=overrides"),
@@ -144,6 +144,7 @@ impl ThreeNodeFixture {
                 "medicines/history" | "medicines/details" | "lots" | "stock/card" => {
                     requests.push(format!("{path}?product={}", random::GTIN))
                 }
+                "stock/register" => requests.push(format!("{path}?from=2000-01-01&product={}", random::GTIN)),
                 "stock/balance" => requests.push(format!("{path}?from=2000-01-01&most=10000")),
                 "updates" => requests.push(format!("{path}?have=0")),
                 _ => requests
