@@ -68,6 +68,11 @@ impl RecordTransaction<'_> {
 }
 
 impl DispensingNotes {
+    /// Returns true if staff overrode the check, unless an open line had the medicine and only could not be compared.
+    pub(crate) fn is_unordered(&self) -> bool {
+        self.override_reason.is_some() && (self.prescription.is_none() || self.check.as_deref() != Some("not-compared"))
+    }
+
     pub(crate) fn prescription_id(&self) -> Option<ResourceId> {
         self.prescription.as_deref()?.parse().ok()
     }

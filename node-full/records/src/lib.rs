@@ -96,7 +96,7 @@ use medproof_core::{disclosure::Disclosure, header::UnixMillis};
 pub use order::SortOrder;
 pub use prescription::{
     Course, DatedFill, Fill, FillLimits, MedicationOrder, MedicineCoding, OrderIdentity, PAPER_SYSTEM, Prescription,
-    StaffStop, UNIT_SYSTEM,
+    StaffStop, UNIT_SYSTEM, UnorderedFill,
 };
 pub use recipient::DispensingRecipient;
 use record_filter::RecordFilter;

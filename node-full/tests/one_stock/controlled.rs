@@ -110,7 +110,7 @@ async fn the_register_has_every_step_with_its_second_person_and_forgets_an_erase
         assert_eq!(staff.refusal("/v1/dispensings/undo", mistake.clone()).await, "request.parameter");
         send("/v1/dispensings/undo?reason=Misread", mistake).await;
         let given = dispense().await;
-        for amount in ["25 mg", "２５mg", "4片", "5"] {
+        for amount in ["25 mg", "２５mg", "4片", "5", "5mgg", "1O mg", "两片", "-1 mg"] {
             assert_eq!(
                 staff.refusal("/v1/dispensings/discard", with(given.clone(), "amount", amount)).await,
                 "request.parameter"
@@ -120,6 +120,11 @@ async fn the_register_has_every_step_with_its_second_person_and_forgets_an_erase
             send("/v1/dispensings/discard", with(given.clone(), "amount", amount)).await;
         }
         assert!(staff.send("/v1/dispensings/undo?reason=Any", &given).await.text().contains("2.5 mg"));
+        if let Some(pack) = stock.packs.first() {
+            let headers = [("authorization", &*staff.token()), ("medproof-countersigner", &nurse)];
+            let refused = node.call_with("POST", "/v1/packs/undo", &headers, &json!([pack]).to_string()).await;
+            assert!(refused.text().contains("2.5 mg"), "{}", refused.text());
+        }
         assert_eq!(
             staff.refusal("/v1/dispensings/return", with(given.clone(), "quantity", units(3))).await,
             "request.parameter"

@@ -392,8 +392,10 @@ async fn a_change_reaches_derived_orders_and_earlier_fills() {
     let patient = staff.patient().await;
     let terms = with(coded(&product), "dosageInstruction", json!([{ "text": "Two a day" }]));
     let parent = staff.order(&patient, terms.clone()).await;
-    staff.order(&patient, with(terms, "basedOn", json!([reference(&parent)]))).await;
+    let derived = with(terms, "basedOn", json!([reference(&parent)]));
+    staff.order(&patient, derived.clone()).await;
     staff.amend_order(&parent, "Two", "One").await;
+    staff.order(&patient, with(derived, "identifier", numbered("late")["identifier"].clone())).await;
     assert_eq!(
         staff.post(DISPENSE, request(&patient, &product, units(1))).await["prescription_check"]["prescription"],
         parent
@@ -408,6 +410,32 @@ async fn a_change_reaches_derived_orders_and_earlier_fills() {
     assert_eq!(staff.answer(&patient, &product, 20).await, "matches");
     staff.order(&patient, with(coded(&stronger), "identifier", numbered("7")["identifier"].clone())).await;
     assert_eq!(staff.answer(&patient, &stronger, 1).await, "not-compared");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_after_an_emergency_supply_does_not_supply_it_again() {
+    let node = region().await;
+    let (staff, product) = counter(&node).await;
+    let other = staff.counted(2, tablets("Glipizide")).await;
+    let expired = json!([{ "authoredOn": staff.day(-100) }]);
+    for (earlier, given, is_undone, expected) in [
+        (json!([]), &product, false, "not-compared"),
+        (expired, &product, false, "not-compared"),
+        (json!([]), &product, true, "matches"),
+        (json!([]), &other, false, "matches"),
+    ] {
+        let patient = staff.patient_with(earlier).await;
+        let done =
+            staff.post(DISPENSE, with(request(&patient, given, units(5)), "override_reason", "Verbal order")).await;
+        if is_undone {
+            staff.post("/v1/dispensings/undo", json!({ "dispensing": done["id"], "code": "" })).await;
+        }
+        staff.order(&patient, numbered("A")).await;
+        assert_eq!(staff.answer(&patient, &product, 15).await, "matches");
+        assert_eq!(staff.answer(&patient, &product, 5).await, expected);
+        staff.order(&patient, numbered("B")).await;
+        assert_eq!(staff.answer(&patient, &product, 20).await, "matches");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -21,7 +21,7 @@ use medproof_core::{
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
-    api::{names, problem::Problem},
+    api::{invalid, names, problem::Problem},
     countersigner,
 };
 use schemars::JsonSchema;
@@ -107,6 +107,15 @@ pub(crate) fn discarded(
     entries.sort_by_key(|rest| rest.time_ms);
     entries.iter_mut().rev().skip(1).for_each(|rest| rest.is_replaced = true);
     Ok(entries)
+}
+
+/// Refuses to reverse a dispensing of which a part was discarded.
+pub(crate) fn require_intact(node: &Node, member: MemberId, id: Digest) -> Result<(), Problem> {
+    let is_zero = |amount: &str| amount.contains('0') && !amount.contains(|c| matches!(c, '1'..='9'));
+    if let Some(rest) = discarded(&node.view(), member, id)?.pop().filter(|it| !is_zero(&it.amount)) {
+        return Err(invalid::value("dispensing", &rest.amount, "invalid.undo-discarded"));
+    }
+    Ok(())
 }
 
 /// Refuses to switch the second person off without one. If no colleague could confirm, raises an alert instead.

@@ -3,8 +3,8 @@
 
 use super::{MedicineCoding, identity};
 use crate::{
-    AccessAction, AccessContext, FhirResource, FhirResourceType, Fill, MedicationOrder, PatientRecordStore, ResourceId,
-    damaged,
+    AccessAction, AccessContext, DispensingNotes, FhirResource, FhirResourceType, Fill, MedicationOrder,
+    PatientRecordStore, ResourceId, damaged,
     storage::ResourceMeta,
     tables::{PRESCRIPTIONS, RecordTransaction},
 };
@@ -28,6 +28,8 @@ pub struct Prescription {
     pub fills: Vec<Fill>,
     /// The same with their times.
     pub dated_fills: Vec<DatedFill>,
+    /// The patient's dispensings of any medicine without a valid order, from three days before its arrival.
+    pub unordered_fills: Vec<UnorderedFill>,
     /// The time at which its sender last wrote it.
     pub changed: UnixMillis,
     /// The hashes of the terms of its earlier versions. Empty if its sender has never updated it.
@@ -48,6 +50,18 @@ pub struct DatedFill {
     pub record: Option<ResourceId>,
 }
 
+/// A quantity that staff dispensed with a reason, while no line allowed it.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct UnorderedFill {
+    /// The time at which its record was written.
+    pub time: UnixMillis,
+    /// The quantity.
+    pub fill: Fill,
+    /// The closed or used-up line that it counts against.
+    pub counted: Option<ResourceId>,
+}
+
 /// A stop by the pharmacy's staff.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[non_exhaustive]
@@ -58,7 +72,7 @@ pub struct StaffStop {
     pub staff: String,
 }
 
-/// A prescription, or a record that names its prescription by number. Such a record may arrive first.
+/// A prescription, or a record that may arrive before its prescription.
 #[derive(Default, Deserialize, Serialize)]
 #[serde(default)]
 pub(super) struct Row {
@@ -74,6 +88,8 @@ pub(super) struct Row {
     pub(super) reservations: Vec<Reservation>,
     /// The keys by which a record names its prescription.
     pub(super) names: BTreeSet<String>,
+    /// Whether it is the record of an [`UnorderedFill`]. `names` then has the ID of the line that it counts against.
+    pub(super) is_unordered: bool,
 }
 
 /// A dispensing that passed the check, and has no record yet.
@@ -128,14 +144,20 @@ impl RecordTransaction<'_> {
                 if row.drop_abandoned(may_dispense)? {
                     owner.save_row(self.tx, PRESCRIPTIONS, id, &row)?;
                 }
-                if row.names.is_empty() {
+                if row.names.is_empty() && !row.is_unordered {
                     found.push(self.prescription(context, id, row)?);
                 } else {
                     records.push((id, row));
                 }
             }
         }
-        records.iter().for_each(|(id, row)| attach(&mut found, *id, row));
+        for (id, row) in &records {
+            if row.is_unordered {
+                attach_unordered(&mut found, row);
+            } else {
+                attach(&mut found, *id, row);
+            }
+        }
         found.sort_by_key(|line| (line.changed, line.id));
         Ok(found)
     }
@@ -148,36 +170,6 @@ impl RecordTransaction<'_> {
             self.upgrade(&owner, id.patient())?;
         }
         self.row(&owner, id)?.ok_or_else(damaged)
-    }
-
-    /// Builds a patient's rows of format 0 again.
-    fn upgrade(&self, owner: &ResourceMeta, patient: ResourceId) -> Result {
-        let mut upgraded = BTreeSet::new();
-        for (id, sealed) in PRESCRIPTIONS.under(self.tx, &patient).collect::<Result<Vec<_>>>()? {
-            let Row { format: 0, reservations, .. } = owner.open_row(PRESCRIPTIONS, id, &sealed)? else { continue };
-            let meta = self.metadata(id)?.ok_or_else(damaged)?;
-            let mut row = Row { format: FORMAT, received_ms: meta.since.0, reservations, ..Row::default() };
-            for version in 1..=meta.version {
-                let (stored, _) = self.version(id, &meta, version)?;
-                // A stop by staff left no other sign than this kind of version.
-                let is_stop =
-                    version > 1 && !row.order.do_not_perform && stored.resource.value("status") == Some("stopped");
-                match stored.resource.value("statusReason.text").filter(|_| is_stop) {
-                    Some(reason) => row.stop = Some(StaffStop { reason: reason.into(), staff: String::new() }),
-                    None => row.revise(&stored.resource, stored.time),
-                }
-            }
-            owner.save_row(self.tx, PRESCRIPTIONS, id, &row)?;
-            upgraded.insert(id);
-        }
-        for patient in self.merged_group(owner.member, patient)? {
-            for (id, meta) in self.all_about(patient)?.into_iter().filter(|(_, meta)| FILLING.contains(&meta.kind)) {
-                let record = self.version(id, &meta, meta.version)?.0.resource;
-                self.count_record((id, &meta), &record, &(&record.prescription_ids() & &upgraded), 1.0)?;
-                self.index_by_number((id, &meta), &record)?;
-            }
-        }
-        Ok(())
     }
 
     /// Replaces or removes the reservation for the dispensing whose record will be `record`.
@@ -222,10 +214,10 @@ impl RecordTransaction<'_> {
             PRESCRIPTIONS.remove(self.tx, &id)?;
         }
         self.count_record((id, meta), new, &new.prescription_ids(), 1.0)?;
-        self.index_by_number((id, meta), new)
+        self.index_record((id, meta), new)
     }
 
-    fn count_record(
+    pub(super) fn count_record(
         &self,
         (id, meta): (ResourceId, &ResourceMeta),
         record: &FhirResource,
@@ -244,8 +236,16 @@ impl RecordTransaction<'_> {
         Ok(())
     }
 
-    /// Stores the row of a record that names its prescription, but not by this node's ID.
-    fn index_by_number(&self, (id, meta): (ResourceId, &ResourceMeta), record: &FhirResource) -> Result {
+    /// Stores the row of a record that had no valid order, or that does not name its prescription by this node's ID.
+    pub(super) fn index_record(&self, (id, meta): (ResourceId, &ResourceMeta), record: &FhirResource) -> Result {
+        let save = |row| self.metadata(id.patient())?.ok_or_else(damaged)?.save_row(self.tx, PRESCRIPTIONS, id, &row);
+        if record.elements().any(|it| it.path.starts_with("note"))
+            && let Some(notes) = self.dispensing_notes(id)?.filter(DispensingNotes::is_unordered)
+            && let Some(fill) = record.fill(notes.pack_size)
+        {
+            let (sums, names) = (vec![(meta.since.0, fill)], notes.prescription.into_iter().collect());
+            return save(Row { format: FORMAT, sums, names, is_unordered: true, ..Row::default() });
+        }
         if !record.elements().any(|it| it.path.starts_with(AUTHORIZING)) || !record.prescription_ids().is_empty() {
             return Ok(());
         }
@@ -253,8 +253,7 @@ impl RecordTransaction<'_> {
         let Some(fill) = record.fill(None).filter(|_| !names.is_empty()) else { return Ok(()) };
         let coding = |(system, code): (&str, &str)| MedicineCoding { system: system.into(), code: code.into() };
         let order = MedicationOrder { codings: record.medicine_codings().map(coding).collect(), ..Default::default() };
-        let row = Row { format: FORMAT, order, sums: vec![(time_of(record, meta), fill)], names, ..Row::default() };
-        self.metadata(id.patient())?.ok_or_else(damaged)?.save_row(self.tx, PRESCRIPTIONS, id, &row)
+        save(Row { format: FORMAT, order, sums: vec![(time_of(record, meta), fill)], names, ..Row::default() })
     }
 
     /// Changes the row of one of the member's prescriptions. Does nothing for any other ID.
@@ -285,6 +284,7 @@ impl RecordTransaction<'_> {
             order,
             fills: Vec::new(),
             dated_fills: Vec::new(),
+            unordered_fills: Vec::new(),
             changed,
             earlier_terms,
             stop,
@@ -297,7 +297,7 @@ impl RecordTransaction<'_> {
 
 impl Row {
     /// Takes the terms of a new version.
-    fn revise(&mut self, request: &FhirResource, time: UnixMillis) {
+    pub(super) fn revise(&mut self, request: &FhirResource, time: UnixMillis) {
         let MedicationOrder { identity: earlier, codings, .. } =
             std::mem::replace(&mut self.order, MedicationOrder::new(request));
         self.changed_ms = time.0;
@@ -362,6 +362,15 @@ fn attach(lines: &mut [Prescription], record: ResourceId, row: &Row) {
     }
 }
 
+fn attach_unordered(lines: &mut [Prescription], row: &Row) {
+    let counted = row.names.first().and_then(|id| id.parse().ok());
+    for (time, fill) in &row.sums {
+        for line in lines.iter_mut().filter(|it| it.received.0.saturating_sub(*time) <= MAX_ADVANCE_MS) {
+            line.unordered_fills.push(UnorderedFill { time: UnixMillis(*time), fill: fill.clone(), counted });
+        }
+    }
+}
+
 impl Prescription {
     fn push(&mut self, time: UnixMillis, fill: Fill, record: Option<ResourceId>) {
         self.fills.push(fill.clone());
@@ -369,14 +378,17 @@ impl Prescription {
     }
 }
 
-const FILLING: [FhirResourceType; 2] = [FhirResourceType::MedicationDispense, FhirResourceType::Immunization];
+pub(super) const FILLING: [FhirResourceType; 2] =
+    [FhirResourceType::MedicationDispense, FhirResourceType::Immunization];
 const AUTHORIZING: &str = "authorizingPrescription";
 /// The format of a row. Rows of format 0 are read again from the patient's resources when they are first used.
-const FORMAT: u8 = 1;
+pub(super) const FORMAT: u8 = 1;
 /// The precision of a fill's time. Every time zone's day starts at such a step.
 const TIME_STEP_MS: u64 = 15 * 60_000;
 /// The number of sums that keep their time, for a line without repeats.
 const MAX_DATED_SUMS: usize = 8;
 const MAX_EARLIER_TERMS: usize = 16;
+/// The time within which a prescription follows an emergency supply.
+const MAX_ADVANCE_MS: u64 = 72 * 3_600_000;
 /// The sum below which only a rounding error is left.
 const MIN_FILL: f64 = 1e-6;

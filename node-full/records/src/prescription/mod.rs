@@ -7,10 +7,11 @@ mod identity;
 mod index;
 mod limits;
 mod staff;
+mod upgrade;
 mod wording;
 
 pub use identity::OrderIdentity;
-pub use index::{DatedFill, Prescription, StaffStop};
+pub use index::{DatedFill, Prescription, StaffStop, UnorderedFill};
 pub use limits::{Course, FillLimits};
 
 use crate::{

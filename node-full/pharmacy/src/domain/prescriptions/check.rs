@@ -114,11 +114,11 @@ fn compare<'a>(
         let is_unmapped = line.coverage.products.is_empty() && state == LineState::Open;
         return Ok(if is_unmapped { Outcome::Unmapped } else { Outcome::NotPrescribed });
     }
-    let mut outcomes = Vec::new();
+    let (mut outcomes, mut quantities) = (Vec::new(), Vec::new());
     for (order, line) in orders.parents(order).chain([(order, line)]) {
         outcomes.extend(orders.closure(order, line).map(Outcome::Closed));
         outcomes.extend(orders.doubt(order, line)?.map(Outcome::Incomparable));
-        outcomes.extend(compare_quantity(orders, (order, line), fill)?);
+        quantities.extend(compare_quantity(orders, (order, line), fill)?);
     }
     outcomes.extend(line.coverage.doubt(medicine)?.map(Outcome::Incomparable));
     // The books keep the pack size that a batch had on arrival, even if it has been corrected since.
@@ -126,7 +126,9 @@ fn compare<'a>(
     if sizes.is_some_and(|(booked, stated)| booked != stated.get() && fill.value >= booked.into()) {
         outcomes.push(Outcome::Incomparable(("invalid.prescription-pack-size", medicine.info.pack_size.clone())));
     }
-    Ok(outcomes.into_iter().max().unwrap_or(Outcome::Unlimited))
+    // Another objection explains more than a quantity that cannot be compared.
+    quantities.retain(|it| outcomes.is_empty() || !matches!(it, Outcome::Incomparable(_)));
+    Ok(outcomes.into_iter().chain(quantities).max().unwrap_or(Outcome::Unlimited))
 }
 
 /// Returns `None` for a line without a quantity.
@@ -142,14 +144,21 @@ fn compare_quantity(
     };
     // Half an ampoule can only be dispensed as a whole one.
     let is_part_of_unit = prescribed.fract() > 0.0 && rounded(requested - fill.value) == 0.0;
-    if rounded(requested) <= if is_part_of_unit { left.available.ceil() } else { left.available } {
-        return Ok(Some(Outcome::Matches));
+    let allowed = |quantity: f64| if is_part_of_unit { quantity.ceil() } else { quantity };
+    if rounded(requested) <= allowed(left.available) {
+        let advance = line.coverage.sum(orders.advances(order, line))?;
+        let fits = advance.is_some_and(|advance| rounded(requested + advance) <= allowed(left.total));
+        return Ok(Some(if fits {
+            Outcome::Matches
+        } else {
+            Outcome::Incomparable(("invalid.prescription-advance", String::new()))
+        }));
     }
     let is_next_fill = left.available < left.total;
     let (cause, limit) =
         if is_next_fill { ("invalid.prescription-fill", left.fill) } else { ("invalid.prescription-left", prescribed) };
     let thousandths = |quantity: f64| (quantity * 1e3).round() / 1e3;
-    let units = thousandths(fill.value * left.available / requested) as u64;
+    let units = thousandths(fill.value * allowed(left.available) / requested) as u64;
     Ok(Some(Outcome::TooMuch(
         Reverse(units),
         cause,

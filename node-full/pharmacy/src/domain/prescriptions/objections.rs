@@ -53,7 +53,7 @@ impl<'a> Orders<'a> {
             .map(|(_, key)| (key, terms.unread.clone().unwrap_or_default())))
     }
 
-    /// Returns true if a derived order's parent has another medicine, or has been changed to another dosage since.
+    /// Returns true if a derived order's parent has another medicine, or another dosage that may be the newer one.
     fn is_outdated(&self, order: &Order<'a>, line: &Line<'_>) -> bool {
         self.parents(order).any(|(parent, limit)| {
             let terms = &limit.request.order;
@@ -61,7 +61,9 @@ impl<'a> Orders<'a> {
                 .copies
                 .iter()
                 .flat_map(|it| it.request.earlier_terms.iter().chain([&it.request.order.identity.terms]));
-            let is_changed = limit.request.changed > order.received() && versions.any(|it| *it != terms.identity.terms);
+            let written = line.request.order.authored.as_ref().zip(terms.authored.as_ref());
+            let gap_ms = written.and_then(|(own, parent)| self.validity.gap_ms(own, parent));
+            let is_changed = versions.any(|it| *it != terms.identity.terms) || gap_ms.is_some_and(|gap| gap > 0);
             !limit.coverage.has_medicine_of(&line.coverage) || (is_changed && terms.dosage != line.request.order.dosage)
         })
     }

@@ -1,7 +1,8 @@
 //! The quantity that an order still allows, in all and in the current fill.
 
 use super::orders::{Line, Order, Orders};
-use medproof_basics::error::Result;
+use medproof_basics::{error::Result, identifiers::parse_typed_product};
+use medproof_records::{Fill, UnorderedFill};
 
 /// The quantities in the line's unit.
 #[derive(Clone, Copy)]
@@ -29,6 +30,23 @@ impl Orders<'_> {
         let recent = recent.unwrap_or(given);
         let fill = if rounded(given - recent) > 0.0 { limits.later } else { limits.first };
         Ok(Some(Remainder { total, available: rounded(fill - recent).min(total).max(0.0), fill }))
+    }
+
+    /// Lists the dispensings without a valid order that this one may be meant to cover, as after a verbal order.
+    pub(super) fn advances<'o>(&self, order: &Order<'o>, line: &Line<'_>) -> Vec<&'o Fill> {
+        let is_meant = |given: &&UnorderedFill| {
+            let Some(product) = given.fill.product.as_deref().and_then(parse_typed_product) else { return false };
+            let is_next = |other: &Order<'_>| {
+                (given.time..order.received()).contains(&other.received())
+                    && other.in_force().any(|it| it.coverage.covers(&product))
+                    && !other.fills.is_empty()
+            };
+            line.coverage.covers(&product)
+                && given.counted.is_none_or(|id| !order.has(id) && given.time <= order.received())
+                && !self.all.iter().any(is_next)
+        };
+        let first = order.copies.iter().map(|copy| copy.request).min_by_key(|it| it.received);
+        first.into_iter().flat_map(|it| &it.unordered_fills).filter(is_meant).map(|it| &it.fill).collect()
     }
 }
 

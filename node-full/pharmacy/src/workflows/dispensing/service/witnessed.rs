@@ -28,7 +28,7 @@ use medproof_platform::{
     submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
 };
 use medproof_records::PatientRecordStore;
-use medproof_rules::{Rule, body::SiteId};
+use medproof_rules::body::SiteId;
 
 /// Like [`super::undo`], and keeps the reason for the stock card. An undo that needs a second person needs a reason too.
 pub async fn undo(
@@ -40,7 +40,7 @@ pub async fn undo(
 ) -> Result<DispensingRecord, Problem> {
     let (node, member) = (submitter.node, call.caller.member);
     let id = parse_id(&request.dispensing)?;
-    require_intact(node, member, id)?;
+    controlled::require_intact(node, member, id)?;
     let reason = reason.map(|text| checked_text("reason", text)).transpose()?;
     if reason.is_none()
         && request.amount.is_none()
@@ -66,16 +66,14 @@ pub fn discard(node: &Node, call: MemberRequest<'_>, request: &DiscardRequest) -
         return Ok(earlier);
     }
     let amount = checked_text("amount", &request.amount.chars().map(narrow).collect::<String>())?;
-    if !amount.contains(char::is_alphabetic) {
-        return Err(invalid::value("amount", &amount, "invalid.discarded-amount"));
-    }
     let (product, lot, quantity) =
         outstanding(node, member, &id, &request.code)?.ok_or_else(|| Problem::new(Code::NodeUndoUnknown))?;
     if quantity.value == 0 {
-        return Err(Problem::new(Rule::UndoNothing));
+        return Err(invalid::parameter("dispensing").because("invalid.discarded-none"));
     }
     let strength = own::info(&LedgerIndex::new(&node.view()), member, &product)?.unwrap_or_default().strength;
-    if exceeds(&amount, &strength, &quantity) {
+    let unreadable = || invalid::value("amount", &amount, "invalid.discarded-amount");
+    if exceeds(&amount, &strength, &quantity).ok_or_else(unreadable)? {
         return Err(invalid::value("amount", &amount, "invalid.discarded-over").with("expected", strength));
     }
     controlled::require_countersigner_for(&LedgerIndex::new(&node.view()), member, [(&product, Some(&lot), None)])?;
@@ -91,37 +89,33 @@ pub fn discard(node: &Node, call: MemberRequest<'_>, request: &DiscardRequest) -
     Ok(rest)
 }
 
-/// Returns true if a mass, a volume or a count is more than was dispensed. A concentration does not tell one unit's contents.
-fn exceeds(amount: &str, strength: &str, dispensed: &Quantity) -> bool {
+/// Tells whether a mass, a volume or a count is more than was dispensed. Returns `None` if it is none of these.
+fn exceeds(amount: &str, strength: &str, dispensed: &Quantity) -> Option<bool> {
     let [amount, strength] = [amount, strength].map(|text| text.to_lowercase().replace("毫升", "ml"));
     let units = dispensed.value.unsigned_abs();
-    let (count, unit) = amount.split_at(amount.find(char::is_alphabetic).unwrap_or(0));
+    let (number, unit) = amount.split_at(amount.find(char::is_alphabetic)?);
+    // Counts and volumes are read like grams.
+    let read = |unit: &str| mass::parse(&[number.trim(), unit].concat());
     if dispensed.contents.unit.is_named(unit) {
-        return count.trim().parse().is_ok_and(|count: f64| count.ceil() as u64 > units);
+        return Some(read("g")?.div_ceil(mass::parse("1g")?) > units);
     }
-    // Volumes are read like masses, once those are hidden.
-    let comparable =
-        |text: &String| if unit == "ml" { text.replace(['g', '克'], "?").replace("ml", "g") } else { text.clone() };
-    let [rest, per_unit] = [&amount, &strength].map(|text| mass::find_all(&comparable(text)).into_iter().max());
+    let (rest, strength) = match unit {
+        "ml" => (read("g")?, strength.replace(['g', '克'], "?").replace("ml", "g")),
+        "iu" | "u" | "units" | "单位" | "国际单位" => return read("g").map(|_| false),
+        _ => (read(unit)?, strength),
+    };
+    // A concentration does not tell one unit's contents.
     let is_known = !strength.contains('/') && !matches!(dispensed.contents.unit, BaseUnit::Pack | BaseUnit::Bottle);
-    is_known && rest.zip(per_unit).is_some_and(|(rest, each)| rest > each.saturating_mul(units))
+    Some(is_known && mass::find_all(&strength).into_iter().max().is_some_and(|each| rest > each.saturating_mul(units)))
 }
 
 /// Refuses to take back all of a dispensing of which a part was discarded.
 pub(super) fn check_return(node: &Node, member: MemberId, id: Digest, request: &PatientReturn) -> Result<(), Problem> {
-    let Err(refusal) = require_intact(node, member, id) else { return Ok(()) };
+    let Err(refusal) = controlled::require_intact(node, member, id) else { return Ok(()) };
     match request.quantity.zip(outstanding(node, member, &id, &request.code)?) {
         Some((part, (.., all))) if Amount::requested(part, all.contents)?.units(all.contents)? < all.value => Ok(()),
         _ => Err(refusal),
     }
-}
-
-fn require_intact(node: &Node, member: MemberId, id: Digest) -> Result<(), Problem> {
-    let is_zero = |amount: &str| amount.contains('0') && !amount.contains(|c| matches!(c, '1'..='9'));
-    if let Some(rest) = controlled::discarded(&node.view(), member, id)?.pop().filter(|it| !is_zero(&it.amount)) {
-        return Err(invalid::value("dispensing", &rest.amount, "invalid.undo-discarded"));
-    }
-    Ok(())
 }
 
 /// Refuses to reverse the dispensing of a controlled medicine without the second person. `is_whole` shows them its quantity.

@@ -1,8 +1,11 @@
-//! The second person for actions that change the stock of controlled medicines. Reporting a theft never waits for one.
+//! Guards the stock of controlled medicines. Reporting a theft never waits for a second person.
 
 use super::{PackAction, entry::ParsedItem};
-use crate::domain::{action::ActionParams, controlled};
-use medproof_ledger::{index::LedgerIndex, items::ItemReference};
+use crate::domain::{action::ActionParams, controlled, pack_history::HistoryReader};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{CanonicalItem, ItemReference},
+};
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::number;
 use std::collections::BTreeSet;
@@ -42,5 +45,20 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             }
         }
         controlled::require_countersigner(&index, member, &products)
+    }
+
+    /// Returns the refusal of an undo that would put a discarded rest back into stock.
+    pub(super) fn discarded_rest(
+        &self,
+        histories: &mut HistoryReader<'_>,
+        item: &CanonicalItem,
+    ) -> Result<Option<Problem>, Problem> {
+        let CanonicalItem::Pack(pack) = item else { return Ok(None) };
+        if self.kind != number::UNDO || !matches!(self.params.undone()?, number::DISPENSE | number::DISPENSE_PARTLY) {
+            return Ok(None);
+        }
+        let (node, caller, history) = (self.submitter.node, self.call.caller, histories.read(pack)?);
+        let target = history.default_target(&node.view(), caller)?;
+        Ok(target.and_then(|target| controlled::require_intact(node, caller.member, target.id).err()))
     }
 }

@@ -25,7 +25,10 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         for (position, item) in resolved {
             let Some(entry) = entries.get(*position) else { continue };
             let code = self.mismatch(index, (&mut histories, &mut check), item, entry)?;
-            found.extend(code.map(|code| (*position, Problem::new(code).of_kind(self.kind))));
+            let may_proceed = matches!(code, None | Some(Code::NodeUndoSingle));
+            let problem = if may_proceed { self.discarded_rest(&mut histories, item)? } else { None };
+            let problem = problem.or_else(|| code.map(|code| Problem::new(code).of_kind(self.kind)));
+            found.extend(problem.map(|problem| (*position, problem)));
         }
         found.extend(returns::refusals(
             self.submitter.node,
