@@ -22,8 +22,7 @@ use medproof_pharmacy::{
         suspects,
         trade::service::{orders::index::OrderIndex, parties::StepsByMember, returns::ReturnAlerts},
     },
-    queries::explorer::service::hashes,
-    queries::stock::unwitnessed,
+    queries::{explorer::service::hashes, stock::unwitnessed},
     workflows::{
         dispensing::service::{batch_correction::BatchCorrection, counted, counted_box::Identification},
         goods_in::service::execution::Receiving,

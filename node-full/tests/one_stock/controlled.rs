@@ -82,6 +82,15 @@ async fn witnessed(staff: Staff<'_>, second: &str, path: &str, body: Value) -> V
     done.json()
 }
 
+/// Checks the undo that names only a pack. Counted stock has none.
+async fn refuses_undo_by_code(staff: Staff<'_>, second: &str, packs: &[String], cause: &str) {
+    if let Some(pack) = packs.first() {
+        let headers = [("authorization", &*staff.token()), ("medproof-countersigner", second)];
+        let refused = staff.node.call_with("POST", "/v1/packs/undo", &headers, &json!([pack]).to_string()).await;
+        assert!(refused.text().contains(cause), "{}", refused.text());
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn the_register_has_every_step_with_its_second_person_and_forgets_an_erased_patient() {
     let node = TestNode::region_with(&unlimited(), |config| config.records.keep_days = 0).await;
@@ -108,6 +117,7 @@ async fn the_register_has_every_step_with_its_second_person_and_forgets_an_erase
         };
         let mistake = dispense().await;
         assert_eq!(staff.refusal("/v1/dispensings/undo", mistake.clone()).await, "request.parameter");
+        refuses_undo_by_code(staff, &nurse, &stock.packs, "--reason").await;
         send("/v1/dispensings/undo?reason=Misread", mistake).await;
         let given = dispense().await;
         for amount in ["25 mg", "２５mg", "4片", "5", "5mgg", "1O mg", "两片", "-1 mg"] {
@@ -116,19 +126,13 @@ async fn the_register_has_every_step_with_its_second_person_and_forgets_an_erase
                 "request.parameter"
             );
         }
-        for amount in ["5 mg", "2.5 mg"] {
+        for (amount, too_many) in [("7 mg", 2), ("2.5 mg", 3)] {
             send("/v1/dispensings/discard", with(given.clone(), "amount", amount)).await;
+            let returned = with(given.clone(), "quantity", units(too_many));
+            assert_eq!(staff.refusal("/v1/dispensings/return", returned).await, "request.parameter");
         }
         assert!(staff.send("/v1/dispensings/undo?reason=Any", &given).await.text().contains("2.5 mg"));
-        if let Some(pack) = stock.packs.first() {
-            let headers = [("authorization", &*staff.token()), ("medproof-countersigner", &nurse)];
-            let refused = node.call_with("POST", "/v1/packs/undo", &headers, &json!([pack]).to_string()).await;
-            assert!(refused.text().contains("2.5 mg"), "{}", refused.text());
-        }
-        assert_eq!(
-            staff.refusal("/v1/dispensings/return", with(given.clone(), "quantity", units(3))).await,
-            "request.parameter"
-        );
+        refuses_undo_by_code(staff, &nurse, &stock.packs, "2.5 mg").await;
         send("/v1/dispensings/return", with(given, "quantity", units(1))).await;
 
         let path = format!("/v1/stock/register/patients?from=2020-01-01&product={product}");

@@ -436,6 +436,40 @@ async fn an_order_after_an_emergency_supply_does_not_supply_it_again() {
         staff.order(&patient, numbered("B")).await;
         assert_eq!(staff.answer(&patient, &product, 20).await, "matches");
     }
+    let patient = staff.patient_with(json!([{ "status": "completed" }, unmapped()])).await;
+    staff.post(DISPENSE, with(request(&patient, &product, units(20)), "override_reason", "New code")).await;
+    staff
+        .post("/v1/prescription-codes", json!({ "system": "", "code": "X2", "products": [{ "product": product }] }))
+        .await;
+    assert_eq!(staff.answer(&patient, &product, 1).await, "not-compared");
+}
+
+fn unmapped() -> Value {
+    with(numbered("7"), "medicationCodeableConcept", json!({ "coding": [{ "code": "X2" }] }))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stop_questions_another_strength_or_code_of_its_order() {
+    let node = region().await;
+    let (staff, product) = counter(&node).await;
+    let stronger = staff.counted(2, with(tablets("Examplol"), "strength", "10 mg")).await;
+    let other = staff.counted(3, tablets("Glipizide")).await;
+    for (first, next, expected) in [
+        (numbered("7"), &stronger, "not-compared"),
+        (unmapped(), &product, "not-compared"),
+        (numbered("7"), &other, "matches"),
+    ] {
+        for relation in ["identifier", "priorPrescription"] {
+            let patient = staff.patient().await;
+            let id = staff.order(&patient, first.clone()).await;
+            staff.post(&format!("/v1/prescriptions/{id}/stop"), json!({ "reason": "Allergy" })).await;
+            let related = first.get(relation).cloned().unwrap_or_else(|| reference(&id));
+            staff.order(&patient, with(coded(next), relation, related)).await;
+            assert_eq!(staff.answer(&patient, next, 1).await, expected, "{first} {relation}");
+            staff.post(&format!("/v1/prescriptions/{id}/resume"), json!({ "reason": "Cleared" })).await;
+            assert_eq!(staff.answer(&patient, next, 1).await, "matches");
+        }
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

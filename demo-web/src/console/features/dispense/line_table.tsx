@@ -94,7 +94,7 @@ export function LineTable({ lines, showsPatient, onReverse, onLeaflet, onLabel }
               { title: common("quantity"), render: (line) => words.quantity(line) },
               {
                 title: t("result"),
-                width: isWidest ? 280 : 170,
+                width: isWidest ? 200 : 170,
                 value: (line) => words.outcome(line).label,
                 render: result,
               },

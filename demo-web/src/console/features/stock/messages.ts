@@ -36,6 +36,7 @@ export const MESSAGES = defineMessages({
   discarded: ["{amount} discarded ({staff})", "残余 {amount} 已销毁（{staff}）"],
   discardedBefore: ["replaced entry: {amount} ({staff})", "原登记 {amount}，已更正（{staff}）"],
   registerTitle: ["Register of a controlled medicine", "特殊管理药品专用账册"],
+  patientRegisterTitle: ["Register of a controlled medicine, with patients", "特殊管理药品专册登记"],
   period: ["Period", "期间"],
   countersigner: ["Second person", "复核人"],
   signKeeper: ["Keeper", "保管人"],

@@ -42,7 +42,7 @@ export function Register({ product, period: { from, to }, hasPatients = false }:
     <Loaded query={query}>
       {({ entries, opening }) => (
         <Sheet
-          title={t("registerTitle")}
+          title={t(hasPatients ? "patientRegisterTitle" : "registerTitle")}
           isLandscape
           facts={[
             [common("medicine"), nameOf(product)],

@@ -37,6 +37,9 @@ impl<'a> Orders<'a> {
 
     /// Returns the reason why an open line cannot be trusted to allow a dispensing.
     pub(super) fn doubt(&self, order: &Order<'a>, line: &Line<'_>) -> Result<Option<Cause>> {
+        if let Some(reason) = self.related_stop(order, line)? {
+            return Ok(Some(("invalid.prescription-related-stop", reason)));
+        }
         let terms = &line.request.order;
         let doubts = [
             (terms.has_modifier, "invalid.prescription-modifier"),

@@ -25,6 +25,8 @@ pub(super) struct Order<'a> {
     pub(super) stopped: Vec<&'a Prescription>,
     /// The positions of the orders that it derives from, at any distance.
     parents: BTreeSet<usize>,
+    /// The positions of the orders that it replaces.
+    predecessors: BTreeSet<usize>,
     pub(super) is_replaced: bool,
     pub(super) is_doubtful: bool,
 }
@@ -78,6 +80,14 @@ impl<'a> Orders<'a> {
         parents.flat_map(|parent| parent.in_force().map(move |line| (parent, line)))
     }
 
+    /// Lists the orders that one has replaced, at any distance.
+    pub(super) fn predecessors(&self, order: &Order<'_>) -> Vec<&Order<'a>> {
+        let earlier =
+            |position| self.all.get(position).map_or_else(BTreeSet::new, |it: &Order<'_>| it.predecessors.clone());
+        let positions = order.predecessors.iter().flat_map(|position| reachable(*position, earlier));
+        positions.filter_map(|position| self.all.get(position)).collect()
+    }
+
     pub(super) fn with_number_of(&self, line: &Line<'_>) -> impl Iterator<Item = &Order<'a>> {
         let positions = self.with_keys(line.request.order.identity.keys.iter(), Order::is_order);
         positions.into_iter().filter_map(|position| self.all.get(position))
@@ -117,7 +127,10 @@ impl<'a> Orders<'a> {
             }
         });
         lineage.remove(&position);
-        self.change(&[position].into(), |order| order.parents.clone_from(&lineage));
+        self.change(&[position].into(), |order| {
+            order.parents.clone_from(&lineage);
+            order.predecessors.clone_from(&replaced);
+        });
     }
 
     /// Finds the orders that one refers to. A number may stand for several medicines, of which it means its own.
@@ -180,7 +193,7 @@ impl<'a> Order<'a> {
         self.copies.iter().map(|line| line.request)
     }
 
-    fn is_order(&self) -> bool {
+    pub(super) fn is_order(&self) -> bool {
         self.requests().all(|it| it.order.is_order && !it.order.do_not_perform)
     }
 

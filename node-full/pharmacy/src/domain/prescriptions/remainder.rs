@@ -36,14 +36,20 @@ impl Orders<'_> {
     pub(super) fn advances<'o>(&self, order: &Order<'o>, line: &Line<'_>) -> Vec<&'o Fill> {
         let is_meant = |given: &&UnorderedFill| {
             let Some(product) = given.fill.product.as_deref().and_then(parse_typed_product) else { return false };
-            let is_next = |other: &Order<'_>| {
+            let is_issued = |it: &Line<'_>| {
+                it.coverage.covers(&product) && matches!(it.request.order.status.as_str(), "active" | "completed")
+            };
+            // Only the first order that follows a dispensing can be meant for it.
+            let is_earlier = |other: &Order<'_>| {
                 (given.time..order.received()).contains(&other.received())
-                    && other.in_force().any(|it| it.coverage.covers(&product))
-                    && !other.fills.is_empty()
+                    && other.is_order()
+                    && !other.is_replaced
+                    && other.in_force().any(is_issued)
+                    && self.parents(order).all(|(_, parent)| !other.has(parent.request.id))
             };
             line.coverage.covers(&product)
-                && given.counted.is_none_or(|id| !order.has(id) && given.time <= order.received())
-                && !self.all.iter().any(is_next)
+                && given.counted.is_none_or(|id| !order.has(id))
+                && !self.all.iter().any(is_earlier)
         };
         let first = order.copies.iter().map(|copy| copy.request).min_by_key(|it| it.received);
         first.into_iter().flat_map(|it| &it.unordered_fills).filter(is_meant).map(|it| &it.fill).collect()

@@ -22,6 +22,25 @@ impl Orders<'_> {
         Ok(false)
     }
 
+    /// Returns the reason for a stop by staff that may be about the line's substance, under another strength or code.
+    pub(super) fn related_stop(&self, order: &Order<'_>, line: &Line<'_>) -> Result<Option<String>> {
+        // A typed line is stopped in order to correct it.
+        let is_version = |it: &Line<'_>| {
+            let identity = &it.request.order.identity;
+            !identity.is_typed && !identity.is_other_line(&line.request.order.identity)
+        };
+        let versions = self.with_number_of(line).filter(|other| other.in_force().any(is_version));
+        for other in versions.chain(self.predecessors(order)) {
+            let Some(stop) = other.stopped.iter().find_map(|it| it.stop.as_ref()) else { continue };
+            for stopped in other.in_force() {
+                if compare_substances(line, stopped)? != Some(false) {
+                    return Ok(Some(stop.reason.clone()));
+                }
+            }
+        }
+        Ok(None)
+    }
+
     fn is_rival(
         &self,
         (order, line): (&Order<'_>, &Line<'_>),
@@ -51,9 +70,19 @@ impl Orders<'_> {
 }
 
 fn has_same_substance(line: &Line<'_>, rival: &Line<'_>) -> Result<bool> {
+    Ok(compare_substances(line, rival)? == Some(true))
+}
+
+/// Tells whether two lines have one substance, or returns `None` if their names cannot be compared.
+fn compare_substances(line: &Line<'_>, rival: &Line<'_>) -> Result<Option<bool>> {
     let names: Vec<_> =
         rival.coverage.medicines()?.iter().map(|it| it.name()).chain(rival.request.order.name.clone()).collect();
-    Ok(line.coverage.medicines()?.iter().any(|own| names.iter().any(|name| own.has_substance_of(name) == Some(true))))
+    Ok(line
+        .coverage
+        .medicines()?
+        .iter()
+        .flat_map(|own| names.iter().filter_map(|name| own.has_substance_of(name)))
+        .max())
 }
 
 /// The time after which a line is no longer part of the same prescription's first message.

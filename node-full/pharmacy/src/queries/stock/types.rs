@@ -1,8 +1,8 @@
 //! Stock lines, stock cards and tasks.
 
 use crate::{
-    domain::controlled::DiscardedRest,
     domain::{
+        controlled::DiscardedRest,
         medicines::types::{BilingualNames, quantity::Quantity},
         restrictions::types::UnusableReason,
     },

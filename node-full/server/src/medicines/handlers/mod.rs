@@ -12,16 +12,11 @@ use crate::http::{
     response, warnings,
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
-use medproof_pharmacy::{
-    domain::{
-        controlled,
-        medicines::types::NewMedicine,
-        prescriptions::{equivalence, types::ConfirmParams},
-    },
-    domain::{
-        medicines::{service, service::MedicineQuery},
-        restrictions::enforcement,
-    },
+use medproof_pharmacy::domain::{
+    controlled,
+    medicines::{service, service::MedicineQuery, types::NewMedicine},
+    prescriptions::{equivalence, types::ConfirmParams},
+    restrictions::enforcement,
 };
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;

@@ -109,13 +109,17 @@ fn exceeds(amount: &str, strength: &str, dispensed: &Quantity) -> Option<bool> {
     Some(is_known && mass::find_all(&strength).into_iter().max().is_some_and(|each| rest > each.saturating_mul(units)))
 }
 
-/// Refuses to take back all of a dispensing of which a part was discarded.
+/// Refuses to take back the units that a discarded rest came from.
 pub(super) fn check_return(node: &Node, member: MemberId, id: Digest, request: &PatientReturn) -> Result<(), Problem> {
     let Err(refusal) = controlled::require_intact(node, member, id) else { return Ok(()) };
-    match request.quantity.zip(outstanding(node, member, &id, &request.code)?) {
-        Some((part, (.., all))) if Amount::requested(part, all.contents)?.units(all.contents)? < all.value => Ok(()),
-        _ => Err(refusal),
-    }
+    let Some((part, (product, _, all))) = request.quantity.zip(outstanding(node, member, &id, &request.code)?) else {
+        return Err(refusal);
+    };
+    let kept = all.contents.quantity(all.value - Amount::requested(part, all.contents)?.units(all.contents)?);
+    let strength = own::info(&LedgerIndex::new(&node.view()), member, &product)?.unwrap_or_default().strength;
+    let rest = controlled::discarded(&node.view(), member, id)?.pop();
+    let is_over = rest.and_then(|rest| exceeds(&rest.amount, &strength, &kept)) == Some(true);
+    if is_over || kept.value <= 0 { Err(refusal) } else { Ok(()) }
 }
 
 /// Refuses to reverse the dispensing of a controlled medicine without the second person. `is_whole` shows them its quantity.

@@ -1,12 +1,12 @@
 //! Guards the stock of controlled medicines. Reporting a theft never waits for a second person.
 
 use super::{PackAction, entry::ParsedItem};
-use crate::domain::{action::ActionParams, controlled, pack_history::HistoryReader};
+use crate::domain::{action::ActionParams, controlled, pack_history::HistoryReader, settings};
 use medproof_ledger::{
     index::LedgerIndex,
     items::{CanonicalItem, ItemReference},
 };
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::number;
 use std::collections::BTreeSet;
 
@@ -47,18 +47,26 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         controlled::require_countersigner(&index, member, &products)
     }
 
-    /// Returns the refusal of an undo that would put a discarded rest back into stock.
-    pub(super) fn discarded_rest(
+    /// Returns the refusal of an undo that would put a discarded rest back into stock, or that needs a reason.
+    pub(super) fn undo_refusal(
         &self,
         histories: &mut HistoryReader<'_>,
         item: &CanonicalItem,
+        entry: &ParsedItem,
     ) -> Result<Option<Problem>, Problem> {
         let CanonicalItem::Pack(pack) = item else { return Ok(None) };
         if self.kind != number::UNDO || !matches!(self.params.undone()?, number::DISPENSE | number::DISPENSE_PARTLY) {
             return Ok(None);
         }
         let (node, caller, history) = (self.submitter.node, self.call.caller, histories.read(pack)?);
-        let target = history.default_target(&node.view(), caller)?;
-        Ok(target.and_then(|target| controlled::require_intact(node, caller.member, target.id).err()))
+        let view = node.view();
+        let Some(target) = history.default_target(&view, caller)?.filter(|it| it.head.member == caller.member) else {
+            return Ok(None);
+        };
+        let needs_reason = entry.amount.is_none()
+            && settings::read(&view, caller.member)?.requires_countersigner
+            && controlled::is_controlled(&LedgerIndex::new(&view), caller.member, &pack.product)?;
+        let lacks_reason = needs_reason.then(|| invalid::parameter("reason").because("invalid.undo-route"));
+        Ok(controlled::require_intact(node, caller.member, target.id).err().or(lacks_reason))
     }
 }

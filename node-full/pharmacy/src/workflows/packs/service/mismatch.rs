@@ -26,7 +26,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             let Some(entry) = entries.get(*position) else { continue };
             let code = self.mismatch(index, (&mut histories, &mut check), item, entry)?;
             let may_proceed = matches!(code, None | Some(Code::NodeUndoSingle));
-            let problem = if may_proceed { self.discarded_rest(&mut histories, item)? } else { None };
+            let problem = if may_proceed { self.undo_refusal(&mut histories, item, entry)? } else { None };
             let problem = problem.or_else(|| code.map(|code| Problem::new(code).of_kind(self.kind)));
             found.extend(problem.map(|problem| (*position, problem)));
         }
