@@ -442,6 +442,37 @@ async fn an_order_after_an_emergency_supply_does_not_supply_it_again() {
         .post("/v1/prescription-codes", json!({ "system": "", "code": "X2", "products": [{ "product": product }] }))
         .await;
     assert_eq!(staff.answer(&patient, &product, 1).await, "not-compared");
+
+    let patient = staff.patient().await;
+    for _ in 0..2 {
+        staff.post(DISPENSE, with(request(&patient, &product, units(20)), "override_reason", "Verbal order")).await;
+    }
+    for (number, expected) in [("A", "not-compared"), ("B", "not-compared"), ("C", "matches")] {
+        staff.order(&patient, numbered(number)).await;
+        assert_eq!(staff.answer(&patient, &product, 20).await, expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn retyping_a_line_neither_ends_a_stop_for_an_allergy_nor_supplies_it_again() {
+    let node = region().await;
+    let (staff, product) = counter(&node).await;
+    let stronger = staff.counted(2, with(tablets("Examplol"), "strength", "10 mg")).await;
+    for (reason, is_filled, next, expected) in [
+        ("Typo", false, &product, "matches"),
+        ("Typo", false, &stronger, "matches"),
+        ("Typo", true, &stronger, "not-compared"),
+        ("青霉素过敏", false, &product, STOPPED),
+        ("Allergy", false, &stronger, "not-compared"),
+    ] {
+        let patient = staff.patient().await;
+        let paper = |product: &str, count| json!({ "patient": patient, "number": "R1", "lines": [{ "product": product, "quantity": units(count) }] });
+        let id = staff.post("/v1/prescriptions", paper(&product, 5)).await["ids"][0].clone();
+        assert!(!is_filled || staff.answer(&patient, &product, 5).await == "matches");
+        staff.post(&format!("/v1/prescriptions/{}/stop", id.as_str().unwrap()), json!({ "reason": reason })).await;
+        staff.post("/v1/prescriptions", paper(next, 6)).await;
+        assert_eq!(staff.answer(&patient, next, 1).await, expected, "{reason} {next}");
+    }
 }
 
 fn unmapped() -> Value {

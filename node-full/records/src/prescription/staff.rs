@@ -1,6 +1,6 @@
 //! The changes that staff make to prescriptions: entering one from paper, stopping it, and ending a stop.
 
-use super::index::{Row, StaffStop};
+use super::index::{Prescription, Row, StaffStop};
 use crate::{
     AccessContext, FhirResource, FhirResourceType, MedicationOrder, PatientRecordStore, ResourceId, damaged,
     tables::RecordTransaction,
@@ -99,18 +99,18 @@ impl RecordTransaction<'_> {
                 && it.order.has_code_of(new)
         });
         let Some(last) = copies.last() else { return Ok(()) };
-        let Some(stop) = &last.stop else {
+        if last.stop.is_none() {
             return if last.order.status == "active" {
                 Err(NodeError::new(Code::PrescriptionEnteredBefore))
             } else {
                 Ok(())
             };
-        };
+        }
         let terms = |it: &MedicationOrder| {
             let day = it.authored.as_deref().filter(|time| !time.contains('T'));
             json!([it.quantity, it.units, it.dosage, it.end, it.prescriber, day])
         };
-        if last.order.identity.is_typed && stop.staff == context.caller.subject && terms(&last.order) != terms(new) {
+        if last.is_corrected_by(new) && terms(&last.order) != terms(new) {
             self.change_row(context.caller.member, last.id, |row| {
                 row.stop = None;
                 row.order.status = "stopped".into();
@@ -119,3 +119,20 @@ impl RecordTransaction<'_> {
         Ok(())
     }
 }
+
+impl Prescription {
+    /// Returns true if one person has stopped this typed line and typed `new`, unless their reason is about harm.
+    pub fn is_corrected_by(&self, new: &MedicationOrder) -> bool {
+        let Some(stop) = self.stop.as_ref().filter(|it| Some(&it.staff) == new.identity.recorder.as_ref()) else {
+            return false;
+        };
+        let reason = stop.reason.to_lowercase();
+        self.order.identity.is_typed
+            && new.identity.is_typed
+            && !HARM_WORDS.split(' ').any(|word| reason.contains(word))
+    }
+}
+
+/// Parts of the reasons for a stop that only a pharmacist's resumption ends.
+const HARM_WORDS: &str =
+    "allerg anaphyl hypersens intoleran reaction interact contraindic pregnan 过敏 皮试 皮疹 禁 不良反应 相互作用 妊娠";

@@ -146,7 +146,7 @@ fn compare_quantity(
     let is_part_of_unit = prescribed.fract() > 0.0 && rounded(requested - fill.value) == 0.0;
     let allowed = |quantity: f64| if is_part_of_unit { quantity.ceil() } else { quantity };
     if rounded(requested) <= allowed(left.available) {
-        let advance = line.coverage.sum(orders.advances(order, line))?;
+        let advance = orders.advance(order, line)?;
         let fits = advance.is_some_and(|advance| rounded(requested + advance) <= allowed(left.total));
         return Ok(Some(if fits {
             Outcome::Matches

@@ -2,7 +2,8 @@
 
 use super::orders::{Line, Order, Orders};
 use medproof_basics::{error::Result, identifiers::parse_typed_product};
-use medproof_records::{Fill, UnorderedFill};
+use medproof_records::UnorderedFill;
+use std::collections::BTreeSet;
 
 /// The quantities in the line's unit.
 #[derive(Clone, Copy)]
@@ -32,27 +33,31 @@ impl Orders<'_> {
         Ok(Some(Remainder { total, available: rounded(fill - recent).min(total).max(0.0), fill }))
     }
 
-    /// Lists the dispensings without a valid order that this one may be meant to cover, as after a verbal order.
-    pub(super) fn advances<'o>(&self, order: &Order<'o>, line: &Line<'_>) -> Vec<&'o Fill> {
+    /// Returns the quantity that left without a valid order and that this one may be meant to cover, as after a verbal
+    /// order. Orders that arrived in between take their share first. Returns `None` if it cannot be converted.
+    pub(super) fn advance(&self, order: &Order<'_>, line: &Line<'_>) -> Result<Option<f64>> {
         let is_meant = |given: &&UnorderedFill| {
-            let Some(product) = given.fill.product.as_deref().and_then(parse_typed_product) else { return false };
-            let is_issued = |it: &Line<'_>| {
-                it.coverage.covers(&product) && matches!(it.request.order.status.as_str(), "active" | "completed")
-            };
-            // Only the first order that follows a dispensing can be meant for it.
-            let is_earlier = |other: &Order<'_>| {
-                (given.time..order.received()).contains(&other.received())
-                    && other.is_order()
-                    && !other.is_replaced
-                    && other.in_force().any(is_issued)
-                    && self.parents(order).all(|(_, parent)| !other.has(parent.request.id))
-            };
-            line.coverage.covers(&product)
-                && given.counted.is_none_or(|id| !order.has(id))
-                && !self.all.iter().any(is_earlier)
+            let product = given.fill.product.as_deref().and_then(parse_typed_product);
+            product.is_some_and(|it| line.coverage.covers(&it)) && given.counted.is_none_or(|id| !order.has(id))
         };
         let first = order.copies.iter().map(|copy| copy.request).min_by_key(|it| it.received);
-        first.into_iter().flat_map(|it| &it.unordered_fills).filter(is_meant).map(|it| &it.fill).collect()
+        let given: Vec<_> = first.into_iter().flat_map(|it| &it.unordered_fills).filter(is_meant).collect();
+        let Some(start) = given.iter().map(|it| it.time).min() else { return Ok(Some(0.0)) };
+        let sum = |line: &Line<'_>| line.coverage.sum(given.iter().map(|it| &it.fill));
+        let parents: BTreeSet<_> =
+            self.all.iter().flat_map(|it| self.parents(it)).map(|(_, it)| it.request.id).collect();
+        let is_issued = |it: &&Line<'_>| {
+            it.coverage.has_medicine_of(&line.coverage)
+                && matches!(it.request.order.status.as_str(), "active" | "completed")
+                && !parents.contains(&it.request.id)
+        };
+        let mut uncovered = 1.0_f64;
+        let between = self.all.iter().filter(|it| (start..order.received()).contains(&it.received()));
+        for other in between.filter(|it| it.is_order() && !it.is_replaced) {
+            let Some(cover) = other.in_force().find(is_issued) else { continue };
+            uncovered -= self.remainder(other, cover)?.zip(sum(cover)?).map_or(0.0, |(left, all)| left.total / all);
+        }
+        Ok(sum(line)?.map(|all| all * uncovered.max(0.0)))
     }
 }
 

@@ -12,8 +12,9 @@ impl Orders<'_> {
         for other in self.with_number_of(line) {
             for rival in other.in_force().filter(|rival| !rival.coverage.has_medicine_of(&line.coverage)) {
                 let is_supplied = !other.fills.is_empty() && !other.is_replaced && has_same_substance(line, rival)?;
+                let is_retyped = !other.stopped.is_empty() && other.received() < order.received();
                 if self.is_rival((order, line), (other, rival))?
-                    || (is_supplied && self.is_rival((other, rival), (order, line))?)
+                    || (is_supplied && (is_retyped || self.is_rival((other, rival), (order, line))?))
                 {
                     return Ok(true);
                 }
@@ -24,14 +25,14 @@ impl Orders<'_> {
 
     /// Returns the reason for a stop by staff that may be about the line's substance, under another strength or code.
     pub(super) fn related_stop(&self, order: &Order<'_>, line: &Line<'_>) -> Result<Option<String>> {
-        // A typed line is stopped in order to correct it.
-        let is_version = |it: &Line<'_>| {
-            let identity = &it.request.order.identity;
-            !identity.is_typed && !identity.is_other_line(&line.request.order.identity)
-        };
+        let new = &line.request.order;
+        let is_version = |it: &Line<'_>| !it.request.order.identity.is_other_line(&new.identity);
         let versions = self.with_number_of(line).filter(|other| other.in_force().any(is_version));
         for other in versions.chain(self.predecessors(order)) {
-            let Some(stop) = other.stopped.iter().find_map(|it| it.stop.as_ref()) else { continue };
+            let Some(stop) = other.stopped.iter().filter(|it| !it.is_corrected_by(new)).find_map(|it| it.stop.as_ref())
+            else {
+                continue;
+            };
             for stopped in other.in_force() {
                 if compare_substances(line, stopped)? != Some(false) {
                     return Ok(Some(stop.reason.clone()));
