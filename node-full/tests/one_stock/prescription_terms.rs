@@ -472,6 +472,8 @@ async fn retyping_a_line_neither_ends_a_stop_for_an_allergy_nor_supplies_it_agai
         staff.post(&format!("/v1/prescriptions/{}/stop", id.as_str().unwrap()), json!({ "reason": reason })).await;
         staff.post("/v1/prescriptions", paper(next, 6)).await;
         assert_eq!(staff.answer(&patient, next, 1).await, expected, "{reason} {next}");
+        staff.order(&patient, with(coded(next), "identifier", numbered("R1")["identifier"].clone())).await;
+        assert_eq!(staff.answer(&patient, next, 1).await, expected, "sent: {reason} {next}");
     }
 }
 

@@ -3,7 +3,7 @@
 
 use super::orders::{Line, Order, Orders};
 use medproof_basics::error::Result;
-use medproof_records::MedicationOrder;
+use medproof_records::{MedicationOrder, Prescription};
 
 impl Orders<'_> {
     /// Returns true if another order under the line's number may be a later version of it, or an earlier one
@@ -27,10 +27,10 @@ impl Orders<'_> {
     pub(super) fn related_stop(&self, order: &Order<'_>, line: &Line<'_>) -> Result<Option<String>> {
         let new = &line.request.order;
         let is_version = |it: &Line<'_>| !it.request.order.identity.is_other_line(&new.identity);
+        let is_corrected = |old: &Prescription| order.copies.iter().any(|it| old.is_corrected_by(&it.request.order));
         let versions = self.with_number_of(line).filter(|other| other.in_force().any(is_version));
         for other in versions.chain(self.predecessors(order)) {
-            let Some(stop) = other.stopped.iter().filter(|it| !it.is_corrected_by(new)).find_map(|it| it.stop.as_ref())
-            else {
+            let Some(stop) = other.stopped.iter().filter(|it| !is_corrected(it)).find_map(|it| it.stop.as_ref()) else {
                 continue;
             };
             for stopped in other.in_force() {
