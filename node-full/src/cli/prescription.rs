@@ -14,7 +14,7 @@ use medproof_basics::messages::Language;
 use medproof_pharmacy::domain::{
     medicines::types::quantity::BaseUnit,
     prescriptions::types::{
-        CodeMapping, CodeMappings, MappedProduct, NewPrescription, NewPrescriptionLine, PaperPrescription,
+        CodeMapping, CodeMappings, LineState, MappedProduct, NewPrescription, NewPrescriptionLine, PaperPrescription,
         PrescriptionIds, PrescriptionLine, PrescriptionList, StopPrescription,
     },
 };
@@ -35,6 +35,8 @@ pub(crate) enum PrescriptionCommand {
     },
     /// Stop one line of a prescription.
     Stop(StopArgs),
+    /// Void a mistyped line from paper, so that it can be entered again.
+    Void(StopArgs),
     /// End the pharmacy's stop of a prescription.
     Resume(StopArgs),
     /// Name the medicines that fill prescriptions with a code.
@@ -85,7 +87,7 @@ pub(crate) struct AddArgs {
     valid_until: Option<String>,
 }
 
-/// A line to stop or resume.
+/// A line to stop, void or resume.
 #[derive(Debug, Args)]
 pub(crate) struct StopArgs {
     /// The line's ID, as listed by `prescription list`.
@@ -96,10 +98,10 @@ pub(crate) struct StopArgs {
 }
 
 impl StopArgs {
-    fn send(self, node: &NodeClient, action: &str, done: String) -> Result<CommandOutput> {
+    fn send(self, node: &NodeClient, action: &str, query: &[(&str, &str)], done: String) -> Result<CommandOutput> {
         let id = path_segment(self.id.trim_start_matches("MedicationRequest/"));
         let view =
-            node.post(&format!("/v1/prescriptions/{id}/{action}"), &[], &StopPrescription { reason: self.reason })?;
+            node.post(&format!("/v1/prescriptions/{id}/{action}"), query, &StopPrescription { reason: self.reason })?;
         Ok(CommandOutput::lines(vec![done], view))
     }
 }
@@ -127,8 +129,11 @@ impl PrescriptionCommand {
                 let rows = typed::<PrescriptionList>(&view)?.lines.into_iter().map(|line| cells(context, line));
                 Ok(CommandOutput::lines(table(output, "columns.prescriptions", rows), view))
             }
-            Self::Stop(args) => args.send(&node, "stop", output.phrase("done.prescription-stop", &[])),
-            Self::Resume(args) => args.send(&node, "resume", output.phrase("done.prescription-resume", &[])),
+            Self::Stop(args) => args.send(&node, "stop", &[], output.phrase("done.prescription-stop", &[])),
+            Self::Void(args) => {
+                args.send(&node, "stop", &[("typing_error", "true")], output.phrase("done.prescription-void", &[]))
+            }
+            Self::Resume(args) => args.send(&node, "resume", &[], output.phrase("done.prescription-resume", &[])),
             Self::Map { code, products, unit, remove: _, confirm } => {
                 let (system, code) = code.split_once('|').unwrap_or(("", &code));
                 let products = products.iter().map(|text| mapped_product(output, text)).collect::<Result<_>>()?;
@@ -177,6 +182,8 @@ fn cells(context: &CommandContext, line: PrescriptionLine) -> [String; 8] {
     }
     let state = if line.is_prohibition {
         output.phrase("prescription-state.forbidden", &[])
+    } else if line.is_typed && line.state == LineState::NotOrdered {
+        output.phrase("prescription-state.void", &[])
     } else {
         word(output, "prescription-state", line.state)
     };

@@ -126,7 +126,7 @@ async fn the_register_has_every_step_with_its_second_person_and_forgets_an_erase
                 "request.parameter"
             );
         }
-        for (amount, too_many) in [("7 mg", 2), ("2.5 mg", 3)] {
+        for (amount, too_many) in [("1.5 mL", 1), ("7 mg", 2), ("2.5 mg", 3)] {
             send("/v1/dispensings/discard", with(given.clone(), "amount", amount)).await;
             let returned = with(given.clone(), "quantity", units(too_many));
             assert_eq!(staff.refusal("/v1/dispensings/return", returned).await, "request.parameter");
@@ -138,8 +138,8 @@ async fn the_register_has_every_step_with_its_second_person_and_forgets_an_erase
         let path = format!("/v1/stock/register/patients?from=2020-01-01&product={product}");
         let register = staff.get(&path).await.to_string();
         for (text, count) in [
-            (r#""Bo""#, 7),
-            (r#""is_replaced":true"#, 1),
+            (r#""Bo""#, 8),
+            (r#""is_replaced":true"#, 2),
             (r#""undo""#, 1),
             (r#""return""#, 1),
             ("Misread", 1),

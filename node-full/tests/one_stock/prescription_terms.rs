@@ -444,12 +444,51 @@ async fn an_order_after_an_emergency_supply_does_not_supply_it_again() {
     assert_eq!(staff.answer(&patient, &product, 1).await, "not-compared");
 
     let patient = staff.patient().await;
+    staff.post(DISPENSE, with(request(&patient, &product, units(2)), "override_reason", "Verbal order")).await;
+    staff.order(&patient, json!({ "dispenseRequest": with(tabs(3), "numberOfRepeatsAllowed", 5) })).await;
+    assert!(staff.get(&format!("/v1/prescriptions?patient={patient}")).await.to_string().contains("not deducted: 2"));
+    assert_eq!(staff.answer(&patient, &product, 2).await, "not-compared");
+    assert_eq!(staff.answer(&patient, &product, 1).await, "matches");
+
+    let patient = staff.patient().await;
     for _ in 0..2 {
         staff.post(DISPENSE, with(request(&patient, &product, units(20)), "override_reason", "Verbal order")).await;
     }
     for (number, expected) in [("A", "not-compared"), ("B", "not-compared"), ("C", "matches")] {
         staff.order(&patient, numbered(number)).await;
         assert_eq!(staff.answer(&patient, &product, 20).await, expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_line_without_its_old_number_escapes_neither_a_stop_nor_a_fill() {
+    let node = region().await;
+    let (staff, product) = counter(&node).await;
+    for (numbers, given, is_typo, expected, remark) in [
+        ([None, None], 0, false, STOPPED, "Rash"),
+        ([None, None], 0, true, "matches", "[]"),
+        ([None, None], 2, true, "not-compared", "voided"),
+        ([Some("X"), Some("R1")], 2, true, "not-compared", "voided"),
+        ([Some("R1"), Some("R1")], 4, true, "matches", "[]"),
+    ] {
+        let patient = staff.patient().await;
+        let enter = async |number, count| {
+            let lines = json!([{ "product": product, "quantity": units(count) }]);
+            let done =
+                staff.post("/v1/prescriptions", json!({ "patient": patient, "number": number, "lines": lines })).await;
+            done["ids"][0].as_str().unwrap().to_owned()
+        };
+        let id = enter(numbers[0], 2).await;
+        if given > 0 {
+            staff.post(DISPENSE, with(request(&patient, &product, units(given)), "override_reason", "On paper")).await;
+        }
+        staff.post(&format!("/v1/prescriptions/{id}/stop?typing_error={is_typo}"), json!({ "reason": "Rash" })).await;
+        let id = enter(numbers[1], 5).await;
+        let listed = staff.get(&format!("/v1/prescriptions?patient={patient}&id={id}")).await;
+        assert!(listed["lines"][0]["remarks"].to_string().contains(remark), "{listed}");
+        assert_eq!(staff.answer(&patient, &product, 1).await, expected, "{numbers:?} {given}");
+        let renewal = enter(Some("R2"), 3).await;
+        staff.post(DISPENSE, with(request(&patient, &product, units(3)), "prescription", renewal)).await;
     }
 }
 
@@ -463,16 +502,22 @@ async fn retyping_a_line_neither_ends_a_stop_for_an_allergy_nor_supplies_it_agai
         ("Typo", false, &stronger, "matches"),
         ("Typo", true, &stronger, "not-compared"),
         ("青霉素过敏", false, &product, STOPPED),
+        ("Rash", false, &product, STOPPED),
         ("Allergy", false, &stronger, "not-compared"),
     ] {
         let patient = staff.patient().await;
         let paper = |product: &str, count| json!({ "patient": patient, "number": "R1", "lines": [{ "product": product, "quantity": units(count) }] });
         let id = staff.post("/v1/prescriptions", paper(&product, 5)).await["ids"][0].clone();
         assert!(!is_filled || staff.answer(&patient, &product, 5).await == "matches");
-        staff.post(&format!("/v1/prescriptions/{}/stop", id.as_str().unwrap()), json!({ "reason": reason })).await;
+        let path = |id: &str, is_typo| format!("/v1/prescriptions/{id}/stop?typing_error={is_typo}");
+        let (id, body) = (id.as_str().unwrap(), json!({ "reason": reason }));
+        staff.post(&path(id, reason == "Typo"), body.clone()).await;
+        assert_eq!(staff.send(&path(id, true), &body).await.status.is_success(), reason == "Typo");
+        assert_ne!(staff.answer(&patient, &product, 1).await, "matches");
         staff.post("/v1/prescriptions", paper(next, 6)).await;
         assert_eq!(staff.answer(&patient, next, 1).await, expected, "{reason} {next}");
-        staff.order(&patient, with(coded(next), "identifier", numbered("R1")["identifier"].clone())).await;
+        let sent = staff.order(&patient, with(coded(next), "identifier", numbered("R1")["identifier"].clone())).await;
+        assert_eq!(staff.refusal(&path(&sent, true), body).await, "request.parameter");
         assert_eq!(staff.answer(&patient, next, 1).await, expected, "sent: {reason} {next}");
     }
 }

@@ -292,7 +292,9 @@ async fn a_line_that_is_sent_or_typed_again_allows_its_quantity_once() {
     let id = staff.post("/v1/prescriptions", paper.clone()).await["ids"][0].as_str().unwrap().to_owned();
     assert_eq!(staff.refusal("/v1/prescriptions", paper.clone()).await, "prescription.entered-before");
     staff.post(DISPENSE, request(&patient, &product, packs(1))).await;
-    staff.post(&format!("/v1/prescriptions/{id}/stop"), json!({ "reason": "Wrong directions" })).await;
+    staff
+        .post(&format!("/v1/prescriptions/{id}/stop?typing_error=true"), json!({ "reason": "Wrong directions" }))
+        .await;
     paper["lines"][0]["dosage"] = "At night".into();
     staff.post("/v1/prescriptions", paper).await;
     assert_eq!(staff.refusal(DISPENSE, request(&patient, &product, packs(1))).await, "prescription.too-much");

@@ -140,6 +140,10 @@ test("a code is mapped once, and a person chooses among several lines", async (t
   await checkScreen(page, "prescription-resume");
   await click(page, "Resume");
   await row(page, "Open").waitFor();
+  await click(page, "Void");
+  await fill(page, { Reason: "Mistyped" });
+  await click(page, "Void");
+  await row(page, /RX-2.*Voided/).waitFor();
 });
 
 test("a brand is confirmed once, a fill takes part of a box, and its label has the whole dosage", async (t) => {

@@ -5689,6 +5689,11 @@ export interface components {
         };
         /** @description A request to dismiss a report or lift an order. */
         EndListedNotice: {
+            /**
+             * @description Confirms that the order for `linked_product` does not apply to this code. Required for such a notice.
+             * @default false
+             */
+            confirm?: boolean;
             /** @description Its ID. */
             id: string;
         };
@@ -7218,6 +7223,10 @@ export interface components {
             is_report: boolean;
             /** @description Whether it is a report that no order has confirmed. */
             is_undecided: boolean;
+            /** @description The names of that product. */
+            linked_names: components["schemas"]["Names"] | null;
+            /** @description The other code whose order it copies, because a hospital has linked the two. */
+            linked_product: string | null;
             /** @description The measure. */
             measure: components["schemas"]["ListedMeasure"];
             /** @description The members that support it. Only a regulator sees other members' names on a report. */
@@ -9091,6 +9100,11 @@ export interface components {
              * @default false
              */
             is_stopped_by_staff: boolean;
+            /**
+             * @description True if staff have typed it from paper, and so may void it.
+             * @default false
+             */
+            is_typed: boolean;
             /** @description The medicine's name on the prescription. It never makes a match. */
             name: string | null;
             /** @description The prescription's number. */
@@ -18950,7 +18964,10 @@ export interface operations {
     };
     post_prescriptions_id_stop: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `true` only voids a mistyped line from paper, so that it can be entered again. */
+                typing_error?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;

@@ -109,6 +109,15 @@ pub(crate) fn discarded(
     Ok(entries)
 }
 
+/// Returns true if undoing a dispensing of the product needs a reason.
+pub(crate) fn needs_undo_reason(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+) -> Result<bool, Problem> {
+    Ok(settings::read(index.view(), member)?.requires_countersigner && is_controlled(index, member, product)?)
+}
+
 /// Refuses to reverse a dispensing of which a part was discarded.
 pub(crate) fn require_intact(node: &Node, member: MemberId, id: Digest) -> Result<(), Problem> {
     let is_zero = |amount: &str| amount.contains('0') && !amount.contains(|c| matches!(c, '1'..='9'));

@@ -33,8 +33,6 @@ pub struct OrderIdentity {
     pub updated: Option<String>,
     /// Whether staff typed it from paper.
     pub is_typed: bool,
-    /// The person who entered it.
-    pub recorder: Option<String>,
 }
 
 impl OrderIdentity {
@@ -60,7 +58,6 @@ impl OrderIdentity {
             based_on: referenced(json, "basedOn"),
             terms: to_hex(Sha256::digest(serde_json::json!(terms).to_string()).get(..8).unwrap_or_default()),
             updated: request.value("meta.lastUpdated").map(Into::into),
-            recorder: request.value("recorder.display").map(Into::into),
             is_typed: request.value("groupIdentifier.system") == Some(PAPER_SYSTEM),
         }
     }

@@ -68,8 +68,6 @@ pub struct UnorderedFill {
 pub struct StaffStop {
     /// The reason.
     pub reason: String,
-    /// The person. Empty for a stop under an earlier release.
-    pub staff: String,
 }
 
 /// A prescription, or a record that may arrive before its prescription.
@@ -88,8 +86,10 @@ pub(super) struct Row {
     pub(super) reservations: Vec<Reservation>,
     /// The keys by which a record names its prescription.
     pub(super) names: BTreeSet<String>,
-    /// Whether it is the record of an [`UnorderedFill`]. `names` then has the ID of the line that it counts against.
+    /// Whether it is the record of an [`UnorderedFill`].
     pub(super) is_unordered: bool,
+    /// The ID of the line that such a record counts against.
+    pub(super) counted: Option<String>,
 }
 
 /// A dispensing that passed the check, and has no record yet.
@@ -243,8 +243,14 @@ impl RecordTransaction<'_> {
             && let Some(notes) = self.dispensing_notes(id)?.filter(DispensingNotes::is_unordered)
             && let Some(fill) = record.fill(notes.pack_size)
         {
-            let (sums, names) = (vec![(meta.since.0, fill)], notes.prescription.into_iter().collect());
-            return save(Row { format: FORMAT, sums, names, is_unordered: true, ..Row::default() });
+            let sums = vec![(meta.since.0, fill)];
+            return save(Row {
+                format: FORMAT,
+                sums,
+                counted: notes.prescription,
+                is_unordered: true,
+                ..Row::default()
+            });
         }
         if !record.elements().any(|it| it.path.starts_with(AUTHORIZING)) || !record.prescription_ids().is_empty() {
             return Ok(());
@@ -363,7 +369,7 @@ fn attach(lines: &mut [Prescription], record: ResourceId, row: &Row) {
 }
 
 fn attach_unordered(lines: &mut [Prescription], row: &Row) {
-    let counted = row.names.first().and_then(|id| id.parse().ok());
+    let counted = row.counted.as_ref().and_then(|id| id.parse().ok());
     for (time, fill) in &row.sums {
         for line in lines.iter_mut().filter(|it| it.received.0.saturating_sub(*time) <= MAX_ADVANCE_MS) {
             line.unordered_fills.push(UnorderedFill { time: UnixMillis(*time), fill: fill.clone(), counted });

@@ -1,6 +1,6 @@
-//! The changes that staff make to prescriptions: entering one from paper, stopping it, and ending a stop.
+//! The changes that staff make to prescriptions: entering one from paper, voiding or stopping it, and ending a stop.
 
-use super::index::{Prescription, Row, StaffStop};
+use super::index::{Row, StaffStop};
 use crate::{
     AccessContext, FhirResource, FhirResourceType, MedicationOrder, PatientRecordStore, ResourceId, damaged,
     tables::RecordTransaction,
@@ -53,9 +53,23 @@ impl PatientRecordStore {
             if row.order.do_not_perform {
                 return Ok(());
             }
-            let stop = Some(StaffStop { reason: reason.to_owned(), staff: context.caller.subject.clone() });
+            let stop = Some(StaffStop { reason: reason.to_owned() });
             // The row keeps the sender's status.
             storage.change_row(context.caller.member, id, |new| *new = Row { stop, ..row })
+        })
+    }
+
+    /// Marks a mistyped line as entered in error. Its fills and its stop still apply to the line that replaces it.
+    pub fn void_prescription(&self, context: AccessContext<'_>, id: ResourceId, reason: &str) -> Result {
+        self.transaction(|storage| {
+            let mut row = storage.visible_row(context, id)?;
+            if row.order.status == VOID {
+                return Ok(());
+            }
+            self.write_status(storage, context, id, VOID, reason)?;
+            // The row keeps its time, so that it does not replace a later copy.
+            row.order.status = VOID.into();
+            storage.change_row(context.caller.member, id, |new| *new = row)
         })
     }
 
@@ -90,49 +104,18 @@ impl PatientRecordStore {
 }
 
 impl RecordTransaction<'_> {
-    /// Refuses a line that is entered already. A person who stopped a typed line and types other terms has corrected it.
+    /// Refuses a line that is entered already.
     fn admit_typed(&self, context: AccessContext<'_>, patient: ResourceId, new: &MedicationOrder) -> Result {
-        let mut copies = self.prescriptions(context, patient, &|_| Ok(true))?;
-        copies.retain(|it| {
+        let last = self.prescriptions(context, patient, &|_| Ok(true))?.into_iter().rfind(|it| {
             !it.order.do_not_perform
                 && !it.order.identity.keys.is_disjoint(&new.identity.keys)
                 && it.order.has_code_of(new)
         });
-        let Some(last) = copies.last() else { return Ok(()) };
-        if last.stop.is_none() {
-            return if last.order.status == "active" {
-                Err(NodeError::new(Code::PrescriptionEnteredBefore))
-            } else {
-                Ok(())
-            };
-        }
-        let terms = |it: &MedicationOrder| {
-            let day = it.authored.as_deref().filter(|time| !time.contains('T'));
-            json!([it.quantity, it.units, it.dosage, it.end, it.prescriber, day])
-        };
-        if last.is_corrected_by(new) && terms(&last.order) != terms(new) {
-            self.change_row(context.caller.member, last.id, |row| {
-                row.stop = None;
-                row.order.status = "stopped".into();
-            })?;
+        if last.is_some_and(|it| it.stop.is_none() && it.order.status == "active") {
+            return Err(NodeError::new(Code::PrescriptionEnteredBefore));
         }
         Ok(())
     }
 }
 
-impl Prescription {
-    /// Returns true if one person has stopped this typed line and typed `new`, unless their reason is about harm.
-    pub fn is_corrected_by(&self, new: &MedicationOrder) -> bool {
-        let Some(stop) = self.stop.as_ref().filter(|it| Some(&it.staff) == new.identity.recorder.as_ref()) else {
-            return false;
-        };
-        let reason = stop.reason.to_lowercase();
-        self.order.identity.is_typed
-            && new.identity.is_typed
-            && !HARM_WORDS.split(' ').any(|word| reason.contains(word))
-    }
-}
-
-/// Parts of the reasons for a stop that only a pharmacist's resumption ends.
-const HARM_WORDS: &str =
-    "allerg anaphyl hypersens intoleran reaction interact contraindic pregnan 过敏 皮试 皮疹 禁 不良反应 相互作用 妊娠";
+const VOID: &str = "entered-in-error";

@@ -23,7 +23,7 @@ impl RecordTransaction<'_> {
                 let is_stop =
                     version > 1 && !row.order.do_not_perform && stored.resource.value("status") == Some("stopped");
                 match stored.resource.value("statusReason.text").filter(|_| is_stop) {
-                    Some(reason) => row.stop = Some(StaffStop { reason: reason.into(), staff: String::new() }),
+                    Some(reason) => row.stop = Some(StaffStop { reason: reason.into() }),
                     None => row.revise(&stored.resource, stored.time),
                 }
             }

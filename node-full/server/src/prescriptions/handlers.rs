@@ -36,6 +36,14 @@ pub(crate) struct ListParams {
     id: Option<String>,
 }
 
+/// The kind of a stop.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct StopParams {
+    /// `true` only voids a mistyped line from paper, so that it can be entered again.
+    #[serde(default)]
+    typing_error: bool,
+}
+
 /// The prescription for which a code is mapped.
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct MappingParams {
@@ -68,10 +76,12 @@ pub(crate) async fn stop(
     State(app): State<SharedState>,
     Path(id): Path<String>,
     context: RequestContext,
+    query: Query<StopParams>,
     bytes: Bytes,
 ) -> HandlerResult {
+    let end = if query.typing_error { entry::void } else { entry::stop };
     let (request, caller) = (request::json(&context, &bytes)?, context.caller()?);
-    Ok(uncached(response::json(&block_in_place(|| entry::stop(&app.node, &app.records, (caller, &id), &request))?)))
+    Ok(uncached(response::json(&block_in_place(|| end(&app.node, &app.records, (caller, &id), &request))?)))
 }
 
 /// Ends a line's stop.

@@ -37,9 +37,13 @@ export const isCheckRefusal = (error: unknown): error is Refusal =>
 export const dosageOf = (line: PrescriptionLine | undefined, language: Language): string =>
   printable((language === "en" ? line?.dosage : line?.dosage_zh) ?? "");
 
-/** Returns the change that staff can make to a line. */
-export function changeOf(line: PrescriptionLine): "stop" | "resume" | "lift" | undefined {
-  if (line.is_prohibition) return "lift";
-  if (line.is_stopped_by_staff) return "resume";
-  return ["open", "not-started"].includes(line.state) ? "stop" : undefined;
+/** A change that staff can make to a line. */
+export type LineChange = "stop" | "void" | "resume" | "lift";
+
+/** Lists the changes that a line allows. */
+export function changesOf(line: PrescriptionLine): LineChange[] {
+  if (line.is_prohibition) return ["lift"];
+  if (line.is_stopped_by_staff) return ["resume"];
+  const changes: LineChange[] = ["open", "not-started"].includes(line.state) ? ["stop"] : [];
+  return line.is_typed && !["stopped", "not-ordered"].includes(line.state) ? [...changes, "void"] : changes;
 }

@@ -9,7 +9,7 @@ import { formatRecorded } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
-import { changeOf, dosageOf, MAP_CODES, type PrescriptionLine } from "./api.js";
+import { changesOf, dosageOf, type LineChange, MAP_CODES, type PrescriptionLine } from "./api.js";
 import { MappingDialog } from "./mappings.js";
 import { MESSAGES, STATES } from "./messages.js";
 
@@ -41,15 +41,15 @@ export function useLineTexts(lines: PrescriptionLine[]): LineTexts {
   };
 }
 
-/** A table of prescription lines. With `onStop` it has all details and actions. */
+/** A table of prescription lines. With `onChange` it has all details and actions. */
 export function PrescriptionTable({
   lines,
   toolbar,
-  onStop,
+  onChange,
 }: {
   lines: PrescriptionLine[];
   toolbar?: ReactNode;
-  onStop?: (line: PrescriptionLine) => void;
+  onChange?: (line: PrescriptionLine, change: LineChange) => void;
 }): ReactNode {
   const [t, common, states] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(STATES)];
   const mayMap = useUser().may(MAP_CODES);
@@ -62,7 +62,7 @@ export function PrescriptionTable({
         .map((size) => t("packOf", { size }))
         .join(" / "),
     );
-  const isFull = onStop !== undefined;
+  const isFull = onChange !== undefined;
   const medicine = (line: PrescriptionLine): ReactNode => (
     <>
       {line.is_prohibition && <StatusTag tone="error">{t("forbidden")}</StatusTag>} {texts.medicine(line)}{" "}
@@ -80,7 +80,9 @@ export function PrescriptionTable({
           {t("map")}
         </Button>
       )}
-      <ChangeButton line={line} onClick={() => onStop?.(line)} />
+      {changesOf(line).map((change) => (
+        <ChangeButton key={change} change={change} onClick={() => onChange?.(line, change)} />
+      ))}
     </Flex>
   );
   return (
@@ -115,8 +117,12 @@ export function PrescriptionTable({
           },
           isFull && {
             title: common("status"),
-            render: ({ state, is_prohibition }) =>
-              !is_prohibition && <StatusTag tone={state === "open" ? "info" : "neutral"}>{states(state)}</StatusTag>,
+            render: ({ state, is_prohibition, is_typed }) =>
+              !is_prohibition && (
+                <StatusTag tone={state === "open" ? "info" : "neutral"}>
+                  {is_typed && state === "not-ordered" ? t("voidDone") : states(state)}
+                </StatusTag>
+              ),
           },
           isFull && { title: common("actions"), render: actions },
         ]}
@@ -143,11 +149,10 @@ export function Directions({ line }: { line: PrescriptionLine }): ReactNode {
   );
 }
 
-function ChangeButton({ line, onClick }: { line: PrescriptionLine; onClick: () => void }): ReactNode {
+function ChangeButton({ change, onClick }: { change: LineChange; onClick: () => void }): ReactNode {
   const t = useMessages(MESSAGES);
   const isPharmacist = useUser().may("post /v1/prescriptions/{id}/resume");
-  const change = changeOf(line);
-  if (!change || (change !== "stop" && !isPharmacist)) return null;
+  if (["resume", "lift"].includes(change) && !isPharmacist) return null;
   return (
     <Button type="link" size="small" onClick={onClick}>
       {t(change)}

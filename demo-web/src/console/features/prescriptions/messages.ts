@@ -42,6 +42,13 @@ export const MESSAGES = defineMessages({
     "药师解除停用前不能再按此处方发药，重新发送也不会恢复。已发药记录不受影响。",
   ],
   stopDone: ["The prescription is stopped", "处方已停用"],
+  void: ["Void", "作废"],
+  voidTitle: ["Void a mistyped line", "作废录入有误的处方"],
+  voidHint: [
+    "Enter it again under the same number. What was dispensed still counts. If the patient must not get the medicine, stop the line instead.",
+    "作废后请按原处方号重新录入，已发数量仍计算在内。如患者不应使用本品，请改用“停用”。",
+  ],
+  voidDone: ["Voided", "已作废"],
   resume: ["Resume", "解除停用"],
   resumeTitle: ["Resume this prescription", "解除处方停用"],
   resumeHint: [

@@ -147,7 +147,9 @@ fn compare_quantity(
     let allowed = |quantity: f64| if is_part_of_unit { quantity.ceil() } else { quantity };
     if rounded(requested) <= allowed(left.available) {
         let advance = orders.advance(order, line)?;
-        let fits = advance.is_some_and(|advance| rounded(requested + advance) <= allowed(left.total));
+        let fits = advance.is_some_and(|(total, recent)| {
+            rounded(requested + total) <= allowed(left.total) && rounded(requested + recent) <= allowed(left.available)
+        });
         return Ok(Some(if fits {
             Outcome::Matches
         } else {

@@ -1,4 +1,4 @@
-//! Enters prescriptions from paper, and stops them.
+//! Enters prescriptions from paper, and voids or stops them.
 
 use super::{
     orders::Orders,
@@ -78,6 +78,26 @@ pub fn stop(
         }
     }
     records.stop_prescription(context, id.parse()?, &checked_text("reason", &request.reason)?)?;
+    Ok(PrescriptionIds { ids: vec![id.to_owned()] })
+}
+
+/// Voids a line that was typed wrongly, so that it can be entered again. Refuses one that staff have stopped.
+pub fn void(
+    node: &Node,
+    records: &PatientRecordStore,
+    (caller, id): (&Caller, &str),
+    request: &StopPrescription,
+) -> Result<PrescriptionIds, Problem> {
+    let context = AccessContext { caller, now: node.clock().now() };
+    let line = id.parse()?;
+    let typed = |orders: &Orders<'_>| {
+        let mut copies = orders.all.iter().filter(|it| it.stopped.is_empty()).flat_map(|it| &it.copies);
+        Vec::from_iter(copies.any(|it| it.request.id == line && it.is_typed()).then_some(line))
+    };
+    if select(node, records, (context, line), typed)?.is_empty() {
+        return Err(invalid::parameter("typing_error").because("invalid.prescription-not-typed"));
+    }
+    records.void_prescription(context, line, &checked_text("reason", &request.reason)?)?;
     Ok(PrescriptionIds { ids: vec![id.to_owned()] })
 }
 

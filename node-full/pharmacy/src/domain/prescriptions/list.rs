@@ -74,6 +74,12 @@ fn describe(orders: &Orders<'_>, order: &Order<'_>, line: &Line<'_>) -> Result<P
         _ => None,
     };
     let warning = warning.map(|(key, value)| remark(key, [&value, &value], true));
+    let (key, beyond) = match state {
+        LineState::Open => ("label.prescription-advance", orders.advance(order, line)?.map(|(total, _)| total)),
+        _ => ("label.prescription-excess", remainder.filter(|_| state == LineState::Filled).map(|it| it.excess)),
+    };
+    let beyond =
+        beyond.map(super::remainder::rounded).filter(|it| *it > 0.0).map(|it| remark(key, [&it.to_string(); 2], false));
     let others =
         terms.remarks.iter().map(|(path, [en, zh])| remark(&format!("prescription-remark.{path}"), [en, zh], false));
     Ok(PrescriptionLine {
@@ -81,7 +87,8 @@ fn describe(orders: &Orders<'_>, order: &Order<'_>, line: &Line<'_>) -> Result<P
         state,
         is_prohibition,
         is_stopped_by_staff: !order.stopped.is_empty(),
-        remarks: warning.into_iter().chain(others).collect(),
+        is_typed: line.is_typed(),
+        remarks: warning.into_iter().chain(beyond).chain(others).collect(),
         valid_until: orders.validity.last_day(&terms, order.received()),
         number: terms.number,
         name: terms.name,

@@ -208,6 +208,18 @@ impl<'a> Order<'a> {
     }
 }
 
+impl Line<'_> {
+    /// Returns true if staff have typed it from paper, with or without a number.
+    pub(super) const fn is_typed(&self) -> bool {
+        let terms = &self.request.order;
+        (terms.identity.is_typed || (terms.has_own_unit && terms.number.is_none())) && !terms.do_not_perform
+    }
+
+    pub(super) fn is_void(&self) -> bool {
+        self.is_typed() && self.request.order.status == "entered-in-error"
+    }
+}
+
 /// Compares the numbers. Messages without any are one order if they say the same, unless the later may be a renewal.
 fn has_same_number(earlier: &Prescription, later: &Prescription) -> bool {
     let (one, other) = (&earlier.order, &later.order);

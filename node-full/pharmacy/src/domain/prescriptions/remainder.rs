@@ -1,6 +1,9 @@
 //! The quantity that an order still allows, in all and in the current fill.
 
-use super::orders::{Line, Order, Orders};
+use super::{
+    orders::{Line, Order, Orders},
+    types::LineState,
+};
 use medproof_basics::{error::Result, identifiers::parse_typed_product};
 use medproof_records::UnorderedFill;
 use std::collections::BTreeSet;
@@ -14,6 +17,8 @@ pub(super) struct Remainder {
     pub(super) available: f64,
     /// The size of the current fill, or of the whole order.
     pub(super) fill: f64,
+    /// The quantity that has left beyond the order.
+    pub(super) excess: f64,
 }
 
 impl Orders<'_> {
@@ -23,26 +28,33 @@ impl Orders<'_> {
         let given = line.coverage.sum(order.fills.iter().map(|it| &it.fill))?;
         let Some((quantity, given)) = terms.quantity.zip(given) else { return Ok(None) };
         let total = rounded(quantity - given).max(0.0);
+        let excess = rounded(given - quantity).max(0.0);
         let Some(limits) = terms.fill_limits else {
-            return Ok(Some(Remainder { total, available: total, fill: quantity }));
+            return Ok(Some(Remainder { total, available: total, fill: quantity, excess }));
         };
         let start = self.validity.fill_start(limits.interval_s);
         let recent = line.coverage.sum(order.fills.iter().filter(|it| it.time >= start).map(|it| &it.fill))?;
         let recent = recent.unwrap_or(given);
         let fill = if rounded(given - recent) > 0.0 { limits.later } else { limits.first };
-        Ok(Some(Remainder { total, available: rounded(fill - recent).min(total).max(0.0), fill }))
+        Ok(Some(Remainder { total, available: rounded(fill - recent).min(total).max(0.0), fill, excess }))
     }
 
     /// Returns the quantity that left without a valid order and that this one may be meant to cover, as after a verbal
-    /// order. Orders that arrived in between take their share first. Returns `None` if it cannot be converted.
-    pub(super) fn advance(&self, order: &Order<'_>, line: &Line<'_>) -> Result<Option<f64>> {
+    /// order: in all, and during the current fill. Orders that arrived in between take their share first. Returns `None`
+    /// if it cannot be converted.
+    pub(super) fn advance(&self, order: &Order<'_>, line: &Line<'_>) -> Result<Option<(f64, f64)>> {
         let is_meant = |given: &&UnorderedFill| {
             let product = given.fill.product.as_deref().and_then(parse_typed_product);
             product.is_some_and(|it| line.coverage.covers(&it)) && given.counted.is_none_or(|id| !order.has(id))
         };
         let first = order.copies.iter().map(|copy| copy.request).min_by_key(|it| it.received);
-        let given: Vec<_> = first.into_iter().flat_map(|it| &it.unordered_fills).filter(is_meant).collect();
-        let Some(start) = given.iter().map(|it| it.time).min() else { return Ok(Some(0.0)) };
+        let given: Vec<_> = first
+            .into_iter()
+            .flat_map(|it| &it.unordered_fills)
+            .filter(is_meant)
+            .filter(|it| !self.is_corrected(it))
+            .collect();
+        let Some(start) = given.iter().map(|it| it.time).min() else { return Ok(Some((0.0, 0.0))) };
         let sum = |line: &Line<'_>| line.coverage.sum(given.iter().map(|it| &it.fill));
         let parents: BTreeSet<_> =
             self.all.iter().flat_map(|it| self.parents(it)).map(|(_, it)| it.request.id).collect();
@@ -57,7 +69,20 @@ impl Orders<'_> {
             let Some(cover) = other.in_force().find(is_issued) else { continue };
             uncovered -= self.remainder(other, cover)?.zip(sum(cover)?).map_or(0.0, |(left, all)| left.total / all);
         }
-        Ok(sum(line)?.map(|all| all * uncovered.max(0.0)))
+        let since = line.request.order.fill_limits.map(|limits| self.validity.fill_start(limits.interval_s));
+        let recent = line.coverage.sum(given.iter().filter(|it| Some(it.time) >= since).map(|it| &it.fill))?;
+        let total = sum(line)?.map(|all| all * uncovered.max(0.0));
+        Ok(total.zip(recent).map(|(total, recent)| (total, recent.min(total))))
+    }
+
+    /// Returns true if the line that a dispensing counts against has been typed again, and now covers it.
+    fn is_corrected(&self, given: &UnorderedFill) -> bool {
+        self.all.iter().filter(|it| given.counted.is_some_and(|id| it.has(id))).any(|order| {
+            order.in_force().filter(|it| it.is_typed() && it.request.received > given.time).any(|line| {
+                self.state(order, line) == LineState::Open
+                    && matches!(self.remainder(order, line), Ok(Some(left)) if left.excess <= 0.0)
+            })
+        })
     }
 }
 

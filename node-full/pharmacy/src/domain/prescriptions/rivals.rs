@@ -3,7 +3,7 @@
 
 use super::orders::{Line, Order, Orders};
 use medproof_basics::error::Result;
-use medproof_records::{MedicationOrder, Prescription};
+use medproof_records::MedicationOrder;
 
 impl Orders<'_> {
     /// Returns true if another order under the line's number may be a later version of it, or an earlier one
@@ -12,7 +12,7 @@ impl Orders<'_> {
         for other in self.with_number_of(line) {
             for rival in other.in_force().filter(|rival| !rival.coverage.has_medicine_of(&line.coverage)) {
                 let is_supplied = !other.fills.is_empty() && !other.is_replaced && has_same_substance(line, rival)?;
-                let is_retyped = !other.stopped.is_empty() && other.received() < order.received();
+                let is_retyped = rival.is_void() || (!other.stopped.is_empty() && other.received() < order.received());
                 if self.is_rival((order, line), (other, rival))?
                     || (is_supplied && (is_retyped || self.is_rival((other, rival), (order, line))?))
                 {
@@ -27,10 +27,9 @@ impl Orders<'_> {
     pub(super) fn related_stop(&self, order: &Order<'_>, line: &Line<'_>) -> Result<Option<String>> {
         let new = &line.request.order;
         let is_version = |it: &Line<'_>| !it.request.order.identity.is_other_line(&new.identity);
-        let is_corrected = |old: &Prescription| order.copies.iter().any(|it| old.is_corrected_by(&it.request.order));
         let versions = self.with_number_of(line).filter(|other| other.in_force().any(is_version));
         for other in versions.chain(self.predecessors(order)) {
-            let Some(stop) = other.stopped.iter().filter(|it| !is_corrected(it)).find_map(|it| it.stop.as_ref()) else {
+            let Some(stop) = other.stopped.iter().find_map(|it| it.stop.as_ref()) else {
                 continue;
             };
             for stopped in other.in_force() {
@@ -39,7 +38,39 @@ impl Orders<'_> {
                 }
             }
         }
-        Ok(None)
+        // Without a number, a typed line may be any stopped one again.
+        let stopped = self.all.iter().filter(|it| !it.stopped.is_empty() && line.is_typed() && new.number.is_none());
+        let alike = self.current_with_substance(stopped, line)?;
+        Ok(alike.iter().flat_map(|(it, _)| &it.stopped).find_map(|it| Some(it.stop.as_ref()?.reason.clone())))
+    }
+
+    /// Returns true if a voided line has supplied the substance, and no earlier order has taken that line's place.
+    pub(super) fn may_replace_void(&self, order: &Order<'_>, line: &Line<'_>) -> Result<bool> {
+        let supplied = self.all.iter().filter(|it| !it.fills.is_empty() && it.in_force().any(Line::is_void));
+        for (void, _) in self.current_with_substance(supplied, line)? {
+            let between = self.all.iter().filter(|it| (void.received()..order.received()).contains(&it.received()));
+            let replaces = |it: &Line<'_>| it.request.order.status == "active" && (it.is_typed() || !line.is_typed());
+            if !self.current_with_substance(between, line)?.iter().any(|(_, it)| replaces(it)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Selects the unexpired lines in force that have the medicine or the substance of `line`.
+    fn current_with_substance<'o, 'a>(
+        &self,
+        orders: impl Iterator<Item = &'o Order<'a>>,
+        line: &Line<'_>,
+    ) -> Result<Vec<(&'o Order<'a>, &'o Line<'a>)>> {
+        let mut found = Vec::new();
+        for order in orders.filter(|it| it.is_order()) {
+            for other in order.in_force().filter(|it| !self.validity.has_expired(&it.request.order, order.received())) {
+                let is_alike = other.coverage.has_medicine_of(&line.coverage) || has_same_substance(line, other)?;
+                found.extend(is_alike.then_some((order, other)));
+            }
+        }
+        Ok(found)
     }
 
     fn is_rival(

@@ -96,6 +96,9 @@ pub struct PrescriptionLine {
     /// True if staff have stopped its order. Only a pharmacist can end that.
     #[serde(default)]
     pub is_stopped_by_staff: bool,
+    /// True if staff have typed it from paper, and so may void it.
+    #[serde(default)]
+    pub is_typed: bool,
     /// The prescriber's notes, and the reason why it is stopped or cannot be compared.
     #[serde(default)]
     pub remarks: Vec<LineRemark>,

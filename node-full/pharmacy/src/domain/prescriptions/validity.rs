@@ -25,10 +25,14 @@ impl<'a> Validity<'a> {
             "draft" | "entered-in-error" | "unknown" => LineState::NotOrdered,
             _ if !order.is_order => LineState::NotOrdered,
             status if status != "active" || order.do_not_perform => LineState::Stopped,
-            _ if self.last_moment(order, received).is_none_or(|last| last < self.now) => LineState::Expired,
+            _ if self.has_expired(order, received) => LineState::Expired,
             _ if !self.has_started(order, received) => LineState::NotStarted,
             _ => LineState::Open,
         }
+    }
+
+    pub(super) fn has_expired(&self, order: &MedicationOrder, received: UnixMillis) -> bool {
+        self.last_moment(order, received).is_none_or(|last| last < self.now)
     }
 
     /// Returns true for a prohibition that applies now.

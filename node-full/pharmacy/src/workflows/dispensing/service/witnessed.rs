@@ -9,7 +9,6 @@ use crate::{
             types::quantity::{BaseUnit, Quantity},
         },
         pack_history::HistoryReader,
-        settings,
         stock::counted::service::{batch::Amount, dispensing::Dispensing},
         trade::service::orders::checked_text,
     },
@@ -44,9 +43,8 @@ pub async fn undo(
     let reason = reason.map(|text| checked_text("reason", text)).transpose()?;
     if reason.is_none()
         && request.amount.is_none()
-        && settings::get(node, member)?.requires_countersigner
         && let Some((product, ..)) = outstanding(node, member, &id, &request.code)?
-        && controlled::is_controlled(&LedgerIndex::new(&node.view()), member, &product)?
+        && controlled::needs_undo_reason(&LedgerIndex::new(&node.view()), member, &product)?
     {
         return Err(invalid::parameter("reason").because("invalid.undo-reason"));
     }
@@ -73,7 +71,7 @@ pub fn discard(node: &Node, call: MemberRequest<'_>, request: &DiscardRequest) -
     }
     let strength = own::info(&LedgerIndex::new(&node.view()), member, &product)?.unwrap_or_default().strength;
     let unreadable = || invalid::value("amount", &amount, "invalid.discarded-amount");
-    if exceeds(&amount, &strength, &quantity).ok_or_else(unreadable)? {
+    if compare(&amount, &strength, &quantity).ok_or_else(unreadable)? == Rest::Exceeds {
         return Err(invalid::value("amount", &amount, "invalid.discarded-over").with("expected", strength));
     }
     controlled::require_countersigner_for(&LedgerIndex::new(&node.view()), member, [(&product, Some(&lot), None)])?;
@@ -89,24 +87,34 @@ pub fn discard(node: &Node, call: MemberRequest<'_>, request: &DiscardRequest) -
     Ok(rest)
 }
 
-/// Tells whether a mass, a volume or a count is more than was dispensed. Returns `None` if it is none of these.
-fn exceeds(amount: &str, strength: &str, dispensed: &Quantity) -> Option<bool> {
+/// The size of a discarded rest, compared with the contents of some units.
+#[derive(PartialEq, Eq)]
+enum Rest {
+    Fits,
+    Exceeds,
+    Unknown,
+}
+
+/// Compares a mass, a volume or a count with what was dispensed. Returns `None` if it is none of these.
+fn compare(amount: &str, strength: &str, dispensed: &Quantity) -> Option<Rest> {
     let [amount, strength] = [amount, strength].map(|text| text.to_lowercase().replace("毫升", "ml"));
     let units = dispensed.value.unsigned_abs();
     let (number, unit) = amount.split_at(amount.find(char::is_alphabetic)?);
     // Counts and volumes are read like grams.
     let read = |unit: &str| mass::parse(&[number.trim(), unit].concat());
     if dispensed.contents.unit.is_named(unit) {
-        return Some(read("g")?.div_ceil(mass::parse("1g")?) > units);
+        return Some(if read("g")?.div_ceil(mass::parse("1g")?) > units { Rest::Exceeds } else { Rest::Fits });
     }
     let (rest, strength) = match unit {
         "ml" => (read("g")?, strength.replace(['g', '克'], "?").replace("ml", "g")),
-        "iu" | "u" | "units" | "单位" | "国际单位" => return read("g").map(|_| false),
+        "iu" | "u" | "units" | "单位" | "国际单位" => return read("g").map(|_| Rest::Unknown),
         _ => (read(unit)?, strength),
     };
     // A concentration does not tell one unit's contents.
     let is_known = !strength.contains('/') && !matches!(dispensed.contents.unit, BaseUnit::Pack | BaseUnit::Bottle);
-    Some(is_known && mass::find_all(&strength).into_iter().max().is_some_and(|each| rest > each.saturating_mul(units)))
+    let contents = mass::find_all(&strength).into_iter().filter(|_| is_known);
+    let results = contents.map(|each| if rest > each.saturating_mul(units) { Rest::Exceeds } else { Rest::Fits });
+    Some(results.reduce(|one, other| if one == other { one } else { Rest::Unknown }).unwrap_or(Rest::Unknown))
 }
 
 /// Refuses to take back the units that a discarded rest came from.
@@ -117,9 +125,12 @@ pub(super) fn check_return(node: &Node, member: MemberId, id: Digest, request: &
     };
     let kept = all.contents.quantity(all.value - Amount::requested(part, all.contents)?.units(all.contents)?);
     let strength = own::info(&LedgerIndex::new(&node.view()), member, &product)?.unwrap_or_default().strength;
-    let rest = controlled::discarded(&node.view(), member, id)?.pop();
-    let is_over = rest.and_then(|rest| exceeds(&rest.amount, &strength, &kept)) == Some(true);
-    if is_over || kept.value <= 0 { Err(refusal) } else { Ok(()) }
+    let amount = controlled::discarded(&node.view(), member, id)?.pop().map(|rest| rest.amount).unwrap_or_default();
+    match compare(&amount, &strength, &kept).filter(|_| kept.value > 0) {
+        Some(Rest::Fits) => Ok(()),
+        Some(Rest::Unknown) => Err(invalid::value("dispensing", &amount, "invalid.return-discarded")),
+        Some(Rest::Exceeds) | None => Err(refusal),
+    }
 }
 
 /// Refuses to reverse the dispensing of a controlled medicine without the second person. `is_whole` shows them its quantity.

@@ -1,7 +1,7 @@
 //! Guards the stock of controlled medicines. Reporting a theft never waits for a second person.
 
 use super::{PackAction, entry::ParsedItem};
-use crate::domain::{action::ActionParams, controlled, pack_history::HistoryReader, settings};
+use crate::domain::{action::ActionParams, controlled, pack_history::HistoryReader};
 use medproof_ledger::{
     index::LedgerIndex,
     items::{CanonicalItem, ItemReference},
@@ -64,8 +64,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             return Ok(None);
         };
         let needs_reason = entry.amount.is_none()
-            && settings::read(&view, caller.member)?.requires_countersigner
-            && controlled::is_controlled(&LedgerIndex::new(&view), caller.member, &pack.product)?;
+            && controlled::needs_undo_reason(&LedgerIndex::new(&view), caller.member, &pack.product)?;
         let lacks_reason = needs_reason.then(|| invalid::parameter("reason").because("invalid.undo-route"));
         Ok(controlled::require_intact(node, caller.member, target.id).err().or(lacks_reason))
     }
