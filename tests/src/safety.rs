@@ -9,7 +9,10 @@ use medproof_core::{
     encoding::Message,
     header::{Header, HeaderFields, UnixMillis},
     identity::{Day, Lot},
-    leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice, SafetyStatus},
+    leaf::{
+        Leaf, SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice, SafetySource,
+        SafetyStatus,
+    },
     safety::{SafetyProof, prove_slices},
     state::{Path, Prefix},
 };
@@ -101,7 +104,8 @@ impl Ledger {
 /// Returns an active order that recalls a lot of product `n`.
 pub fn recall(n: u32, lot: &str) -> SafetyEntry {
     let scope = SafetyScope::Lot(Lot::new(lot).expect("a lot"));
-    let key = SafetyKey { product: product_code(n), scope, measure: SafetyMeasure::Recall, is_report: false };
+    let key =
+        SafetyKey { product: product_code(n), scope, measure: SafetyMeasure::Recall, source: SafetySource::Order };
     SafetyEntry {
         key,
         status: SafetyStatus::Active,
@@ -110,6 +114,7 @@ pub fn recall(n: u32, lot: &str) -> SafetyEntry {
         changed: UnixMillis(GENESIS_MS),
         keep_until: Day(23_000),
         released_expiry: None,
+        order_changed: UnixMillis(0),
     }
 }
 

@@ -9,7 +9,7 @@ use medproof_core::{
     header::UnixMillis,
     identity::{Day, Lot, Serial},
     info::ProductInfo,
-    leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyMeasure, SafetyScope, SafetySlice, SafetyStatus},
+    leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyMeasure, SafetyScope, SafetySlice, SafetySource, SafetyStatus},
     plain::{Client, Reply},
 };
 use medproof_tests::{
@@ -126,7 +126,7 @@ fn pack(product: u32, lot: &str) -> String {
 fn entry(scope: SafetyScope, is_report: bool) -> SafetyEntry {
     let mut entry = recall(1, "A1");
     entry.key.scope = scope;
-    entry.key.is_report = is_report;
+    entry.key.source = if is_report { SafetySource::Report } else { SafetySource::Order };
     entry
 }
 
@@ -157,6 +157,27 @@ fn an_order_is_red_a_report_is_amber_and_a_barcode_names_the_goods() {
             }
             assert_eq!(scene.tone(&pack(2, "K15"), Network::Honest), Tone::Unknown);
         }
+    }
+}
+
+#[test]
+fn a_link_names_its_order_and_spares_only_a_lot_that_left_that_order_later() {
+    let link = |scope, product, time_ms| {
+        let mut link = SafetyEntry { order_changed: UnixMillis(time_ms), ..entry(scope, true) };
+        link.key.source = SafetySource::Link(product_code(product));
+        link
+    };
+    for (product, time_ms, tone) in [(2, 9, Tone::Unknown), (2, 1, Tone::Warn), (3, 9, Tone::Warn)] {
+        let mut scene = Scene { mode: CheckMode::Anonymous, ..Scene::new() };
+        scene.put(&link(SafetyScope::Prefix(lot("K")), 2, 5), SafetyStatus::Active);
+        scene.chain.seal();
+        scene.put(&link(SafetyScope::Lot(lot("K15")), product, time_ms), SafetyStatus::Exempt);
+        assert_eq!(scene.tone(&format!("]d201{}10K15", gtin(1)), Network::Honest), tone);
+        for scan in [gtin(1), pack(1, "K16")] {
+            let (answer, _) = scene.check(&scan, None, Network::Offline);
+            assert!(answer.tone == Tone::Warn && answer.lines.concat().contains(&gtin(2)), "{answer:?}");
+        }
+        assert!(scene.search("", "K16").medicines[0].lines.concat().contains(&gtin(2)));
     }
 }
 
@@ -402,7 +423,7 @@ fn a_search_finds_candidates_and_never_reassures() {
     assert_eq!(scene.search("", "").total, 3);
 
     let mut report = recall(4, "AB1");
-    report.key.is_report = true;
+    report.key.source = SafetySource::Report;
     scene.put(&report, SafetyStatus::Active);
     scene.tone(&gtin(9), Network::Honest);
     assert_eq!(

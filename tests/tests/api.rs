@@ -149,6 +149,7 @@ fn every_type_of_the_safety_list_has_its_name() {
     values::<leaf::SafetyKey>();
     values::<leaf::SafetyMeasure>();
     values::<leaf::SafetyScope>();
+    values::<leaf::SafetySource>();
     values::<leaf::SafetySlice>();
     values::<leaf::SafetyStatus>();
     values::<safety::SafetyCheck<'static>>();

@@ -63,7 +63,7 @@ impl ListedFacts {
 
 fn recall(entry: &SafetyEntry, lot: Option<&str>) -> KnownRecall {
     let code = match (entry.key.measure, &entry.key.scope) {
-        _ if entry.key.is_report => codes::RECALL_REPORTED,
+        _ if entry.key.is_report() => codes::RECALL_REPORTED,
         (SafetyMeasure::Lock, _) => "state.locked-lot",
         (SafetyMeasure::Quarantine | SafetyMeasure::Expiry(_), _) => "state.quarantined-lot",
         (_, SafetyScope::Serial(..)) => SERIAL_RECALL,

@@ -7,7 +7,7 @@ use super::{
     assess::medicine,
     date::DAY_MS,
     message::{detail, next, render_all, title},
-    rules::{KINDS, add_why, describe, kind_of},
+    rules::{KINDS, add_link, add_why, describe, kind_of},
     typed_batch::TypedBatch,
 };
 use crate::{
@@ -136,7 +136,7 @@ fn candidate(client: &Client, product: ProductCode, name: &str, batch: Option<&T
         None => Coverage::Possibly,
     };
     let is_enough = coverage == Coverage::Covered || (coverage == Coverage::Possibly && name.is_empty());
-    let rank = (coverage, has_name, notices.iter().any(|it| !it.entry.key.is_report), changed_ms);
+    let rank = (coverage, has_name, notices.iter().any(|it| !it.entry.key.is_report()), changed_ms);
     (has_name || is_enough).then_some(Candidate { rank, product, info, notices })
 }
 
@@ -149,7 +149,10 @@ impl Candidate {
         };
         let mut lines = Vec::from_iter(batch.map(|it| title(code).with_text("lot", it.lot.as_str())));
         KINDS.iter().for_each(|kind| add_goods(kind, &self.notices, &mut lines));
-        self.notices.iter().for_each(|notice| add_why(&notice.entry, &mut lines));
+        for notice in &self.notices {
+            add_why(&notice.entry, &mut lines);
+            add_link(&notice.entry.key, &mut lines);
+        }
         let code = title("answer.field.product").with_text("value", self.product.code());
         let (label, manufacturer) = match medicine(&self.info.into(), catalogue) {
             Some(named) => {

@@ -32,7 +32,7 @@ pub use record::PatientRecordLeaf;
 pub use recorded::RecordedProduct;
 pub use reported::ReportedLot;
 pub use safety::{SafetyDirectory, SafetyEntry, SafetySlice, SafetyStatus};
-pub use safety_key::{SafetyKey, SafetyMeasure, SafetyScope};
+pub use safety_key::{SafetyKey, SafetyMeasure, SafetyScope, SafetySource};
 pub use state_code::{State, StateCode};
 pub use unit::{
     ExcursionInterval, LogisticUnitLeaf, MAX_INTERVALS, MAX_UNIT_DEPTH, PackLocation, ParentUnitId,

@@ -1,6 +1,6 @@
 //! The entries and the directory of the [safety list](crate::safety).
 
-use super::{LeafFamily, SafetyKey, SafetyMeasure, SafetyScope};
+use super::{LeafFamily, SafetyKey, SafetyMeasure, SafetyScope, SafetySource};
 use crate::{
     coverage::{Coverage, ItemLabel},
     encoding::{DecodeError, DecodeField, Reader, WireFormat, put_number},
@@ -10,7 +10,8 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// One notice. Encoded as key ‖ status u8 ‖ class u8 ‖ causes u16 ‖ changed u64 ‖ keep-until day u32 ‖ optional day u32.
+/// One notice. Encoded as key ‖ status u8 ‖ class u8 ‖ causes u16 ‖ changed u64 ‖ keep-until day u32 ‖ optional day u32
+/// ‖ (u64, for a link).
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct SafetyEntry {
@@ -28,6 +29,8 @@ pub struct SafetyEntry {
     pub keep_until: Day,
     /// The expiry date, if the entry names one lot that its maker has released under this very number.
     pub released_expiry: Option<Day>,
+    /// For a link, the `changed` of the order that it copies. Otherwise 0.
+    pub order_changed: UnixMillis,
 }
 
 /// The status of an entry.
@@ -69,20 +72,24 @@ impl SafetyEntry {
         self.key.scope.to_recall_scope().map_or(Coverage::Possibly, |scope| scope.coverage(&item))
     }
 
-    /// Lists the lots that a regulator has taken out of this order, given the other entries of its product.
+    /// Lists the lots that a regulator has taken out of this order or link, given the other entries of its product.
     pub fn exempt_lots<'a>(&self, others: impl IntoIterator<Item = &'a Self>) -> Vec<&'a Lot> {
-        let SafetyKey { product, scope, measure, is_report } = &self.key;
-        if *is_report || matches!(scope, SafetyScope::All | SafetyScope::Lot(_) | SafetyScope::Serial(..)) {
+        let SafetyKey { product, scope, measure, source } = &self.key;
+        if matches!(source, SafetySource::Report)
+            || matches!(scope, SafetyScope::All | SafetyScope::Lot(_) | SafetyScope::Serial(..))
+        {
             return Vec::new();
         }
-        let later = others.into_iter().filter(|it| it.status == SafetyStatus::Exempt && it.changed > self.changed);
-        let own = later.filter(|it| it.key.product == *product && it.key.measure == *measure);
+        let time = |it: &Self| if it.key.is_report() { it.order_changed } else { it.changed };
+        let later = others.into_iter().filter(|it| it.status == SafetyStatus::Exempt && time(it) > time(self));
+        let own =
+            later.filter(|it| it.key.product == *product && it.key.measure == *measure && it.key.source == *source);
         own.filter_map(|it| if let SafetyScope::Lot(lot) = &it.key.scope { Some(lot) } else { None }).collect()
     }
 
     /// Returns true for the report of a hold or an earlier expiry date, which is no recall.
     pub(crate) fn is_precaution(&self) -> bool {
-        self.key.is_report && self.key.measure > SafetyMeasure::Withdrawal
+        self.key.is_report() && self.key.measure > SafetyMeasure::Withdrawal
     }
 
     /// Returns true if the list may drop the entry. An active one for all lots never expires.
@@ -145,6 +152,9 @@ impl WireFormat for SafetyEntry {
         put_number(out, self.keep_until.0.into(), 4);
         out.push(self.released_expiry.is_some().into());
         self.released_expiry.iter().for_each(|day| put_number(out, day.0.into(), 4));
+        if matches!(self.key.source, SafetySource::Link(_)) {
+            put_number(out, self.order_changed.0, 8);
+        }
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
@@ -158,6 +168,7 @@ impl DecodeField for SafetyEntry {
         let key = SafetyKey::read(reader);
         let status = [Active, Lifted, Dismissed, Exempt].get(reader.number(1) as usize).copied();
         reader.require(status.is_some(), DecodeError::Value);
+        let is_link = matches!(key.source, SafetySource::Link(_));
         Self {
             key,
             status: status.unwrap_or(Active),
@@ -166,6 +177,7 @@ impl DecodeField for SafetyEntry {
             changed: UnixMillis(reader.number(8)),
             keep_until: Day(reader.number(4) as u32),
             released_expiry: reader.bit().then(|| Day(reader.number(4) as u32)),
+            order_changed: UnixMillis(if is_link { reader.number(8) } else { 0 }),
         }
     }
 }

@@ -7,7 +7,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The identity of an entry. Encoded as product code ‖ scope ‖ measure ‖ report flag.
+/// The identity of an entry. Encoded as product code ‖ scope ‖ measure ‖ source.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct SafetyKey {
@@ -17,8 +17,20 @@ pub struct SafetyKey {
     pub scope: SafetyScope,
     /// The measure.
     pub measure: SafetyMeasure,
-    /// True for the report of a hospital or pharmacy, false for the order of an issuer or regulator.
-    pub is_report: bool,
+    /// The authority behind it.
+    pub source: SafetySource,
+}
+
+/// The authority behind an entry.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[expect(clippy::exhaustive_enums, reason = "a new variant needs a new leaf version")]
+pub enum SafetySource {
+    /// The order of an issuer or regulator.
+    Order,
+    /// The report of a hospital or pharmacy.
+    Report,
+    /// The order for this other code, which a hospital or pharmacy reports to be the same medicine.
+    Link(ProductCode),
 }
 
 /// The goods that an entry names, as its sender spelt them. Only the [matcher](crate::coverage) interprets them.
@@ -55,6 +67,19 @@ pub enum SafetyMeasure {
     Quarantine,
     /// They expire on this day, before their printed date. Only a report has this measure.
     Expiry(Day),
+}
+
+impl SafetyKey {
+    /// Returns true if the entry rests on the word of a hospital or pharmacy.
+    pub const fn is_report(&self) -> bool {
+        !matches!(self.source, SafetySource::Order)
+    }
+
+    /// Returns the key of the order that a link copies.
+    pub fn linked_order(&self) -> Option<Self> {
+        let SafetySource::Link(product) = &self.source else { return None };
+        Some(Self { product: product.clone(), source: SafetySource::Order, ..self.clone() })
+    }
 }
 
 impl SafetyScope {
@@ -146,7 +171,14 @@ impl WireFormat for SafetyKey {
                 put_number(out, day.0.into(), 4);
             }
         }
-        out.push(self.is_report.into());
+        match &self.source {
+            SafetySource::Order => out.push(0),
+            SafetySource::Report => out.push(1),
+            SafetySource::Link(product) => {
+                out.push(2);
+                product.put(out);
+            }
+        }
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
@@ -162,8 +194,15 @@ impl DecodeField for SafetyKey {
         let tag = reader.number(1) as usize;
         let plain = [Recall, Withdrawal, Lock, Quarantine].get(tag).copied();
         let measure = plain.unwrap_or_else(|| Expiry(Day(reader.number(4) as u32)));
-        let is_report = reader.bit();
-        reader.require(plain.is_some() || (tag == 4 && is_report), DecodeError::Value);
-        Self { product, scope, measure, is_report }
+        let source = match reader.number(1) {
+            1 => SafetySource::Report,
+            2 => SafetySource::Link(ProductCode::read(reader)),
+            tag => {
+                reader.require(tag == 0, DecodeError::Value);
+                SafetySource::Order
+            }
+        };
+        reader.require(plain.is_some() || (tag == 4 && matches!(source, SafetySource::Report)), DecodeError::Value);
+        Self { product, scope, measure, source }
     }
 }

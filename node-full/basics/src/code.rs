@@ -353,6 +353,7 @@ codes! {
     NodeStockTemperature = "node.stock.temperature" => Conflict,
     NodeStockSerialRefused = "node.stock.serial-refused" => Conflict,
     NodeRecallReported = "node.recall-reported" => Conflict,
+    NodeLinkDismissed = "node.link-dismissed" => Conflict,
     NodeDetailsDisputed = "node.details-disputed" => Conflict,
     NodeStoreFailed = "node.store-failed" => Unavailable,
     NodeStoreKeyMissing = "node.store-key-missing" => Internal,

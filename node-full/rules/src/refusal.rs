@@ -276,6 +276,7 @@ rules! {
     SafetyQuota = "rules.safety.quota",
     SafetyState = "rules.safety.state",
     SafetyUpkeep = "rules.safety.upkeep",
+    SafetyLink = "rules.safety.link",
     ;
     "rules.state.active-pack",
     "rules.state.in-transit-pack",

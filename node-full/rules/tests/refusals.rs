@@ -98,6 +98,10 @@ fn safety_list(coverage: &mut TriggeredRefusalCodes) {
     ledger.apply_ok(HOSPITAL, report(2_000..2_001));
     ledger.pass_days(1);
     ledger.apply_ok(HOSPITAL, report(2_001..2_002));
+    coverage.expect_refusal(
+        "rules.safety.link",
+        ledger.act(CLINIC, set(crate::safety::link(1), medproof_rules::body::RecallReason::Quality)),
+    );
     coverage.expect_refusal("rules.safety.upkeep", ledger.act(CLINIC, prune(reports(0..1))));
     ledger.apply_ok(HOSPITAL, crate::reports::report());
     coverage.expect_refusal("rules.safety.state", ledger.act(REGULATOR, end(reports(1..2), true)));

@@ -8,6 +8,7 @@ use medproof_core::{
     info::ProductInfo,
     leaf::{
         Leaf, LeafPathBuilder, SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice,
+        SafetySource,
         SafetyStatus::{Active, Dismissed, Lifted},
         State,
     },
@@ -56,7 +57,13 @@ pub(crate) fn name(number: u32, name_en: &str) -> Act {
 }
 
 fn key(number: u32, scope: SafetyScope, is_report: bool) -> SafetyKey {
-    SafetyKey { product: product(number), scope, measure: SafetyMeasure::Recall, is_report }
+    let source = if is_report { SafetySource::Report } else { SafetySource::Order };
+    SafetyKey { product: product(number), scope, measure: SafetyMeasure::Recall, source }
+}
+
+/// Returns the key that copies the recall of product 9 to another product.
+pub(crate) fn link(number: u32) -> Vec<SafetyKey> {
+    vec![SafetyKey { source: SafetySource::Link(product(9)), ..key(number, SafetyScope::All, true) }]
 }
 
 fn directory(ledger: &TestLedger) -> SafetyDirectory {
@@ -246,6 +253,32 @@ fn only_an_issuer_or_a_regulator_orders_and_an_issuer_cannot_end_a_regulators_or
         ledger.apply_ok(MANUFACTURER, act);
         assert_eq!(Vec::from_iter(entries(&ledger).iter().map(|it| it.status)), [Active; 2]);
     }
+}
+
+#[test]
+fn a_link_takes_its_orders_details_and_ends_with_it() {
+    let mut ledger = activated(TestLedger::stocked(&[]));
+    let order = || set(vec![key(9, SafetyScope::All, false)], RecallReason::Quality);
+    let lifting = || end(vec![key(9, SafetyScope::All, false)], true);
+    let copy = |number| set(link(number), RecallReason::Falsified);
+    ledger.apply_ok(REGULATOR, order());
+    assert_eq!(ledger.refusal_code(HOSPITAL, copy(9)), "rules.safety.link");
+    assert_eq!(ledger.refusal_code(WHOLESALER, copy(1)), "rules.event.sender");
+    for (steps, status) in [
+        (vec![(HOSPITAL, copy(1)), (CLINIC, copy(1)), (PHARMACY, copy(1))], Active),
+        (vec![(REGULATOR, end(vec![key(1, SafetyScope::All, true)], true))], Active),
+        (vec![(CLINIC, end(link(1), false))], Active),
+        (vec![(REGULATOR, lifting()), (HOSPITAL, end(link(1), false))], Lifted),
+        (vec![(REGULATOR, end(link(1), true)), (REGULATOR, order()), (HOSPITAL, copy(1))], Active),
+        (vec![(REGULATOR, end(link(1), true)), (CLINIC, copy(1)), (REGULATOR, lifting())], Dismissed),
+    ] {
+        for (member, act) in steps {
+            ledger.apply_ok(member, act);
+        }
+        let found = entries(&ledger).into_iter().find(|it| it.key == link(1)[0]).unwrap();
+        assert_eq!((found.status, found.causes), (status, 0b10));
+    }
+    assert_eq!(ledger.refusal_code(HOSPITAL, copy(2)), "rules.safety.link");
 }
 
 #[test]

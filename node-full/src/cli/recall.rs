@@ -60,6 +60,9 @@ pub(crate) enum RecallCommand {
     End {
         /// Its ID in `medproof recall listed`.
         id: String,
+        /// Confirm that the order for a linked code does not apply to this code.
+        #[arg(long)]
+        confirm: bool,
         #[command(flatten)]
         confirmation: ConfirmationArgs,
     },
@@ -149,10 +152,13 @@ impl RecallCommand {
             }
             Self::Reports => recall_progress::reports(context, &node),
             Self::Listed => recall_progress::listed(context, &node),
-            Self::End { id, confirmation } => {
+            Self::End { id, confirm, confirmation } => {
                 confirmation.require(|| context.output.phrase("ask.recall-end", &[("id", &id)]))?;
-                let receipt =
-                    NodeClient::as_regulator(context)?.post("/v1/recalls/listed/end", &[], &json!({ "id": id }))?;
+                let receipt = NodeClient::as_regulator(context)?.post(
+                    "/v1/recalls/listed/end",
+                    &[],
+                    &json!({ "id": id, "confirm": confirm }),
+                )?;
                 context.output.recorded("done.recall-end", &[], receipt)
             }
             Self::Dismiss(BatchTargetArgs { product, lot }) => {

@@ -86,7 +86,11 @@ pub(super) fn listed(context: &CommandContext, node: &NodeClient) -> Result<Comm
             local_time_ms(notice.time_ms),
             stock_views::name(output, notice.names),
             notice.product,
-            if notice.is_report { output.phrase("listed-measure.reported", &[("measure", &measure)]) } else { measure },
+            match notice.linked_product {
+                Some(code) => output.phrase("listed-measure.linked", &[("measure", &measure), ("code", &code)]),
+                None if notice.is_report => output.phrase("listed-measure.reported", &[("measure", &measure)]),
+                None => measure,
+            },
             Vec::from_iter(notice.members.iter().map(|member| labels.member(*member))).join(", "),
             Vec::from_iter(notice.rules.iter().map(ToString::to_string)).join(", "),
         ]

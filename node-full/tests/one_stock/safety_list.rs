@@ -19,7 +19,7 @@ use medproof_core::{
     coverage::ItemLabel,
     header::UnixMillis,
     identity::{Day, Lot, MemberId, ProductCode, Serial},
-    leaf::{Leaf, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice, SafetyStatus},
+    leaf::{Leaf, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice, SafetySource, SafetyStatus},
     safety::SafetyList,
 };
 use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
@@ -46,7 +46,7 @@ async fn notices(node: &TestNode, number: u32, lot: &str) -> Vec<(bool, u8)> {
     let list = download(node, &format!("{:02x}", slice.0)).await;
     let check = list.check(&code(number), &ItemLabel::of_lot(lot), node.node.clock().now());
     assert_eq!(check.gap, None);
-    check.matches.iter().map(|(_, entry)| (entry.key.is_report, entry.severity)).collect()
+    check.matches.iter().map(|(_, entry)| (entry.key.is_report(), entry.severity)).collect()
 }
 
 async fn as_regulator(node: &TestNode, path: &str, body: Value) -> Value {
@@ -184,7 +184,8 @@ async fn an_order_that_only_the_list_has_blocks_stock_and_a_report_does_not() {
         (SafetyScope::Expiry(soon, soon), false),
         (SafetyScope::Prefix(lot("M")), true),
     ] {
-        let keys = vec![SafetyKey { product: code(1), scope, measure: SafetyMeasure::Recall, is_report }];
+        let source = if is_report { SafetySource::Report } else { SafetySource::Order };
+        let keys = vec![SafetyKey { product: code(1), scope, measure: SafetyMeasure::Recall, source }];
         let act = Act::NoticeSet(NoticeSet { severity: Severity::NotStated, reason: RecallReason::NotStated, keys });
         let role = if is_report { Role::Hospital } else { Role::Regulator };
         node.node.submit_act(MemberId(1), role, act).await.unwrap();
@@ -270,7 +271,8 @@ async fn an_order_for_an_unregistered_barcode_meets_the_same_medicine_under_a_tr
 
         staff.post(&format!("{path}/amend"), json!({ "included": [product] })).await;
         let unseen = trace_code(number, 9).1;
-        wait_for_answer(&node, &unseen, |answer| answer.tone == Tone::Warn).await;
+        let is_linked = |lines: &[String]| lines.concat().contains(&gtin(number));
+        wait_for_answer(&node, &unseen, |answer| answer.tone == Tone::Warn && is_linked(&answer.lines)).await;
         assert_eq!(check(&node, &scan).await.tone, Tone::Bad);
         assert!(number == 2 || other.get("/v1/recalls").await.to_string().contains(name));
         regulator.post(&format!("{order}/lift"), json!({ "reason": "Withdrawn" })).await;
@@ -302,6 +304,33 @@ async fn a_regulator_takes_one_batch_out_of_a_range_and_raises_the_class_of_anot
         assert_eq!(staff.try_batch(&gtin(1), lot).await, outcome);
     }
     assert_eq!([notices(&node, 1, "K15").await.len(), notices(&node, 1, "K17").await.len()], [0, 1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_linked_code_follows_its_order_until_a_regulator_rejects_the_link() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let [staff, regulator] = [HOSPITAL, REGULATOR].map(|member| Staff::of(&node, member));
+    staff
+        .receive(json!([(1, "K15"), (2, "K15"), (2, "K16")].map(|it| counted(it.0, it.1, &tablets("Examplol")))))
+        .await;
+    staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": gtin(2), "is_same": true })).await;
+    regulator.letter(json!({ "medicine": gtin(1), "text": "K10~K20" })).await;
+    let scan = |lot| batch_code(&gtin(2), lot);
+    wait_for_answer(&node, &scan("K17"), |it| it.tone == Tone::Warn && it.lines.concat().contains(&gtin(1))).await;
+    for measure in ["lift", "release-quarantine"] {
+        regulator.post("/v1/recalls", json!({ "measure": measure, "product": gtin(1), "lot": "K15" })).await;
+    }
+    wait_for_answer(&node, &scan("K15"), |it| it.tone == Tone::Note).await;
+    assert_eq!(staff.try_batch(&gtin(2), "K15").await, "ok");
+
+    let listed = regulator.get("/v1/recalls/listed").await;
+    let link = listed["notices"].as_array().unwrap().iter().find(|it| it["linked_product"].is_string()).unwrap();
+    assert_eq!(regulator.refusal("/v1/recalls/listed/end", json!({ "id": link["id"] })).await, "request.parameter");
+    assert_eq!(notices(&node, 2, "K17").await, [(true, 2)]);
+    regulator.post("/v1/recalls/listed/end", json!({ "id": link["id"], "confirm": true })).await;
+    assert_eq!(notices(&node, 2, "K17").await, []);
+    eventually(async || staff.alerts("node.link-dismissed").await.len() == 1).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -36,7 +36,7 @@ fn a_whole_product_notice_reaches_an_unknown_batch_after_a_kill_during_the_sweep
         let list = download(&api, "all");
         let check = list.check(&ProductCode::from_gtin14(gtin).unwrap(), &ItemLabel::of_lot(lot), list.as_of().time);
         let mut entries = SafetySlice::all().flat_map(|slice| list.entries(slice));
-        check.gap.is_none().then(|| (!check.matches.is_empty(), entries.any(|entry| !entry.key.is_report)))
+        check.gap.is_none().then(|| (!check.matches.is_empty(), entries.any(|entry| !entry.key.is_report())))
     };
     wait_until("the list has the notice and the year's orders", || {
         check("09504000059101", "UNSEEN") == Some((true, true))

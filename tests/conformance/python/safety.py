@@ -153,5 +153,5 @@ def _entry_json(entry: SafetyEntry) -> dict[str, Any]:
     return {
         "key": base64.b64encode(entry.key).decode(), "status": entry.status, "class": entry.severity,
         "causes": entry.causes, "changed": str(entry.changed), "keep_until": entry.keep_until,
-        "expiry_day": entry.expiry_day,
+        "expiry_day": entry.expiry_day, "order_changed": str(entry.order_changed),
     }

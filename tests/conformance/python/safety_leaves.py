@@ -12,6 +12,7 @@ SLICES = 256
 LOTS_BY_SCOPE = {0: 0, 1: 1, 2: 2, 3: 1, 4: 1}
 EXPIRY_SCOPE, SERIAL_SCOPE = 5, 6
 EARLIER_EXPIRY = 4
+REPORT, LINK = 1, 2
 LAST_STATUS = 3
 
 
@@ -25,6 +26,7 @@ class SafetyEntry:
     changed: int
     keep_until: int
     expiry_day: int | None
+    order_changed: int
 
 
 @dataclass(frozen=True)
@@ -53,13 +55,17 @@ def read_entry(reader: Reader) -> SafetyEntry:
     require(measure <= EARLIER_EXPIRY, VALUE)
     if measure == EARLIER_EXPIRY:
         reader.u32()
-    is_report = reader.flag()
-    require(is_report or measure != EARLIER_EXPIRY, VALUE)
+    source = reader.u8()
+    require(source <= LINK, VALUE)
+    if source == LINK:
+        read_product(reader)
+    require(source == REPORT or measure != EARLIER_EXPIRY, VALUE)
     key = reader.data[start : reader.position]
     status = reader.u8()
     require(status <= LAST_STATUS, VALUE)
     details = (reader.u8(), reader.u16(), reader.u64(), reader.u32())
-    return SafetyEntry(product, key, status, *details, reader.u32() if reader.flag() else None)
+    expiry_day = reader.u32() if reader.flag() else None
+    return SafetyEntry(product, key, status, *details, expiry_day, reader.u64() if source == LINK else 0)
 
 
 def read_alias(reader: Reader) -> SafetyAlias:

@@ -18,7 +18,7 @@ use medproof_core::{
     },
     header::UnixMillis,
     identity::Lot,
-    leaf::{SafetyEntry, SafetyScope, SafetyStatus, State},
+    leaf::{SafetyEntry, SafetyScope, SafetySource, SafetyStatus, State},
     safety::SafetyProof,
     verdict::Purpose::{Buyer, Holder},
 };
@@ -167,6 +167,6 @@ fn range_order(n: u32) -> SafetyEntry {
 
 fn lot_report() -> SafetyEntry {
     let mut entry = SafetyEntry { causes: 1 << 2, ..recall(2, LOT) };
-    entry.key.is_report = true;
+    entry.key.source = SafetySource::Report;
     entry
 }

@@ -5,7 +5,10 @@ use crate::rng::Rng;
 use medproof_core::{
     header::UnixMillis,
     identity::{Day, Lot},
-    leaf::{SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure::*, SafetyScope, SafetySlice, SafetyStatus::*},
+    leaf::{
+        SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure::*, SafetyScope, SafetySlice, SafetySource,
+        SafetyStatus::*,
+    },
     safety::SafetyProof,
 };
 
@@ -21,14 +24,20 @@ impl GenerateFromSeed for SafetyEntry {
             _ => SafetyScope::Serial(GenerateFromSeed::seeded(rng), rng.maybe(Lot::seeded)),
         };
         let measure = rng.one_of(&[Recall, Withdrawal, Lock, Quarantine]);
+        let (source, order_changed) = match rng.below(3) {
+            0 => (SafetySource::Order, 0),
+            1 => (SafetySource::Report, 0),
+            _ => (SafetySource::Link(GenerateFromSeed::seeded(rng)), rng.number()),
+        };
         Self {
-            key: SafetyKey { product: GenerateFromSeed::seeded(rng), scope, measure, is_report: rng.flag() },
+            key: SafetyKey { product: GenerateFromSeed::seeded(rng), scope, measure, source },
             status: rng.one_of(&[Active, Lifted, Dismissed, Exempt]),
             severity: rng.number(),
             causes: rng.number(),
             changed: UnixMillis(rng.number()),
             keep_until: Day(rng.number()),
             released_expiry: rng.maybe(|rng| Day(rng.number())),
+            order_changed: UnixMillis(order_changed),
         }
     }
 }

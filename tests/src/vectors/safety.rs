@@ -13,7 +13,10 @@ use medproof_core::{
     encoding::{Message, WireFormat},
     header::UnixMillis,
     identity::{Day, Lot, Serial},
-    leaf::{self, Leaf, SafetyDirectory, SafetyEntry, SafetyMeasure, SafetyScope, SafetySlice, SafetyStatus, State},
+    leaf::{
+        self, Leaf, SafetyDirectory, SafetyEntry, SafetyMeasure, SafetyScope, SafetySlice, SafetySource, SafetyStatus,
+        State,
+    },
     safety::{SafetyGap, SafetyList, SafetyProof},
     state::{Path, Prefix},
 };
@@ -135,13 +138,14 @@ fn malformed(chain: &Chain) -> Vec<Value> {
 fn bad_leaves() -> Vec<Value> {
     const MALFORMED: &str = "trust.proof.leaf";
     const OTHER_TYPE: &str = "trust.proof.leaf-type";
-    // `fields` are scope, measure, report flag and status.
+    // `fields` are scope, measure, source and status.
     let entry = |fields: &[u8]| [vec![0, 28], product_code(2).to_wire(), fields.to_vec(), vec![0; 16]].concat();
     let rows = [
         ("scope-7", entry(&[7, 0, 0, 0]), MALFORMED),
         ("reversed-days", entry(&[5, 0, 0, 0, 2, 0, 0, 0, 1, 0, 0, 0]), MALFORMED),
         ("measure-5", entry(&[0, 5, 0, 0, 0, 1, 1, 0]), MALFORMED),
         ("ordered-expiry", entry(&[0, 4, 0, 0, 0, 1, 0, 0]), MALFORMED),
+        ("source-3", entry(&[0, 0, 3, 0]), MALFORMED),
         ("status-4", entry(&[0, 0, 0, 4]), MALFORMED),
         ("at-another-path", entry(&[0, 0, 0, 0]), "trust.message.value"),
         ("alias-of-nothing", [vec![0, 29], product_code(2).to_wire()].concat(), MALFORMED),
@@ -279,28 +283,30 @@ fn describe(entry: &SafetyEntry) -> Value {
     json!({
         "key": base64(&entry.key.to_wire()), "status": entry.status as u8, "class": entry.severity,
         "causes": entry.causes, "changed": entry.changed.0.to_string(), "keep_until": entry.keep_until.0,
-        "expiry_day": entry.released_expiry.map(|day| day.0),
+        "expiry_day": entry.released_expiry.map(|day| day.0), "order_changed": entry.order_changed.0.to_string(),
     })
 }
 
 fn entries() -> Vec<SafetyEntry> {
     use SafetyMeasure::{Expiry, Lock, Quarantine, Recall, Withdrawal};
+    use SafetySource::{Link, Order, Report};
     use SafetyStatus::{Active, Dismissed, Exempt, Lifted};
     let lot = |text: &str| Lot::new(text).expect("a lot");
     let serial = || Serial::new("S1").expect("a serial");
     let exempt = SafetyEntry { status: Exempt, released_expiry: Some(Day(21_000)), ..recall(1, "A1") };
     let mut entries = vec![exempt, recall(2, "A1")];
-    for (scope, measure, is_report, status) in [
-        (SafetyScope::All, Withdrawal, false, Lifted),
-        (SafetyScope::Range(lot("K10"), lot("K20")), Recall, false, Active),
-        (SafetyScope::Prefix(lot("K")), Lock, true, Dismissed),
-        (SafetyScope::Suffix(lot("X")), Expiry(Day(20_500)), true, Active),
-        (SafetyScope::Expiry(Day(21_000), Day(21_000)), Quarantine, false, Active),
-        (SafetyScope::Serial(serial(), None), Recall, true, Active),
-        (SafetyScope::Serial(serial(), Some(lot("A1"))), Recall, false, Active),
+    for (scope, measure, source, status) in [
+        (SafetyScope::All, Withdrawal, Order, Lifted),
+        (SafetyScope::Range(lot("K10"), lot("K20")), Recall, Order, Active),
+        (SafetyScope::Prefix(lot("K")), Lock, Link(product_code(2)), Dismissed),
+        (SafetyScope::Suffix(lot("X")), Expiry(Day(20_500)), Report, Active),
+        (SafetyScope::Expiry(Day(21_000), Day(21_000)), Quarantine, Order, Active),
+        (SafetyScope::Serial(serial(), None), Recall, Report, Active),
+        (SafetyScope::Serial(serial(), Some(lot("A1"))), Recall, Order, Active),
     ] {
-        let key = leaf::SafetyKey { product: product_code(1), scope, measure, is_report };
-        entries.push(SafetyEntry { key, status, causes: 0x104, ..recall(1, "A1") });
+        let key = leaf::SafetyKey { product: product_code(1), scope, measure, source };
+        let order_changed = UnixMillis(if key.linked_order().is_some() { 7 } else { 0 });
+        entries.push(SafetyEntry { key, status, order_changed, causes: 0x104, ..recall(1, "A1") });
     }
     entries
 }

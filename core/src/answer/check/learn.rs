@@ -56,13 +56,13 @@ pub(super) fn from_list(client: &mut Client, entry: &Entry) {
         let notices = reading.product_codes().flat_map(|code| client.notices().notices(&client.paths(), &code));
         let reports: Vec<_> = notices
             .filter(|it| {
-                it.entry.key.is_report && !it.entry.is_precaution() && it.coverage(&label) == Coverage::Covered
+                it.entry.key.is_report() && !it.entry.is_precaution() && it.coverage(&label) == Coverage::Covered
             })
             .map(|it| it.entry)
             .collect();
         // A mark outlasts the dismissal of its report.
         let has_ended =
-            |status| status == SafetyStatus::Lifted || (status == SafetyStatus::Dismissed && recall.lot.is_some());
+            |status| status != SafetyStatus::Active && (status != SafetyStatus::Dismissed || recall.lot.is_some());
         if let Some(time_ms) = reports.iter().map(|it| it.changed.0).max()
             && reports.iter().all(|it| has_ended(it.status))
         {

@@ -115,7 +115,7 @@ impl SafetyLists {
                 _ => continue,
             };
             // Orders come first, so that no number of reports displaces one.
-            list.insert(if notice.entry.key.is_report { list.len() } else { 0 }, notice);
+            list.insert(if notice.entry.key.is_report() { list.len() } else { 0 }, notice);
             listed.is_unchecked |= list.len() > MAX_LIST_LEN;
             list.truncate(MAX_LIST_LEN);
         }

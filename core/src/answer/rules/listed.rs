@@ -3,7 +3,7 @@
 use crate::{
     answer::{Argument, Decision, Message, QuestionKind, Tone, date::DAY_MS, message::title, situation::Situation},
     identity::Day,
-    leaf::{SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope},
+    leaf::{SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, SafetySource},
 };
 use alloc::{format, vec::Vec};
 
@@ -50,6 +50,23 @@ pub(super) fn add_possible(situation: &Situation<'_>, decision: &mut Decision) {
     }
 }
 
+/// Names the codes whose orders are behind an amber answer.
+pub(super) fn add_links(situation: &Situation<'_>, decision: &mut Decision) {
+    if decision.tone == Tone::Warn {
+        for entry in situation.facts.certain_notices().chain(situation.facts.possible_notices()) {
+            add_link(&entry.key, &mut decision.lines);
+        }
+    }
+}
+
+pub(in crate::answer) fn add_link(key: &SafetyKey, lines: &mut Vec<Message>) {
+    let SafetySource::Link(product) = &key.source else { return };
+    let line = title("answer.listed.linked").with_text("value", product.code());
+    if !lines.contains(&line) {
+        lines.push(line);
+    }
+}
+
 /// Adds the date of the device's copy, if that is all that speaks for an item which no node has answered for.
 pub(super) fn add_copy_date(situation: &Situation<'_>, decision: &mut Decision) {
     let Some(listed) = situation.facts.listed.as_ref().filter(|it| it.certain.is_empty() && it.possible.is_empty())
@@ -83,7 +100,7 @@ pub(in crate::answer) const KINDS: [&str; 4] =
 pub(in crate::answer) const fn kind_of(key: &SafetyKey) -> &'static str {
     let [recalled, withdrawn, held, reported] = KINDS;
     match key.measure {
-        _ if key.is_report => reported,
+        _ if key.is_report() => reported,
         SafetyMeasure::Recall => recalled,
         SafetyMeasure::Withdrawal => withdrawn,
         _ => held,

@@ -8,7 +8,7 @@ mod shop;
 mod summary;
 
 pub(super) use expiry::{expires_at, needs_recheck};
-pub(super) use listed::{KINDS, add_why, describe, kind_of};
+pub(super) use listed::{KINDS, add_link, add_why, describe, kind_of};
 pub(super) use questions::alternatives;
 pub(super) use recalls::{RecallMessages, own_recall};
 
@@ -21,6 +21,7 @@ pub(super) fn apply(situation: &Situation<'_>) -> Decision {
     listed::add_class(situation, &mut decision);
     recalls::add_batches(situation, &mut decision);
     listed::add_possible(situation, &mut decision);
+    listed::add_links(situation, &mut decision);
     expiry::apply(situation, &outcome, &mut decision);
     recalls::require_list(situation, &outcome, &mut decision);
     listed::add_copy_date(situation, &mut decision);

@@ -8,6 +8,7 @@ use crate::{
     refusal::ExecutionError,
 };
 use medproof_core::{
+    header::UnixMillis,
     identity::Day,
     leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyKey, SafetyScope, SafetySlice, SafetyStatus},
     state::Path,
@@ -41,7 +42,8 @@ impl NoticeDetails {
         Self { severity: stated.min().unwrap_or(0), causes: self.causes | other.causes }
     }
 
-    const fn of(entry: &SafetyEntry) -> Self {
+    /// Returns the details that an entry has.
+    pub const fn of(entry: &SafetyEntry) -> Self {
         Self { severity: entry.severity, causes: entry.causes }
     }
 }
@@ -51,6 +53,14 @@ pub(super) fn find(
     key: &SafetyKey,
 ) -> Result<Option<SafetyEntry>, ExecutionError> {
     context.safety_entry_at(&context.paths.safety_entry(key))
+}
+
+/// Returns the order that a link copies.
+pub(super) fn find_order(
+    context: &mut ExecutionContext<'_, '_>,
+    key: &SafetyKey,
+) -> Result<Option<SafetyEntry>, ExecutionError> {
+    key.linked_order().map_or(Ok(None), |order| find(context, &order))
 }
 
 /// Sets an entry's status, and adds to its details. Those of a lifted entry do not carry over to a new notice.
@@ -72,10 +82,20 @@ pub(super) fn update(
     let (expiry, is_released) = expiry(context, key)?;
     let is_reliable = is_released && causes >> RecallReason::Falsified as u8 & 1 == 0;
     let released_expiry = is_released.then_some(expiry);
-    let keep_until =
-        keep_until(context.today, expiry, is_reliable).max(before.as_ref().map_or(Day(0), |it| it.keep_until));
-    let after =
-        SafetyEntry { key: key.clone(), status, severity, causes, changed: context.now, keep_until, released_expiry };
+    let order = find_order(context, key)?;
+    let order_changed = order.as_ref().map_or(UnixMillis(0), |it| it.changed);
+    let kept = before.iter().chain(&order).map(|it| it.keep_until);
+    let keep_until = kept.fold(keep_until(context.today, expiry, is_reliable), Day::max);
+    let after = SafetyEntry {
+        key: key.clone(),
+        status,
+        severity,
+        causes,
+        changed: context.now,
+        keep_until,
+        released_expiry,
+        order_changed,
+    };
     if before.is_some_and(|before| SafetyEntry { changed: context.now, ..before } == after) {
         return Ok(());
     }

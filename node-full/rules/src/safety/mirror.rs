@@ -13,7 +13,9 @@ use crate::{
 };
 use medproof_core::{
     identity::{Lot, ProductCode},
-    leaf::{Leaf, SafetyDirectory, SafetyKey, SafetyMeasure, SafetyScope, SafetyStatus, State, StateCode},
+    leaf::{
+        Leaf, SafetyDirectory, SafetyKey, SafetyMeasure, SafetyScope, SafetySource, SafetyStatus, State, StateCode,
+    },
     state::Path,
 };
 
@@ -52,7 +54,8 @@ pub(super) fn order(
     [before, after]: [StateCode; 2],
     details: NoticeDetails,
 ) -> Result<(), ExecutionError> {
-    let key = |measure| SafetyKey { product: product.clone(), scope: scope.clone(), measure, is_report: false };
+    let key =
+        |measure| SafetyKey { product: product.clone(), scope: scope.clone(), measure, source: SafetySource::Order };
     if let Some(key) = measure_of(before).filter(|_| before != after).map(key) {
         // An issuer that releases its own quarantine does not end another member's order.
         if context.is_regulator() || Supporters::load(context, &key)?.0.is_empty() {
@@ -74,7 +77,8 @@ pub(super) fn reports(
     act: Option<&Act>,
 ) -> Result<(), ExecutionError> {
     let scope = SafetyScope::Lot(lot.clone());
-    let key = SafetyKey { product: product.clone(), scope, measure: SafetyMeasure::Recall, is_report: true };
+    let key =
+        SafetyKey { product: product.clone(), scope, measure: SafetyMeasure::Recall, source: SafetySource::Report };
     let reports = RecallReports::load(context, &context.paths.lot(product, lot))?;
     let status = match (act, entries::find(context, &key)?.map(|entry| entry.status)) {
         _ if reports.open().next().is_some() => SafetyStatus::Active,
@@ -112,11 +116,12 @@ pub(super) fn alias(
 /// Returns true if the leaves of a lot or product keep an entry active.
 pub(super) fn is_on_ledger(context: &mut ExecutionContext<'_, '_>, key: &SafetyKey) -> Result<bool, ExecutionError> {
     let path = match &key.scope {
+        _ if key.linked_order().is_some() => return Ok(false),
         SafetyScope::Lot(lot) => context.paths.lot(&key.product, lot),
-        SafetyScope::All if !key.is_report => context.paths.product(&key.product),
+        SafetyScope::All if !key.is_report() => context.paths.product(&key.product),
         _ => return Ok(false),
     };
-    if key.is_report {
+    if key.is_report() {
         return Ok(key.measure == SafetyMeasure::Recall && RecallReports::load(context, &path)?.open().next().is_some());
     }
     Ok(context.leaves.leaf(&path)?.and_then(state_of).and_then(measure_of) == Some(key.measure))

@@ -11,7 +11,7 @@ use crate::{
     kind,
     refusal::{ExecutionError, Rule, require},
 };
-use medproof_core::leaf::{Leaf, SafetyKey, SafetyMeasure, SafetyStatus};
+use medproof_core::leaf::{Leaf, SafetyKey, SafetyMeasure, SafetyScope, SafetyStatus};
 
 fields! {
     /// The sender supports entries of the safety list with a letter.
@@ -53,14 +53,15 @@ fn support(
     details: NoticeDetails,
 ) -> Result<(), ExecutionError> {
     require_authority(context, key)?;
+    let (status, details) = copy_order(context, key)?.unwrap_or((SafetyStatus::Active, details));
     let before = entries::find(context, key)?;
     let is_dismissed =
         before.as_ref().is_some_and(|it| it.status == SafetyStatus::Dismissed && !details.has_new_cause(it));
     let is_new = !is_dismissed && before.is_none_or(|it| it.status != SafetyStatus::Active);
-    if is_new && key.is_report {
+    if is_new && key.is_report() {
         ReportQuota::count_report(context)?;
     }
-    entries::update(context, key, if is_dismissed { SafetyStatus::Dismissed } else { SafetyStatus::Active }, details)?;
+    entries::update(context, key, if is_dismissed { SafetyStatus::Dismissed } else { status }, details)?;
     let mut supporters = Supporters::load(context, key)?;
     if supporters.can_add(context.sender()) {
         supporters.0.push(context.sender());
@@ -68,13 +69,33 @@ fn support(
     supporters.save(context, key)
 }
 
+/// Returns the status and the details that a link takes from its order, or `None` for any other key.
+fn copy_order(
+    context: &mut ExecutionContext<'_, '_>,
+    key: &SafetyKey,
+) -> Result<Option<(SafetyStatus, NoticeDetails)>, ExecutionError> {
+    let order = entries::find_order(context, key)?.filter(|it| {
+        is_in_force(it.status) && it.key.product != key.product && !matches!(key.scope, SafetyScope::Serial(..))
+    });
+    require(order.is_some() || key.linked_order().is_none(), Rule::SafetyLink)?;
+    Ok(order.map(|it| (it.status, NoticeDetails::of(&it))))
+}
+
+const fn is_in_force(status: SafetyStatus) -> bool {
+    matches!(status, SafetyStatus::Active | SafetyStatus::Exempt)
+}
+
 fn withdraw(context: &mut ExecutionContext<'_, '_>, key: &SafetyKey) -> Result<(), ExecutionError> {
     let mut supporters = Supporters::load(context, key)?;
     require(supporters.contains(context.sender()), Rule::HoldNone)?;
     supporters.0.retain(|member| *member != context.sender());
     supporters.save(context, key)?;
-    let is_active = entries::find(context, key)?.is_some_and(|entry| entry.status == SafetyStatus::Active);
-    if is_active && supporters.0.is_empty() && !is_on_ledger(context, key)? {
+    let Some(entry) = entries::find(context, key)? else { return Ok(()) };
+    let has_ended = match entries::find_order(context, key)? {
+        Some(order) => is_in_force(entry.status) && (supporters.0.is_empty() || order.status != entry.status),
+        None => entry.status == SafetyStatus::Active && supporters.0.is_empty() && !is_on_ledger(context, key)?,
+    };
+    if has_ended {
         entries::update(context, key, SafetyStatus::Lifted, NoticeDetails::default())?;
     }
     Ok(())
@@ -83,14 +104,16 @@ fn withdraw(context: &mut ExecutionContext<'_, '_>, key: &SafetyKey) -> Result<(
 /// Ends an entry. It may be absent, so that devices can forget a notice that a recovery has lost.
 fn end_for_all(context: &mut ExecutionContext<'_, '_>, key: &SafetyKey) -> Result<(), ExecutionError> {
     require(!is_on_ledger(context, key)?, Rule::SafetyState)?;
-    let status = if key.is_report { SafetyStatus::Dismissed } else { SafetyStatus::Lifted };
+    // Clearing away the link of an ended order says nothing against the next order.
+    let is_outdated = entries::find_order(context, key)?.is_some_and(|it| it.status != SafetyStatus::Active);
+    let status = if key.is_report() && !is_outdated { SafetyStatus::Dismissed } else { SafetyStatus::Lifted };
     entries::update(context, key, status, NoticeDetails::default())
 }
 
 fn require_authority(context: &mut ExecutionContext<'_, '_>, key: &SafetyKey) -> Result<(), ExecutionError> {
     let path = context.product_path(&key.product);
     require(!matches!(context.leaves.leaf(&path)?, Some(Leaf::ProductAlias(_))), Rule::AliasNotCanonical)?;
-    if key.is_report {
+    if key.is_report() {
         let may_report = kind::find(number::LOT_REPORT).is_some_and(|it| !it.senders_of(context.head.role).is_empty());
         return require(may_report, Rule::EventSender);
     }

@@ -150,6 +150,13 @@ const KINDS: Record<string, Kind> = {
       "请向生产企业核实。持有单位可登记召回通知，监管部门可确认或驳回。",
     ],
   },
+  "node.link-dismissed": {
+    title: ["A regulator has rejected a link between two codes", "监管部门驳回了编码关联"],
+    advice: [
+      "Compare the packs. If they are different medicines, remove the link: it still blocks stock and warns patients.",
+      "请核对实物包装，如非同一药品请解除关联，否则库存仍停用，患者仍会收到提示。",
+    ],
+  },
   "node.details-disputed": {
     title: ["Hospitals disagree about a medicine", "医院录入的药品信息不一致"],
     advice: [

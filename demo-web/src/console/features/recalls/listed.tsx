@@ -1,7 +1,7 @@
 // The notices that only the safety list has. A regulator can end them.
 
 import { useQuery } from "@tanstack/react-query";
-import { Button } from "antd";
+import { Button, Checkbox, Form } from "antd";
 import { type ReactNode, useState } from "react";
 import { api, body, type Schema } from "../../api/client.js";
 import { localName, productCode, useMemberNames } from "../../api/queries.js";
@@ -22,8 +22,11 @@ type Notice = Schema<"ListedNotice">;
 
 const loadNotices = async (): Promise<Notice[]> => (await body(api.GET("/v1/recalls/listed"))).notices;
 
-const nameOf = ({ names, product }: Notice, language: Language): string =>
+const nameOf = ({ names, product }: Pick<Notice, "names" | "product">, language: Language): string =>
   [localName(names ?? {}, language), productCode(product)].filter(Boolean).join(" · ");
+
+const linkedName = ({ linked_names: names, linked_product: product }: Notice, language: Language): string =>
+  product ? nameOf({ names, product }, language) : "";
 
 /** Loads a regulator's task for the reports that no order has confirmed. */
 export async function loadListedTodos(language: Language): Promise<Todo[]> {
@@ -44,6 +47,11 @@ export function ListedNotices(): ReactNode {
   const memberName = useMemberNames();
   const query = useQuery({ queryKey: ["recalls-listed"], queryFn: loadNotices });
   const [ending, setEnding] = useState<Notice>();
+  const kindOf = (notice: Notice): string => {
+    const measure = t(notice.measure);
+    if (notice.linked_product) return t("linked", { measure, name: linkedName(notice, language) });
+    return notice.is_report ? t("reported", { measure }) : measure;
+  };
   const action = (notice: Notice): ReactNode => (
     <Button size="small" onClick={() => setEnding(notice)}>
       {notice.is_report ? recalls("dismiss") : t("lift")}
@@ -61,10 +69,7 @@ export function ListedNotices(): ReactNode {
             columns={[
               { title: common("medicine"), value: (notice) => nameOf(notice, language) },
               { title: common("batch"), value: ({ rules }) => rulesText(rules, language) },
-              {
-                title: recalls("kind"),
-                value: ({ measure, is_report }) => (is_report ? t("reported", { measure: t(measure) }) : t(measure)),
-              },
+              { title: recalls("kind"), value: kindOf },
               { title: recalls("class"), value: ({ severity }) => className(recalls, severity) },
               { title: recalls("cause"), value: causeOf },
               {
@@ -88,11 +93,11 @@ function EndDialog({ notice, onClose }: { notice: Notice; onClose: () => void })
   const language = useLanguage();
   const title = notice.is_report ? recalls("dismiss") : t("lift");
   return (
-    <FormDialog
+    <FormDialog<{ confirm?: boolean }>
       title={title}
       submitLabel={title}
       isDangerous
-      onSubmit={() => api.POST("/v1/recalls/listed/end", { body: { id: notice.id } })}
+      onSubmit={({ confirm = false }) => api.POST("/v1/recalls/listed/end", { body: { id: notice.id, confirm } })}
       onClose={onClose}
     >
       <p>
@@ -101,6 +106,11 @@ function EndDialog({ notice, onClose }: { notice: Notice; onClose: () => void })
       <p>{rulesText(notice.rules, language)}</p>
       {notice.is_report && <p>{recalls("dismissEffect")}</p>}
       <p>{t("batchesStay")}</p>
+      {notice.linked_product && (
+        <Form.Item name="confirm" valuePropName="checked">
+          <Checkbox>{t("wrongLink", { name: linkedName(notice, language) })}</Checkbox>
+        </Form.Item>
+      )}
     </FormDialog>
   );
 }
@@ -118,6 +128,8 @@ const MESSAGES = defineMessages({
   hold: ["Hold", "暂停使用"],
   expiry: ["Earlier expiry date", "有效期提前"],
   reported: ["{measure} (reported)", "{measure}（医院上报）"],
+  linked: ["{measure} (ordered for the linked code of {name})", "{measure}（来自关联药品 {name}）"],
+  wrongLink: ["The order for {name} does not apply to this code", "针对 {name} 的措施不适用于本编码"],
   lift: ["Lift the order", "解除"],
   batchesStay: [
     "Batches on the ledger that have their own recall or report keep it. Lift or dismiss those one by one.",

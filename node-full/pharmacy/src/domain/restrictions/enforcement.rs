@@ -256,7 +256,12 @@ fn noticed(node: &Node, member: MemberId, letters: &[RecallLetter]) -> Result<Re
         let ordered = letter.lines.first().filter(|_| letter.is_received).and_then(|line| line.codes().next());
         let covered = publication::covered(&LedgerIndex::new(&view), member, &letter.lines)?;
         for (product, lots) in covered.into_iter().filter(|(product, _)| Some(product) != ordered.as_ref()) {
-            recalls.extend(lots.into_iter().map(|lot| ((member, product.clone(), lot), letter.class_and_cause())));
+            for batch in lots.into_iter().map(|lot| (member, product.clone(), lot)) {
+                // A regulator may have taken the batch out of the order.
+                if !letter.is_received || is_recalled(node, &LedgerIndex::new(&view), &batch)? {
+                    recalls.insert(batch, letter.class_and_cause());
+                }
+            }
         }
     }
     Ok(recalls)

@@ -45,8 +45,10 @@ pub(crate) fn update(
     for member in node.author().members() {
         if node.roles(member).is_ok_and(|roles| roles.iter().any(|role| CARE_PROVIDERS.contains(role))) {
             let view = node.view();
-            let orders =
-                entries.iter().filter(|it| !it.key.is_report && it.key.measure <= SafetyMeasure::Withdrawal).collect();
+            let orders = entries
+                .iter()
+                .filter(|it| !it.key.is_report() && it.key.measure <= SafetyMeasure::Withdrawal)
+                .collect();
             Reception { node, has_had, finder: MedicineFinder::new(LedgerIndex::new(&view), member), product, orders }
                 .update()?;
         }

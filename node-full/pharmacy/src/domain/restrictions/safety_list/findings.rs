@@ -2,7 +2,7 @@
 //!
 //! Other holds and corrections stay local. One broken refrigerator must not warn other hospitals' patients.
 
-use super::orders;
+use super::linked;
 use crate::domain::{
     medicines::service::{corrections, links, own},
     restrictions::{
@@ -18,7 +18,7 @@ use crate::domain::{
 use medproof_basics::{error::Result, identifiers::product_text};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
-    leaf::{SafetyKey, SafetyMeasure, SafetyScope},
+    leaf::{SafetyKey, SafetyMeasure, SafetyScope, SafetySource},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::permission::CARE_PROVIDERS;
@@ -34,7 +34,7 @@ pub(super) fn list(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, V
     let index = LedgerIndex::new(&view);
     let notice = |id, cause| RecallLetter { id, cause, kind: LetterKind::Notice, ..RecallLetter::default() };
     let under_all_codes = |product: &ProductCode, scope: SafetyScope, measure| -> Result<Vec<_>> {
-        let key = |product| SafetyKey { product, scope: scope.clone(), measure, is_report: true };
+        let key = |product| SafetyKey { product, scope: scope.clone(), measure, source: SafetySource::Report };
         Ok(links::products(&index, member, product)?.into_iter().map(key).collect())
     };
     for (product, hold) in stock_holds::all(&view, member)? {
@@ -53,16 +53,12 @@ pub(super) fn list(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, V
         found.push((notice(format!("expiry {}", product_text(&product)), 0), keys));
     }
     for product in links::all_linked(&index, member)? {
-        // A pack has another serial under each of its codes.
-        for (order, _) in orders::of_product(&index, &product)?
-            .into_iter()
-            .filter(|(it, _)| !matches!(it.key.scope, SafetyScope::Serial(..)))
-        {
-            let mut keys = under_all_codes(&product, order.key.scope, order.key.measure)?;
-            keys.retain(|key| key.product != product);
-            let cause = order.causes.checked_ilog2().unwrap_or(0) as u8;
-            let id = format!("order {} {}", product_text(&product), order.changed.0);
-            found.push((RecallLetter { severity: order.severity, ..notice(id, cause) }, keys));
+        let codes = links::products(&index, member, &product)?;
+        // The first is the canonical code, if the linked one has become an alias.
+        for ordered in codes.first().filter(|it| **it != product).into_iter().chain([&product]) {
+            let orders = linked::orders_of(&index, ordered)?;
+            let keys = codes.iter().flat_map(|code| linked::keys(&orders, code)).collect();
+            found.extend((!orders.is_empty()).then(|| (notice(format!("link {}", product_text(ordered)), 0), keys)));
         }
     }
     Ok(found)

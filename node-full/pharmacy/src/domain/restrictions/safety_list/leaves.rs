@@ -77,12 +77,13 @@ pub(crate) fn remaining_reports(node: &Node, index: &LedgerIndex<'_>, member: Me
 /// Returns true if the leaf of a lot or product shows the entry too.
 pub(crate) fn is_mirrored(index: &LedgerIndex<'_>, key: &SafetyKey) -> Result<bool> {
     let lot = match &key.scope {
-        SafetyScope::Lot(lot) if key.is_report => {
+        _ if key.linked_order().is_some() => return Ok(false),
+        SafetyScope::Lot(lot) if key.is_report() => {
             let is_reported = index.recall_reports(&key.product, lot)?.open().next().is_some();
             return Ok(is_reported && key.measure == SafetyMeasure::Recall);
         }
         SafetyScope::Lot(lot) => Some(lot.clone()),
-        SafetyScope::All if !key.is_report => None,
+        SafetyScope::All if !key.is_report() => None,
         _ => return Ok(false),
     };
     Ok(orders::state(index, &(key.product.clone(), lot))?.and_then(|it| it.known()) == state_of(key.measure))

@@ -3,6 +3,7 @@
 use super::{
     findings,
     leaves::{self, supporters},
+    linked,
 };
 use crate::domain::{
     medicines::service::links,
@@ -12,7 +13,7 @@ use crate::domain::{
             medicines::MedicineFinder,
             orders,
             store::{self, ORDERED, order_key},
-            types::{LetterKind, LetterLine, LetterStatus, RecallLetter},
+            types::{LetterKind, LetterLine, LetterStatus, LineRule, RecallLetter},
         },
         types::Publication,
     },
@@ -25,7 +26,7 @@ use medproof_core::{
     coverage::RecallScope,
     hash::Digest,
     identity::{MemberId, ProductCode},
-    leaf::{Leaf, SafetyKey, SafetyMeasure, SafetyScope, SafetyStatus},
+    leaf::{Leaf, SafetyKey, SafetyMeasure, SafetyScope, SafetySource, SafetyStatus},
     state::Path,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -54,7 +55,7 @@ pub(super) async fn publish(submitter: Submitter<'_>, member: MemberId) -> std::
         wanted.extend(keys.keys().copied());
         // The request is still recalling these lots. Entries that came first would give every hospital a needless letter.
         if node.clock().now().0.abs_diff(letter.time_ms) < ORDERING_MS {
-            keys.retain(|_, key| key.is_report || !matches!(key.scope, SafetyScope::Lot(_) | SafetyScope::All));
+            keys.retain(|_, key| key.is_report() || !matches!(key.scope, SafetyScope::Lot(_) | SafetyScope::All));
         }
         match support(submitter, member, &letter, keys).await {
             Err(problem) if problem.is_server_error() => return Err(problem),
@@ -122,6 +123,7 @@ pub(crate) fn publication(node: &Node, member: MemberId, letter: &RecallLetter) 
     for key in keys_of(index, member, letter)? {
         states.push(match leaves::entry(&index, &key)?.map(|entry| entry.status) {
             Some(SafetyStatus::Active) => Publication::Published,
+            Some(SafetyStatus::Exempt) if key.is_report() => continue,
             Some(SafetyStatus::Dismissed) => Publication::Dismissed,
             _ => Publication::Unpublished,
         });
@@ -165,7 +167,7 @@ fn within_quota(node: &Node, member: MemberId, keys: &[(Digest, SafetyKey)]) -> 
     let mut allowed = Vec::new();
     for (path, key) in keys {
         let is_counted =
-            key.is_report && leaves::entry(&index, key)?.is_none_or(|it| it.status != SafetyStatus::Active);
+            key.is_report() && leaves::entry(&index, key)?.is_none_or(|it| it.status != SafetyStatus::Active);
         if let Some(rest) = remaining.checked_sub(is_counted.into()) {
             remaining = rest;
             allowed.push((*path, key.clone()));
@@ -198,15 +200,22 @@ fn sources(node: &Node, member: MemberId) -> Result<Vec<(RecallLetter, Keys)>> {
 fn keys_of(index: LedgerIndex<'_>, member: MemberId, letter: &RecallLetter) -> Result<Vec<SafetyKey>> {
     let measure = if letter.kind == LetterKind::Withdrawal { SafetyMeasure::Withdrawal } else { SafetyMeasure::Recall };
     let is_report = letter.kind == LetterKind::Notice || letter.is_received;
+    let source = if is_report { SafetySource::Report } else { SafetySource::Order };
     let mut keys = Vec::new();
     let class = NoticeDetails::new(letter.class_and_cause().0, RecallReason::NotStated);
     for line in &letter.lines {
-        for product in products(&index, member, letter, line)? {
-            for scope in line.scopes() {
+        let products = products(&index, member, letter, line)?;
+        let ordered = line.codes().next().filter(|_| letter.is_received && !products.is_empty());
+        let orders = ordered.map(|code| linked::orders_of(&index, &code)).transpose()?.unwrap_or_default();
+        // A received rule goes out as a link, or as a report if a recovery has lost its order.
+        let listed: BTreeSet<_> = orders.iter().map(|it| LineRule::from(&it.key.scope)).collect();
+        for product in products {
+            keys.extend(linked::keys(&orders, &product));
+            for scope in line.rules.iter().filter(|rule| !listed.contains(rule)).map(LineRule::scope) {
                 let lot = if let RecallScope::Lot(lot) = &scope { Some(lot) } else { None };
                 let is_ordered = ORDERED.contains(index.view(), &order_key(member, &letter.id, &product, lot))?;
                 let Some(scope) = SafetyScope::from_recall_scope(&scope) else { continue };
-                let key = SafetyKey { product: product.clone(), scope, measure, is_report };
+                let key = SafetyKey { product: product.clone(), scope, measure, source: source.clone() };
                 if !is_ordered
                     || leaves::entry(&index, &key)?
                         .is_some_and(|it| it.status == SafetyStatus::Active && class.adds_to(&it))
@@ -254,6 +263,11 @@ fn missing(node: &Node, member: MemberId, letter: &RecallLetter, keys: Keys) -> 
     let mut news = Vec::new();
     for (path, key) in keys {
         let known = LISTED.get(&view, &(member, Terminated(letter.id.clone()), path))?;
+        if let Some(order) = key.linked_order() {
+            news.extend(known.is_none().then_some((path, false)));
+            missing.extend(linked::is_missing(&index, member, &key, &order)?.then_some((path, key)));
+            continue;
+        }
         let Some(Leaf::SafetyEntry(entry)) = index.leaf(&Path::new(path.0))?.filter(|_| known != Some(true)) else {
             let is_lost = known == Some(false) && node.clock().now().0 < letter.time_ms.saturating_add(MIN_KEEP_MS);
             missing.extend((known.is_none() || is_lost).then_some((path, key)));

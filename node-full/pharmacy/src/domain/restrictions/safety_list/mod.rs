@@ -5,6 +5,7 @@ mod changes;
 mod findings;
 pub(crate) mod leaves;
 pub(crate) mod lines;
+mod linked;
 mod names;
 pub(super) mod orders;
 mod upkeep;

@@ -39,7 +39,7 @@ pub(super) async fn publish(
         }
     }
     let Some(info) = registered else { return Ok(()) };
-    let may_be_regulators = is_typed && keys.iter().any(|key| !key.is_report);
+    let may_be_regulators = is_typed && keys.iter().any(|key| !key.is_report());
     if is_new(&LedgerIndex::new(&node.view()), product, &info)?
         && !(may_be_regulators && block_in_place(|| is_from_letter(node, product))?)
     {

@@ -35,7 +35,7 @@ pub(crate) fn of_batch(
     let entries = entries_of(index, product)?;
     let applies = |it: &&SafetyEntry| {
         it.status == SafetyStatus::Active
-            && !it.key.is_report
+            && !it.key.is_report()
             && it.exempt_lots(&entries).into_iter().all(|exempt| lot != Some(&exempt.into()))
     };
     Ok(entries.iter().filter(applies).filter_map(|it| Some((it.clone(), state_of(it.key.measure)?))).collect())

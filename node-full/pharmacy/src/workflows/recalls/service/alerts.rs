@@ -13,7 +13,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
-    leaf::{SafetyKey, SafetyMeasure},
+    leaf::{SafetyKey, SafetyMeasure, SafetySource},
     log::LeafIndex,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -37,7 +37,12 @@ impl Projection for HospitalAlerts<'_> {
     }
 
     fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
-        events_of(index, &[number::LOT_REPORT, number::PRODUCT_DISPUTE, number::NOTICE_SET], first, limit)
+        events_of(
+            index,
+            &[number::LOT_REPORT, number::PRODUCT_DISPUTE, number::NOTICE_SET, number::NOTICE_END],
+            first,
+            limit,
+        )
     }
 
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
@@ -87,6 +92,11 @@ fn finding(
                 let details = json!({ "item": item, "severity": notice.severity as u8, "cause": notice.reason as u8 });
                 (Code::NodeRecallReported, details)
             }),
+        Act::NoticeEnd(end) if end.is_for_all => {
+            let Some(key) = end.keys.iter().find(|key| key.linked_order().is_some()) else { return Ok(None) };
+            let details = json!({ "item": { "product": product_text(&key.product) } });
+            leaves::supporters(index, key)?.contains(member).then_some((Code::NodeLinkDismissed, details))
+        }
         Act::ProductDispute(dispute) => {
             let recorders = [
                 own::product_recorder(index, &dispute.product)?,
@@ -111,7 +121,7 @@ fn unmirrored_report<'a>(
     keys: &'a [SafetyKey],
 ) -> Result<Option<&'a ProductCode>> {
     let mut reported = BTreeMap::<_, Vec<_>>::new();
-    for key in keys.iter().filter(|key| key.is_report && key.measure == SafetyMeasure::Recall) {
+    for key in keys.iter().filter(|key| key.source == SafetySource::Report && key.measure == SafetyMeasure::Recall) {
         reported.entry(&key.product).or_default().push(LineRule::from(&key.scope).scope());
     }
     for (product, scopes) in &reported {

@@ -11,13 +11,13 @@ use medproof_basics::{caller::Caller, code::Code, error, identifiers::product_te
 use medproof_core::{
     encoding::WireFormat,
     hash::sha256,
-    identity::MemberId,
+    identity::{MemberId, ProductCode},
     leaf::{SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, SafetyStatus},
     safety::list_prefix,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
-    api::problem::Problem,
+    api::{invalid, problem::Problem},
     submit::{
         Submitter,
         call::{MemberRequest, recorded},
@@ -45,17 +45,18 @@ pub fn list(node: &Node, caller: &Caller) -> Result<ListedNotices, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let is_regulator = role::is_regulator(node, caller)?;
+    let names = |product: &ProductCode| -> error::Result<_> {
+        Ok(leaves::names(&index, product)?.or(index.product_info(product)?).as_ref().map(BilingualNames::from))
+    };
     let mut notices = Vec::new();
     for group in groups(&index)? {
         let SafetyEntry { key, severity, causes, changed, .. } = &group.first;
-        let shown = group.members.iter().filter(|it| is_regulator || !key.is_report || **it == caller.member);
+        let shown = group.members.iter().filter(|it| is_regulator || !key.is_report() || **it == caller.member);
+        let linked = key.linked_order().map(|order| order.product);
         notices.push(ListedNotice {
             id: group.id(),
             product: product_text(&key.product),
-            names: leaves::names(&index, &key.product)?
-                .or(index.product_info(&key.product)?)
-                .as_ref()
-                .map(BilingualNames::from),
+            names: names(&key.product)?,
             rules: group.keys.iter().map(|key| LineRule::from(&key.scope)).collect(),
             measure: match key.measure {
                 SafetyMeasure::Recall => ListedMeasure::Recall,
@@ -63,7 +64,9 @@ pub fn list(node: &Node, caller: &Caller) -> Result<ListedNotices, Problem> {
                 SafetyMeasure::Lock | SafetyMeasure::Quarantine => ListedMeasure::Hold,
                 SafetyMeasure::Expiry(_) => ListedMeasure::Expiry,
             },
-            is_report: key.is_report,
+            is_report: key.is_report(),
+            linked_product: linked.as_ref().map(product_text),
+            linked_names: linked.as_ref().map(names).transpose()?.flatten(),
             is_undecided: group.is_undecided,
             severity: *severity,
             cause: causes.checked_ilog2().unwrap_or(0) as u8,
@@ -86,6 +89,9 @@ pub async fn end(
     let groups = block_in_place(|| groups(&LedgerIndex::new(&submitter.node.view())))?;
     let group =
         groups.into_iter().find(|it| it.id() == request.id).ok_or_else(|| Problem::new(Code::RequestNotFound))?;
+    if let Some(order) = group.first.key.linked_order().filter(|_| !request.confirm) {
+        return Err(invalid::value("confirm", &product_text(&order.product), "invalid.listed-link"));
+    }
     let call = MemberRequest { role: Some("regulator"), ..*call };
     call.submit(submitter, Act::NoticeEnd(NoticeEnd { is_for_all: true, keys: group.keys })).await
 }
@@ -95,17 +101,17 @@ fn groups(index: &LedgerIndex<'_>) -> error::Result<Vec<Group>> {
     entries.retain(|it| it.status == SafetyStatus::Active);
     entries.sort_by(|one, other| one.key.cmp(&other.key));
     let ordered: BTreeSet<_> =
-        entries.iter().filter(|it| !it.key.is_report).map(|it| (&it.key.product, &it.key.scope)).collect();
+        entries.iter().filter(|it| !it.key.is_report()).map(|it| (&it.key.product, &it.key.scope)).collect();
     let mut alike = BTreeMap::<_, Vec<_>>::new();
     for entry in &entries {
-        let SafetyKey { product, scope, measure, is_report } = &entry.key;
+        let SafetyKey { product, scope, measure, source } = &entry.key;
         let members = leaves::supporters(index, &entry.key)?.members().to_vec();
         if !members.is_empty() && !leaves::is_mirrored(index, &entry.key)? {
             let is_confirmed = [scope, &SafetyScope::All].iter().any(|scope| ordered.contains(&(product, *scope)));
             // A hold without a cause mirrors a measure under another code. Its hospital ends it.
             let is_mirror = *measure == SafetyMeasure::Quarantine && entry.causes <= 1;
             let is_undecided = !is_confirmed && !is_mirror;
-            alike.entry((entry.changed, product, measure, is_report, is_undecided, members)).or_default().push(entry);
+            alike.entry((entry.changed, product, measure, source, is_undecided, members)).or_default().push(entry);
         }
     }
     let mut groups = Vec::new();

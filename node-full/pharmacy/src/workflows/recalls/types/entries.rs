@@ -28,6 +28,10 @@ pub struct ListedNotice {
     pub measure: ListedMeasure,
     /// True for the report of a hospital or pharmacy, false for an order.
     pub is_report: bool,
+    /// The other code whose order it copies, because a hospital has linked the two.
+    pub linked_product: Option<String>,
+    /// The names of that product.
+    pub linked_names: Option<BilingualNames>,
     /// Whether it is a report that no order has confirmed.
     pub is_undecided: bool,
     /// The recall class: 1 is the most serious, 0 means unspecified.
@@ -61,4 +65,7 @@ pub enum ListedMeasure {
 pub struct EndListedNotice {
     /// Its ID.
     pub id: String,
+    /// Confirms that the order for `linked_product` does not apply to this code. Required for such a notice.
+    #[serde(default)]
+    pub confirm: bool,
 }
