@@ -488,7 +488,47 @@ async fn a_line_without_its_old_number_escapes_neither_a_stop_nor_a_fill() {
         assert!(listed["lines"][0]["remarks"].to_string().contains(remark), "{listed}");
         assert_eq!(staff.answer(&patient, &product, 1).await, expected, "{numbers:?} {given}");
         let renewal = enter(Some("R2"), 3).await;
-        staff.post(DISPENSE, with(request(&patient, &product, units(3)), "prescription", renewal)).await;
+        let sent = staff.send(DISPENSE, &with(request(&patient, &product, units(3)), "prescription", renewal)).await;
+        assert_eq!(sent.status.is_success(), numbers[0].is_some() || given > 0, "{numbers:?} {given}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_paper_without_a_number_may_be_any_order_of_its_day() {
+    let node = region().await;
+    let (staff, product) = counter(&node).await;
+    for (steps, is_match) in [
+        ("type stop send", false),
+        ("send type stop", false),
+        ("type fill type", false),
+        ("type fill send", false),
+        ("send fill type", false),
+        ("type cancel", false),
+        ("earlier fill type", true),
+        ("earlier stop send", true),
+    ] {
+        let patient = staff.patient().await;
+        let paper = json!({ "patient": patient, "lines": [{ "product": product, "quantity": units(2) }] });
+        let sent = with(with(numbered("A"), "dispenseRequest", tabs(2)), "authoredOn", staff.day(0));
+        let mut id = Value::Null;
+        for step in steps.split(' ') {
+            match step {
+                "send" => drop(staff.order(&patient, sent.clone()).await),
+                "cancel" => drop(staff.order(&patient, with(sent.clone(), "status", "cancelled")).await),
+                "fill" => assert_eq!(staff.answer(&patient, &product, 2).await, "matches"),
+                "stop" => {
+                    let path = format!("/v1/prescriptions/{}/stop", id.as_str().unwrap());
+                    staff.post(&path, json!({ "reason": "Rash" })).await;
+                }
+                _ => {
+                    let day = (step == "earlier").then(|| staff.day(-2));
+                    id = staff.post("/v1/prescriptions", with(paper.clone(), "authored_on", json!(day))).await["ids"]
+                        [0]
+                    .clone();
+                }
+            }
+        }
+        assert_eq!(staff.answer(&patient, &product, 1).await == "matches", is_match, "{steps}");
     }
 }
 

@@ -226,8 +226,10 @@ async fn a_person_chooses_among_several_lines_and_only_the_patients_own() {
     staff.check_prescriptions().await;
     let (product, patient) = (staff.counted(1, tablets("Examplol")).await, staff.patient().await);
     let foreign = staff.prescribe(&staff.patient().await, &product, packs(1)).await;
-    staff.prescribe(&patient, &product, packs(1)).await;
-    let second = staff.prescribe(&patient, &product, packs(1)).await;
+    let lines = json!([{ "product": product, "quantity": packs(1) }]);
+    let paper = |number| json!({ "patient": patient, "number": number, "lines": lines });
+    staff.post("/v1/prescriptions", paper("R1")).await;
+    let second = staff.post("/v1/prescriptions", paper("R2")).await["ids"][0].clone();
     let one = request(&patient, &product, packs(1));
     assert_eq!(staff.refusal(DISPENSE, with(one.clone(), "override_reason", "Any")).await, "prescription.several");
     assert_eq!(staff.refusal(DISPENSE, with(one.clone(), "prescription", foreign)).await, "request.parameter");

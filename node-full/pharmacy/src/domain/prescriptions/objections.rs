@@ -46,6 +46,7 @@ impl<'a> Orders<'a> {
             (terms.unread.is_some(), "invalid.prescription-unread"),
             (terms.is_reported, "invalid.prescription-reported"),
             (self.may_replace_void(order, line)?, "invalid.prescription-void"),
+            (self.has_possible_copy(line)?, "invalid.prescription-unnumbered"),
             (self.has_rival(order, line)?, "invalid.prescription-rival"),
             (self.is_outdated(order, line), "invalid.prescription-parent"),
             (order.is_doubtful, "invalid.prescription-reopened"),

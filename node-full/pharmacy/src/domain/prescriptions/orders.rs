@@ -215,6 +215,10 @@ impl Line<'_> {
         (terms.identity.is_typed || (terms.has_own_unit && terms.number.is_none())) && !terms.do_not_perform
     }
 
+    pub(super) const fn is_unnumbered_paper(&self) -> bool {
+        self.is_typed() && self.request.order.number.is_none()
+    }
+
     pub(super) fn is_void(&self) -> bool {
         self.is_typed() && self.request.order.status == "entered-in-error"
     }

@@ -39,9 +39,34 @@ impl Orders<'_> {
             }
         }
         // Without a number, a typed line may be any stopped one again.
-        let stopped = self.all.iter().filter(|it| !it.stopped.is_empty() && line.is_typed() && new.number.is_none());
-        let alike = self.current_with_substance(stopped, line)?;
+        let mut alike = self.current_with_substance(self.all.iter().filter(|it| !it.stopped.is_empty()), line)?;
+        alike.retain(|(_, other)| line.is_unnumbered_paper() || self.may_be_one_paper(line, other));
         Ok(alike.iter().flat_map(|(it, _)| &it.stopped).find_map(|it| Some(it.stop.as_ref()?.reason.clone())))
+    }
+
+    /// Returns true if a paper without a number may also be another order, which is supplied, changed or cancelled.
+    pub(super) fn has_possible_copy(&self, line: &Line<'_>) -> Result<bool> {
+        let others = self.all.iter().filter(|it| it.in_force().any(|other| self.may_be_one_paper(line, other)));
+        Ok(self.current_with_substance(others, line)?.iter().any(|(order, other)| {
+            let is_same = other.coverage.has_medicine_of(&line.coverage);
+            let is_supplied = !order.fills.is_empty();
+            if other.is_typed() {
+                is_supplied && (is_same || !line.is_typed())
+            } else {
+                is_supplied || !is_same || other.request.order.status != "active"
+            }
+        }))
+    }
+
+    /// Returns true for lines that were written within a day and arrived apart, if one is a paper without a number.
+    fn may_be_one_paper(&self, line: &Line<'_>, other: &Line<'_>) -> bool {
+        let apart_ms = line.request.received.0.abs_diff(other.request.received.0);
+        let written = line.request.order.authored.as_deref().zip(other.request.order.authored.as_deref());
+        let gap_ms = |(one, other)| self.validity.gap_ms(one, other).map_or(0, i64::unsigned_abs);
+        (line.is_unnumbered_paper() || other.is_unnumbered_paper())
+            && (apart_ms > 0 || line.is_typed() != other.is_typed())
+            && !other.is_void()
+            && written.map_or(apart_ms, gap_ms) < DAY_MS
     }
 
     /// Returns true if a voided line has supplied the substance, and no earlier order has taken that line's place.
@@ -119,3 +144,4 @@ fn compare_substances(line: &Line<'_>, rival: &Line<'_>) -> Result<Option<bool>>
 
 /// The time after which a line is no longer part of the same prescription's first message.
 const MIN_GAP_MS: i64 = 60_000;
+const DAY_MS: u64 = 86_400_000;
