@@ -497,6 +497,12 @@ async fn a_line_without_its_old_number_escapes_neither_a_stop_nor_a_fill() {
 async fn a_paper_without_a_number_may_be_any_order_of_its_day() {
     let node = region().await;
     let (staff, product) = counter(&node).await;
+    let stronger = staff.counted(2, with(tablets("Examplol"), "strength", "10 mg")).await;
+    let patient = staff.patient().await;
+    for (product, expected) in [(&product, "matches"), (&stronger, "not-compared")] {
+        staff.prescribe(&patient, product, units(1)).await;
+        assert_eq!(staff.answer(&patient, product, 1).await, expected);
+    }
     for (steps, is_match) in [
         ("type stop send", false),
         ("send type stop", false),
@@ -506,6 +512,10 @@ async fn a_paper_without_a_number_may_be_any_order_of_its_day() {
         ("type cancel", false),
         ("earlier fill type", true),
         ("earlier stop send", true),
+        ("unmapped type", true),
+        ("unmapped stop type", false),
+        ("type cancel-unmapped", false),
+        ("earlier fill expire void type", false),
     ] {
         let patient = staff.patient().await;
         let paper = json!({ "patient": patient, "lines": [{ "product": product, "quantity": units(2) }] });
@@ -516,8 +526,12 @@ async fn a_paper_without_a_number_may_be_any_order_of_its_day() {
                 "send" => drop(staff.order(&patient, sent.clone()).await),
                 "cancel" => drop(staff.order(&patient, with(sent.clone(), "status", "cancelled")).await),
                 "fill" => assert_eq!(staff.answer(&patient, &product, 2).await, "matches"),
-                "stop" => {
-                    let path = format!("/v1/prescriptions/{}/stop", id.as_str().unwrap());
+                "unmapped" => id = staff.order(&patient, unmapped()).await.into(),
+                "cancel-unmapped" => drop(staff.order(&patient, with(unmapped(), "status", "cancelled")).await),
+                "expire" => drop(staff.post("/v1/settings", json!({ "prescription_days": 1 })).await),
+                "stop" | "void" => {
+                    let path =
+                        format!("/v1/prescriptions/{}/stop?typing_error={}", id.as_str().unwrap(), step == "void");
                     staff.post(&path, json!({ "reason": "Rash" })).await;
                 }
                 _ => {

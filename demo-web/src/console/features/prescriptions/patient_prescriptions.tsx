@@ -1,5 +1,6 @@
 import { Button, Form, Input } from "antd";
 import { type ReactNode, useState } from "react";
+import { printable } from "../../../shared/printable.js";
 import { api } from "../../api/client.js";
 import { Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
@@ -60,6 +61,7 @@ function ChangeDialog({ line, change, onClose }: Selection & { onClose: () => vo
         <strong>
           {texts.medicine(line)} · {texts.prescribed(line)}
         </strong>
+        {line.number && ` · ${printable(line.number)}`}
       </p>
       <div className="spaced">
         <Directions line={line} />

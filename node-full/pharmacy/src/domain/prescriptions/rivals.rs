@@ -39,23 +39,24 @@ impl Orders<'_> {
             }
         }
         // Without a number, a typed line may be any stopped one again.
-        let mut alike = self.current_with_substance(self.all.iter().filter(|it| !it.stopped.is_empty()), line)?;
-        alike.retain(|(_, other)| line.is_unnumbered_paper() || self.may_be_one_paper(line, other));
+        let mut alike = with_substance(self.all.iter().filter(|it| !it.stopped.is_empty()), line)?;
+        alike.retain(|(it, other)| {
+            (line.is_unnumbered_paper() && self.is_current(it, other)) || self.may_be_one_paper(line, other)
+        });
         Ok(alike.iter().flat_map(|(it, _)| &it.stopped).find_map(|it| Some(it.stop.as_ref()?.reason.clone())))
     }
 
     /// Returns true if a paper without a number may also be another order, which is supplied, changed or cancelled.
     pub(super) fn has_possible_copy(&self, line: &Line<'_>) -> Result<bool> {
         let others = self.all.iter().filter(|it| it.in_force().any(|other| self.may_be_one_paper(line, other)));
-        Ok(self.current_with_substance(others, line)?.iter().any(|(order, other)| {
-            let is_same = other.coverage.has_medicine_of(&line.coverage);
-            let is_supplied = !order.fills.is_empty();
-            if other.is_typed() {
-                is_supplied && (is_same || !line.is_typed())
-            } else {
-                is_supplied || !is_same || other.request.order.status != "active"
+        for (order, other) in with_substance(others, line)? {
+            let is_changed = other.request.order.status != "active"
+                || (!other.coverage.has_medicine_of(&line.coverage) && has_same_substance(line, other)?);
+            if !order.fills.is_empty() || (is_changed && !other.is_typed()) {
+                return Ok(true);
             }
-        }))
+        }
+        Ok(false)
     }
 
     /// Returns true for lines that were written within a day and arrived apart, if one is a paper without a number.
@@ -72,30 +73,26 @@ impl Orders<'_> {
     /// Returns true if a voided line has supplied the substance, and no earlier order has taken that line's place.
     pub(super) fn may_replace_void(&self, order: &Order<'_>, line: &Line<'_>) -> Result<bool> {
         let supplied = self.all.iter().filter(|it| !it.fills.is_empty() && it.in_force().any(Line::is_void));
-        for (void, _) in self.current_with_substance(supplied, line)? {
+        for (void, mistyped) in with_substance(supplied, line)? {
+            // A retyped line may correct the date too.
+            if !line.is_typed() && !self.is_current(void, mistyped) {
+                continue;
+            }
             let between = self.all.iter().filter(|it| (void.received()..order.received()).contains(&it.received()));
-            let replaces = |it: &Line<'_>| it.request.order.status == "active" && (it.is_typed() || !line.is_typed());
-            if !self.current_with_substance(between, line)?.iter().any(|(_, it)| replaces(it)) {
+            let replaces = |it: &Line<'_>| {
+                it.request.order.status == "active"
+                    && !it.coverage.products.is_empty()
+                    && (it.is_typed() || !line.is_typed())
+            };
+            if !with_substance(between, line)?.iter().any(|(_, it)| replaces(it)) {
                 return Ok(true);
             }
         }
         Ok(false)
     }
 
-    /// Selects the unexpired lines in force that have the medicine or the substance of `line`.
-    fn current_with_substance<'o, 'a>(
-        &self,
-        orders: impl Iterator<Item = &'o Order<'a>>,
-        line: &Line<'_>,
-    ) -> Result<Vec<(&'o Order<'a>, &'o Line<'a>)>> {
-        let mut found = Vec::new();
-        for order in orders.filter(|it| it.is_order()) {
-            for other in order.in_force().filter(|it| !self.validity.has_expired(&it.request.order, order.received())) {
-                let is_alike = other.coverage.has_medicine_of(&line.coverage) || has_same_substance(line, other)?;
-                found.extend(is_alike.then_some((order, other)));
-            }
-        }
-        Ok(found)
+    fn is_current(&self, order: &Order<'_>, line: &Line<'_>) -> bool {
+        !self.validity.has_expired(&line.request.order, order.received())
     }
 
     fn is_rival(
@@ -124,6 +121,22 @@ impl Orders<'_> {
         let gap_ms = stated.unwrap_or_else(|| other.received().0.cast_signed() - order.received().0.cast_signed());
         Ok(gap_ms >= MIN_GAP_MS || (gap_ms > 0 && (has_substance || old.identity.has_group)))
     }
+}
+
+/// Selects the lines in force that have the substance of `line`, or are unmapped and may have it.
+fn with_substance<'o, 'a>(
+    orders: impl Iterator<Item = &'o Order<'a>>,
+    line: &Line<'_>,
+) -> Result<Vec<(&'o Order<'a>, &'o Line<'a>)>> {
+    let mut found = Vec::new();
+    for order in orders.filter(|it| it.is_order()) {
+        for other in order.in_force() {
+            let is_alike = other.coverage.has_medicine_of(&line.coverage)
+                || compare_substances(line, other)?.unwrap_or(other.coverage.products.is_empty());
+            found.extend(is_alike.then_some((order, other)));
+        }
+    }
+    Ok(found)
 }
 
 fn has_same_substance(line: &Line<'_>, rival: &Line<'_>) -> Result<bool> {
