@@ -68,7 +68,7 @@ impl SafetyEntry {
     pub fn coverage(&self, code: &ProductCode, item: &ItemLabel) -> Coverage {
         let mut item = item.clone();
         // A pack has another serial under each of its codes.
-        item.serial.take_if(|_| *code != self.key.product);
+        item.serial.take_if(|_| *code != self.key.product || matches!(self.key.source, SafetySource::Link(_)));
         self.key.scope.to_recall_scope().map_or(Coverage::Possibly, |scope| scope.coverage(&item))
     }
 

@@ -331,6 +331,15 @@ async fn a_linked_code_follows_its_order_until_a_regulator_rejects_the_link() {
     regulator.post("/v1/recalls/listed/end", json!({ "id": link["id"], "confirm": true })).await;
     assert_eq!(notices(&node, 2, "K17").await, []);
     eventually(async || staff.alerts("node.link-dismissed").await.len() == 1).await;
+
+    let scope = SafetyScope::Serial(Serial::new("S1").unwrap(), Lot::new("N1").ok());
+    let keys = vec![SafetyKey { product: code(1), scope, measure: SafetyMeasure::Recall, source: SafetySource::Order }];
+    let act = Act::NoticeSet(NoticeSet { severity: Severity::NotStated, reason: RecallReason::NotStated, keys });
+    node.node.submit_act(MemberId(REGULATOR), Role::Regulator, act).await.unwrap();
+    for scan in [scan("N1"), pack_code(&gtin(2), "N1", "S2")] {
+        wait_for_answer(&node, &scan, |it| it.tone == Tone::Warn && it.lines.concat().contains(&gtin(1))).await;
+    }
+    assert_eq!(notices(&node, 2, "N2").await, []);
 }
 
 #[tokio::test(flavor = "multi_thread")]

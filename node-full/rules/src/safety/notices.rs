@@ -11,7 +11,7 @@ use crate::{
     kind,
     refusal::{ExecutionError, Rule, require},
 };
-use medproof_core::leaf::{Leaf, SafetyKey, SafetyMeasure, SafetyScope, SafetyStatus};
+use medproof_core::leaf::{Leaf, SafetyKey, SafetyMeasure, SafetyStatus};
 
 fields! {
     /// The sender supports entries of the safety list with a letter.
@@ -74,9 +74,7 @@ fn copy_order(
     context: &mut ExecutionContext<'_, '_>,
     key: &SafetyKey,
 ) -> Result<Option<(SafetyStatus, NoticeDetails)>, ExecutionError> {
-    let order = entries::find_order(context, key)?.filter(|it| {
-        is_in_force(it.status) && it.key.product != key.product && !matches!(key.scope, SafetyScope::Serial(..))
-    });
+    let order = entries::find_order(context, key)?.filter(|it| is_in_force(it.status) && it.key.product != key.product);
     require(order.is_some() || key.linked_order().is_none(), Rule::SafetyLink)?;
     Ok(order.map(|it| (it.status, NoticeDetails::of(&it))))
 }

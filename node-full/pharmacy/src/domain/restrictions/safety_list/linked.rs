@@ -21,8 +21,6 @@ pub(super) fn keys(orders: &[SafetyEntry], code: &ProductCode) -> Vec<SafetyKey>
     let restricted: BTreeSet<_> = active().map(|it| &it.key.scope).collect();
     let exempt: BTreeSet<_> = active().flat_map(|it| it.exempt_lots(orders)).collect();
     let is_copied = |it: &&SafetyEntry| match (&it.key.scope, it.status) {
-        // A pack has another serial under each of its codes.
-        (SafetyScope::Serial(..), _) => false,
         (SafetyScope::Lot(lot), SafetyStatus::Exempt) => exempt.contains(lot) && !restricted.contains(&it.key.scope),
         (_, status) => status == SafetyStatus::Active,
     };
