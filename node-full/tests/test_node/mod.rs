@@ -136,8 +136,16 @@ impl TestNode {
     pub(crate) fn opened(temp_dir: tempfile::TempDir, clock: Clock, quotas: &RateLimits) -> Self {
         let folder = DataFolder::new(temp_dir.path().join("data"));
         let config = config(&folder, quotas);
-        let node = Arc::new(Node::open(folder, config, clock).expect("opened"));
-        Self::without_consensus(temp_dir, node)
+        let open = || Node::open(folder.clone(), config.clone(), clock.clone());
+        let mut node = open();
+        // Another thread may still be closing the store of an earlier node.
+        for _ in 0..1_200 {
+            if node.as_ref().is_err_and(|error| error.code().as_str() == medproof_store::StoreError::InUse.code()) {
+                std::thread::sleep(std::time::Duration::from_millis(50));
+                node = open();
+            }
+        }
+        Self::without_consensus(temp_dir, Arc::new(node.expect("opened")))
     }
 
     async fn started(temp_dir: tempfile::TempDir, node: Arc<Node>) -> Self {
