@@ -56,6 +56,23 @@ async fn a_key_works_across_restarts_until_it_is_revoked() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_public_key_lifts_the_limit_on_packs_and_opens_nothing_else() {
+    let test_node = TestNode::stocked(1).await;
+    let admin = test_node.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
+    let created = post(&test_node, "/v1/api-keys", Some(&admin), json!({ "name": "shop", "staff": ["public"] })).await;
+    assert_eq!(created.json()["staff"], json!(["public"]));
+    let key = format!("Bearer {}", created.json()["secret"].as_str().expect("a secret"));
+    let codes = json!({ "codes": Vec::from_iter((0..70).map(|number| format!("]d201{GTIN}21S{number:05}"))) });
+    assert_eq!(post(&test_node, "/v1/proofs", None, codes.clone()).await.code(), "access.limit-keys");
+    assert_eq!(post(&test_node, "/v1/proofs", Some(&key), codes).await.status, 200);
+    for path in ["/v1/me", "/v1/outbox"] {
+        assert_eq!(get(&test_node, path, &key).await.code(), "access.staff-role");
+    }
+    let public = test_node.call("GET", "/v1/ledger/events", None, "").await;
+    assert_eq!(get(&test_node, "/v1/ledger/events", &key).await.json()["events"], public.json()["events"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_secret_is_neither_stored_nor_listed() {
     let test_node = TestNode::new(&RateLimits::default()).await;
     let admin = test_node.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
@@ -82,6 +99,7 @@ async fn bad_names_roles_and_purposes_are_refused() {
         (json!({ "name": "a".repeat(65), "staff": ["qa"] }), "account.key-name"),
         (json!({ "name": "a", "staff": [] }), "account.key-staff"),
         (json!({ "name": "a", "staff": ["machine", "admin"] }), "account.key-staff"),
+        (json!({ "name": "a", "staff": ["public", "machine"] }), "account.key-staff"),
         (json!({ "name": "a", "staff": ["patient"] }), "account.key-staff"),
         (json!({ "name": "a", "staff": ["qa"], "purpose": "FUN" }), "request.parameter"),
     ] {

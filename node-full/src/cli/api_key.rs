@@ -31,6 +31,9 @@ pub(crate) enum ApiKeyCommand {
         /// The purpose of use for requests made with this key.
         #[arg(long)]
         purpose: Option<PurposeOfUse>,
+        /// Give no role, only a quota of its own for public checks, such as a web shop's.
+        #[arg(long, conflicts_with_all = ["staff", "purpose"])]
+        public: bool,
     },
     /// List the API keys, with who created and revoked each.
     List,
@@ -48,10 +51,10 @@ impl ApiKeyCommand {
         let node = NodeClient::new(context)?;
         let output = &context.output;
         match self {
-            Self::Add { name, staff, purpose } => {
+            Self::Add { name, staff, purpose, public } => {
+                let staff = if public { vec![api_key::PUBLIC_ROLE.into()] } else { names(&staff) };
                 let purpose = purpose.map(|purpose| purpose.name().to_owned());
-                let response =
-                    node.post("/v1/api-keys", &[], &NewApiKey { name: name.clone(), staff: names(&staff), purpose })?;
+                let response = node.post("/v1/api-keys", &[], &NewApiKey { name: name.clone(), staff, purpose })?;
                 let CreatedApiKey { secret, .. } = typed(&response)?;
                 output.note(&output.phrase("done.api-key-add", &[("name", &name)]));
                 Ok(CommandOutput::lines(vec![secret], response))

@@ -3,6 +3,9 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// The sole entry of `staff` for a key that has its own quota for public checks, and no other right.
+pub const PUBLIC_ROLE: &str = "public";
+
 /// A request for a new API key.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

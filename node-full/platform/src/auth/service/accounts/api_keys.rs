@@ -3,7 +3,7 @@
 //! A secret has 256 random bits, so a fast hash is enough to protect it. Revoked keys stay in the table as a record.
 
 use super::{AccountStore, Administrator, MAX_NAME_CHARS, key};
-use crate::auth::types::api_key::{ApiKey, ApiKeyChange, CreatedApiKey, NewApiKey};
+use crate::auth::types::api_key::{ApiKey, ApiKeyChange, CreatedApiKey, NewApiKey, PUBLIC_ROLE};
 use medproof_basics::{
     caller::{Caller, PurposeOfUse, StaffRole},
     clock::Clock,
@@ -100,9 +100,10 @@ impl StoredKey {
     }
 
     fn view(&self) -> ApiKey {
+        let roles = self.staff.iter().map(|role| role.name()).chain(self.staff.is_empty().then_some(PUBLIC_ROLE));
         ApiKey {
             name: self.name.clone(),
-            staff: self.staff.iter().map(|role| role.name().to_owned()).collect(),
+            staff: roles.map(String::from).collect(),
             purpose: self.purpose.map(|purpose| purpose.name().to_owned()),
             created: self.created.clone(),
             revoked: self.revoked.clone(),
@@ -134,6 +135,9 @@ fn parse_name(name: &str) -> Result<String> {
 /// Parses the staff roles of an API key. Rejects `patient` and `admin`, the latter because a former administrator could
 /// use an admin key to reopen their closed account.
 fn parse_staff(names: &[String]) -> Result<Vec<StaffRole>> {
+    if names == [PUBLIC_ROLE] {
+        return Ok(Vec::new());
+    }
     let allowed = || StaffRole::ALL.into_iter().filter(|role| !matches!(role, StaffRole::Admin | StaffRole::Patient));
     let staff: Option<Vec<StaffRole>> = names.iter().map(|name| allowed().find(|role| role.name() == name)).collect();
     staff.filter(|staff| !staff.is_empty()).ok_or_else(|| NodeError::new(Code::AccountKeyStaff))
