@@ -1,11 +1,4 @@
-//! Proofs about serialised medicine packs: formats, Merkle proofs, light client, scan parser, verdict.
-//!
-//! Nodes are never trusted. The light client checks that a quorum of the known validators signed a header, that the
-//! pack's leaves hash to that header's state root, and that no leaf is missing. It then returns a verdict that reports
-//! each aspect (called an axis) separately, such as trust, freshness and expiry.
-//!
-//! The crate does not access the clock, files, environment or randomness. Time, trust and policy are passed in.
-
+#![doc = include_str!("../README.md")]
 #![no_std]
 #![forbid(unsafe_code)]
 #![warn(missing_docs, clippy::exhaustive_enums, clippy::exhaustive_structs)]

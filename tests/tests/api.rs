@@ -284,7 +284,10 @@ fn every_type_of_the_answer_has_its_name() {
     records::<answer::ProofSource>();
     records::<answer::QuestionKind>();
     records::<answer::Recall>();
+    records::<answer::RecallCause>();
+    records::<answer::RecallGrounds>();
     records::<answer::RecallKind>();
+    records::<answer::RecallRisk>();
     records::<answer::RecallSearch>();
     records::<answer::Replies>();
     records::<answer::ScannedItem>();

@@ -8,8 +8,8 @@ use crate::{
 use js_sys::BigInt;
 use medproof_core::{
     answer::{
-        self, Assessment, CheckItem, CheckMode, Facts, HospitalRecord, Overview, RecallSearch, Replies, SavedVerdict,
-        Timestamp,
+        self, Assessment, CheckItem, CheckMode, Facts, HospitalRecord, Overview, RecallGrounds, RecallSearch, Replies,
+        SavedVerdict, Timestamp,
     },
     identity::Day,
     verdict::Purpose,
@@ -131,6 +131,14 @@ pub fn assess_batch(request: JsValue, locale: &Locale, now_ms: BigInt) -> JsResu
     let request = Fields(request);
     let (facts, replies) = read_stored(&request)?;
     record(answer::assess_batch(&facts, &replies, &request.text("batch")?, Timestamp(millis(now_ms)?), locale))
+}
+
+/// Returns the cause and risk of a recall, for `{ facts, replies, batch }`.
+#[wasm_bindgen(js_name = recallGrounds)]
+pub fn recall_grounds(request: JsValue) -> JsResult<Ts<RecallGrounds>> {
+    let request = Fields(request);
+    let (facts, replies) = read_stored(&request)?;
+    record(answer::recall_grounds(&facts, &replies, request.optional_text("batch")?.as_deref()))
 }
 
 /// Searches the client's copy of the safety list for `{ name, batch, limit }`.

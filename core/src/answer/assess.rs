@@ -95,9 +95,17 @@ pub(super) fn medicine(names: &Names, catalogue: &dyn Catalogue) -> Option<Medic
         };
         label = title(code).with_text("medicine", &label).with_text("pack", &pack_size).render(catalogue);
     }
-    let form = printable(&names.form);
+    let form = dosage_form(&names.form, catalogue);
     let manufacturer = printable(&names.holder);
     (!name.is_empty()).then_some(Medicine { name, strength, form, pack_size, manufacturer, label })
+}
+
+/// Translates a common form. The ledger has the form in one language only.
+fn dosage_form(form: &str, catalogue: &dyn Catalogue) -> String {
+    let code = String::from("answer.form.") + &form.to_ascii_lowercase();
+    let known = FORMS.iter().find(|known| known.trim_end_matches('s') == code.trim_end_matches('s'));
+    let translated = known.filter(|_| catalogue.is_chinese()).and_then(|code| catalogue.text(code, "title"));
+    translated.unwrap_or_else(|| printable(form))
 }
 
 fn item(situation: &Situation<'_>, reading: &Reading) -> ScannedItem {
@@ -130,5 +138,20 @@ fn recall(recall: &RecallMessages<'_>, catalogue: &dyn Catalogue) -> Option<Reca
         date: recall.order.map(|order| to_iso(order.day)),
     })
 }
+
+const FORMS: [&str; 12] = [
+    "answer.form.tablet",
+    "answer.form.capsule",
+    "answer.form.injection",
+    "answer.form.infusion",
+    "answer.form.inhaler",
+    "answer.form.powder",
+    "answer.form.solution",
+    "answer.form.vaccine",
+    "answer.form.syrup",
+    "answer.form.cream",
+    "answer.form.ointment",
+    "answer.form.granules",
+];
 
 const SOON_DAYS: u64 = 30;

@@ -34,6 +34,7 @@ mod check;
 mod date;
 mod decision;
 mod facts;
+mod grounds;
 mod listed;
 mod message;
 mod overview;
@@ -49,6 +50,7 @@ pub use check::{CheckItem, CheckReport, CheckRun, MAX_NAMED_LOTS, MAX_PROVED_LOT
 pub use date::Timestamp;
 pub use decision::{Decision, Prompt, PromptChoice};
 pub use facts::{Facts, SavedVerdict};
+pub use grounds::recall_grounds;
 pub use message::{Argument, Catalogue, Message};
 pub use overview::assess_many;
 pub use records::*;

@@ -30,6 +30,9 @@ pub(super) const EXPIRY_REPORTED: &str = "answer.expiry-reported";
 /// The failure of a check that needs the product's recalled batches, and got them from no node.
 pub(super) const BATCHES_UNCHECKED: &str = "answer.batches.unchecked";
 
+/// The failure of a check that exceeded a node's quota, such as the one against guessing serials.
+pub(super) const RATE_LIMITED: &str = "answer.failed.limit";
+
 /// The failure of a client that cannot follow its chain to new validators.
 pub(super) const NEEDS_UPDATE: &str = "answer.failed.needs-update";
 

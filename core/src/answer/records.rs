@@ -102,7 +102,7 @@ records! {
     pub struct Replies {
         /// The reason for the check. Without it, the answer asks if that matters.
         pub purpose: Option<Purpose>,
-        /// The dispensing date that the holder confirmed.
+        /// The dispensing date that the holder confirmed, or `1970-01-01` if they do not remember it.
         pub confirmed_date: Option<String>,
         /// Whether the holder said that they did not get the pack on its dispensing date.
         pub denied: bool,
@@ -172,6 +172,14 @@ records! {
         pub dispensed_date: Option<String>,
     }
 
+    /// The cause and the risk of a recall, as values for programs. [`Recall`] has them in words.
+    pub struct RecallGrounds {
+        /// The cause, if one is stated.
+        pub cause: Option<RecallCause>,
+        /// The most serious class that is stated.
+        pub risk: Option<RecallRisk>,
+    }
+
     /// A recall or withdrawal.
     pub struct Recall {
         /// The kind of measure.
@@ -224,7 +232,7 @@ enums! {
         Yes,
         /// The date is wrong, or none of the readings is on the pack.
         No,
-        /// The person has the medicine.
+        /// The person has the medicine. As a reply about the date: they do not remember when they got it.
         Holder,
         /// The person is about to buy it.
         Buyer,
@@ -256,6 +264,36 @@ enums! {
         Withdrawn,
         /// Reported by a hospital, and not yet confirmed by a regulator.
         Reported,
+    }
+
+    /// The cause of a recall.
+    pub enum RecallCause {
+        /// A quality defect.
+        Quality,
+        /// Contaminated, or not sterile.
+        Contaminated,
+        /// Too much, too little, or a different medicine.
+        Contents,
+        /// A wrong label or leaflet.
+        Label,
+        /// Damaged packs.
+        Damaged,
+        /// Wrong storage or transport.
+        Storage,
+        /// Falsified packs.
+        Falsified,
+        /// Side effects.
+        SideEffects,
+    }
+
+    /// The possible harm from recalled medicine.
+    pub enum RecallRisk {
+        /// Class 1: death or lasting harm.
+        Serious,
+        /// Class 2: temporary harm.
+        Temporary,
+        /// Class 3: harm is not likely.
+        Unlikely,
     }
 
     /// The origin of the newest proof behind an answer.

@@ -9,7 +9,7 @@ from pathlib import Path
 from threading import Event
 
 from medproof import medproof_mobile as core
-from medproof.checker import Checker, well_formed
+from medproof.checker import Checker, LeafletOutcome, leaflet_outcome, well_formed
 from medproof.errors import MedProofError, with_advice
 from medproof.medproof_mobile import Assessment, CheckItem, CheckMode, CheckRun, Choice, ChoiceKind, Overview, Replies
 from medproof.records import CheckedMany, CheckOptions, Inspection, Rechecked, Stored
@@ -26,7 +26,7 @@ class MedProof:
     def __init__(self, session: Session, language: str) -> None:
         self._session = session
         self.language = language
-        #: The lower-level calls, such as leaflets. They share this instance's memory and transport.
+        #: The lower-level calls, such as timelines. They share this instance's memory and transport.
         self.checker = Checker._sharing(session)
 
     @classmethod
@@ -148,6 +148,35 @@ class MedProof:
         with with_advice(self.language):
             return core.assess_batch(answer, well_formed(batch), self.language, self._session.now_ms(), time.localtime().tm_gmtoff)
 
+    def recall_grounds(self, answer: Assessment, batch: str | None = None) -> core.RecallGrounds:
+        """Returns the typed cause and risk of an answer's ``recall``, or of one of its ``recalled_batches``."""
+        stored = core.StoredAnswer(facts=answer.facts, replies=answer.replies)
+        own_batch = answer.recall.batch if answer.recall else None
+        with with_advice(self.language):
+            return core.recall_grounds(stored, well_formed(batch) if batch else own_batch)
+
+    def leaflet(
+        self, answer: Assessment, market: str = "", saved: bytes | None = None, *, cancel: Event | None = None
+    ) -> LeafletOutcome | None:
+        """Fetches the leaflet for an answer's product and batch, or returns ``None`` if it names no product.
+
+        Nodes learn no batch or pack. ``saved`` is an earlier ``proof``, used if no node proves anything.
+        """
+        item = answer.item
+        if item is None or item.product is None:
+            return None
+        with with_advice(self.language):
+            inquiry = core.Inquiry.leaflet(self._session.client, item.product, item.batch, self.language, well_formed(market), saved)
+        return leaflet_outcome(self._look_up(inquiry, cancel))
+
+    def leaflet_picture(self, hash: str, *, cancel: Event | None = None) -> bytes | None:
+        """Fetches one of ``Leaflet.pictures``, or returns ``None``. Fetch all of them, or nodes can infer the batch."""
+        return self._look_up(core.Inquiry.leaflet_picture(self._session.client, well_formed(hash)), cancel).finding().proof
+
+    def seller(self, domain: str, *, cancel: Event | None = None) -> core.Seller | None:
+        """Checks the seller at ``domain``, a lowercase host name. Only ``proved`` vouches for it; ``None`` means no proof at all."""
+        return self._look_up(core.Inquiry.seller(self._session.client, well_formed(domain)), cancel).details().seller
+
     def import_saved(self, saved: core.SavedVerdict) -> str:
         """Converts a verdict that was saved from ``Checker`` into the facts of a ``Stored``."""
         return core.import_saved(saved)
@@ -185,6 +214,13 @@ class MedProof:
             # A cancelled check may already have verified a recall or a fork.
             self._save()
         return run
+
+    def _look_up(self, inquiry: core.Inquiry, cancel: Event | None) -> core.Inquiry:
+        try:
+            self._session.exchange(inquiry, cancel)
+        finally:
+            self._save()
+        return inquiry
 
     def _save(self) -> None:
         with with_advice(self.language):

@@ -157,10 +157,8 @@ class Checker:
         Raises ``ClientError`` if the product or lot is malformed.
         """
         inquiry = Inquiry.leaflet(self._client, product, lot, language, market, saved)
-        found = self._ask(inquiry)
-        leaflet = inquiry.leaflet_result()
-        assert leaflet is not None, "this inquiry always has a result"
-        return LeafletOutcome(leaflet, found.node, found.proof, failures(found), inquiry.leaflet_alerts())
+        self._ask(inquiry)
+        return leaflet_outcome(inquiry)
 
     def leaflet_picture(self, hash: str) -> bytes | None:
         """Fetches one of ``Leaflet.pictures``. Returns ``None`` if no node sends a picture with this hash."""
@@ -177,6 +175,13 @@ def outcome(found: Finding) -> Outcome:
     lookup = Lookup(found.lookup) if found.lookup else None
     parts = (found.verdict, found.node, found.proof, lookup, found.opened)
     return Outcome(*parts, found.history_shown, failures(found), found.reading, found.code)
+
+
+def leaflet_outcome(inquiry: Inquiry) -> LeafletOutcome:
+    found = inquiry.finding()
+    leaflet = inquiry.leaflet_result()
+    assert leaflet is not None, "this inquiry always has a result"
+    return LeafletOutcome(leaflet, found.node, found.proof, failures(found), inquiry.leaflet_alerts())
 
 
 def failures(found: Finding) -> list[Failure]:

@@ -678,6 +678,26 @@ class ScannedItem:
         dispensed_date: str | None,
     ) -> None: ...
 
+class RecallCause(enum.Enum):
+    QUALITY = 0
+    CONTAMINATED = 1
+    CONTENTS = 2
+    LABEL = 3
+    DAMAGED = 4
+    STORAGE = 5
+    FALSIFIED = 6
+    SIDE_EFFECTS = 7
+
+class RecallRisk(enum.Enum):
+    SERIOUS = 0
+    TEMPORARY = 1
+    UNLIKELY = 2
+
+class RecallGrounds:
+    cause: RecallCause | None
+    risk: RecallRisk | None
+    def __init__(self, *, cause: RecallCause | None, risk: RecallRisk | None) -> None: ...
+
 class RecallKind(enum.Enum):
     RECALLED = 0
     WITHDRAWN = 1
@@ -894,6 +914,7 @@ def assess_local(facts: str, replies: Replies, language: str, now_ms: int, utc_o
 def assess_many(stored: list[StoredAnswer], language: str, now_ms: int) -> Overview: ...
 def assess_many_local(stored: list[StoredAnswer], language: str, now_ms: int, utc_offset_seconds: int) -> Overview: ...
 def assess_batch(stored: StoredAnswer, batch: str, language: str, now_ms: int, utc_offset_seconds: int) -> Assessment: ...
+def recall_grounds(stored: StoredAnswer, batch: str | None) -> RecallGrounds: ...
 def search_recalls(
     client: Client, name: str, batch: str, limit: int, language: str, now_ms: int, utc_offset_seconds: int
 ) -> RecallSearch: ...

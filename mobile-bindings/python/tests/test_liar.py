@@ -16,7 +16,7 @@ from typing import Any
 
 from vectors import report
 
-from medproof import Checker, Lookup, LookupPolicy, Outcome, Purpose
+from medproof import Checker, HttpTransport, Lookup, LookupPolicy, MedProof, Outcome, Purpose, RecallCause, RecallRisk
 from medproof.__main__ import main
 
 LIAR = os.environ.get("MEDPROOF_LIAR", "")
@@ -79,6 +79,19 @@ class Liar(unittest.TestCase):
             is_hidden = name not in ("not_random", "unknown_product")
             self.assertEqual(found.lookup, Lookup.BUCKET if is_hidden else Lookup.EXACT, name)
         report("outcomes by the honest node", len(self.world["outcomes"]))
+
+    def test_the_entry_point_has_grounds_leaflets_and_sellers(self) -> None:
+        anchor = base64.b64decode(self.world["anchor"])
+        medproof = MedProof.connect(anchor, [self.world["nodes"]["honest"]], transport=HttpTransport(timeout_s=60))
+        answer = medproof.check(self.world["outcomes"]["recalled"]["scan"])
+        grounds = medproof.recall_grounds(answer)
+        self.assertEqual((grounds.cause, grounds.risk), (RecallCause.CONTAMINATED, RecallRisk.SERIOUS))
+        found = medproof.leaflet(answer)
+        assert found is not None
+        self.assertIsNotNone(medproof.leaflet_picture(found.leaflet.pictures[0]))
+        self.assertIsNone(medproof.leaflet(medproof.check("")))
+        sellers = [medproof.seller(f"{name}.example") for name in ["shop", "closed", "other"]]
+        self.assertEqual([seller and seller.proved for seller in sellers], [True, False, None])
 
     def test_no_node_forges_or_hides_a_contracts_value(self) -> None:
         cases = self.world["contract_values"]

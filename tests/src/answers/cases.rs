@@ -41,6 +41,7 @@ const CASES: &[(&str, Script)] = &[
     ("sample", sample),
     ("a patient's own pack takes one question", own_pack),
     ("a copied code is never green", copied_code),
+    ("a forgotten date is neither green nor a copy", forgotten_date),
     ("the purpose decides", purposes),
     ("typing mistakes", typing),
     ("products and batches", products_and_batches),
@@ -53,6 +54,7 @@ const CASES: &[(&str, Script)] = &[
     ("a verified recall shows offline and against an old node", remembered_recall),
     ("failed checks", failures),
     ("several packs, one without separators", several),
+    ("past the node's limit, recalls still show", past_the_limit),
     ("a recall after a recovery", recovery::followed),
     ("a recall that a recovery lost", recovery::lost_recall),
     ("a lost recall outlasts a hospital's report", recovery::lost_recall_of_reported_lot),
@@ -75,7 +77,6 @@ const OUTDATED: &str = "No recall when last checked";
 pub(super) const BATCH_ONLY: &str = "No recall is recorded for batch LOT-7A.";
 const TYPING: &str = "Check what you typed";
 
-/// Records the responses that the npm package ships as its sample register.
 fn sample(device: &mut Device) {
     let samples = [
         (pack_code(1, "ON-THE-SHELF"), Ok, NO_RECALL),
@@ -108,6 +109,30 @@ fn copied_code(device: &mut Device) {
     expect(&device.recheck(), Bad, copy);
     expect(&device.reply(ChoiceKind::Yes), Ok, NO_RECALL);
     expect(&device.reply(ChoiceKind::Buyer), Bad, "Already dispensed. Do not buy this pack.");
+}
+
+fn forgotten_date(device: &mut Device) {
+    device.world.wait(8 * 24 * 60);
+    expect(&device.check(&pack_code(1, "GIVEN-OUT"), None), Note, NO_RECALL);
+    for answer in [device.reply(ChoiceKind::Holder), device.recheck()] {
+        assert_eq!((answer.tone, answer.question, answer.next.is_some()), (Note, None, true));
+        assert!(answer.alternatives.iter().any(|choice| choice.kind == ChoiceKind::Yes));
+    }
+    device.world.set_pack(1, "GIVEN-OUT", State::Dispensed);
+    let choices = device.recheck().question.expect("a new question").choices;
+    assert!(choices.iter().map(|choice| choice.kind).eq([ChoiceKind::Yes, ChoiceKind::No]));
+}
+
+fn past_the_limit(device: &mut Device) {
+    const LIMIT: &str = "Not checked: the server's limit of packs per minute is reached";
+    let scans = [(1, "LOT-RECALLED", "CALLED-BACK"), (2, LOT, "1001")];
+    let scans = scans.map(|(n, lot, serial)| format!("{}/21/{serial}", batch_code(n, lot)));
+    device.post_status = Some(429);
+    let answers = device.check_many(&scans, Some(Holder)).answers;
+    expect(&answers[0], Bad, RECALLED);
+    expect(&answers[1], CannotTell, LIMIT);
+    device.post_status = Some(405);
+    expect(&device.check_many(&scans[1..], Some(Buyer)).answers[0], Ok, NO_RECALL);
 }
 
 fn purposes(device: &mut Device) {

@@ -25,6 +25,8 @@ pub struct Device {
     pub node: Option<NodeBehaviour>,
     /// A text in the URLs that the node answers with an error.
     pub failing: Option<&'static str>,
+    /// The status with which the node refuses a proof for several codes.
+    pub post_status: Option<u16>,
     pub memory: Option<Vec<u8>>,
     /// The URLs and bodies of the latest check.
     pub sent: Vec<String>,
@@ -39,7 +41,7 @@ pub struct Device {
 pub struct Recorder {
     pub(super) steps: Vec<Value>,
     pub(super) bodies: Vec<String>,
-    responses: Map<String, Value>,
+    pub(super) responses: Map<String, Value>,
 }
 
 impl Default for Device {
@@ -48,6 +50,7 @@ impl Default for Device {
             world: World::default(),
             node: Some(NodeBehaviour::Honest),
             failing: None,
+            post_status: None,
             memory: None,
             sent: Vec::new(),
             reports: Vec::new(),
@@ -135,7 +138,11 @@ impl Device {
         let behaviour = if is_failing { NodeBehaviour::Error } else { behaviour };
         let target = question.url.strip_prefix(NODE).expect("a path below the node's address");
         let (path, query) = target.split_once('?').unwrap_or((target, ""));
-        let response = respond(&self.world.chains, behaviour, path, query, body);
+        let mut response = respond(&self.world.chains, behaviour, path, query, body);
+        if let Some(status) = self.post_status.filter(|_| question.body.is_some()) {
+            response.status = status;
+            response.body = b"{}".into();
+        }
         self.recorder.add_response(&question.url, response.status, &response.body);
         response.into()
     }
@@ -160,7 +167,7 @@ impl Device {
 }
 
 impl Recorder {
-    fn add_response(&mut self, url: &str, status: u16, body: &[u8]) {
+    pub(super) fn add_response(&mut self, url: &str, status: u16, body: &[u8]) {
         let body = STANDARD.encode(body);
         let index = self.bodies.iter().position(|known| *known == body).unwrap_or_else(|| {
             self.bodies.push(body);

@@ -137,7 +137,7 @@ fn activate(world: &mut World) {
     world.wait(1);
 }
 
-fn publish(world: &mut World, entry: SafetyEntry, status: SafetyStatus) {
+pub(super) fn publish(world: &mut World, entry: SafetyEntry, status: SafetyStatus) {
     let changed = UnixMillis(world.now_ms + 60_000);
     world.chains.now.ledger.put_safety_entry(SafetyEntry { status, changed, ..entry });
     world.wait(1);

@@ -26,4 +26,4 @@ pub use outcomes::{
 pub use recall::RecallOrder;
 pub use recovery::RecoveryOffer;
 pub use responses::{MockResponse, respond};
-pub use world::{ChainSnapshot, LyingNodeChains};
+pub use world::{ChainSnapshot, LyingNodeChains, info};

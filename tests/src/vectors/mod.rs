@@ -68,6 +68,9 @@ pub fn write_all(folder: &Path) -> std::io::Result<Vec<(&'static str, usize)>> {
     let (answers, count) = crate::answers::vectors();
     std::fs::create_dir_all(folder.join("answers"))?;
     std::fs::write(folder.join("answers/answers.json"), answers)?;
+    for (name, bytes) in crate::answers::sample_files() {
+        std::fs::write(folder.join("answers").join(name), bytes)?;
+    }
     counts.push(("answers.json", count));
     Ok(counts)
 }

@@ -92,7 +92,10 @@ impl Entry {
     /// Returns true if the leaves of lots can add something. That lookup names the product and the batch.
     pub(super) fn needs_batches(&self, client: &Client, mode: CheckMode, lists: Option<&SafetyLists>) -> bool {
         if !self.is_current() {
-            return mode == CheckMode::Anonymous;
+            // The limits on packs do not apply to batches, so a recall still shows.
+            let is_refused = mode == CheckMode::Together && self.report.finding.node.is_none();
+            let is_limited = self.facts.failure.as_deref() == Some(reasons::RATE_LIMITED);
+            return mode == CheckMode::Anonymous || is_refused || is_limited;
         }
         // The verdict does not settle a recall that is remembered under another code of the same pack.
         let time_ms = self.facts.item.as_ref().and_then(|item| item.time_ms);
@@ -135,7 +138,8 @@ impl Entry {
     pub(super) fn take_batches(&mut self, lots: &learn::LotVerdicts, listed: &ListedLots, is_anonymous: bool) {
         self.listed.lots.extend_from_slice(&listed.lots);
         self.facts.has_batch_list |= lots.first().is_some_and(|(_, product)| product.is_conclusive());
-        if self.facts.has_batch_list && self.facts.failure.as_deref() == Some("answer.failed.no-answer") {
+        if is_anonymous && self.facts.has_batch_list && self.facts.failure.as_deref() == Some("answer.failed.no-answer")
+        {
             self.facts.failure = Some("answer.failed.anonymous".into());
         }
         let Some((_, batch)) = lots.iter().find(|(lot, _)| lot.as_deref() == self.lot()) else { return };
@@ -323,6 +327,7 @@ fn network_failure(attempts: &[Attempt], mode: CheckMode) -> &'static str {
     };
     let failures = [
         (mode == CheckMode::Offline || has("offline"), "answer.failed.offline"),
+        (has("status 429"), reasons::RATE_LIMITED),
         (has("status"), "answer.failed.refused"),
         (has("too-large"), "answer.failed.too-large"),
         (has("timeout"), "answer.failed.timeout"),

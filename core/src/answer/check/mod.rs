@@ -224,6 +224,9 @@ impl CheckRun {
                     self.waiting.extend(plan::named_verdict(*index, entry));
                 }
             }
+            Task::AllVerdicts if is_post_refused(inquiry) => {
+                self.waiting.extend(plan::verdicts(&self.entries, CheckMode::Standard));
+            }
             Task::AllVerdicts => self.contents = entry::take_verdicts(&mut self.entries, client, inquiry, now_ms),
             Task::SafetyList => {
                 self.lists.iter_mut().for_each(|lists| lists.take(client, inquiry));
@@ -253,6 +256,11 @@ impl CheckRun {
     fn of_product<'a>(&'a mut self, product: &'a String) -> impl Iterator<Item = &'a mut Entry> {
         self.entries.iter_mut().filter(move |entry| entry.products().contains(product))
     }
+}
+
+/// Returns true if the nodes serve only GET, as behind a cache. Each item then needs its own lookup.
+fn is_post_refused(inquiry: &Inquiry) -> bool {
+    inquiry.finding().node.is_none() && inquiry.details().attempts.iter().any(|attempt| attempt.outcome == "status 405")
 }
 
 /// Maximum number of items, which is the number of codes that one proof can cover.

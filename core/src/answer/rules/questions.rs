@@ -30,6 +30,9 @@ pub(in crate::answer) fn alternatives(situation: &Situation<'_>, decision: &Deci
         choices.push(date_choice(situation, "answer.reply.got-it", day, false));
     } else if day.is_some_and(|day| situation.is_confirmed(day)) && situation.purpose() == Purpose::Holder {
         choices.push(date_choice(situation, "answer.reply.did-not-get-it", None, true));
+    } else if day.is_some_and(|day| is_forgotten(situation, day)) && situation.purpose() == Purpose::Holder {
+        choices.push(date_choice(situation, "answer.reply.got-it", day, false));
+        choices.push(date_choice(situation, "answer.reply.did-not-get-it", None, true));
     }
     let holder = situation.outcome(Purpose::Holder);
     if Purpose::ALL.iter().any(|purpose| differ(&holder, &situation.outcome(*purpose))) {
@@ -125,6 +128,11 @@ fn ask_date(situation: &Situation<'_>, outcome: &Outcome) -> Option<Decision> {
     let mut decision = summary::no_recall(Tone::Note, outcome, "answer.no-recall");
     decision.add(title("answer.dispensed").with_day("day", day));
     summary::add_warnings(outcome, &mut decision);
+    if is_forgotten(situation, day) {
+        decision.add(detail("answer.forgotten"));
+        decision.set_next("answer.forgotten");
+        return Some(decision);
+    }
     let mut prompt = prompt(QuestionKind::Date, "answer.ask.date");
     prompt.text = prompt.text.with_day("day", day);
     prompt.hints.push(title("answer.time-zones"));
@@ -133,7 +141,20 @@ fn ask_date(situation: &Situation<'_>, outcome: &Outcome) -> Option<Decision> {
     if situation.stated_purpose().is_none() {
         prompt.choices.push(purpose_choice(situation, Purpose::Buyer));
     }
+    if is_long_ago(situation, day) {
+        let forgotten = date_choice(situation, "answer.forgotten", Some(FORGOTTEN_DAY), false);
+        prompt.choices.push(PromptChoice { kind: ChoiceKind::Holder, ..forgotten });
+    }
     Some(with_question(decision, prompt))
+}
+
+/// Returns true if the person cannot tell the day. A recent dispensing of the same code raises the question again.
+fn is_forgotten(situation: &Situation<'_>, day: u32) -> bool {
+    situation.is_confirmed(FORGOTTEN_DAY) && is_long_ago(situation, day)
+}
+
+fn is_long_ago(situation: &Situation<'_>, day: u32) -> bool {
+    situation.now_ms / date::DAY_MS >= u64::from(day) + MIN_DAYS_TO_FORGET
 }
 
 /// Asks for the purpose if a holder's answer differs from a buyer's, and says what holds for both.
@@ -208,3 +229,8 @@ fn purpose_choice(situation: &Situation<'_>, purpose: Purpose) -> PromptChoice {
     choice.replies.saved &= purpose != Purpose::Buyer;
     choice
 }
+
+/// The confirmed day of a person who does not remember. Earlier releases take it for a wrong day, and ask again.
+const FORGOTTEN_DAY: u32 = 0;
+
+const MIN_DAYS_TO_FORGET: u64 = 7;

@@ -19,7 +19,7 @@ pub(in crate::answer) struct RecallMessages<'a> {
     pub(in crate::answer) kind: Option<RecallKind>,
     pub(in crate::answer) lot: Option<&'a str>,
     pub(in crate::answer) order: Option<&'a RecallOrder>,
-    reason: u8,
+    pub(in crate::answer) reason: u8,
 }
 
 /// Returns the recall that covers the scanned item. An order comes before a hospital's report.

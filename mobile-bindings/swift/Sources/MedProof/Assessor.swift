@@ -25,7 +25,7 @@ public struct Assessor: Sendable {
     let session: Session
     public let language: String
 
-    /// The lower-level calls, such as leaflets. They share this instance's memory and transport.
+    /// The lower-level calls, such as timelines. They share this instance's memory and transport.
     public var checker: Checker { Checker(session: session) }
 
     /// Checks one scan.
@@ -122,6 +122,35 @@ public struct Assessor: Sendable {
         }
     }
 
+    /// Returns the typed cause and risk of an answer's `recall`, or of one of its `recalledBatches`.
+    public func recallGrounds(_ answer: Assessment, batch: String? = nil) throws -> RecallGrounds {
+        let stored = StoredAnswer(facts: answer.facts, replies: answer.replies)
+        return try withAdvice(language) {
+            try MedProofCore.recallGrounds(stored: stored, batch: batch ?? answer.recall?.batch)
+        }
+    }
+
+    /// Fetches the leaflet for an answer's product and batch, or returns nil if it names no product.
+    /// Nodes learn no batch or pack. `saved` is an earlier `proof`, used if no node proves anything.
+    public func leaflet(_ answer: Assessment, market: String = "", saved: Data? = nil) async throws -> LeafletOutcome? {
+        guard let item = answer.item, let product = item.product else { return nil }
+        let inquiry = try await lookUp {
+            try Inquiry.leaflet(
+                client: $0, product: product, lot: item.batch, language: language, market: market, saved: saved)
+        }
+        return checker.leafletOutcome(inquiry, inquiry.finding())
+    }
+
+    /// Fetches one of a leaflet's `pictures`, or returns nil. Fetch all of them, or nodes can infer the batch.
+    public func leafletPicture(_ hash: String) async throws -> Data? {
+        try await lookUp { Inquiry.leafletPicture(client: $0, hash: hash) }.finding().proof
+    }
+
+    /// Checks the seller at `domain`, a lowercase host name. Only `proved` vouches for it; nil means no proof at all.
+    public func seller(_ domain: String) async throws -> Seller? {
+        try await lookUp { Inquiry.seller(client: $0, domain: domain) }.details().seller
+    }
+
     /// Converts a verdict that was saved from `Checker` into the facts of a `Stored`.
     public func importSaved(_ saved: SavedVerdict) -> String { MedProofCore.importSaved(saved: saved) }
 
@@ -155,6 +184,14 @@ public struct Assessor: Sendable {
         }
         try save()
         return run
+    }
+
+    private func lookUp(_ create: (Client) throws -> Inquiry) async throws -> Inquiry {
+        let inquiry = try withAdvice(language) { try create(session.client) }
+        await session.exchange(inquiry) { await session.transport.replies(to: $0, cause: failureCause) }
+        try save()
+        try Task.checkCancellation()
+        return inquiry
     }
 
     private func save() throws {

@@ -134,7 +134,10 @@ public final class Checker: Sendable {
     ) async throws -> LeafletOutcome {
         let inquiry = try Inquiry.leaflet(
             client: client, product: product, lot: lot, language: language, market: market, saved: saved)
-        let found = try await ask(inquiry)
+        return leafletOutcome(inquiry, try await ask(inquiry))
+    }
+
+    func leafletOutcome(_ inquiry: Inquiry, _ found: Finding) -> LeafletOutcome {
         guard let result = inquiry.leafletResult() else {
             preconditionFailure("this inquiry always has a result")
         }

@@ -73,6 +73,21 @@ final class LiarTests: XCTestCase {
         }
     }
 
+    func testTheEntryPointHasGroundsLeafletsAndSellers() async throws {
+        let medproof = try MedProof.connect(
+            anchor: world.bytes("anchor"), nodes: [node("honest")], transport: HttpTransport(timeoutSeconds: 60))
+        let answer = try await medproof.check(world["outcomes"]["recalled"].text("scan"))
+        XCTAssertEqual(try medproof.recallGrounds(answer), RecallGrounds(cause: .contaminated, risk: .serious))
+        let found = try await medproof.leaflet(answer)
+        let picture = try await medproof.leafletPicture(XCTUnwrap(found?.leaflet.pictures.first))
+        XCTAssertNotNil(picture)
+        let expected: [String: Bool] = ["shop": true, "closed": false]
+        for name in ["shop", "closed", "other"] {
+            let seller = try await medproof.seller("\(name).example")
+            XCTAssertEqual(seller?.proved, expected[name])
+        }
+    }
+
     func testNoNodeForgesOrHidesALeaflet() async throws {
         let cases = world["leaflets"].items
         for stated in cases {

@@ -158,9 +158,7 @@ class Checker internal constructor(
     fun leaflet(product: String, lot: String?, language: String, market: String = "", saved: ByteArray? = null): LeafletOutcome =
         Inquiry.leaflet(client, product, lot, language, market, saved).use {
             exchange(it)
-            val found = it.finding()
-            LeafletOutcome(checkNotNull(it.leafletResult()) { "this inquiry always has a result" }, found.node, found.proof, found.failures())
-                .apply { alerts = it.leafletAlerts() }
+            it.leafletOutcome()
         }
 
     /** Fetches one of [Leaflet.pictures]. Returns null if no node sends a picture with this hash. */
@@ -193,6 +191,12 @@ private const val BUNDLE_TYPE: Byte = 12
 private fun Finding.answered(verdict: Verdict): Outcome.Answered {
     val learnt = lookup?.let { Lookup.valueOf(it.uppercase()) }
     return Outcome.Answered(verdict, node, proof, learnt, opened, historyShown, failures(), reading, code)
+}
+
+internal fun Inquiry.leafletOutcome(): LeafletOutcome {
+    val found = finding()
+    val leaflet = checkNotNull(leafletResult()) { "this inquiry always has a result" }
+    return LeafletOutcome(leaflet, found.node, found.proof, found.failures()).also { it.alerts = leafletAlerts() }
 }
 
 private fun Finding.failures() = faults.map { Failure(it.node, it.reason) }

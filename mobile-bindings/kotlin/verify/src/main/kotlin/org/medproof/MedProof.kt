@@ -12,7 +12,7 @@ import java.util.TimeZone
  * Suspending calls are safe on the main thread and can be cancelled. Errors are [MedProofException].
  */
 class MedProof private constructor(private val session: Session, private val transport: Transport, val language: String) : AutoCloseable {
-    /** The blocking, lower-level calls, such as leaflets. They share this instance's memory and transport. */
+    /** The blocking, lower-level calls, such as timelines. They share this instance's memory and transport. */
     val checker: Checker = Checker(session, LookupPolicy.BUCKET) { runBlocking { transport.sendAll(it) } }
 
     /** Checks one scan. */
@@ -105,6 +105,27 @@ class MedProof private constructor(private val session: Session, private val tra
         org.medproof.assessBatch(StoredAnswer(stored.facts, stored.replies), wellFormed(batch), language, session.now(), utcOffsetSeconds())
     }
 
+    /** Returns the typed cause and risk of an answer's `recall`, or of one of its `recalledBatches`. */
+    fun recallGrounds(answer: Assessment, batch: String? = answer.recall?.batch): RecallGrounds = withAdvice(language) {
+        org.medproof.recallGrounds(StoredAnswer(answer.facts, answer.replies), batch?.let(::wellFormed))
+    }
+
+    /**
+     * Fetches the leaflet for an answer's product and batch, or returns null if it names no product. Nodes learn no batch or pack.
+     * `saved` is an earlier `proof`, used if no node proves anything.
+     */
+    suspend fun leaflet(answer: Assessment, market: String = "", saved: ByteArray? = null): LeafletOutcome? {
+        val item = answer.item ?: return null
+        val product = item.product ?: return null
+        return lookUp({ Inquiry.leaflet(it, product, item.batch, language, wellFormed(market), saved) }) { it.leafletOutcome() }
+    }
+
+    /** Fetches one of [Leaflet.pictures], or returns null. Fetch all of them, or nodes can infer the batch. */
+    suspend fun leafletPicture(hash: String): ByteArray? = lookUp({ Inquiry.leafletPicture(it, wellFormed(hash)) }) { it.finding().proof }
+
+    /** Checks the seller at `domain`, a lowercase host name. Only [Seller.proved] vouches for it; null means no proof at all. */
+    suspend fun seller(domain: String): Seller? = lookUp({ Inquiry.seller(it, wellFormed(domain)) }) { it.details().seller }
+
     /** Converts a verdict that was saved from [Checker] into the facts of a [Stored]. */
     fun importSaved(saved: SavedVerdict): String = org.medproof.importSaved(saved)
 
@@ -125,6 +146,17 @@ class MedProof private constructor(private val session: Session, private val tra
         withAdvice(language) { CheckRun(session.client, items, mode) }.use { run ->
             exchange(run, onDecided)
             result(run)
+        }
+    }
+
+    private suspend fun <T> lookUp(create: (Client) -> Inquiry, result: (Inquiry) -> T): T = withContext(Dispatchers.IO) {
+        withAdvice(language) { create(session.client) }.use { inquiry ->
+            try {
+                session.exchange(inquiry::begin, inquiry::next) { transport.sendAll(it) }
+            } finally {
+                save()
+            }
+            result(inquiry)
         }
     }
 

@@ -14,6 +14,9 @@ import org.medproof.MedProof
 import org.medproof.Outcome
 import org.medproof.Purpose
 import org.medproof.QuestionKind
+import org.medproof.RecallCause
+import org.medproof.RecallGrounds
+import org.medproof.RecallRisk
 import java.io.File
 import java.util.Base64
 import kotlin.io.path.createTempDirectory
@@ -76,6 +79,18 @@ class LiarTest {
         }
         assertEquals(world["nodes"].asJsonObject.keySet(), answers.keySet())
         report("behaviours of the lying node", answers.size())
+    }
+
+    @Test
+    fun theEntryPointHasGroundsLeafletsAndSellers(): Unit = runBlocking {
+        val anchor = Base64.getDecoder().decode(world["anchor"].asString)
+        MedProof.connect(anchor, listOf(node("honest")), transport = HttpTransport(60_000)).use { medproof ->
+            val answer = medproof.check(world["outcomes"].asJsonObject["recalled"].asJsonObject["scan"].asString)
+            assertEquals(RecallGrounds(RecallCause.CONTAMINATED, RecallRisk.SERIOUS), medproof.recallGrounds(answer))
+            assertNotNull(medproof.leafletPicture(assertNotNull(medproof.leaflet(answer)).leaflet.pictures.single()))
+            assertNull(medproof.leaflet(medproof.check("")))
+            assertEquals(listOf(true, false, null), listOf("shop", "closed", "other").map { medproof.seller("$it.example")?.proved })
+        }
     }
 
     @Test
