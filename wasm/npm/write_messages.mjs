@@ -21,18 +21,20 @@ const [checkout = "", output = ""] = process.argv.slice(2);
 for (const language of ["en", "zh-Hans"]) {
   copy("node-full/messages", "messages/node", language);
   const texts = Object.entries(copy("core/messages", "messages", language)).filter(([code]) => ANSWER_CODE.test(code));
-  // Rows spare the field names, because WeChat limits the uncompressed size.
-  const rows = texts.map(([code, { title, detail, next, severity }]) => [code, title, detail, next, severity]);
+  // Columns compress best, and spare the field names: WeChat limits the uncompressed size.
+  const columns = ["title", "detail", "next", "severity"].map((field) => texts.map(([, message]) => message[field]));
   write(
     `src/texts/${language}.ts`,
     `import type { Catalogue } from "../explain.js";
 
-${MESSAGE_TYPE}
-
-const rows: [string, string, string, string, Message["severity"]][] = ${JSON.stringify(rows)};
-export const texts: Catalogue = Object.fromEntries(
-  rows.map(([code, title, detail, next, severity]) => [code, { title, detail, next, severity }]),
-);
+const codes: string[] = ${JSON.stringify(texts.map(([code]) => code))};
+const columns: string[][] = ${JSON.stringify(columns)};
+export const texts = Object.fromEntries(
+  codes.map((code, row) => {
+    const [title, detail, next, severity] = columns.map((column) => column[row]);
+    return [code, { title, detail, next, severity }];
+  }),
+) as Catalogue;
 `,
   );
 }

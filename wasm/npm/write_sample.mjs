@@ -1,25 +1,19 @@
-// Extracts the sample register from the answer vectors.
+// Turns the sample register of the vectors into modules. Only tests load its later phases.
 //
 //   node write_sample.mjs CHECKOUT PACKAGE
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** @typedef {{ now_ms: number, scans: string[], responses: Record<string, { status: number, body: number }> }} Step */
-
 const [checkout = "", output = ""] = process.argv.slice(2);
-/** @type {{ anchor: string, node: string, bodies: string[], cases: { name: string, steps: Step[] }[] }} */
-const vectors = JSON.parse(readFileSync(join(checkout, "tests/vectors/answers/answers.json"), "utf8"));
-const steps = vectors.cases.find(({ name }) => name === "sample")?.steps ?? [];
-const [good, dispensed, recalled, expired, barcode, unknown] = steps.flatMap(({ scans }) => scans);
-const responses = steps.flatMap((step) => Object.entries(step.responses));
-const recording = {
-  anchor: vectors.anchor,
-  node: vectors.node,
-  nowMs: steps[0]?.now_ms,
-  codes: { good, dispensed, recalled, expired, barcode, unknown },
-  responses: Object.fromEntries(
-    responses.map(([url, { status, body }]) => [url, { status, body: vectors.bodies[body] }]),
-  ),
-};
-writeFileSync(join(output, "src/sample-recording.ts"), `export const RECORDING = ${JSON.stringify(recording)};\n`);
+/** @type {{ phases: unknown[] }} */
+const { phases, ...register } = JSON.parse(readFileSync(join(checkout, "tests/vectors/answers/sample.json"), "utf8"));
+const [first, recalled, lifted] = phases.map((phase) => `import("./replay.js").Phase = ${JSON.stringify(phase)};`);
+writeFileSync(
+  join(output, "src/sample-recording.ts"),
+  `export const REGISTER = ${JSON.stringify(register)};\nexport const FIRST: ${first}\n`,
+);
+writeFileSync(
+  join(output, "src/sample-phases.ts"),
+  `export const RECALLED: ${recalled}\nexport const LIFTED: ${lifted}\n`,
+);

@@ -10,6 +10,7 @@ export function adviceFor(code: string): string {
 
 const ADVICE: Record<string, string> = {
   "argument.anchor": "Pass `anchor`: the bytes of the register's anchor.mpanchor, or their Base64.",
+  "argument.api-keys": "Pass `apiKeys` as an object with addresses from `nodes` and their keys.",
   "argument.base64": "An anchor given as text must be Base64. To use a file, pass its bytes instead of its name.",
   "argument.bytes": "Pass an anchor, proof or stored state as a Uint8Array.",
   "argument.choice": "Pass an answer and one of its `question.choices` or `alternatives`.",
@@ -33,5 +34,6 @@ const ADVICE: Record<string, string> = {
   "policy.lookup": "Pass `lookup` as bucket, bucket-only or exact.",
   "policy.mode": "Pass `mode` as online or carried.",
   "policy.purpose": "Pass `purpose` as holder, buyer, dispenser or receiver.",
+  "verifier.busy": "10,000 checks are waiting. Use checkMany, or try again later.",
   "verifier.failed": "The verifier stopped unexpectedly. Do not use a client after `free()`; otherwise report this.",
 };

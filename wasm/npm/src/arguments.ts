@@ -51,7 +51,7 @@ export function texts(value: unknown): string[] {
 export function contractKey(contract: unknown, key: unknown): [number, string] {
   const number = typeof contract === "string" && /^\d+$/.test(contract) ? Number(contract) : contract;
   if (typeof number !== "number" || number !== number >>> 0) throw new VerifyError(problem("argument.contract"));
-  if (/\p{Surrogate}/u.test(text(key))) throw new VerifyError(problem("argument.text"));
+  if (/[\ud800-\udfff]/u.test(text(key))) throw new VerifyError(problem("argument.text"));
   return [number, text(key)];
 }
 

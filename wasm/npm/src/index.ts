@@ -1,5 +1,6 @@
 import type { Assessor } from "./answer/assessor.js";
 import { connect, type EntryPoint } from "./answer/connect.js";
+import { assetUrl } from "./asset_url.js";
 import { type Source, start, supportsSimd } from "./start.js";
 import type { Verifier } from "./verifier.js";
 
@@ -17,7 +18,7 @@ export type MedProof = Assessor;
  * passes `verify.wasm`, or `fallback.wasm` unless `supportsSimd()`.
  */
 export function load(source?: Source): Promise<Verifier> {
-  return start(() => source ?? defaultUrl());
+  return start(() => source ?? assetUrl(defaultUrl()));
 }
 
 /** Returns the wasm file's URL. Bundlers find the files only if both expressions are literal. */

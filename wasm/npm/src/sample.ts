@@ -6,29 +6,28 @@
 
 import type { ConnectionOptions } from "./answer/types.js";
 import { VolatileStorage } from "./flow/storage.js";
-import { RECORDING } from "./sample-recording.js";
+import { replay } from "./replay.js";
+import { FIRST, REGISTER } from "./sample-recording.js";
 
-/** The codes that the sample register has proofs for. Any other code is `cannot-tell`. */
-export const codes: Record<"good" | "dispensed" | "recalled" | "expired" | "barcode" | "unknown", string> =
-  RECORDING.codes;
+const { good, dispensed, recalled, expired, barcode, unknown } = REGISTER.codes;
+
+/** Codes that the sample register has proofs for. `@medproof/verify/testing` has more. */
+export const codes: Record<"good" | "dispensed" | "recalled" | "expired" | "barcode" | "unknown", string> = {
+  good,
+  dispensed,
+  recalled,
+  expired,
+  barcode,
+  unknown,
+};
 
 /** The options for `MedProof.connect`. The clock stands at the time of the recording. */
 export const sample: ConnectionOptions = {
-  anchor: RECORDING.anchor,
-  nodes: [RECORDING.node],
-  now: () => RECORDING.nowMs,
+  anchor: REGISTER.anchor,
+  nodes: [REGISTER.node],
+  now: () => FIRST.nowMs,
   get storage() {
     return new VolatileStorage();
   },
-  fetch: (url, init) => Promise.resolve(replay(new Request(url).url, init?.body)),
+  fetch: (...request) => Promise.resolve(replay(FIRST, request)),
 };
-
-function replay(url: string, body: unknown): Response {
-  const responses: Record<string, { status: number; body: string } | undefined> = RECORDING.responses;
-  // The only recorded proof for several codes is the one for all of them.
-  const isRecorded = typeof body !== "string" || Object.values(codes).every((code) => body.includes(code));
-  const response = responses[url];
-  if (!response || !isRecorded) return new Response(null, { status: 404 });
-  const bytes = Uint8Array.from(atob(response.body), (letter) => letter.charCodeAt(0));
-  return new Response(bytes, { status: response.status });
-}

@@ -86,7 +86,7 @@ fn build_into(package: &Path) -> Result {
     }
     command::run(command::program("node").arg(tool("typescript/bin/tsc")).arg("-p").arg(package))?;
     copy_generated_types(&glue, &dist)?;
-    bundle(package)?;
+    command::run(command::program("node").arg("bundle.mjs").arg(paths::root()).current_dir(package))?;
     wechat::build(package)
 }
 
@@ -96,16 +96,6 @@ fn copy_generated_types(glue: &Path, dist: &Path) -> Result {
     let types = fs::read_to_string(glue.join("medproof_wasm.d.ts"))?;
     let lines = types.split_inclusive('\n').filter(|line| !line.contains("[Symbol.dispose]"));
     Ok(fs::write(dist.join("glue/medproof_wasm.d.ts"), lines.collect::<String>())?)
-}
-
-/// Bundles one script per entry point, with shared code in separate chunks. All entry points therefore share the same
-/// error classes.
-fn bundle(package: &Path) -> Result {
-    let mut esbuild = command::program(&tool(".bin/esbuild").display().to_string());
-    esbuild.args(ENTRIES).args(["--bundle", "--splitting", "--minify", "--format=esm", "--target=es2022"]);
-    esbuild.args(["--external:node:*", "--external:*.wasm", "--charset=utf8"]);
-    esbuild.args(["--chunk-names=shared-[hash]", "--outdir=dist", "--log-level=warning"]);
-    command::run(esbuild.current_dir(package))
 }
 
 /// Packs the package as npm would publish it, and returns the tarball's path.
@@ -132,18 +122,3 @@ pub(crate) fn tool(path: &str) -> PathBuf {
 fn sources() -> PathBuf {
     paths::root().join("wasm/npm")
 }
-
-/// The package's entry points.
-const ENTRIES: &[&str] = &[
-    "src/index.ts",
-    "src/full.ts",
-    "src/node.js",
-    "src/inline.ts",
-    "src/flow/index.ts",
-    "src/explain.ts",
-    "src/workerd.js",
-    "src/sample.ts",
-    "src/answer/index.ts",
-    "src/texts/en.ts",
-    "src/texts/zh-Hans.ts",
-];

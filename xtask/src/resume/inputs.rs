@@ -35,7 +35,7 @@ pub(crate) const CRATE_TESTS: Area = &[
     "tests/tests/",
 ];
 pub(crate) const NPM: Area = &["wasm/"];
-pub(crate) const NPM_TESTS: Area = &["tests/packaging/npm/*.test.js", "tests/packaging/bundlers/"];
+pub(crate) const NPM_TESTS: Area = &["tests/packaging/npm/*.test.js", "tests/packaging/bundlers/", "examples/"];
 pub(crate) const PAGES: Area = &["demo-web/"];
 pub(crate) const BROWSER_TESTS: Area = &["tests/e2e/*.test.js"];
 pub(crate) const SCRIPT_FIXTURES: Area = &["tests/e2e/", "tests/packaging/npm/"];
@@ -46,7 +46,10 @@ pub(crate) const PYTHON: Area = &["mobile-bindings/python/"];
 pub(crate) const DOCS: Area = &["docs/", "README.md", "README.zh.md"];
 /// Files that only the linters and the quick tests read.
 pub(crate) const PROJECT: Area = &[
+    ".eslintignore",
     ".github/",
+    ".oxlintrc.json",
+    ".prettierignore",
     "CONTRIBUTING.md",
     "SECURITY.md",
     "docs/benchmarks.md",

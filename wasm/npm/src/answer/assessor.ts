@@ -2,11 +2,14 @@ import * as argument from "../arguments.js";
 import { attempt, problem, VerifyError } from "../error.js";
 import type { Catalogue } from "../explain.js";
 import { abortable } from "../flow/abortable.js";
-import type { Answer } from "../flow/answer.js";
+import type { Answer, LeafletAnswer, SellerAnswer } from "../flow/answer.js";
+import type { LeafletOptions } from "../flow/checker.js";
 import { environmentOf } from "../flow/environment.js";
+import { checkSeller, fetchLeaflet, fetchPicture } from "../flow/lookups.js";
 import { baseUrl } from "../flow/transport.js";
 import * as wasm from "../glue/medproof_wasm.js";
-import { type Locale, localeOf } from "./locale.js";
+import type { ScanInfo } from "../records.js";
+import { languageTag, type Locale, localeOf } from "./locale.js";
 import { type Report, runCheck } from "./run.js";
 import { Sessions } from "./shared_session.js";
 import type {
@@ -18,6 +21,7 @@ import type {
   ChoiceKind,
   GivenReplies,
   Overview,
+  RecallGrounds,
   RecallQuery,
   RecallSearch,
   Rechecked,
@@ -30,7 +34,7 @@ import type {
  * A connection to one register. Get it from `MedProof.connect`.
  *
  * An unreadable code, a lying node and a network failure are answers with the tone `cannot-tell`. Calls throw a
- * `VerifyError` only for wrong arguments. Calls that overlap share one header check.
+ * `VerifyError` only for wrong arguments or a full queue. Calls that overlap share their header and equal requests.
  */
 export class Assessor {
   readonly #options: AssessorOptions;
@@ -44,6 +48,16 @@ export class Assessor {
     this.#locale = localeOf(options.language, options.messages);
     this.#sessions = new Sessions(environmentOf(options, true));
     options.verifier.client(options.anchor).free();
+  }
+
+  /** The BCP 47 tag of the answers. */
+  get language(): string {
+    return languageTag(this.#options.language);
+  }
+
+  /** Reads a code without checking it. */
+  parseScan(scan: string): ScanInfo {
+    return this.#options.verifier.parseScan(scan);
   }
 
   /** Checks a scanned or typed code. */
@@ -108,7 +122,35 @@ export class Assessor {
       if (options.mode !== "offline") await runCheck(session, [], { ...options, mode: "anonymous" });
       const { client } = await abortable(session.client, options.signal);
       return attempt(() => wasm.searchRecalls(client.inner, query, this.#locale, this.#nowMs()));
-    });
+    }, options.signal);
+  }
+
+  /** Fetches the leaflet for an answer's product and batch, by default in its language. Nodes learn no batch or pack. */
+  async leaflet(answer: Stored, options: LeafletOptions = {}): Promise<LeafletAnswer> {
+    argument.options(options, "language market lot saved signal");
+    const { scan, item } = this.assess(answer);
+    const { language = this.language, lot = this.#reports.get(answer)?.verdicts[0]?.axes.lot_ledger ?? item?.batch } =
+      options;
+    return fetchLeaflet(this.#sessions.environment, scan, { ...options, language, lot });
+  }
+
+  /** Fetches one of a leaflet's `pictures`, or returns null. Fetch all of them, or nodes can infer the batch. */
+  async leafletPicture(hash: string, options: Pick<RequestOptions, "signal"> = {}): Promise<Uint8Array | null> {
+    argument.options(options, "signal");
+    return fetchPicture(this.#sessions.environment, hash, options.signal);
+  }
+
+  /** Checks whether an admitted hospital or pharmacy sells at `domain`, a lowercase host name. */
+  async seller(domain: string, options: Pick<RequestOptions, "signal"> = {}): Promise<SellerAnswer> {
+    argument.options(options, "signal");
+    return checkSeller(this.#sessions.environment, domain, options.signal);
+  }
+
+  /** Returns the typed cause and risk of an answer's `recall`, or of one of its `recalledBatches`. */
+  recallGrounds(answer: Stored, batch?: string | null): RecallGrounds {
+    return attempt(() =>
+      wasm.recallGrounds({ ...answer, batch: batch ?? (answer as Partial<Assessment>).recall?.batch }),
+    );
   }
 
   /** Decides an answer whose code names no batch for the printed one, without any request. Throws `argument.batch` for other text. */

@@ -16,7 +16,7 @@ export async function connect(
   options: ConnectOptions,
   load: (source?: Source) => Promise<Verifier>,
 ): Promise<Assessor> {
-  argument.options(options, "anchor nodes language messages wasm storage fetch timeoutMs now");
+  argument.options(options, "anchor nodes apiKeys language messages wasm storage fetch timeoutMs now");
   const language = languageTag(options.language ?? "en");
   const [verifier, { texts }] = await Promise.all([
     load(options.wasm),

@@ -7,7 +7,7 @@ import type { Answer } from "../flow/answer.js";
 import { asRead, common } from "../flow/outcome.js";
 import { exchange } from "../flow/session.js";
 import { type Change, CheckRun, type Contents, type Verdict } from "../glue/medproof_wasm.js";
-import type { Sessions, SharedSession } from "./shared_session.js";
+import type { Sessions } from "./shared_session.js";
 import type { CheckOptions, RequestOptions, Stored } from "./types.js";
 
 export type Item = Pick<Stored, "scan" | "knownTo"> & Pick<CheckOptions, "facts" | "proof" | "savedProof">;
@@ -24,7 +24,7 @@ export interface Report {
 
 /** Checks the items. The client's state is saved before any report leaves this function. */
 export async function runCheck(
-  sessions: Sessions | SharedSession,
+  sessions: Pick<Sessions, "environment" | "run">,
   items: readonly Item[],
   { mode, signal }: RequestOptions,
   onDecided?: (reports: Report[]) => void,
@@ -58,7 +58,7 @@ export async function runCheck(
     };
     await exchange(environment, open, run, { signal, beforeRequests });
     return { reports: await collect(), contents: run.contents() };
-  });
+  }, signal);
   return checking.finally(() => {
     run.free();
   });

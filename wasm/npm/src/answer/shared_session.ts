@@ -3,6 +3,7 @@
 import { attempt } from "../error.js";
 import { type Environment, exchange, type OpenClient, withClient } from "../flow/session.js";
 import { type Attempt, Inquiry } from "../glue/medproof_wasm.js";
+import { CheckQueue } from "./queue.js";
 
 /** The result of asking all nodes for their newest header. */
 export interface HeaderCheck {
@@ -13,16 +14,19 @@ export interface HeaderCheck {
 /** The sessions of one register. */
 export class Sessions {
   readonly environment: Environment;
+  readonly #queue = new CheckQueue();
   #current: SharedSession | undefined;
 
   constructor(environment: Environment) {
     this.environment = environment;
   }
 
-  /** Runs `work` in the open session, or in a new one. */
-  run<T>(work: (session: SharedSession) => Promise<T>): Promise<T> {
-    if (this.#current?.isOpen() !== true) this.#current = new SharedSession(this.environment);
-    return this.#current.run(work);
+  /** Runs `work` when its turn comes, in the open session or in a new one. */
+  run<T>(work: (session: SharedSession) => Promise<T>, signal?: AbortSignal): Promise<T> {
+    return this.#queue.run(() => {
+      if (this.#current?.isOpen() !== true) this.#current = new SharedSession(this.environment);
+      return this.#current.run(work);
+    }, signal);
   }
 }
 

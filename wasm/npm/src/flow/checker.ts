@@ -1,13 +1,14 @@
 import * as argument from "../arguments.js";
 import { VerifyError, problem } from "../error.js";
 import { Inquiry } from "../glue/medproof_wasm.js";
-import type { ProductInfo, Purpose, Reading, Recalled, ScanInfo } from "../records.js";
+import type { ProductInfo, Purpose, Recalled, ScanInfo } from "../records.js";
 import type { Verifier } from "../verifier.js";
 import type { Answer, ContractValueAnswer, LeafletAnswer, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
 import { environmentOf } from "./environment.js";
+import { checkSeller, fetchLeaflet, fetchPicture } from "./lookups.js";
 import { asRead, common } from "./outcome.js";
 import { type Environment, type Outcome, runInquiry } from "./session.js";
-import { type Storage, VolatileStorage } from "./storage.js";
+import type { Storage } from "./storage.js";
 
 /** The settings of a checker. Its anchor is bytes, or their Base64 in `Options<string>`. */
 export interface Options<Anchor = Uint8Array> {
@@ -18,6 +19,8 @@ export interface Options<Anchor = Uint8Array> {
   anchor: Anchor;
   /** Addresses of nodes. They come with the page or app, never from a scan. */
   nodes: readonly (string | URL)[];
+  /** API keys by node address, for a higher quota. Each is sent only to its node. Use them on servers only. */
+  apiKeys?: Record<string, string> | undefined;
   /** The default is IndexedDB, where it exists. */
   storage?: Storage;
   lookup?: LookupPolicy;
@@ -38,6 +41,8 @@ export interface LeafletOptions {
   market?: string | undefined;
   /** The `proof` of an earlier answer. It is verified again and used if no node proves anything. */
   saved?: Uint8Array | null | undefined;
+  /** Cancels the call, which then rejects with the signal's reason. */
+  signal?: AbortSignal | undefined;
 }
 
 /** Answers scans by the steps of `docs/client.md`. The verifier decides what to request and which response counts. */
@@ -110,8 +115,7 @@ export class Checker {
 
   /** Checks the seller at `domain`, a lowercase host name. Nodes learn the domain, and no pack. */
   async seller(domain: string): Promise<SellerAnswer> {
-    const outcome = await runInquiry(this.#environment, () => Inquiry.seller(argument.text(domain)));
-    return { ...common(outcome, outcome.seller !== null), seller: outcome.seller };
+    return checkSeller(this.#environment, domain);
   }
 
   /** Checks the public value that a ledger contract has under `key`, or its absence. Nodes learn the contract and the key. */
@@ -128,20 +132,7 @@ export class Checker {
    * Nodes learn the product, language and market, but neither the lot nor the pack.
    */
   async leaflet(productOrScan: string, options: LeafletOptions = {}): Promise<LeafletAnswer> {
-    const environment = this.#environment;
-    const readings = /^\d:/.test(argument.text(productOrScan)) ? [] : environment.verifier.parseScan(productOrScan).readings;
-    const [first = productOrScan, ...others] = agreed(readings, "products") ?? [];
-    const choice = { ...options, lot: options.lot === undefined ? agreed(readings, "lot") : options.lot };
-    let answer = await findLeaflet(environment, first, choice);
-    for (const product of others) {
-      if (answer.status === "unknown-product") answer = await findLeaflet(environment, product, choice);
-      else if (answer.status === "not-proved" && options.saved) {
-        // The copy may be for a later code. Ask no node, or it could choose the code by withholding an answer.
-        const copy = await findLeaflet({ ...environment, nodes: [] }, product, choice);
-        if (copy.proof) answer = { ...copy, reason: answer.reason, attempts: answer.attempts };
-      }
-    }
-    return answer;
+    return fetchLeaflet(this.#environment, productOrScan, options);
   }
 
   /**
@@ -149,9 +140,7 @@ export class Checker {
    * or nodes can infer the lot.
    */
   async leafletPicture(hash: string): Promise<Uint8Array | null> {
-    // A hash needs no trusted state, so a slow download does not hold the lock that checks wait for.
-    const environment = { ...this.#environment, storage: new VolatileStorage() };
-    return (await runInquiry(environment, () => Inquiry.leafletPicture(argument.text(hash)))).proof;
+    return fetchPicture(this.#environment, hash);
   }
 
   async #check(scan: string, read: ScanInfo, purpose: Purpose, lookup: string, carried: Uint8Array | null | undefined): Promise<Answer> {
@@ -167,17 +156,4 @@ export class Checker {
   #inquire(scan: string, purpose: Purpose, lookup: string, carried: Uint8Array | null | undefined): Promise<Outcome> {
     return runInquiry(this.#environment, () => Inquiry.check(scan, argument.text(purpose), argument.text(lookup), argument.optional(carried, argument.bytes)));
   }
-}
-
-async function findLeaflet(environment: Environment, product: string, options: LeafletOptions): Promise<LeafletAnswer> {
-  const { lot = null, language = "en", market = "", saved } = options;
-  const outcome = await runInquiry(environment, () =>
-    Inquiry.leaflet(product, argument.optional(lot, argument.text), argument.text(language), argument.text(market), argument.optional(saved, argument.bytes)));
-  if (outcome.leaflet === null) throw new VerifyError(problem("verifier.failed"));
-  return { ...common(outcome, outcome.leaflet.reason !== "leaflet.no-answer"), ...outcome.leaflet, alerts: outcome.alerts, product, lot };
-}
-
-/** Returns a field's value if all readings of a scan agree on it. */
-function agreed<Field extends "products" | "lot">(readings: Reading[], field: Field): Reading[Field] | undefined {
-  return new Set(readings.map((reading) => JSON.stringify(reading[field]))).size === 1 ? readings[0]?.[field] : undefined;
 }

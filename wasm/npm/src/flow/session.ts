@@ -10,8 +10,9 @@ import {
 } from "../glue/medproof_wasm.js";
 import type { Client, Verifier } from "../verifier.js";
 import { abortable } from "./abortable.js";
+import type { Dispatcher } from "./dispatcher.js";
 import type { Storage } from "./storage.js";
-import { type Transport, watchTimeouts } from "./transport.js";
+import { watchTimeouts } from "./transport.js";
 
 /** The dependencies of an inquiry. */
 export interface Environment {
@@ -19,7 +20,7 @@ export interface Environment {
   anchor: Uint8Array | string;
   nodes: readonly string[];
   storage: Storage;
-  transport: Transport;
+  transport: Dispatcher;
   now: () => number;
 }
 
@@ -43,11 +44,15 @@ export interface OpenClient {
 }
 
 /** Runs an inquiry. The result is returned only after saving, so that a restart cannot bring back older trust. */
-export function runInquiry(environment: Environment, create: () => Inquiry): Promise<Outcome> {
-  return withClient(environment, async (open) => {
+export function runInquiry(environment: Environment, create: () => Inquiry, signal?: AbortSignal): Promise<Outcome> {
+  const outcome = withClient(environment, async (open) => {
     const inquiry = attempt(create);
     try {
-      await exchange(environment, open, inquiry);
+      await exchange(environment, open, inquiry, { signal }).catch(async (reason: unknown) => {
+        // A cancelled inquiry may have seen a newer header or a fork.
+        await open.save();
+        throw reason;
+      });
       const result = attempt(() => ({
         ...inquiry.finding(),
         ...inquiry.details(),
@@ -59,6 +64,7 @@ export function runInquiry(environment: Environment, create: () => Inquiry): Pro
       inquiry.free();
     }
   });
+  return abortable(outcome, signal);
 }
 
 /** Restores the client and runs `work`, both under the storage's lock. */

@@ -1,25 +1,42 @@
 import { type Question, Reply } from "../glue/medproof_wasm.js";
 import { abortable } from "./abortable.js";
 
+/** The outcome of a request. The verifier consumes a `Reply`, so each caller makes its own. */
+export interface Received {
+  toReply: () => Reply;
+  /** The time of `performance.now()` at which a busy node wants to be asked again. */
+  retryAtMs?: number | undefined;
+}
+
 /** Sends the verifier's requests over HTTP. It trusts no response, and limits the size and duration of each. */
 export class Transport {
+  readonly timeoutMs: number;
   readonly #fetch: typeof fetch;
-  readonly #timeoutMs: number;
   readonly #reportsOffline: boolean;
+  readonly #apiKeys: Map<string, string>;
 
-  constructor(request: typeof fetch, timeoutMs: number, reportsOffline = false) {
+  constructor(request: typeof fetch, timeoutMs: number, reportsOffline: boolean, apiKeys: Map<string, string>) {
     this.#reportsOffline = reportsOffline;
     this.#fetch = request;
-    this.#timeoutMs = timeoutMs;
+    this.timeoutMs = timeoutMs;
+    this.#apiKeys = apiKeys;
   }
 
   /** Sends one request. The promise never rejects. */
-  async send({ node, url, body, most_bytes: maxBytes }: Question, stop?: AbortSignal): Promise<Reply> {
-    const { signal, extend, cancel, abort } = deadline(this.#timeoutMs);
+  async send({ node, url, body, most_bytes: maxBytes }: Question, stop?: AbortSignal): Promise<Received> {
+    const { signal, extend, cancel, abort } = deadline(
+      this.timeoutMs * Math.ceil((body?.length ?? 1) / BYTES_PER_TIMEOUT),
+    );
     stop?.addEventListener("abort", abort);
+    const key = this.#apiKeys.get(node);
+    const headers: Record<string, string> = key ? { authorization: `Bearer ${key}` } : {};
     const init = body
-      ? { method: "POST", body: new TextDecoder().decode(body), headers: { "content-type": "application/json" } }
-      : { headers: { accept: `*/*, ${REFUSAL}` } };
+      ? {
+          method: "POST",
+          body: new TextDecoder().decode(body),
+          headers: { ...headers, "content-type": "application/json" },
+        }
+      : { headers: { ...headers, accept: `*/*, ${REFUSAL}` } };
     try {
       const response = await abortable(
         this.#fetch(new URL(url), { ...init, ...PRIVATE, redirect: redirectMode(url), signal }),
@@ -27,16 +44,16 @@ export class Transport {
       );
       if (isRedirect(response)) {
         abort();
-        return Reply.broken("network");
+        return broken("network");
       }
       if (!response.ok || response.headers.get("content-type") === REFUSAL) return await refusal(response);
       const isLarge = ["v1/leaflets/", "v1/safety"].some((path) => url.startsWith(node + path));
       const bytes = await readBody(response, maxBytes, isLarge ? extend : undefined);
-      return bytes ? Reply.answered(bytes) : Reply.broken("too-large");
+      return bytes ? { toReply: () => Reply.answered(bytes) } : broken("too-large");
     } catch {
-      if (!signal.aborted) return Reply.broken(this.#reportsOffline && isOffline() ? "offline" : "network");
+      if (!signal.aborted) return broken(this.#reportsOffline && isOffline() ? "offline" : "network");
       if (stop?.aborted !== true) timeoutCounts.set(node, (timeoutCounts.get(node) ?? 0) + 1);
-      return Reply.broken("timeout");
+      return broken("timeout");
     } finally {
       stop?.removeEventListener("abort", abort);
       cancel();
@@ -106,14 +123,22 @@ async function readBody(response: Response, maxBytes: number, onData?: () => voi
   return whole;
 }
 
-async function refusal(response: Response): Promise<Reply> {
-  const { type, bits, status } = await readProblem(response);
+const broken = (cause: string): Received => ({ toReply: () => Reply.broken(cause) });
+
+async function refusal(response: Response): Promise<Received> {
+  const { type, bits, status: statedStatus } = await readProblem(response);
   const code = typeof type === "string" ? type : null;
-  return Reply.refused(
-    response.ok && isSmallCount(status) ? status : response.status,
-    code,
-    isSmallCount(bits) ? bits : null,
-  );
+  const status = response.ok && isSmallCount(statedStatus) ? statedStatus : response.status;
+  return {
+    toReply: () => Reply.refused(status, code, isSmallCount(bits) ? bits : null),
+    retryAtMs: status === 429 || status === 503 ? retryTime(response.headers.get("retry-after") ?? "") : undefined,
+  };
+}
+
+/** Reads `Retry-After`, which has seconds or a date (RFC 9110 section 10.2.3). */
+function retryTime(header: string): number | undefined {
+  const waitMs = /^\d+$/.test(header) ? Number(header) * 1_000 : Date.parse(header) - Date.now();
+  return Number.isNaN(waitMs) ? undefined : performance.now() + Math.min(Math.max(waitMs, MIN_PAUSE_MS), MAX_PAUSE_MS);
 }
 
 /** Reads a problem document. A refusal without one is still a refusal. */
@@ -157,6 +182,11 @@ const PRIVATE: RequestInit = {
 const REFUSAL = "application/vnd.medproof.refusal+json";
 
 const MAX_PROBLEM_BYTES = 64 * 1024;
+/** About 1,000 codes. A proof for more of them gets more time. */
+const BYTES_PER_TIMEOUT = 50_000;
+const MIN_PAUSE_MS = 1_000;
+/** A longer pause would keep recalls from the device. */
+const MAX_PAUSE_MS = 60_000;
 const MAX_TIMEOUTS = 30;
 /** Longer timers fire at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;

@@ -1,0 +1,33 @@
+// Answers requests from the recorded responses of the sample register.
+
+/** A node's responses at one block, with bodies in Base64. */
+export interface Phase {
+  nowMs: number;
+  responses: Record<string, { status: number; body: string }>;
+}
+
+/** Returns the response whose path and parameters the request has. `alter` may change its bytes. */
+export function replay(
+  { responses }: Phase,
+  [input, init]: Parameters<typeof fetch>,
+  alter?: (bytes: Uint8Array) => void,
+): Response {
+  // No recording has a proof for every set of codes. This status makes the verifier ask for each one.
+  if (init?.body) return new Response(null, { status: 405 });
+  const url = new URL(typeof input === "object" && "url" in input ? input.url : input);
+  const asked = url.searchParams;
+  asked.set("language", /^zh\b/i.test(asked.get("language") ?? "") ? "zh" : "en");
+  const [, response] =
+    Object.entries(responses).find(([target]) => {
+      const { pathname, searchParams } = new URL(target, url.origin);
+      const isAsked = ([name, value]: [string, string]): boolean => bare(asked.get(name) ?? "") === bare(value);
+      return pathname === url.pathname && [...searchParams].every(isAsked);
+    }) ?? [];
+  if (!response) return new Response(null, { status: 404 });
+  const bytes = Uint8Array.from(atob(response.body), (letter) => letter.charCodeAt(0));
+  if (response.status === 200) alter?.(bytes);
+  return new Response(bytes, { status: response.status });
+}
+
+/** Drops a scanner's symbology identifier, so that a printed sample code works too. */
+const bare = (code: string): string => code.replace(/^\]\w\w/, "");
