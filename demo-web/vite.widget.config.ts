@@ -34,7 +34,7 @@ export default defineConfig({
   base: "./",
   publicDir: false,
   plugins: [
-    plainImports(), pinnedFiles(), pinnedModule("medproof:leaflet-reader", "medproof-leaflet.js", "src/shared/leaflet/dialog.ts"),
+    plainImports(), pinnedFiles(), pinnedModule("medproof:leaflet-reader", "medproof-leaflet.js", "node_modules/@medproof/verify/dist/ui/leaflet/dialog.js"),
     integrityFile("medproof-verify.js"), widgetZip(), fullWasmAlias(),
   ],
   build: {

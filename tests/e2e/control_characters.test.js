@@ -12,7 +12,7 @@ const ROOT = resolve("../../demo-web");
 /** Bundles a module of the pages into a script that defines the global `name`. */
 async function bundle(name) {
   const { build } = await import(pathToFileURL(createRequire(resolve(ROOT, "package.json")).resolve("vite")).href);
-  const lib = { entry: `src/shared/${name}.ts`, name, formats: ["iife"] };
+  const lib = { entry: `node_modules/@medproof/verify/dist/ui/${name}.js`, name, formats: ["iife"] };
   const [{ output }] = await build({ root: ROOT, configFile: false, logLevel: "silent", build: { write: false, lib } });
   return output[0].code;
 }

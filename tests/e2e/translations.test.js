@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 
+const UI = "../../wasm/npm/src/ui";
+
 /** The labels of a TypeScript file of lines `name: "text",`. */
 function labels(path, from = "") {
   const text = readFileSync(`../../demo-web/src/${path}`, "utf8");
@@ -19,12 +21,13 @@ test("both languages have the same labels with the same placeholders", () => {
     [labels("patient/words/en.ts"), labels("patient/words/zh-hans.ts")],
     [labels("patient/words/kept/en.ts"), labels("patient/words/kept/zh-hans.ts")],
     [labels("patient/words/screens/en.ts"), labels("patient/words/screens/zh-hans.ts")],
-    [labels("shared/leaflet/words/en.ts"), labels("shared/leaflet/words/zh-hans.ts")],
+    [labels(`${UI}/leaflet/words/en.ts`), labels(`${UI}/leaflet/words/zh-hans.ts`)],
     [labels("my/words/en.ts"), labels("my/words/zh-hans.ts")],
     [labels("playground/words/en.ts"), labels("playground/words/zh-hans.ts")],
     [labels("playground/words/fields/en.ts"), labels("playground/words/fields/zh-hans.ts")],
     [labels("shops/words/en.ts"), labels("shops/words/zh-hans.ts")],
-    [labels("shared/answer/words/en.ts"), labels("shared/answer/words/zh-hans.ts")],
+    [labels(`${UI}/answer/words/en.ts`), labels(`${UI}/answer/words/zh-hans.ts`)],
+    [labels(`${UI}/scan/words/en.ts`), labels(`${UI}/scan/words/zh-hans.ts`)],
     [labels("shared/card/words/en.ts"), labels("shared/card/words/zh-hans.ts")],
     [labels("shared/words/en.ts"), labels("shared/words/zh-hans.ts")],
     [labels("widget/words.ts", "const english"), labels("widget/words.ts", "const chinese")],

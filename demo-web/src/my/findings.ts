@@ -1,10 +1,10 @@
 // The hospital's own recall notices and expiry dates. They are not proved, so they never improve an answer.
 
 import type { Assessment, HospitalRecord } from "@medproof/verify/answer";
+import { isoDate } from "@medproof/verify/ui/iso_date.js";
 import type { FindingsById } from "../shared/hospital/batches.js";
 import { dayCount } from "../shared/hospital/days.js";
 import type { Entry } from "../shared/hospital/fhir.js";
-import { isoDate } from "../shared/iso_date.js";
 import { whenOf } from "./records.js";
 
 /** The findings about the records. If the hospital did not answer, they are those of its earlier answers in this visit. */

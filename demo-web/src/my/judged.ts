@@ -1,9 +1,9 @@
 import type { Assessment, Assessor, Overview } from "@medproof/verify/answer";
 import type { Answer } from "@medproof/verify/flow";
+import { nameIn } from "@medproof/verify/ui/product.js";
 import { lotOf, productOf } from "../shared/hospital/batches.js";
 import type { Entry } from "../shared/hospital/fhir.js";
 import { elementString } from "../shared/element_string.js";
-import { nameIn } from "../shared/product.js";
 import type { App } from "./app.js";
 import { type Findings, hospitalRecord } from "./findings.js";
 import { hospitalAssessor } from "./register.js";

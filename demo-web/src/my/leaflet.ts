@@ -1,4 +1,4 @@
-import { leafletButton } from "../shared/answer/leaflet_button.js";
+import { leafletButton } from "@medproof/verify/ui/answer/leaflet_button.js";
 import { productOf } from "../shared/hospital/batches.js";
 import type { App } from "./app.js";
 import { lotIn, nameIn } from "./items.js";
@@ -12,7 +12,7 @@ export function leafletRow(app: App, { entry, evidence }: Judged, answer: HTMLEl
   const lot = evidence?.verdict?.axes.lot_ledger ?? lotIn(entry) ?? null;
   return leafletButton(app.text, async () => {
     const [{ openLeafletDialog }, checker, catalogue] = await Promise.all([
-      import("../shared/leaflet/dialog.js"),
+      import("@medproof/verify/ui/leaflet/dialog.js"),
       hospitalChecker(),
       app.catalogue(),
     ]);

@@ -1,6 +1,6 @@
 import "../shared/page.css";
 import "../shared/hospital/hospital.css";
-import "../shared/answer/answer.css";
+import "@medproof/verify/ui/answer/answer.css";
 import "../shared/theme.css";
 import "./my.css";
 import { preferred } from "../shared/preferred.js";

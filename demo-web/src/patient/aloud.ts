@@ -1,5 +1,5 @@
-import { button } from "../shared/fields.js";
-import { voiceFor } from "../shared/voice.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { voiceFor } from "@medproof/verify/ui/voice.js";
 import type { App } from "./app.js";
 
 /** A button that reads `lines` aloud, and stops; it is there only where the device itself has a voice for the language. */

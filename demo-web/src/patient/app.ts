@@ -2,10 +2,10 @@ import type { AnchorInfo, Purpose, ScanInfo } from "@medproof/verify";
 import type { Assessment, Choice, Replies } from "@medproof/verify/answer";
 import type { Catalogue } from "@medproof/verify/explain";
 import type { Answer, Lookup } from "@medproof/verify/flow";
+import type { Scanner } from "@medproof/verify/ui/scan/scanner.js";
 import type { Check } from "./check/check.js";
 import type { Packs } from "./packs.js";
 import type { Receipt } from "./report.js";
-import type { Scanner } from "./scan/scanner.js";
 import type { PageWords } from "./words/index.js";
 
 /** What is known so far about the pack in hand. */

@@ -1,7 +1,7 @@
 import { day } from "@medproof/verify/explain";
-import { element } from "../shared/dom.js";
-import { pairs } from "../shared/fields.js";
-import { filled } from "../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { pairs } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import type { App } from "./app.js";
 
 /** What was read from the code in hand: plain text, and nothing of it is a link. */

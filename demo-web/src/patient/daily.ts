@@ -1,6 +1,6 @@
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
 import { tell } from "../saved/told.js";
-import { element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
 import type { App } from "./app.js";
 import { keptWords } from "./words/kept/index.js";
 

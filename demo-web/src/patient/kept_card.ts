@@ -1,10 +1,10 @@
-import { listLines } from "../shared/answer/list_lines.js";
-import { toneShape } from "../shared/answer/panel.js";
-import { type Child, element } from "../shared/dom.js";
-import { button, form, textField } from "../shared/fields.js";
-import { formatDate, formatTime } from "../shared/iso_date.js";
-import { filled } from "../shared/language.js";
-import { unbroken } from "../shared/unbroken.js";
+import { listLines } from "@medproof/verify/ui/answer/list_lines.js";
+import { toneShape } from "@medproof/verify/ui/answer/panel.js";
+import { type Child, element } from "@medproof/verify/ui/dom.js";
+import { button, form, textField } from "@medproof/verify/ui/fields.js";
+import { formatDate, formatTime } from "@medproof/verify/ui/iso_date.js";
+import { filled } from "@medproof/verify/ui/language.js";
+import { unbroken } from "@medproof/verify/ui/unbroken.js";
 import type { App } from "./app.js";
 import { openSavedLeaflet } from "./leaflet/announcements.js";
 import { namesProduct } from "./leaflet/copies.js";

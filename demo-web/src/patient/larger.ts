@@ -1,4 +1,4 @@
-import { button } from "../shared/fields.js";
+import { button } from "@medproof/verify/ui/fields.js";
 import type { App } from "./app.js";
 
 /** A button for larger text, beyond what the browser is set to; it is remembered. */

@@ -1,5 +1,5 @@
-import { element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
 import type { App } from "./app.js";
 import { held } from "./offer.js";
 import { keptWords } from "./words/kept/index.js";

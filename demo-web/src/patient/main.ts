@@ -1,8 +1,9 @@
 import "../shared/page.css";
-import "../shared/answer/answer.css";
+import "@medproof/verify/ui/answer/answer.css";
 import "../shared/theme.css";
 import "./patient.css";
-import { catalogueOf } from "../shared/language.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
+import { Scanner } from "@medproof/verify/ui/scan/scanner.js";
 import { once } from "../shared/once.js";
 import { answered, catalogue } from "../shared/pinned.js";
 import { preferred } from "../shared/preferred.js";
@@ -14,7 +15,6 @@ import { holdOffer } from "./offer.js";
 import { saveForOffline } from "./offline.js";
 import { Packs } from "./packs.js";
 import { Page } from "./page.js";
-import { Scanner } from "./scan/scanner.js";
 import { pageWords } from "./words/index.js";
 
 /** The sentences of each language. */

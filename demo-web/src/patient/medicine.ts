@@ -1,6 +1,6 @@
 import type { Assessment } from "@medproof/verify/answer";
-import { printable } from "../shared/printable.js";
-import { nameIn } from "../shared/product.js";
+import { printable } from "@medproof/verify/ui/printable.js";
+import { nameIn } from "@medproof/verify/ui/product.js";
 import type { Pack } from "./packs.js";
 
 /** Returns the proved name and strength, or else the name that an earlier version or the hospital's record stored. */

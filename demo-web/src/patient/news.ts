@@ -1,5 +1,5 @@
-import { element } from "../shared/dom.js";
-import { catalogueOf, filled } from "../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { catalogueOf, filled } from "@medproof/verify/ui/language.js";
 import type { App } from "./app.js";
 import { medicineOf } from "./medicine.js";
 import type { News } from "./packs.js";

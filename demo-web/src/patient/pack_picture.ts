@@ -1,4 +1,4 @@
-import { drawn, element } from "../shared/dom.js";
+import { drawn, element } from "@medproof/verify/ui/dom.js";
 import type { PageWords } from "./words/index.js";
 
 /** Draws a pack with the two kinds of code to look for. Neither can be scanned. */

@@ -1,13 +1,13 @@
 import type { Reading, Recalled, ScanInfo } from "@medproof/verify";
 import type { Assessment, Replies, ScannedItem } from "@medproof/verify/answer";
 import type { Answer } from "@medproof/verify/flow";
-import { idOf, packId } from "../shared/pack.js";
-import { gtinOfPzn } from "../shared/product.js";
-import { finished, objectStore } from "./database.js";
+import { idOf, packId } from "@medproof/verify/ui/pack.js";
+import { gtinOfPzn } from "@medproof/verify/ui/product.js";
+import { finished, objectStore } from "@medproof/verify/ui/database.js";
 import type { LeafletState } from "./leaflet/versions.js";
 import type { ReleasedFields } from "./released_record.js";
 
-export { packId } from "../shared/pack.js";
+export { packId } from "@medproof/verify/ui/pack.js";
 
 /** A checked item, with what is needed to assess it again without a connection. */
 export interface Pack extends LeafletState, ReleasedFields {

@@ -1,7 +1,7 @@
 import type { Replies } from "@medproof/verify/answer";
 import type { Catalogue } from "@medproof/verify/explain";
-import { element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
 import { draw, otherLanguage, tellDemo, toTop } from "../shared/frame.js";
 import { once } from "../shared/once.js";
 import { type App, NO_PACK, SCREENS, type Screen, type ScreenName, type Session, type Shown, type Typed } from "./app.js";

@@ -2,7 +2,7 @@
 
 import type { Overall, Purpose } from "@medproof/verify";
 import type { Assessor, Replies, Stored } from "@medproof/verify/answer";
-import { isoDate } from "../shared/iso_date.js";
+import { isoDate } from "@medproof/verify/ui/iso_date.js";
 import type { Pack } from "./packs.js";
 
 /** The fields that only released versions wrote. Days count from 1970. */

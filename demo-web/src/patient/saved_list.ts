@@ -1,5 +1,5 @@
 import type { Assessment } from "@medproof/verify/answer";
-import type { PanelContent } from "../shared/answer/panel.js";
+import type { PanelContent } from "@medproof/verify/ui/answer/panel.js";
 import type { App } from "./app.js";
 import type { Pack } from "./packs.js";
 import { isPending } from "./watch.js";

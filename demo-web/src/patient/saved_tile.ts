@@ -1,10 +1,10 @@
 // The saved medicines on the home screen.
 
-import { toneShape } from "../shared/answer/panel.js";
-import { element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
-import { filled } from "../shared/language.js";
-import { unbroken } from "../shared/unbroken.js";
+import { toneShape } from "@medproof/verify/ui/answer/panel.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
+import { unbroken } from "@medproof/verify/ui/unbroken.js";
 import type { App } from "./app.js";
 import { announceLeaflets } from "./leaflet/announcements.js";
 import { nameOf, newsBox } from "./news.js";

@@ -1,15 +1,15 @@
 import type { Assessment } from "@medproof/verify/answer";
-import { listLines } from "../shared/answer/list_lines.js";
-import { productCode } from "../shared/answer/medicine.js";
-import { toneShape } from "../shared/answer/panel.js";
-import { type Child, element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
-import { filled } from "../shared/language.js";
-import { unbroken } from "../shared/unbroken.js";
+import { listLines } from "@medproof/verify/ui/answer/list_lines.js";
+import { productCode } from "@medproof/verify/ui/answer/medicine.js";
+import { toneShape } from "@medproof/verify/ui/answer/panel.js";
+import { type Child, element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
+import { unbroken } from "@medproof/verify/ui/unbroken.js";
+import { digitsIn } from "@medproof/verify/ui/scan/digits.js";
 import type { App } from "./app.js";
 import type { ManyResult } from "./check/calls.js";
 import { shortened } from "./code_view.js";
-import { digitsIn } from "./scan/digits.js";
 import { screenWords } from "./words/screens/index.js";
 
 /** Builds the list of answers, the most urgent first. Good packs share one row per medicine. */

@@ -1,6 +1,6 @@
-import { element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
-import { gtinOfPzn, linkPath } from "../shared/product.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { gtinOfPzn, linkPath } from "@medproof/verify/ui/product.js";
 import type { App } from "./app.js";
 import { shortened } from "./code_view.js";
 import { medicineOf } from "./medicine.js";

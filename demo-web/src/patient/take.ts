@@ -1,28 +1,23 @@
-import { button } from "../shared/fields.js";
+import { isShopCode } from "@medproof/verify/ui/scan/digits.js";
+import { medicineCodes, withoutSecondCodes } from "@medproof/verify/ui/scan/medicine_codes.js";
+import { readPhoto, tellShopCode } from "@medproof/verify/ui/scan/status.js";
 import { type App, SCANNED } from "./app.js";
-import { isShopCode } from "./scan/digits.js";
-import { medicineCodes, withoutSecondCodes } from "./scan/medicine_codes.js";
-import { Superseded } from "./scan/scanner.js";
 
 /** Goes on with the code in a photo, or says that there is none. */
 export async function codeInPhoto(app: App, photo: Blob, told: HTMLElement): Promise<void> {
-  const { text, scanner } = app;
   const screen = document.body.dataset["screen"];
-  told.textContent = text.photoReading;
-  const codes = await createImageBitmap(photo).then((picture) => scanner.read(picture, true, () => (told.textContent = text.photoCloser)), () => [])
-    .catch((cause: unknown) => (cause instanceof Superseded ? null : undefined));
+  const codes = await readPhoto(app, photo, told);
   // Whoever chose another photo or went on meanwhile waits for nothing here.
-  if (codes === null || document.body.dataset["screen"] !== screen) return;
-  if (!codes?.[0]) told.textContent = codes ? text.photoNone : text.scannerFault;
-  else if (await takeCodes(app, codes)) return;
-  else if (codes.some(isShopCode)) tellShopCode(app, codes.find(isShopCode) ?? codes[0], told);
+  if (!codes[0] || document.body.dataset["screen"] !== screen) return;
+  if (await takeCodes(app, codes)) return;
+  if (codes.some(isShopCode)) tellShopCode(app, codes.find(isShopCode) ?? codes[0], told);
   else await app.take(codes[0]);
 }
 
 /** Checks every medicine among the codes of one picture. Returns false if there is none, or only one shop barcode. */
 export async function takeCodes(app: App, codes: string[]): Promise<boolean> {
   const screen = document.body.dataset["screen"];
-  const medicines = await withoutSecondCodes(app, [...(await medicineCodes(app, codes)).values()]);
+  const medicines = await withoutSecondCodes(app.check, [...(await medicineCodes(app.check, codes)).values()]);
   // The user may have gone on during a request.
   if (document.body.dataset["screen"] !== screen) return true;
   if (medicines.length > 1) {
@@ -46,14 +41,6 @@ async function packCodeIn(app: App, codes: string[]): Promise<string | undefined
 }
 
 const NO_PACK = /not-a-medicine-code|no-key|link|symbology|empty|urn/;
-
-/** A shop's barcode is not the code to look for, and still leads to what is known about the product. */
-export function tellShopCode(app: App, code: string, told: HTMLElement): void {
-  // Each frame of a film says it again.
-  if (told.dataset["code"] === code && told.firstElementChild) return;
-  told.dataset["code"] = code;
-  told.replaceChildren(app.text.shopCode, " ", button(app.text.productOnly, "link", () => void app.take(code), "product-only"));
-}
 
 /** Takes a proof out of a file. It is judged when the pack is known. */
 export async function openSaved(app: App, file: Blob, told: HTMLElement): Promise<void> {

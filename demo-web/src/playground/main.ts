@@ -1,7 +1,7 @@
 import "../shared/page.css";
 import "./playground.css";
-import { element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
 import { catalogue } from "../shared/pinned.js";
 import { preferred } from "../shared/preferred.js";
 import { verifier } from "../shared/verifier.js";

@@ -1,10 +1,10 @@
 import type { Verifier } from "@medproof/verify";
 import { type Catalogue, sentence } from "@medproof/verify/explain";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { catalogueOf, filled } from "@medproof/verify/ui/language.js";
 import { asGiven } from "../shared/as_given.js";
-import { element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
 import { otherLanguage } from "../shared/frame.js";
-import { catalogueOf, filled } from "../shared/language.js";
 import { catalogue } from "../shared/pinned.js";
 import type { Answer, Kind } from "./answer.js";
 import type { App } from "./app.js";

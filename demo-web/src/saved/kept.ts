@@ -3,11 +3,11 @@
 import { load, supportsSimd } from "@medproof/verify";
 import { Assessor } from "@medproof/verify/answer";
 import { Checker } from "@medproof/verify/flow";
+import { preferredEdition } from "@medproof/verify/ui/leaflet/edition.js";
 import { recheckSaved } from "../patient/kept.js";
 import { refreshCopies } from "../patient/leaflet/copies.js";
 import { isSafetyNews, leafletNews } from "../patient/leaflet/versions.js";
 import { Packs } from "../patient/packs.js";
-import { preferredEdition } from "../shared/leaflet/edition.js";
 import { heard, type Told } from "./told.js";
 
 declare const self: ServiceWorkerGlobalScope;

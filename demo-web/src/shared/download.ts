@@ -1,4 +1,4 @@
-import { element } from "./dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
 
 /** Saves bytes as a file. The address is taken back, so that none is left behind. */
 export function download(name: string, type: string, bytes: BlobPart): void {

@@ -2,12 +2,12 @@
 
 import type { AnchorInfo } from "@medproof/verify";
 import { type Catalogue, sentence } from "@medproof/verify/explain";
-import { type Child, element } from "./dom.js";
-import { button } from "./fields.js";
-import { icon } from "./icon.js";
-import { catalogueOf, spoken } from "./language.js";
+import { type Child, element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { icon } from "@medproof/verify/ui/icon.js";
+import { catalogueOf, spoken } from "@medproof/verify/ui/language.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { remember } from "./preferred.js";
-import { printable } from "./printable.js";
 
 /** A page that speaks a language. */
 interface Spoken {

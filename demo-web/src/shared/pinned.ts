@@ -1,6 +1,6 @@
 import type { Catalogue } from "@medproof/verify/explain";
 import files from "medproof:files";
-import { catalogueOf } from "./language.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
 
 /** The sentences in the language of a BCP 47 tag, if they are the very ones that this script was built with. */
 export async function catalogue(language: string): Promise<Catalogue> {

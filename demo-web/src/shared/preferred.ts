@@ -1,6 +1,6 @@
 // The language that a person chose, kept in the browser.
 
-import { spoken } from "./language.js";
+import { spoken } from "@medproof/verify/ui/language.js";
 
 /** The tag for whoever is here: as they chose before, else as their browser prefers. */
 export const preferred = (): string => spoken(remembered() ?? navigator.language);

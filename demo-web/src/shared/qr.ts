@@ -2,7 +2,7 @@
 
 import { prepareZXingModule, writeBarcode, type WriterOptions } from "zxing-wasm/writer";
 import wasmUrl from "zxing-wasm/writer/zxing_writer.wasm?url";
-import { drawn } from "./dom.js";
+import { drawn } from "@medproof/verify/ui/dom.js";
 
 // Left to itself the writer would load its wasm from a server of strangers.
 prepareZXingModule({ overrides: { locateFile: () => new URL(wasmUrl, import.meta.url).href } });

@@ -1,8 +1,8 @@
 // The form in which a shop says what its page is about.
 
 import type { Reading, Verifier } from "@medproof/verify";
-import { element, folded } from "../shared/dom.js";
-import { type Choice, type Choices, choices, textField } from "../shared/fields.js";
+import { element, folded } from "@medproof/verify/ui/dom.js";
+import { type Choice, type Choices, choices, textField } from "@medproof/verify/ui/fields.js";
 import { bare, hasWrongCheckDigit, soldAs } from "../widget/product.js";
 import type { Shop } from "./tag.js";
 import type { ShopWords } from "./words/index.js";

@@ -1,8 +1,8 @@
 // The download and copy controls of the page for shops.
 
-import { element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
-import { isInAppBrowser } from "../shared/in_app_browser.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { isInAppBrowser } from "@medproof/verify/ui/in_app_browser.js";
 import type { ShopWords } from "./words/index.js";
 
 /** Returns a button that runs `save`, and a place for its error. */

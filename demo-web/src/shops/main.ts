@@ -1,9 +1,9 @@
 import "../shared/page.css";
-import "../shared/answer/answer.css";
+import "@medproof/verify/ui/answer/answer.css";
 import "../shared/theme.css";
 import "./shops.css";
-import { element } from "../shared/dom.js";
-import { button } from "../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
 import { answered } from "../shared/pinned.js";
 import { preferred } from "../shared/preferred.js";
 import { verifier } from "../shared/verifier.js";

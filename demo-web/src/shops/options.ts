@@ -1,8 +1,8 @@
 // The ways to add the seal to a shop, as sections of the page.
 
-import { type Child, element } from "../shared/dom.js";
+import { type Child, element } from "@medproof/verify/ui/dom.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { download } from "../shared/download.js";
-import { filled } from "../shared/language.js";
 import { codeField, downloadButton } from "./controls.js";
 import { type Source, shopifySnippet, twoLines } from "./embed.js";
 import { TOP, renewal, stepsOf } from "./example.js";

@@ -1,5 +1,5 @@
 import type { Verifier } from "@medproof/verify";
-import { element } from "../shared/dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
 import { draw, otherLanguage, tellDemo } from "../shared/frame.js";
 import { trusted } from "../shared/hospital/trust.js";
 import { catalogue } from "../shared/pinned.js";

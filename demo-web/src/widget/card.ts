@@ -3,8 +3,8 @@
 import type { Verdict } from "@medproof/verify";
 import type { Assessment } from "@medproof/verify/answer";
 import { age, moment, sentence } from "@medproof/verify/explain";
-import { leafletButton, mayHaveLeaflet } from "../shared/answer/leaflet_button.js";
-import { medicineHeading, packValues } from "../shared/answer/medicine.js";
+import { leafletButton, mayHaveLeaflet } from "@medproof/verify/ui/answer/leaflet_button.js";
+import { medicineHeading, packValues } from "@medproof/verify/ui/answer/medicine.js";
 import {
   alternativeRows,
   isYesOrNo,
@@ -12,14 +12,15 @@ import {
   officialLookup,
   type OnChoice,
   questionTile,
-} from "../shared/answer/next_step.js";
-import { answerPanel, panel, type PanelContent } from "../shared/answer/panel.js";
+} from "@medproof/verify/ui/answer/next_step.js";
+import { answerPanel, panel, type PanelContent } from "@medproof/verify/ui/answer/panel.js";
+import { row } from "@medproof/verify/ui/answer/row.js";
+import { typedBatchTile } from "@medproof/verify/ui/answer/typed_batch.js";
+import { type Child, element } from "@medproof/verify/ui/dom.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { insertRecall, isRecalled, recalledLot } from "../shared/answer/recall.js";
-import { hasJourney, howChecked, row } from "../shared/answer/rows.js";
-import { typedBatchTile } from "../shared/answer/typed_batch.js";
+import { hasJourney, howChecked } from "../shared/answer/rows.js";
 import { historyContent } from "../shared/card/history.js";
-import { type Child, element } from "../shared/dom.js";
-import { filled } from "../shared/language.js";
 import type { Setting, SetupFailure } from "./setting.js";
 import type { Words } from "./words.js";
 

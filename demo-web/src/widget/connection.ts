@@ -4,7 +4,7 @@ import type { Verifier } from "@medproof/verify";
 import { Assessor } from "@medproof/verify/answer";
 import type { Catalogue } from "@medproof/verify/explain";
 import { Checker } from "@medproof/verify/flow";
-import { catalogueOf } from "../shared/language.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
 import { once } from "../shared/once.js";
 import { catalogue as loadCatalogue } from "../shared/pinned.js";
 import { verifier as loadVerifier } from "../shared/verifier.js";

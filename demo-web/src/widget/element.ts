@@ -1,11 +1,11 @@
 import type { Assessment, Choice, Replies } from "@medproof/verify/answer";
-import ANSWER_STYLE from "../shared/answer/answer.css?inline";
-import { watchExpiry } from "../shared/answer/expiry.js";
-import { answerPanel, type PanelContent } from "../shared/answer/panel.js";
-import DETAILS_STYLE from "../shared/card/style.css?inline";
-import { element } from "../shared/dom.js";
-import { spoken } from "../shared/language.js";
-import CARD_STYLE from "./card.css?inline";
+import ANSWER_STYLE from "@medproof/verify/ui/answer/answer.css?inline";
+import { watchExpiry } from "@medproof/verify/ui/answer/expiry.js";
+import { answerPanel, type PanelContent } from "@medproof/verify/ui/answer/panel.js";
+import DETAILS_STYLE from "@medproof/verify/ui/base.css?inline";
+import { element } from "@medproof/verify/ui/dom.js";
+import { spoken } from "@medproof/verify/ui/language.js";
+import CARD_STYLE from "@medproof/verify/ui/answer/card.css?inline";
 import { answerCard, failureCard, failureOf } from "./card.js";
 import { isDenied, setDenied } from "./denials.js";
 import { loadReader, readerOptions } from "./leaflet.js";

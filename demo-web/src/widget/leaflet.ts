@@ -2,9 +2,9 @@
 
 import type { Assessment } from "@medproof/verify/answer";
 import readerFile from "medproof:leaflet-reader";
-import { lotOf } from "../shared/answer/leaflet_button.js";
-import type * as Dialog from "../shared/leaflet/dialog.js";
-import type { ReaderOptions } from "../shared/leaflet/reader.js";
+import { lotOf } from "@medproof/verify/ui/answer/leaflet_button.js";
+import type * as Dialog from "@medproof/verify/ui/leaflet/dialog.js";
+import type { ReaderOptions } from "@medproof/verify/ui/leaflet/reader.js";
 import { once } from "../shared/once.js";
 import type { Setting } from "./setting.js";
 

@@ -2,8 +2,8 @@
 
 import type { Assessment } from "@medproof/verify/answer";
 import { sentence } from "@medproof/verify/explain";
-import { type PanelContent, toneShape } from "../shared/answer/panel.js";
-import { element } from "../shared/dom.js";
+import { type PanelContent, toneShape } from "@medproof/verify/ui/answer/panel.js";
+import { element } from "@medproof/verify/ui/dom.js";
 import type { Setting } from "./setting.js";
 import type { Words } from "./words.js";
 

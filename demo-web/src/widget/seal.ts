@@ -1,6 +1,6 @@
 import type { Reading } from "@medproof/verify";
-import { element } from "../shared/dom.js";
-import { linkPath } from "../shared/product.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { linkPath } from "@medproof/verify/ui/product.js";
 import type { Words } from "./words.js";
 
 /** Leads to the same question on a node's own page: a shop can draw a tick without any check. */

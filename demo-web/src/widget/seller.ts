@@ -1,9 +1,9 @@
 import { type Catalogue, moment, sentence } from "@medproof/verify/explain";
 import { Checker, type SellerAnswer } from "@medproof/verify/flow";
-import { element, shape } from "../shared/dom.js";
+import { element, shape } from "@medproof/verify/ui/dom.js";
+import { filled } from "@medproof/verify/ui/language.js";
+import { nameIn } from "@medproof/verify/ui/product.js";
 import { verifier } from "../shared/verifier.js";
-import { filled } from "../shared/language.js";
-import { nameIn } from "../shared/product.js";
 import type { Words } from "./words.js";
 
 /** Whom to ask about which seller, and in which words to answer. */

@@ -2,8 +2,8 @@
 
 import type { Reading } from "@medproof/verify";
 import { day } from "@medproof/verify/explain";
-import { element } from "../shared/dom.js";
-import { filled } from "../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { anchorExpiry } from "./anchor.js";
 import type { Setting } from "./setting.js";
 import { seal } from "./seal.js";

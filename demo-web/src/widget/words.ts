@@ -1,8 +1,8 @@
-import { english as englishAnswer } from "../shared/answer/words/en.js";
-import { chinese as chineseAnswer } from "../shared/answer/words/zh-hans.js";
+import { english as englishAnswer } from "@medproof/verify/ui/answer/words/en.js";
+import { chinese as chineseAnswer } from "@medproof/verify/ui/answer/words/zh-hans.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
 import { english as englishCard } from "../shared/card/words/en.js";
 import { chinese as chineseCard } from "../shared/card/words/zh-hans.js";
-import { catalogueOf } from "../shared/language.js";
 
 const english = {
   ...englishCard,

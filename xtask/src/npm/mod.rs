@@ -84,6 +84,8 @@ fn build_into(package: &Path) -> Result {
     for licence in ["LICENSE-APACHE", "LICENSE-MIT"] {
         fs::copy(paths::root().join(licence), package.join(licence))?;
     }
+    // The scanner's library is bundled, so the packed package has no dependencies.
+    paths::copy(&tool("zxing-wasm"), &package.join("node_modules/zxing-wasm"))?;
     command::run(command::program("node").arg(tool("typescript/bin/tsc")).arg("-p").arg(package))?;
     copy_generated_types(&glue, &dist)?;
     command::run(command::program("node").arg("bundle.mjs").arg(paths::root()).current_dir(package))?;

@@ -1,7 +1,7 @@
 // The query cache, and the queries that many features share.
 
 import { MutationCache, QueryClient, useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { printable } from "../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { type Language, useLanguage } from "../i18n/language.js";
 import { api, body, type Schema } from "./client.js";
 

@@ -1,7 +1,7 @@
 import { SearchOutlined } from "@ant-design/icons";
 import { Card, Flex, Input, Table, type TableColumnType, type TableProps } from "antd";
 import { type ReactNode, useState } from "react";
-import { printable } from "../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { COMMON } from "../i18n/common.js";
 import { formatNumber } from "../i18n/format.js";
 import { useLanguage } from "../i18n/language.js";

@@ -3,7 +3,7 @@
 import { Button, type ButtonProps, Card, Tag } from "antd";
 import type { ReactNode } from "react";
 import { Link, useHref } from "react-router";
-import { printable } from "../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { formatNumber } from "../i18n/format.js";
 import { paths } from "../paths.js";
 

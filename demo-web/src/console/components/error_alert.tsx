@@ -1,7 +1,7 @@
 import type { UseInfiniteQueryResult, UseQueryResult } from "@tanstack/react-query";
 import { Alert, Button, Skeleton } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { Refusal, Silence } from "../api/client.js";
 import { COMMON } from "../i18n/common.js";
 import { type Language, useLanguage } from "../i18n/language.js";

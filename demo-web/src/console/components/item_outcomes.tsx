@@ -2,8 +2,8 @@
 
 import { Alert, Flex } from "antd";
 import type { ReactNode } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Answered } from "../../shared/hospital/node.js";
-import { printable } from "../../shared/printable.js";
 import { Refusal } from "../api/client.js";
 import { useMessages } from "../i18n/messages.js";
 import { DataTable } from "./data_table.js";

@@ -2,7 +2,7 @@
 
 import { Alert, Checkbox, Form, Input } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Objection, Override } from "../api/override.js";
 import { useMessages } from "../i18n/messages.js";
 import { MESSAGES } from "./messages.js";

@@ -5,7 +5,7 @@ import { useIsFetching } from "@tanstack/react-query";
 import { Button, type ButtonProps, Modal } from "antd";
 import { type ReactNode, useState } from "react";
 import { createPortal } from "react-dom";
-import { printable } from "../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useMemberNames } from "../api/queries.js";
 import { useUser } from "../auth/user.js";
 import { COMMON } from "../i18n/common.js";

@@ -1,7 +1,7 @@
 // Dates are written year first in both languages, because 03/04 can be misread.
 
 import dayjs from "dayjs";
-import { printable } from "../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 
 /** Formats Unix milliseconds or an ISO time as a date in the device's time zone. */
 export const formatDate = (time: number | string): string => dayjs(time).format("YYYY-MM-DD");

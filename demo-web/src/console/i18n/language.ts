@@ -1,7 +1,7 @@
 import dayjs from "dayjs";
 import "dayjs/locale/zh-cn.js";
 import { useSyncExternalStore } from "react";
-import { catalogueOf } from "../../shared/language.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
 import { preferred, remember } from "../../shared/preferred.js";
 
 /** A language of the console. */

@@ -1,5 +1,5 @@
 import { useMemo } from "react";
-import { filled } from "../../shared/language.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { type Language, useLanguage } from "./language.js";
 
 /** A text in English and Chinese. `{name}` is a placeholder, and `one|many` chooses by the value `count`. */

@@ -1,7 +1,7 @@
 import { useQueries, useQuery } from "@tanstack/react-query";
 import { Form, Input } from "antd";
 import { type ReactNode, useEffect, useSyncExternalStore } from "react";
-import { printable } from "../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { countersignerStore, type Subject } from "../api/countersigner.js";
 import { useMedicineNames } from "../api/queries.js";
 import { ErrorAlert } from "../components/error_alert.js";

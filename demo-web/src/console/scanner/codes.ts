@@ -1,7 +1,7 @@
 import type { ScanInfo, Verdict } from "@medproof/verify";
+import { gtinOfPzn } from "@medproof/verify/ui/product.js";
 import { asGiven } from "../../shared/as_given.js";
 import { elementString } from "../../shared/element_string.js";
-import { gtinOfPzn } from "../../shared/product.js";
 import { verifier } from "../../shared/verifier.js";
 import { api, body } from "../api/client.js";
 

@@ -1,10 +1,10 @@
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { type Access, type AuditEvent, together } from "../../shared/hospital/accesses.js";
 import { dayOf } from "../../shared/hospital/days.js";
 import { type Bundle, resources } from "../../shared/hospital/fhir.js";
 import type { Me } from "../../shared/hospital/node.js";
-import { filled } from "../../shared/language.js";
 import type { App, Shown } from "../app.js";
 import { nextOf } from "../records.js";
 import type { MyWords } from "../words/en.js";

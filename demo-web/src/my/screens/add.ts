@@ -1,6 +1,6 @@
-import { element } from "../../shared/dom.js";
-import { choices, form, isRight } from "../../shared/fields.js";
-import { filled } from "../../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { choices, form, isRight } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import type { App, Shown } from "../app.js";
 import { givenWithBatch, nameIn } from "../items.js";
 import { judge } from "../judged.js";

@@ -1,5 +1,5 @@
-import { element, shape } from "../../shared/dom.js";
-import { fileButton, pairs } from "../../shared/fields.js";
+import { element, shape } from "@medproof/verify/ui/dom.js";
+import { fileButton, pairs } from "@medproof/verify/ui/fields.js";
 import { dayOf } from "../../shared/hospital/days.js";
 import { wasGiven } from "../../shared/hospital/fhir.js";
 import type { App, Shown } from "../app.js";

@@ -1,5 +1,5 @@
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
 import type { App, Shown } from "../app.js";
 import { given, nameIn } from "../items.js";
 

@@ -1,7 +1,7 @@
-import { element } from "../../shared/dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { isInAppBrowser } from "@medproof/verify/ui/in_app_browser.js";
 import { download } from "../../shared/download.js";
-import { button } from "../../shared/fields.js";
-import { isInAppBrowser } from "../../shared/in_app_browser.js";
 import type { App, Shown } from "../app.js";
 import { everything } from "../keep.js";
 

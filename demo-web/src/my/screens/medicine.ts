@@ -1,11 +1,12 @@
 import type { Assessment, Choice } from "@medproof/verify/answer";
-import { medicineHeading } from "../../shared/answer/medicine.js";
-import { alternativeRows, isYesOrNo, nextStepTile, questionTile } from "../../shared/answer/next_step.js";
-import { answerPanel } from "../../shared/answer/panel.js";
-import { howChecked, row } from "../../shared/answer/rows.js";
+import { medicineHeading } from "@medproof/verify/ui/answer/medicine.js";
+import { alternativeRows, isYesOrNo, nextStepTile, questionTile } from "@medproof/verify/ui/answer/next_step.js";
+import { answerPanel } from "@medproof/verify/ui/answer/panel.js";
+import { row } from "@medproof/verify/ui/answer/row.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { pairs } from "@medproof/verify/ui/fields.js";
+import { howChecked } from "../../shared/answer/rows.js";
 import { under } from "../../shared/card/host.js";
-import { element } from "../../shared/dom.js";
-import { pairs } from "../../shared/fields.js";
 import type { About, App, Shown } from "../app.js";
 import { given, lotIn, nameIn, withNotes } from "../items.js";
 import { judge } from "../judged.js";

@@ -1,9 +1,9 @@
-import { panel, proofLine } from "../../shared/answer/panel.js";
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
+import { panel, proofLine } from "@medproof/verify/ui/answer/panel.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { dayOf } from "../../shared/hospital/days.js";
 import { nameOf, type Patient } from "../../shared/hospital/fhir.js";
-import { filled } from "../../shared/language.js";
 import type { App, ScreenName, Shown } from "../app.js";
 import { medicineItem, recalledVaccine, vaccineItem } from "../items.js";
 import { isUrgent, judge } from "../judged.js";

@@ -1,8 +1,8 @@
-import { element } from "../../shared/dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { choices, form, isRight } from "@medproof/verify/ui/fields.js";
+import { isInAppBrowser } from "@medproof/verify/ui/in_app_browser.js";
 import { download } from "../../shared/download.js";
-import { choices, form, isRight } from "../../shared/fields.js";
 import { dayOf } from "../../shared/hospital/days.js";
-import { isInAppBrowser } from "../../shared/in_app_browser.js";
 import type { About, App, Shown } from "../app.js";
 import { fieldsOf } from "../fields.js";
 import { nameIn } from "../items.js";

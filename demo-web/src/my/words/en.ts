@@ -1,4 +1,4 @@
-import { english as answer } from "../../shared/answer/words/en.js";
+import { english as answer } from "@medproof/verify/ui/answer/words/en.js";
 import { english as page } from "../../shared/words/en.js";
 
 /** The labels of a patient's own page in English. What is said about a medicine stands in the message catalogue. */

@@ -1,4 +1,4 @@
-import { chinese as answer } from "../../shared/answer/words/zh-hans.js";
+import { chinese as answer } from "@medproof/verify/ui/answer/words/zh-hans.js";
 import { chinese as page } from "../../shared/words/zh-hans.js";
 import type { MyWords } from "./en.js";
 

@@ -1,6 +1,6 @@
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
-import { icon } from "../../shared/icon.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { icon } from "@medproof/verify/ui/icon.js";
 import type { App } from "../app.js";
 import type { Pack } from "../packs.js";
 import { saveInputs } from "../tab_history.js";

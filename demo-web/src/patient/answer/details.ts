@@ -2,9 +2,9 @@
 
 import type { Verdict } from "@medproof/verify";
 import type { Catalogue } from "@medproof/verify/explain";
-import { row } from "../../shared/answer/rows.js";
+import { row } from "@medproof/verify/ui/answer/row.js";
+import { element } from "@medproof/verify/ui/dom.js";
 import { under } from "../../shared/card/host.js";
-import { element } from "../../shared/dom.js";
 import type { App } from "../app.js";
 import type { Pack } from "../packs.js";
 import { addRecall } from "../recall.js";

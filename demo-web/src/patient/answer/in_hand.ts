@@ -1,7 +1,7 @@
 // Gets the answer about the pack in hand from the verifier, and stores it.
 
 import type { Assessment, Choice, Replies } from "@medproof/verify/answer";
-import { hasExpired } from "../../shared/answer/expiry.js";
+import { hasExpired } from "@medproof/verify/ui/answer/expiry.js";
 import type { App } from "../app.js";
 import type { Result } from "../check/calls.js";
 import { checkedFields, newPack, type Pack } from "../packs.js";

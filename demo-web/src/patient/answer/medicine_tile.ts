@@ -1,11 +1,11 @@
 import type { Answer } from "@medproof/verify/flow";
-import { medicineHeading, packValues } from "../../shared/answer/medicine.js";
-import { element } from "../../shared/dom.js";
-import { catalogueOf, filled } from "../../shared/language.js";
+import { medicineHeading, packValues } from "@medproof/verify/ui/answer/medicine.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { catalogueOf, filled } from "@medproof/verify/ui/language.js";
+import { isShopCode } from "@medproof/verify/ui/scan/digits.js";
 import type { App } from "../app.js";
 import { codeView, isOtherHost, shortened } from "../code_view.js";
 import { medicineOf } from "../medicine.js";
-import { isShopCode } from "../scan/digits.js";
 import type { InHand } from "./in_hand.js";
 
 /** Builds the tile with the medicine's name and the values to compare with the pack. */

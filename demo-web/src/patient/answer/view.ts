@@ -1,17 +1,18 @@
-import { leafletButton, mayHaveLeaflet } from "../../shared/answer/leaflet_button.js";
+import { leafletButton, mayHaveLeaflet } from "@medproof/verify/ui/answer/leaflet_button.js";
 import {
   alternativeRows,
   nextStepTile,
   officialLookup,
   type OnChoice,
   questionTile,
-} from "../../shared/answer/next_step.js";
-import { answerPanel, panel } from "../../shared/answer/panel.js";
-import { hasJourney, howChecked, row } from "../../shared/answer/rows.js";
-import { typedBatchTile } from "../../shared/answer/typed_batch.js";
+} from "@medproof/verify/ui/answer/next_step.js";
+import { answerPanel, panel } from "@medproof/verify/ui/answer/panel.js";
+import { row } from "@medproof/verify/ui/answer/row.js";
+import { typedBatchTile } from "@medproof/verify/ui/answer/typed_batch.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { hasJourney, howChecked } from "../../shared/answer/rows.js";
 import { under } from "../../shared/card/host.js";
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
 import { setting } from "../../shared/setting.js";
 import { aloud } from "../aloud.js";
 import type { App } from "../app.js";

@@ -1,8 +1,8 @@
 // The start page of `medproof demo`. Other nodes never load this folder.
 
-import { element } from "../../shared/dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
 import { isLocal } from "../../shared/is_local.js";
-import { catalogueOf } from "../../shared/language.js";
 import { once } from "../../shared/once.js";
 import type { App, Shown } from "../app.js";
 import { loadDemoFile } from "./api.js";

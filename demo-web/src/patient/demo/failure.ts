@@ -1,4 +1,4 @@
-import { filled } from "../../shared/language.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { RefusedError } from "./api.js";
 import type { DemoWords } from "./words/en.js";
 

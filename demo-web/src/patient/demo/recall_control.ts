@@ -1,6 +1,6 @@
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
-import { filled } from "../../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { type RecallablePack, restrict } from "./api.js";
 import { describeFailure } from "./failure.js";
 import type { DemoWords } from "./words/en.js";

@@ -1,5 +1,5 @@
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
 import { logIn } from "./api.js";
 import { describeFailure } from "./failure.js";
 import type { DemoWords } from "./words/en.js";

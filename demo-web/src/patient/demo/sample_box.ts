@@ -1,7 +1,7 @@
 import type { Assessment } from "@medproof/verify/answer";
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
-import { toneShape } from "../../shared/answer/panel.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { toneShape } from "@medproof/verify/ui/answer/panel.js";
 import type { App } from "../app.js";
 import { captionOf, PURPOSE } from "./sample_status.js";
 import type { DemoWords } from "./words/en.js";

@@ -1,4 +1,4 @@
-import { element } from "../../shared/dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
 import { isLocal } from "../../shared/is_local.js";
 import type { App } from "../app.js";
 import { recheck } from "../watch.js";

@@ -1,6 +1,6 @@
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
-import { filled } from "../../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { type App, NO_PACK } from "../app.js";
 import { nameOf } from "../news.js";
 import type { Pack } from "../packs.js";

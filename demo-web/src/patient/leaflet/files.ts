@@ -1,6 +1,6 @@
 // The saved leaflets and their pictures. They have their own database, so that listing the packs does not read them.
 
-import { finished, objectStore } from "../database.js";
+import { finished, objectStore } from "@medproof/verify/ui/database.js";
 import type { Packs } from "../packs.js";
 
 /** The name of a pack's saved proof. Its pictures are named by their hashes. */

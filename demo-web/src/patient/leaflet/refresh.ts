@@ -1,4 +1,4 @@
-import { preferredEdition } from "../../shared/leaflet/edition.js";
+import { preferredEdition } from "@medproof/verify/ui/leaflet/edition.js";
 import type { App } from "../app.js";
 import { refreshCopies } from "./copies.js";
 

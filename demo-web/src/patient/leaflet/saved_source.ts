@@ -1,8 +1,8 @@
 import type { LeafletEdition } from "@medproof/verify";
 import type { LeafletAnswer } from "@medproof/verify/flow";
-import { catalogueOf } from "../../shared/language.js";
-import { isSameEdition } from "../../shared/leaflet/edition.js";
-import type { ReaderOptions } from "../../shared/leaflet/reader.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
+import { isSameEdition } from "@medproof/verify/ui/leaflet/edition.js";
+import type { ReaderOptions } from "@medproof/verify/ui/leaflet/reader.js";
 import type { App } from "../app.js";
 import type { Pack } from "../packs.js";
 import { keptWords } from "../words/kept/index.js";

@@ -2,7 +2,7 @@
 
 import type { LeafletEdition } from "@medproof/verify";
 import type { LeafletAnswer } from "@medproof/verify/flow";
-import { isSameEdition } from "../../shared/leaflet/edition.js";
+import { isSameEdition } from "@medproof/verify/ui/leaflet/edition.js";
 
 /** A proved version of a leaflet. */
 export interface Version {

@@ -1,7 +1,7 @@
 import { sentence } from "@medproof/verify/explain";
-import { element } from "../../shared/dom.js";
-import { button, pairs } from "../../shared/fields.js";
-import { filled } from "../../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button, pairs } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import type { App, Shown } from "../app.js";
 import { isReadyOffline } from "../offline.js";
 import { forgetAll } from "../packs.js";

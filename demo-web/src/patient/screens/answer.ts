@@ -1,8 +1,8 @@
 import type { Assessment } from "@medproof/verify/answer";
-import { watchExpiry } from "../../shared/answer/expiry.js";
-import { nextStepTile } from "../../shared/answer/next_step.js";
-import { answerPanel } from "../../shared/answer/panel.js";
-import { element } from "../../shared/dom.js";
+import { watchExpiry } from "@medproof/verify/ui/answer/expiry.js";
+import { nextStepTile } from "@medproof/verify/ui/answer/next_step.js";
+import { answerPanel } from "@medproof/verify/ui/answer/panel.js";
+import { element } from "@medproof/verify/ui/dom.js";
 import { hush } from "../aloud.js";
 import { currentAnswer } from "../answer/in_hand.js";
 import { answerView, notStartedView } from "../answer/view.js";

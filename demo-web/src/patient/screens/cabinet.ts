@@ -1,7 +1,7 @@
 import { moment } from "@medproof/verify/explain";
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
-import { filled } from "../../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { aloud, hush } from "../aloud.js";
 import type { App, Shown } from "../app.js";
 import { dailyView } from "../daily.js";

@@ -1,8 +1,8 @@
-import { productCode } from "../../shared/answer/medicine.js";
-import { sentenceLine } from "../../shared/answer/panel.js";
-import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
-import { isoDate, formatDate } from "../../shared/iso_date.js";
+import { productCode } from "@medproof/verify/ui/answer/medicine.js";
+import { sentenceLine } from "@medproof/verify/ui/answer/panel.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { isoDate, formatDate } from "@medproof/verify/ui/iso_date.js";
 import { choose } from "../answer/in_hand.js";
 import type { App, Shown } from "../app.js";
 import { inGroups } from "../code_view.js";

@@ -1,8 +1,8 @@
 import type { Assessment } from "@medproof/verify/answer";
-import { lotOf, mayHaveLeaflet } from "../../shared/answer/leaflet_button.js";
-import { localeOf } from "../../shared/leaflet/locale.js";
-import { leafletReader, type Reader, type ReaderOptions } from "../../shared/leaflet/reader.js";
-import { warningOf } from "../../shared/leaflet/warning.js";
+import { lotOf, mayHaveLeaflet } from "@medproof/verify/ui/answer/leaflet_button.js";
+import { localeOf } from "@medproof/verify/ui/leaflet/locale.js";
+import { leafletReader, type Reader, type ReaderOptions } from "@medproof/verify/ui/leaflet/reader.js";
+import { warningOf } from "@medproof/verify/ui/leaflet/warning.js";
 import { currentAnswer, type InHand } from "../answer/in_hand.js";
 import type { App, Shown } from "../app.js";
 import { medicineOf } from "../medicine.js";

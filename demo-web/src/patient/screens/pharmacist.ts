@@ -1,8 +1,8 @@
-import { medicineHeading, productCode } from "../../shared/answer/medicine.js";
-import { answerPanel } from "../../shared/answer/panel.js";
-import { element } from "../../shared/dom.js";
-import { formatDate, isoDate } from "../../shared/iso_date.js";
-import { filled } from "../../shared/language.js";
+import { medicineHeading, productCode } from "@medproof/verify/ui/answer/medicine.js";
+import { answerPanel } from "@medproof/verify/ui/answer/panel.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { formatDate, isoDate } from "@medproof/verify/ui/iso_date.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { currentAnswer, type InHand } from "../answer/in_hand.js";
 import type { App, Shown } from "../app.js";
 import { inGroups } from "../code_view.js";

@@ -1,5 +1,5 @@
-import { element } from "../../shared/dom.js";
-import { choices, form, isRight, pairs } from "../../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { choices, form, isRight, pairs } from "@medproof/verify/ui/fields.js";
 import { choose } from "../answer/in_hand.js";
 import type { App, Shown } from "../app.js";
 import { shortened } from "../code_view.js";

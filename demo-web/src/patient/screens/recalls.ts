@@ -1,8 +1,8 @@
 import type { ListedMedicine, RecallSearch } from "@medproof/verify/answer";
-import { nextStepTile } from "../../shared/answer/next_step.js";
-import { panel, sentenceLine } from "../../shared/answer/panel.js";
-import { element } from "../../shared/dom.js";
-import { button, form, textField } from "../../shared/fields.js";
+import { nextStepTile } from "@medproof/verify/ui/answer/next_step.js";
+import { panel, sentenceLine } from "@medproof/verify/ui/answer/panel.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button, form, textField } from "@medproof/verify/ui/fields.js";
 import type { App, Shown } from "../app.js";
 import { NotStarted } from "../check/check.js";
 

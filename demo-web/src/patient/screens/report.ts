@@ -1,8 +1,8 @@
-import { element } from "../../shared/dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button, type Check, choices, type Field, fileButton, form, isRight, textField } from "@medproof/verify/ui/fields.js";
+import { isInAppBrowser } from "@medproof/verify/ui/in_app_browser.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import { download } from "../../shared/download.js";
-import { button, type Check, choices, type Field, fileButton, form, isRight, textField } from "../../shared/fields.js";
-import { isInAppBrowser } from "../../shared/in_app_browser.js";
-import { filled } from "../../shared/language.js";
 import { currentAnswer } from "../answer/in_hand.js";
 import type { App, Shown } from "../app.js";
 import { codeView } from "../code_view.js";

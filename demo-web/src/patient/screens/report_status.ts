@@ -1,6 +1,6 @@
-import { type Child, element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
-import { filled } from "../../shared/language.js";
+import { type Child, element } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import type { App } from "../app.js";
 import type { Receipt } from "../report.js";
 import type { ReportDraft } from "../report_draft.js";

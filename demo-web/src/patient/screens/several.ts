@@ -1,10 +1,10 @@
 import type { Purpose } from "@medproof/verify";
 import { type Catalogue, sentence } from "@medproof/verify/explain";
-import { watchExpiry } from "../../shared/answer/expiry.js";
-import { panel } from "../../shared/answer/panel.js";
-import { element } from "../../shared/dom.js";
-import { button, choices, form, isRight, textField } from "../../shared/fields.js";
-import { filled } from "../../shared/language.js";
+import { watchExpiry } from "@medproof/verify/ui/answer/expiry.js";
+import { panel } from "@medproof/verify/ui/answer/panel.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button, choices, form, isRight, textField } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import type { App, SeveralRequest, Shown } from "../app.js";
 import type { ManyResult } from "../check/calls.js";
 import { severalResults } from "../several_results.js";

@@ -1,7 +1,7 @@
-import { element } from "../../shared/dom.js";
-import { button, fileButton } from "../../shared/fields.js";
-import { icon } from "../../shared/icon.js";
-import { filled } from "../../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button, fileButton } from "@medproof/verify/ui/fields.js";
+import { icon } from "@medproof/verify/ui/icon.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import type { App, Shown } from "../app.js";
 import { packPicture } from "../pack_picture.js";
 import { codeInPhoto, openSaved } from "../take.js";

@@ -1,9 +1,9 @@
 import { sentence } from "@medproof/verify/explain";
-import { element } from "../../shared/dom.js";
-import { button, form, isRight, textField } from "../../shared/fields.js";
-import { catalogueOf, filled } from "../../shared/language.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button, form, isRight, textField } from "@medproof/verify/ui/fields.js";
+import { catalogueOf, filled } from "@medproof/verify/ui/language.js";
+import { digitsIn, isProductAlone, isShopCode, scanOfFields } from "@medproof/verify/ui/scan/digits.js";
 import type { App, Shown, Typed } from "../app.js";
-import { digitsIn, isProductAlone, isShopCode, scanOfFields } from "../scan/digits.js";
 import type { PageWords } from "../words/index.js";
 
 /** The code by hand, with help about its digits while it is typed. */

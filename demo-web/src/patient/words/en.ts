@@ -1,10 +1,12 @@
-import { english as answer } from "../../shared/answer/words/en.js";
+import { english as answer } from "@medproof/verify/ui/answer/words/en.js";
+import { english as scan } from "@medproof/verify/ui/scan/words/en.js";
 import { english as page } from "../../shared/words/en.js";
 
 /** The patient page's labels in English. What is said about a medicine stands in the message catalogue of the verifier. */
 export const english = {
   ...page,
   ...answer,
+  ...scan,
   goOn: "Continue",
   offline: "You are offline. Saved answers can still be checked.",
 
@@ -12,9 +14,6 @@ export const english = {
   startIntro: "See if a pack is registered, recalled or expired.",
   squareCode: "Square code",
   traceCode: "20-digit trace code",
-  scanCode: "Scan the pack",
-  choosePhoto: "Choose a photo",
-  typeCode: "Type the code",
   openSaved: "Open a saved answer",
   cabinetLink: "My medicines",
   cabinetCount: "My medicines ({count})",
@@ -25,25 +24,9 @@ export const english = {
   appLink: "Get the app for Android",
   limits: "A copied code passes every check. Look at the pack as well, and ask your pharmacist if anything looks wrong.",
 
-  photoReading: "Looking for a code in the photo…",
-  photoCloser: "Looking again, closer and with more contrast. This takes up to 10 seconds…",
-  photoNone: "No code was found in this photo. Hold the camera closer, with more light, and keep it still.",
-  shopCode: "This is the shop’s barcode, the same on every pack. Look for the other code: a small square, or a long barcode with 20 digits.",
   savedNone: "This file is not a saved answer. Choose a file such as pack.mproof or pack.mpbucket.",
   savedOpen: "A saved answer is open. Now scan or type the code of the pack that it is about.",
 
-  cameraTitle: "Hold the code in front of the camera",
-  cameraHint: "Point the camera at the square code or the 20-digit trace barcode.",
-  cameraStart: "Starting the camera…",
-  cameraLooking: "Looking for a code…",
-  cameraOther: "A code was read, but it is not the code of a medicine pack. Look for a square code or a 20-digit trace barcode.",
-  cameraRefused: "This page may not use the camera. Allow it in your browser’s settings, choose a photo, or type the code.",
-  cameraNone: "No camera was found. Choose a photo or type the code.",
-  cameraFault: "The camera could not be started. Another app may be using it. Choose a photo or type the code.",
-  scannerFault: "The scanner could not be started. Reload the page, or type the code.",
-  zoomIn: "Zoom in",
-  zoomOut: "Zoom out",
-  light: "Light on or off",
 
   typeTitle: "Type the code from the pack",
   product: "Product code",
@@ -54,7 +37,6 @@ export const english = {
   lotHint: "After LOT or (10).",
   productMissing: "Enter the product code",
   serialMissing: "Enter the serial number. Without it only the product can be checked, not the pack.",
-  productOnly: "Check only the product",
   digitsRight: "The check digit of {code} is correct.",
   digitsWrong: "A digit of {code} is wrong, or two digits are swapped. Compare it with the pack digit by digit.",
   digitsOnly: "The product code has digits only. Look for a letter in place of a digit, such as O for 0 or I for 1.",
@@ -76,11 +58,7 @@ export const english = {
   codeRead: "The code",
   codeHost: "The code is a link to {host}. It was read as data. Nothing was opened there.",
   again: "Check another pack",
-  recheck: "Check again",
-  keep: "Save to My medicines",
-  kept: "Saved to My medicines",
   keptBare: "Saved to My medicines, without its proof: this device has no room for it.",
-  notKept: "This browser could not keep it.",
   showPharmacist: "Show this to a pharmacist",
   pharmacistScreen: "For the pharmacist",
   pharmacistVerify: "To check this yourself, open {host} on your own device and scan the pack.",

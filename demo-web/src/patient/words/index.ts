@@ -1,4 +1,4 @@
-import { catalogueOf } from "../../shared/language.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
 import type { PageWords } from "./en.js";
 
 export type { PageWords } from "./en.js";

@@ -1,4 +1,5 @@
-import { chinese as answer } from "../../shared/answer/words/zh-hans.js";
+import { chinese as answer } from "@medproof/verify/ui/answer/words/zh-hans.js";
+import { chinese as scan } from "@medproof/verify/ui/scan/words/zh-hans.js";
 import { chinese as page } from "../../shared/words/zh-hans.js";
 import type { PageWords } from "./en.js";
 
@@ -6,6 +7,7 @@ import type { PageWords } from "./en.js";
 export const chinese: PageWords = {
   ...page,
   ...answer,
+  ...scan,
   goOn: "继续",
   offline: "当前没有网络。仍可核验已保存的结果。",
 
@@ -13,9 +15,6 @@ export const chinese: PageWords = {
   startIntro: "查询药品是否已登记、被召回或过期。",
   squareCode: "方形码",
   traceCode: "20 位药品追溯码",
-  scanCode: "扫一扫",
-  choosePhoto: "从相册选择",
-  typeCode: "手动输入",
   openSaved: "打开保存的结果",
   cabinetLink: "我的药品",
   cabinetCount: "我的药品（{count}）",
@@ -26,25 +25,9 @@ export const chinese: PageWords = {
   appLink: "下载安卓应用",
   limits: "被复制的码也能通过全部核验。请同时查看药盒；如有任何异样，请咨询药师。",
 
-  photoReading: "正在照片中找码……",
-  photoCloser: "正在放大、旋转并提高对比度后再找一次，最多需要 10 秒……",
-  photoNone: "照片中没有找到码。请靠近一些、光线亮一些，并保持不动。",
-  shopCode: "这是商品条码，同一种药每盒都一样。请找另一个码：20 位的药品追溯码，或小方形码。",
   savedNone: "这个文件不是保存的结果。请选择 pack.mproof 或 pack.mpbucket 这样的文件。",
   savedOpen: "已打开一份保存的结果。请扫描或输入它所说的那盒药的码。",
 
-  cameraTitle: "请把码对准摄像头",
-  cameraHint: "请对准方形码，或 20 位药品追溯码（条形码）。",
-  cameraStart: "正在打开摄像头……",
-  cameraLooking: "正在识别…",
-  cameraOther: "这不是药品的码。请找方形码，或 20 位药品追溯码（条形码）。",
-  cameraRefused: "本页面不能使用摄像头。请在浏览器设置中允许，或选择照片，或输入码。",
-  cameraNone: "没有找到摄像头。请选择照片或输入码。",
-  cameraFault: "无法打开摄像头，可能正被其他应用使用。请选择照片或输入码。",
-  scannerFault: "无法启动扫码功能。请重新打开页面，或输入码。",
-  zoomIn: "放大画面",
-  zoomOut: "还原画面",
-  light: "开灯或关灯",
 
   typeTitle: "输入药盒上的码",
   product: "产品编码",
@@ -55,7 +38,6 @@ export const chinese: PageWords = {
   lotHint: "LOT 或 (10) 后面的内容。",
   productMissing: "请输入产品编码",
   serialMissing: "请输入序列号。没有序列号只能核验品种，不能核验这一盒。",
-  productOnly: "只核验品种",
   digitsRight: "{code} 的校验位正确。",
   digitsWrong: "{code} 中有一位数字不对，或有两位颠倒。请与药盒逐位对照。",
   digitsOnly: "产品编码只含数字。请检查是否把 0 输成了字母 O，或把 1 输成了字母 I。",
@@ -77,11 +59,7 @@ export const chinese: PageWords = {
   codeRead: "码的内容",
   codeHost: "这个码是指向 {host} 的链接。只当作数据读取，没有打开它。",
   again: "核验另一盒药",
-  recheck: "重新核验",
-  keep: "存入“我的药品”",
-  kept: "已存入“我的药品”",
   keptBare: "已存入“我的药品”。本设备存储空间不足，未保存其证明。",
-  notKept: "浏览器未能保存。",
   showPharmacist: "出示给药师",
   pharmacistScreen: "请药师查看",
   pharmacistVerify: "如需复核，请在您的设备上打开 {host} 并扫描该药品。",

@@ -1,6 +1,6 @@
-import { element, shape } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
-import { filled } from "../../shared/language.js";
+import { element, shape } from "@medproof/verify/ui/dom.js";
+import { button } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import type { App } from "../app.js";
 import type { Lie } from "../lies/index.js";
 import type { Outcome } from "../outcome.js";

@@ -1,5 +1,5 @@
-import { element } from "../../shared/dom.js";
-import { button, form, textField } from "../../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { button, form, textField } from "@medproof/verify/ui/fields.js";
 import type { Kind } from "../answer.js";
 import type { App } from "../app.js";
 import type { Pack } from "../server.js";

@@ -1,7 +1,7 @@
 import { moment } from "@medproof/verify/explain";
-import { element, shape } from "../../shared/dom.js";
-import { pairs } from "../../shared/fields.js";
-import { filled } from "../../shared/language.js";
+import { element, shape } from "@medproof/verify/ui/dom.js";
+import { pairs } from "@medproof/verify/ui/fields.js";
+import { filled } from "@medproof/verify/ui/language.js";
 import type { App } from "../app.js";
 import type { Attempt } from "../attempt.js";
 import { CHECKS } from "../judge.js";

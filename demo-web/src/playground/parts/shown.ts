@@ -1,5 +1,5 @@
 import { STATES, day, moment, sentence } from "@medproof/verify/explain";
-import { printable } from "../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { App } from "../app.js";
 import { type Field, valueOf } from "../message/cursor.js";
 

@@ -1,5 +1,5 @@
-import { element } from "../../shared/dom.js";
-import { pairs } from "../../shared/fields.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { pairs } from "@medproof/verify/ui/fields.js";
 import type { App } from "../app.js";
 import type { Trusted } from "../server.js";
 

@@ -1,4 +1,4 @@
-import { catalogueOf } from "../../shared/language.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
 import { type PlaygroundWords, english } from "./en.js";
 import { type FieldWords, english as englishFields } from "./fields/en.js";
 import { chinese as chineseFields } from "./fields/zh-hans.js";

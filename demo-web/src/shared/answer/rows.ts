@@ -4,19 +4,13 @@ import type { Verdict } from "@medproof/verify";
 import type { Assessment } from "@medproof/verify/answer";
 import { type Catalogue, explain, sentence } from "@medproof/verify/explain";
 import type { Answer } from "@medproof/verify/flow";
+import type { Locale } from "@medproof/verify/ui/answer/words/en.js";
 import { answerDetails, type Footnotes } from "../card/card.js";
-import { type Child, element } from "../dom.js";
-import { type IconName, icon } from "../icon.js";
-import type { Locale } from "./words/en.js";
-
-/** Builds a row that opens to show `content`. */
-export function row(name: IconName, label: string, part: string, ...content: Child[]): HTMLElement {
-  return element("details", { part }, element("summary", {}, icon(name), label), ...content);
-}
+import type { CardWords } from "../card/words/en.js";
 
 /** Lists every reason, every check, the limits of the proof and its source. Returns null without a verdict. */
 export function howChecked(
-  { text, language }: Locale,
+  { text, language }: Locale & { text: CardWords },
   catalogue: Catalogue,
   { purpose, replies }: Assessment,
   evidence: Answer | null,

@@ -1,6 +1,6 @@
 import type { Check, Explanation, Sentence } from "@medproof/verify/explain";
+import { element, shape } from "@medproof/verify/ui/dom.js";
 import { RECALL_REPORTED } from "../answer/hospital_warnings.js";
-import { element, shape } from "../dom.js";
 import { saveButton } from "./save.js";
 import type { CardWords } from "./words/en.js";
 

@@ -1,7 +1,7 @@
 import type { Opened, Purpose, Reading, Verdict } from "@medproof/verify";
 import { type Catalogue, moment, sentence } from "@medproof/verify/explain";
 import { Checker } from "@medproof/verify/flow";
-import { element } from "../dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
 import { saveButton } from "./save.js";
 import { opened } from "./timeline.js";
 import { verifier } from "../verifier.js";

@@ -1,5 +1,5 @@
-import { element } from "../dom.js";
-import STYLE from "./style.css?inline";
+import { element } from "@medproof/verify/ui/dom.js";
+import STYLE from "@medproof/verify/ui/base.css?inline";
 
 /** A card in a page of ours: it looks as the widget's, under the same style. */
 export function under(card: HTMLElement): HTMLElement {

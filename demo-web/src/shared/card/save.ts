@@ -1,6 +1,6 @@
-import { element } from "../dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { isInAppBrowser } from "@medproof/verify/ui/in_app_browser.js";
 import { download } from "../download.js";
-import { isInAppBrowser } from "../in_app_browser.js";
 import type { CardWords } from "./words/en.js";
 
 /** A button that saves a message. */

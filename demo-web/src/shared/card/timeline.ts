@@ -1,9 +1,9 @@
 import type { Happening, MemberInfo, Opened, ProductInfo } from "@medproof/verify";
 import { type Catalogue, day, sentence } from "@medproof/verify/explain";
-import { element } from "../dom.js";
-import { type IconName, icon } from "../icon.js";
-import { filled } from "../language.js";
-import { nameIn } from "../product.js";
+import { element } from "@medproof/verify/ui/dom.js";
+import { type IconName, icon } from "@medproof/verify/ui/icon.js";
+import { filled } from "@medproof/verify/ui/language.js";
+import { nameIn } from "@medproof/verify/ui/product.js";
 import type { CardWords } from "./words/en.js";
 
 /** What a bundle proved: names, and what happened as a picture and in words. */

@@ -1,4 +1,4 @@
-import { element } from "../dom.js";
+import { element } from "@medproof/verify/ui/dom.js";
 import { Refusal, Silence } from "./node.js";
 
 type Words = Record<"silence" | "silenceNext" | "silenceChange" | "silenceOnce" | "fault" | "faultNext", string>;

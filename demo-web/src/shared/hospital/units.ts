@@ -1,4 +1,4 @@
-import { printable } from "../printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Entry } from "./fhir.js";
 
 /** The names of the base units: English as `one|many`, and Chinese. */

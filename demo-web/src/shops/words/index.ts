@@ -1,4 +1,4 @@
-import { catalogueOf } from "../../shared/language.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
 import { type ShopWords, english } from "./en.js";
 import { chinese } from "./zh-hans.js";
 

@@ -45,7 +45,7 @@ test("the labels are the patient page's", async () => {
 
 test("the form makes the same codes as the patient page's", async () => {
   const { codeOf } = await load("miniprogram/pages/type/fields.ts");
-  const { scanOfFields } = await load("../../demo-web/src/patient/scan/digits.ts");
+  const { scanOfFields } = await load("../../wasm/npm/src/ui/scan/digits.ts");
   for (const product of [
     "9504 0000-00042",
     "（０１）09504000000042",

@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Alert as Notice, Button, Card, Descriptions } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link, useLocation, useParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useCatalogue } from "../../api/catalogue.js";
 import { localName, localText, useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

@@ -2,7 +2,7 @@
 
 import { Card, Flex, Form, Radio } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { useMemberNames } from "../../api/queries.js";
 import { StatusTag, type Tone } from "../../components/display.js";

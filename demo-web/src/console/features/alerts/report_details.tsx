@@ -3,7 +3,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Button, Card, Descriptions, Flex } from "antd";
 import { type ReactNode, useEffect, useRef, useState } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, Refusal, request, type Schema } from "../../api/client.js";
 import { useUser } from "../../auth/user.js";
 import { Loaded } from "../../components/error_alert.js";

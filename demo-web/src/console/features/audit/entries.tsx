@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Card } from "antd";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { StatusTag } from "../../components/display.js";

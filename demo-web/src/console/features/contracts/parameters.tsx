@@ -2,7 +2,7 @@
 
 import { Checkbox, Descriptions, Form, type FormRule, Input, InputNumber } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { localText, useMedicineNames, useMemberNames } from "../../api/queries.js";
 import { MedicineSelect, MedicinesSelect, MemberSelect } from "../../components/fields.js";

@@ -3,7 +3,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { Button, Card, Descriptions, Flex, Form } from "antd";
 import { type ReactNode, useId } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { localText } from "../../api/queries.js";
 import { StatusTag } from "../../components/display.js";

@@ -1,6 +1,6 @@
 import { Flex, Form, Radio, Select } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { formatUnits, isDivisible, packName, unitName } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";

@@ -2,7 +2,7 @@
 
 import { Alert, Card, Form, Input, Radio } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useSettings } from "../../api/queries.js";
 import { Loaded } from "../../components/error_alert.js";
 import { COMMON } from "../../i18n/common.js";

@@ -1,8 +1,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { Alert, Form, Input, Select } from "antd";
 import type { ReactNode } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Entry } from "../../../shared/hospital/fhir.js";
-import { printable } from "../../../shared/printable.js";
 import { api, body } from "../../api/client.js";
 import { productCode } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

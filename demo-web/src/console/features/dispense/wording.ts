@@ -1,8 +1,8 @@
 // Puts a line into words and a colour.
 
 import { type Catalogue, type Sentence, sentence } from "@medproof/verify/explain";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { hospitalWarnings, isRecallCause } from "../../../shared/answer/hospital_warnings.js";
-import { printable } from "../../../shared/printable.js";
 import { useCatalogue } from "../../api/catalogue.js";
 import { Refusal } from "../../api/client.js";
 import { medicineName } from "../../api/queries.js";

@@ -1,6 +1,6 @@
 import { Select } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { DataTable } from "../../components/data_table.js";
 import { useMessages } from "../../i18n/messages.js";

@@ -2,7 +2,7 @@ import { DownloadOutlined, UploadOutlined } from "@ant-design/icons";
 import { keepPreviousData, useMutation, useQuery } from "@tanstack/react-query";
 import { Alert, Button, Card, Flex, Progress, Radio } from "antd";
 import { type ReactNode, useRef, useState } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { randomKey } from "../../api/client.js";
 import { objectionsIn, objectionsOf, type Override } from "../../api/override.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";

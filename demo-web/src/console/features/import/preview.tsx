@@ -1,6 +1,6 @@
 import { Alert, Flex } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { localName, productCode } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, StatusTag } from "../../components/display.js";

@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Alert, Button, Form, Input, Select } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link, useParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useCatalogue } from "../../api/catalogue.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { localName, medicineName, useMemberNames } from "../../api/queries.js";

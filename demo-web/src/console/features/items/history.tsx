@@ -3,7 +3,7 @@
 import { sentence } from "@medproof/verify/explain";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useCatalogue } from "../../api/catalogue.js";
 import type { Schema } from "../../api/client.js";
 import { localName } from "../../api/queries.js";

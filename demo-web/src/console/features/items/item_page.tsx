@@ -2,7 +2,7 @@ import { skipToken, useQuery } from "@tanstack/react-query";
 import { Flex } from "antd";
 import { type ReactNode, useRef } from "react";
 import { Link, Navigate, useLocation, useParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { localName, medicineName, productCode } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Button } from "antd";
 import { type ReactNode, useState } from "react";
 import { useParams, useSearchParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { loadMedicineDetails, localName, medicineName, productCode } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";

@@ -1,7 +1,7 @@
 // Labels for leaflets. The browser supplies the names of languages and markets.
 
-import { displayName } from "../../../shared/leaflet/locale.js";
-import { printable } from "../../../shared/printable.js";
+import { displayName } from "@medproof/verify/ui/leaflet/locale.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { localName } from "../../api/queries.js";
 import type { Language } from "../../i18n/language.js";
 import { translator } from "../../i18n/messages.js";

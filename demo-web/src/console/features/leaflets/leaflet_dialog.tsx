@@ -2,7 +2,7 @@ import type { Catalogue } from "@medproof/verify/explain";
 import { useQuery } from "@tanstack/react-query";
 import { Button, Modal } from "antd";
 import { type ReactNode, useCallback, useState } from "react";
-import { leafletReader, type Warning } from "../../../shared/leaflet/reader.js";
+import { leafletReader, type Warning } from "@medproof/verify/ui/leaflet/reader.js";
 import { once } from "../../../shared/once.js";
 import { useCatalogueQuery } from "../../api/catalogue.js";
 import type { Schema } from "../../api/client.js";

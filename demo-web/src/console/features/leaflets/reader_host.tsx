@@ -1,5 +1,5 @@
 import { type ReactNode, useLayoutEffect, useRef } from "react";
-import type { Reader, Warning } from "../../../shared/leaflet/reader.js";
+import type { Reader, Warning } from "@medproof/verify/ui/leaflet/reader.js";
 
 /** Shows the patient page's reader. It starts afresh whenever `create` changes. */
 export function ReaderHost({ create, warning = null }: { create: () => Reader; warning?: Warning | null }): ReactNode {

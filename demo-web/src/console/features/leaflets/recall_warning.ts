@@ -1,7 +1,7 @@
 // The warning above a leaflet. It comes from the node, because no proof covers the organisation's own recall notices.
 
-import type { Warning } from "../../../shared/leaflet/reader.js";
-import { printable } from "../../../shared/printable.js";
+import type { Warning } from "@medproof/verify/ui/leaflet/reader.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body } from "../../api/client.js";
 import type { Language } from "../../i18n/language.js";
 import { translate, translator } from "../../i18n/messages.js";

@@ -1,8 +1,8 @@
 // Turns the publishing form into a request.
 
 import type { UploadFile } from "antd";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { preparePhoto } from "../../../shared/photo.js";
-import { printable } from "../../../shared/printable.js";
 import type { Schema } from "../../api/client.js";
 import { toBase64 } from "../../api/files.js";
 import { InputError } from "../../components/error_alert.js";

@@ -1,7 +1,7 @@
 import { Button, Card, Descriptions, Form, Select } from "antd";
 import { type ReactNode, useState } from "react";
 import { useParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { localName, useMembers } from "../../api/queries.js";
 import { type User, useUser } from "../../auth/user.js";

@@ -1,7 +1,7 @@
 // Orders, and the steps that buyer and seller record about them.
 
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, Refusal, type Schema } from "../../api/client.js";
 import { type Override, overrideHeaders } from "../../api/override.js";
 import { productCode, useMedicineNames, useMemberNames } from "../../api/queries.js";

@@ -3,7 +3,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Button, Card, Col, Form, Input, InputNumber, Row } from "antd";
 import { type ReactNode, useState } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { type Override, overrideHeaders } from "../../api/override.js";
 import { useUser } from "../../auth/user.js";

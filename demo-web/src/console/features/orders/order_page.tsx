@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Alert, Button, Card, Descriptions, type DescriptionsProps } from "antd";
 import { type ReactNode, useState } from "react";
 import { useParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { productCode, useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";

@@ -1,6 +1,6 @@
 import { Button, Card, Timeline } from "antd";
 import { type ReactNode, useState } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useMedicineNames, useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { Code } from "../../components/display.js";

@@ -1,6 +1,7 @@
 // Finds and reads patients through the node's FHIR API. Search terms go into request bodies, never into addresses.
 
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { printable } from "@medproof/verify/ui/printable.js";
 import {
   type Bundle,
   nameOf,
@@ -8,7 +9,6 @@ import {
   type Patient as FhirPatient,
   resources,
 } from "../../../shared/hospital/fhir.js";
-import { printable } from "../../../shared/printable.js";
 import { Refusal, request } from "../../api/client.js";
 import type { Operation } from "../../api/operations.js";
 import { InputError } from "../../components/error_alert.js";

@@ -1,9 +1,9 @@
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { lotOf, productOf } from "../../../shared/hospital/batches.js";
 import { whatIn } from "../../../shared/hospital/fhir.js";
 import { quantityIn } from "../../../shared/hospital/units.js";
-import { printable } from "../../../shared/printable.js";
 import { api, body } from "../../api/client.js";
 import { productCode, useMedicineNames, useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

@@ -3,7 +3,7 @@ import { useMutation } from "@tanstack/react-query";
 import { Alert, Button, Card, Flex } from "antd";
 import { type ReactNode, useState } from "react";
 import { useNavigate } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useUser } from "../../auth/user.js";
 import { ErrorAlert } from "../../components/error_alert.js";
 import { Page } from "../../components/page.js";

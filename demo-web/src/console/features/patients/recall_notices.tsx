@@ -1,9 +1,9 @@
 import { Alert } from "antd";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { type FindingsById, lotOf, productOf } from "../../../shared/hospital/batches.js";
 import { whatIn } from "../../../shared/hospital/fhir.js";
-import { printable } from "../../../shared/printable.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";

@@ -1,10 +1,10 @@
 import { Button, Flex, Form, Input } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link } from "react-router";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { type FindingsById, lotOf, productOf } from "../../../shared/hospital/batches.js";
 import { wasGiven, whatIn } from "../../../shared/hospital/fhir.js";
 import { quantityIn } from "../../../shared/hospital/units.js";
-import { printable } from "../../../shared/printable.js";
 import { productCode, useMedicineNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";

@@ -1,5 +1,5 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, Refusal, type Schema } from "../../api/client.js";
 import type { Operation } from "../../api/operations.js";
 import type { Language } from "../../i18n/language.js";

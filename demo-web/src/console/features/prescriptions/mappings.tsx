@@ -2,7 +2,7 @@
 
 import { Button, Form, Input, InputNumber } from "antd";
 import { type ReactNode, useState } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, type Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";

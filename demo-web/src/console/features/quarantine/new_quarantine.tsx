@@ -2,7 +2,7 @@ import { useMutation } from "@tanstack/react-query";
 import { Alert, Button, Card, Flex, Form, Input, Radio, Select } from "antd";
 import { type ReactNode, useState } from "react";
 import { useSearchParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

@@ -1,7 +1,7 @@
 import { Alert, Button, Flex, Select } from "antd";
 import { type Key, type ReactNode, useState } from "react";
 import { Link, useSearchParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { type Column, DataTable } from "../../components/data_table.js";

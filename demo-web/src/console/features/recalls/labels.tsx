@@ -2,7 +2,7 @@
 
 import { sentence } from "@medproof/verify/explain";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useCatalogue } from "../../api/catalogue.js";
 import { localName, medicineName } from "../../api/queries.js";
 import { StatusTag } from "../../components/display.js";

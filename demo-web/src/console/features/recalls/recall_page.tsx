@@ -1,7 +1,7 @@
 import { Alert, Button, Card, Descriptions, Flex, Form, Select, Tabs } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link, useParams, useSearchParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body } from "../../api/client.js";
 import { localName, medicineName } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

@@ -1,6 +1,6 @@
 // The words that a patient list has on screen and on paper.
 
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { localName } from "../../api/queries.js";
 import { lotKey } from "../../api/stock.js";
 import { formatRecorded } from "../../components/quantity.js";

@@ -3,8 +3,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { Button, Checkbox, Form, Input } from "antd";
 import { type ReactNode, useState } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { Refusal } from "../../../shared/hospital/node.js";
-import { printable } from "../../../shared/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";

@@ -1,6 +1,6 @@
 import { Flex, Grid } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { medicineName, useMedicineNames } from "../../api/queries.js";
 import { type Column, DataTable } from "../../components/data_table.js";

@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { Alert, App, Button, Card, Flex } from "antd";
 import { type ReactNode, useState } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, randomKey } from "../../api/client.js";
 import { objectionsOf, type Override } from "../../api/override.js";
 import { useUser } from "../../auth/user.js";

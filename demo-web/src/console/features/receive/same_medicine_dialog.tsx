@@ -1,6 +1,6 @@
 import { Form, Radio } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { medicineName, productCode } from "../../api/queries.js";
 import { FormDialog } from "../../components/form_dialog.js";

@@ -2,7 +2,7 @@ import { skipToken, useQuery } from "@tanstack/react-query";
 import { Alert } from "antd";
 import type { ReactNode } from "react";
 import { Link, useLocation } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { localName, medicineName, productCode, useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

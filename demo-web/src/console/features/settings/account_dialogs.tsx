@@ -1,6 +1,6 @@
 import { Form, Input } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { useUser } from "../../auth/user.js";
 import { FormDialog } from "../../components/form_dialog.js";

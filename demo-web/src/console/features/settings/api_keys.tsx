@@ -2,7 +2,7 @@ import { PlusOutlined } from "@ant-design/icons";
 import { useQuery } from "@tanstack/react-query";
 import { Button, Form, Input, Radio } from "antd";
 import { type ReactNode, useState } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";

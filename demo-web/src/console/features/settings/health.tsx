@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Alert, Card, Col, Descriptions, Flex, Row } from "antd";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, StatusTag, type Tone } from "../../components/display.js";

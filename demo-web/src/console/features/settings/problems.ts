@@ -1,4 +1,4 @@
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import type { Translate } from "../../i18n/messages.js";
 import type { MESSAGES } from "./messages.js";

@@ -3,7 +3,7 @@
 import "./secret.css";
 import { Alert, Button, Flex, Modal, QRCode, Typography } from "antd";
 import { createContext, type ReactNode, useContext, useState } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { Code } from "../../components/display.js";

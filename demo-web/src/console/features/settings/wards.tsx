@@ -1,7 +1,7 @@
 import { PlusOutlined } from "@ant-design/icons";
 import { Button, Flex, Form, Input } from "antd";
 import { type ReactNode, useState } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, type Schema } from "../../api/client.js";
 import { useWards } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";

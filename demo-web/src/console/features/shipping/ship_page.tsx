@@ -1,7 +1,7 @@
 import { Alert, Button, Card, Flex, Form, Input } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link, useSearchParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { objectionsOf } from "../../api/override.js";
 import { useMemberNames } from "../../api/queries.js";

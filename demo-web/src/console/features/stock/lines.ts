@@ -1,8 +1,8 @@
 // The member's stock lines, and the views that group them by the node's reasons.
 
 import { queryOptions } from "@tanstack/react-query";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { daysTo } from "../../../shared/hospital/days.js";
-import { printable } from "../../../shared/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { localName, productCode } from "../../api/queries.js";
 import { lotKey } from "../../api/stock.js";

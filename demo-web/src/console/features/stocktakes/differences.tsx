@@ -1,7 +1,7 @@
 import { Button, Card } from "antd";
 import type { ReactNode } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Answered } from "../../../shared/hospital/node.js";
-import { printable } from "../../../shared/printable.js";
 import type { Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";

@@ -3,8 +3,8 @@
 import type { Reading } from "@medproof/verify";
 import { Alert, Button, Card, Flex } from "antd";
 import { type ReactNode, useRef, useState } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Answered } from "../../../shared/hospital/node.js";
-import { printable } from "../../../shared/printable.js";
 import { api, body, Refusal } from "../../api/client.js";
 import { queryClient, useMedicineNames } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";

@@ -2,7 +2,7 @@ import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { Alert, Card, Descriptions } from "antd";
 import { type ReactNode, useState } from "react";
 import { useParams } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Select } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { Loaded } from "../../components/error_alert.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";

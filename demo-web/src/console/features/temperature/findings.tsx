@@ -3,7 +3,7 @@
 import { Alert, Flex } from "antd";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { localName } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";

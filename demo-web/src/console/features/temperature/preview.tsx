@@ -2,7 +2,7 @@
 
 import { Alert, Collapse, Flex, Form, Radio, Select } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { useMessages } from "../../i18n/messages.js";
 import { ColumnTable } from "../import/column_table.js";

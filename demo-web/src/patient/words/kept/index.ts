@@ -1,4 +1,4 @@
-import { catalogueOf } from "../../../shared/language.js";
+import { catalogueOf } from "@medproof/verify/ui/language.js";
 import type { App } from "../../app.js";
 import type { PageWords } from "../index.js";
 import { type KeptWords, english } from "./en.js";

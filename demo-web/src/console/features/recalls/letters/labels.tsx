@@ -2,7 +2,7 @@
 
 import { Alert } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../../api/client.js";
 import { localName, medicineName } from "../../../api/queries.js";
 import { StatusTag } from "../../../components/display.js";

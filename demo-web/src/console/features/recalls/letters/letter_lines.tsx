@@ -1,7 +1,7 @@
 import { Flex } from "antd";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
-import { printable } from "../../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../../api/client.js";
 import { useUser } from "../../../auth/user.js";
 import { useLanguage } from "../../../i18n/language.js";

@@ -1,6 +1,6 @@
 import { Alert } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { LinkButton } from "../../../components/display.js";
 import { formatDate } from "../../../i18n/format.js";
 import { useMessages } from "../../../i18n/messages.js";

@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Alert, Card, Descriptions } from "antd";
 import type { ReactNode } from "react";
 import { useParams } from "react-router";
-import { printable } from "../../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../../api/client.js";
 import { medicineName, productCode } from "../../../api/queries.js";
 import { useUser } from "../../../auth/user.js";

@@ -3,7 +3,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { AutoComplete, Form, Input, InputNumber, Select } from "antd";
 import { type ReactNode, useState } from "react";
-import { printable } from "../../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body } from "../../../api/client.js";
 import { medicineName, productCode, useMedicineNames } from "../../../api/queries.js";
 import { useLanguage } from "../../../i18n/language.js";

@@ -2,7 +2,7 @@
 
 import { Alert, Flex } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../../api/client.js";
 import { medicineName, productCode } from "../../../api/queries.js";
 import { DataTable } from "../../../components/data_table.js";

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Alert, Button, Card, Flex, Select } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useMedicineNames } from "../../../api/queries.js";
 import { type Column, DataTable } from "../../../components/data_table.js";
 import { Code, StatusTag } from "../../../components/display.js";

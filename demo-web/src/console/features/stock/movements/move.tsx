@@ -1,6 +1,6 @@
 import { Form, Select } from "antd";
 import type { ReactNode } from "react";
-import { printable } from "../../../../shared/printable.js";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body } from "../../../api/client.js";
 import { useWards } from "../../../api/queries.js";
 import { useUser } from "../../../auth/user.js";

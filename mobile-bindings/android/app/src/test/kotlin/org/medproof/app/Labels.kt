@@ -13,8 +13,10 @@ internal object Labels {
 
     fun ofPage(language: String): Map<String, String> {
         val sources = File(System.getProperty("medproof.checkout"), "demo-web/src")
-        val folders = listOf("shared/card/words", "shared/answer/words", "shared/words", "patient/words", "patient/words/kept", "patient/words/screens")
-        val prefixes = folders.associateWith { "" } + ("shared/leaflet/words" to "leaflet.")
+        val ui = "../../wasm/npm/src/ui"
+        val parts = listOf("shared/card/words", "$ui/answer/words", "$ui/scan/words")
+        val folders = parts + listOf("shared/words", "patient/words", "patient/words/kept", "patient/words/screens")
+        val prefixes = folders.associateWith { "" } + ("$ui/leaflet/words" to "leaflet.")
         return prefixes.flatMap { (folder, prefix) ->
             val labels = LABEL.findAll(File(sources, "$folder/$language.ts").readText())
             labels.map { prefix + it.groupValues[1] to it.groupValues[2].replace("\\\"", "\"") }

@@ -1,8 +1,8 @@
 // The leaflet reader of the patient page, the widget and the console. Load it on demand.
 
-import type { LeafletEdition } from "@medproof/verify";
-import type { Catalogue } from "@medproof/verify/explain";
-import type { LeafletAnswer } from "@medproof/verify/flow";
+import type { LeafletEdition } from "../../index.js";
+import type { Catalogue } from "../../explain.js";
+import type { LeafletAnswer } from "../../flow/index.js";
 import { element } from "../dom.js";
 import { button } from "../fields.js";
 import { isSameEdition, preferredEdition } from "./edition.js";

@@ -1,5 +1,3 @@
-import type { CardWords } from "../../card/words/en.js";
-
 /** The labels of an answer's first screen in English, for the patient page and the widget. */
 export const english = {
   answerTitle: "The answer",
@@ -17,12 +15,13 @@ export const english = {
   compareBatch: "Compare the batch",
   otherPurpose: "Checking for another reason?",
   officialLookup: "Open the official lookup",
+  recheck: "Check again",
+  keep: "Save to My medicines",
+  kept: "Saved to My medicines",
+  notKept: "This browser could not keep it.",
 };
 
-export type AnswerLabels = Record<keyof typeof english, string>;
-
-/** Every label that an answer needs, including those of its details. */
-export type AnswerWords = AnswerLabels & CardWords;
+export type AnswerWords = Record<keyof typeof english, string>;
 
 /** The labels, and the BCP 47 tag in which dates are written. */
 export interface Locale {

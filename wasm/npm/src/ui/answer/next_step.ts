@@ -1,11 +1,11 @@
 // The parts of an answer that take a reply or say what to do.
 
-import type { Assessment, Choice, NextStep } from "@medproof/verify/answer";
+import type { Assessment, Choice, NextStep } from "../../answer/index.js";
 import { type Child, element } from "../dom.js";
 import { button } from "../fields.js";
 import { icon } from "../icon.js";
 import { unbroken } from "../unbroken.js";
-import { row } from "./rows.js";
+import { row } from "./row.js";
 import type { AnswerWords } from "./words/en.js";
 
 /** The callback for a reply. */

@@ -1,6 +1,6 @@
 // Asks for the printed batch, if the code names none and some batches have a warning.
 
-import type { Assessment } from "@medproof/verify/answer";
+import type { Assessment } from "../../answer/index.js";
 import { element } from "../dom.js";
 import { textField } from "../fields.js";
 import { watchExpiry } from "./expiry.js";

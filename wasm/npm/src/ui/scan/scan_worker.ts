@@ -1,7 +1,6 @@
 // The scanner: finds the codes in a picture, away from the page's own thread. It is loaded when somebody scans.
 
 import { prepareZXingModule, readBarcodes } from "zxing-wasm/reader";
-import wasmUrl from "zxing-wasm/reader/zxing_reader.wasm?url";
 import { changeContrast } from "./contrast.js";
 import { isShopCode } from "./digits.js";
 import { closerLooks, firstLook, type Look } from "./looks.js";
@@ -9,7 +8,7 @@ import type { Found, Picture } from "./scanner.js";
 import { distinctSymbols } from "./symbols.js";
 
 // Left to itself the scanner would load its wasm from a server of strangers.
-prepareZXingModule({ overrides: { locateFile: () => new URL(wasmUrl, import.meta.url).href } });
+prepareZXingModule({ overrides: { locateFile: () => new URL("./zxing_reader.wasm", import.meta.url).href } });
 
 /** The picture that was sent last. Nobody waits for an earlier one. */
 let newest = 0;

@@ -1,4 +1,4 @@
-import type { Assessment } from "@medproof/verify/answer";
+import type { Assessment } from "../../answer/index.js";
 import type { Warning } from "./view.js";
 
 /** Returns the warning to show above a leaflet. A check that failed is a warning too. */

@@ -1,6 +1,6 @@
 // The identity of a pack, from its code.
 
-import type { Reading, ScanInfo } from "@medproof/verify";
+import type { Reading, ScanInfo } from "../index.js";
 
 /** The same pack has one name, whatever else stood in its code. */
 export function packId(scan: string, read: ScanInfo): string {

@@ -1,4 +1,4 @@
-import type { Assessment, ScannedItem } from "@medproof/verify/answer";
+import type { Assessment, ScannedItem } from "../../answer/index.js";
 import { type Child, element } from "../dom.js";
 import { pairs } from "../fields.js";
 import { formatDate } from "../iso_date.js";

@@ -1,4 +1,4 @@
-import type { LeafletEdition } from "@medproof/verify";
+import type { LeafletEdition } from "../../index.js";
 import { catalogueOf } from "../language.js";
 
 /** Returns the edition to request first. A page is in English for all who do not read Chinese, so the browser's language decides. */

@@ -1,4 +1,4 @@
-import type { Assessment, Tone } from "@medproof/verify/answer";
+import type { Assessment, Tone } from "../../answer/index.js";
 import { type Child, element, shape } from "../dom.js";
 import { icon } from "../icon.js";
 import { formatTime } from "../iso_date.js";

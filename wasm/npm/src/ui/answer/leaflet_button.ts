@@ -1,5 +1,5 @@
-import type { Assessment } from "@medproof/verify/answer";
-import type { Answer } from "@medproof/verify/flow";
+import type { Assessment } from "../../answer/index.js";
+import type { Answer } from "../../flow/index.js";
 import { element } from "../dom.js";
 import { button } from "../fields.js";
 import { icon } from "../icon.js";

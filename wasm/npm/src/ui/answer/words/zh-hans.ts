@@ -1,7 +1,7 @@
-import type { AnswerLabels } from "./en.js";
+import type { AnswerWords } from "./en.js";
 
 /** 核验结果首屏的中文文字，供患者页面和网页组件使用。 */
-export const chinese: AnswerLabels = {
+export const chinese: AnswerWords = {
   answerTitle: "核验结果",
   proofChecked: "已于 {time} 在本机完成核验",
   codeProduct: "产品编码",
@@ -17,4 +17,8 @@ export const chinese: AnswerLabels = {
   compareBatch: "核对批号",
   otherPurpose: "更改核验用途",
   officialLookup: "前往官方平台查询",
+  recheck: "重新核验",
+  keep: "存入“我的药品”",
+  kept: "已存入“我的药品”",
+  notKept: "浏览器未能保存。",
 };

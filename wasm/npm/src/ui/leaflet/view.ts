@@ -1,4 +1,4 @@
-import type { LeafletNode } from "@medproof/verify";
+import type { LeafletNode } from "../../index.js";
 import { type Child, element, shape } from "../dom.js";
 import { button } from "../fields.js";
 import { buildArticle, TEXT_BLOCKS } from "./article.js";

@@ -1,4 +1,4 @@
-import type { Assessment } from "@medproof/verify/answer";
+import type { Assessment } from "../../answer/index.js";
 
 /** Returns true if the answer must be checked again before it is shown. A clock that was set back counts too. */
 export function hasExpired({ expiresAt, checkedAt }: Assessment): boolean {

@@ -1,4 +1,4 @@
-import type { LeafletEdition } from "@medproof/verify";
+import type { LeafletEdition } from "../../index.js";
 import { catalogueOf } from "../language.js";
 import { english, type LeafletWords } from "./words/en.js";
 import { chinese } from "./words/zh-hans.js";

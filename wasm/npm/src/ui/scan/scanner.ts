@@ -1,3 +1,5 @@
+import { assetUrl } from "../../asset_url.js";
+
 /** A picture to look at. A photo is looked at longer than one of many frames. */
 export interface Picture {
   id: number;
@@ -21,7 +23,7 @@ export class Scanner {
   read(picture: ImageBitmap, isPhoto: boolean, tellCloser: () => void = () => undefined): Promise<string[]> {
     this.#giveUp(new Superseded());
     const id = ++this.#last;
-    const worker = (this.#worker ??= new Worker(new URL("./scan_worker.ts", import.meta.url), { type: "module" }));
+    const worker = (this.#worker ??= startWorker());
     return new Promise((resolve, reject) => {
       this.#giveUp = reject;
       worker.onmessage = ({ data }: MessageEvent<Found>) => {
@@ -37,4 +39,19 @@ export class Scanner {
       worker.postMessage({ id, picture, isPhoto } satisfies Picture, [picture]);
     });
   }
+
+  /** Frees the worker. The next picture starts another. */
+  stop(): void {
+    this.#giveUp(new Superseded());
+    this.#worker?.terminate();
+    this.#worker = null;
+  }
+}
+
+function startWorker(): Worker {
+  const script = import.meta.url;
+  const unmoved = new URL("ui/scan/scan_worker.js", script);
+  if (assetUrl(unmoved).href !== unmoved.href) return new Worker(assetUrl(unmoved), { type: "module" });
+  // Bundlers find the worker only in this form.
+  return new Worker(new URL("./scan_worker.js", import.meta.url), { type: "module" });
 }

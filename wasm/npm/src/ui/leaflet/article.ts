@@ -1,6 +1,6 @@
 // Turns a leaflet's tree into elements. The leaflet supplies only text and numbers, never a tag or an attribute's name.
 
-import type { LeafletNode } from "@medproof/verify";
+import type { LeafletNode } from "../../index.js";
 import { element } from "../dom.js";
 import { filled } from "../language.js";
 import { directionOf, type Locale } from "./locale.js";

@@ -1,5 +1,7 @@
-import { checkDigit } from "../../shared/product.js";
-import type { Typed } from "../app.js";
+import { checkDigit } from "../product.js";
+
+/** The fields of the form for a code. */
+type Typed = Record<"code" | "serial" | "lot", string>;
 
 /** What the digits of a typed code say about themselves. */
 export interface Digits {

@@ -1,4 +1,4 @@
-import { day } from "@medproof/verify/explain";
+import { day } from "../explain.js";
 
 /** Writes out an ISO 8601 date in the reader's language. */
 export const formatDate = (language: string, date: string | null | undefined): string | null =>

@@ -1,8 +1,8 @@
 // Says who published a leaflet, how current it is, or why there is none.
 
-import type { LeafletPublication } from "@medproof/verify";
-import { type Catalogue, day, moment, sentence } from "@medproof/verify/explain";
-import type { LeafletAnswer } from "@medproof/verify/flow";
+import type { LeafletPublication } from "../../index.js";
+import { type Catalogue, day, moment, sentence } from "../../explain.js";
+import type { LeafletAnswer } from "../../flow/index.js";
 import { type Child, element } from "../dom.js";
 import { filled } from "../language.js";
 import { nameIn } from "../product.js";

@@ -1,15 +1,20 @@
 // Chooses which of the codes in one picture need a verdict.
 
-import type { Reading } from "@medproof/verify";
-import type { App } from "../app.js";
-import { packId } from "../packs.js";
+import type { Overview, Reading, ScanInfo } from "../../index.js";
+import { packId } from "../pack.js";
 import { isShopCode } from "./digits.js";
+
+/** The calls to the verifier, which may run in a worker. */
+export interface CodeChecks {
+  read: (code: string) => Promise<ScanInfo>;
+  several: (items: { scan: string; replies: { purpose: "buyer" } }[]) => Promise<Pick<Overview, "answers">>;
+}
 
 /**
  * Returns one code for each pack, case, batch or product, by a key that is the same in every picture. A pack may carry
  * its number in two kinds of symbol, and a case on two labels. A serial in two symbols of one kind is two packs.
  */
-export async function medicineCodes({ check }: App, codes: string[]): Promise<Map<string, string>> {
+export async function medicineCodes(check: CodeChecks, codes: string[]): Promise<Map<string, string>> {
   const chosen = new Map<string, string>();
   const symbols: string[] = [];
   for (const code of codes) {
@@ -28,7 +33,7 @@ export async function medicineCodes({ check }: App, codes: string[]): Promise<Ma
 }
 
 /** Removes the codes that a box carries beside a more specific one. */
-export async function withoutSecondCodes({ check }: App, codes: string[]): Promise<string[]> {
+export async function withoutSecondCodes(check: CodeChecks, codes: string[]): Promise<string[]> {
   const parsed = await Promise.all(codes.map(async (code) => ({ code, readings: (await check.read(code)).readings })));
   const certain = parsed.flatMap(({ readings }) => (readings.length === 1 ? readings : []));
   const isCovered = (reading: Reading): boolean =>

@@ -1,4 +1,4 @@
-import type { Assessment } from "@medproof/verify/answer";
+import type { Assessment } from "../../answer/index.js";
 import { element } from "../dom.js";
 import { sentenceLine } from "./panel.js";
 
