@@ -58,10 +58,11 @@ const PANELS = {
 /** Outcomes without a medicine's name show their number. */
 const NAMELESS = { unknown_product: /\d{14}/, pallet_1000: /\d{18}/ };
 
-/** Returns the bottom edges of the answer's three parts, and the top of the demonstration's banner. Runs in the page. */
+/** Returns the bottom edges of the answer's main parts, and the top of the demonstration's banner. Runs in the page. */
 function edges() {
   const box = (selector) => document.querySelector(selector).getBoundingClientRect();
-  return [...[".verdict", ".next", ".medicine"].map((part) => box(`#answer ${part}`).bottom + scrollY), Math.min(innerHeight, box("#demo").top)];
+  const last = document.querySelector(".verdict.unknown") ? "#keep" : ".medicine";
+  return [...["#medicine", ".verdict", ".next", last].map((part) => box(`#answer ${part}`).bottom + scrollY), Math.min(innerHeight, box("#demo").top)];
 }
 
 for (const [column, [language, locale]] of [["en", "en-GB"], ["zh-Hans", "zh-CN"]].entries()) {

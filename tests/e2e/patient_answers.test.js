@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DISTANT_EXPIRY } from "./calendar.js";
+import { daysAgo, DISTANT_EXPIRY } from "./calendar.js";
 import { assertAbsent, expect } from "./expect.js";
 import { withLiar } from "./liar.js";
 import { check, choose, headline, home, panelText, picture, reopen, says, screen, type } from "./person.js";
@@ -162,5 +162,19 @@ test(
       await type(page, typed);
       await expect(page.locator("#code-error"), typed).toHaveText(/digits only/, { useInnerText: true });
     }
+  },
+);
+
+test(
+  "an unknown medicine shows that it expires soon, and is saved under the person's name for it",
+  OPTIONS,
+  async (context) => {
+    const page = await open(context);
+    await type(page, `]d2010950400005910117${daysAgo(-15).replaceAll("-", "").slice(2)}10A1`);
+    await expect(page.locator("#answer .verdict.unknown .soon")).toContainText("Use by");
+    await page.getByLabel("Its name").fill("Cough syrup");
+    await picture(page, "unknown-offer");
+    await save(page);
+    assert.match(await savedPack(page, "unknown"), /Cough syrup/);
   },
 );

@@ -156,7 +156,7 @@ export async function cardAction(card, action) {
 /** The medicine's name or code and the values that were read, once they are shown. */
 export async function codeRead(page) {
   await verdict(page);
-  return `${await page.locator("#answer .medicine").innerText()}\n`;
+  return `${(await page.locator("#answer :is(#medicine, .medicine)").allInnerTexts()).join("\n")}\n`;
 }
 
 /** The titles of reasons as a page lists them: those that weigh as the whole answer does stand first. */

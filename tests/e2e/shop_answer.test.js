@@ -365,3 +365,22 @@ test("24 seals share one header check and ask in parallel", OPTIONS, async (cont
     [1, 24, 49, 1],
   );
 });
+
+test("unknown=hide hides only a product that is proved to be unknown", OPTIONS, async (context) => {
+  const page = await openShop(context);
+  await answerTo(page, { code: scanOf("unknown_product"), unknown: "hide" });
+  await expect(page.locator(".verdict.unknown")).toHaveCount(1);
+  await expect(page.locator(".verdict")).toBeHidden();
+  for (const code of [scanOf("recalled"), "hello"]) {
+    await answerTo(page, { code });
+    await expect(page.locator(".verdict")).toBeVisible();
+  }
+});
+
+test("a browser without WebAssembly is told so", OPTIONS, async (context) => {
+  const page = await openShop(context);
+  await page.addInitScript(() => delete globalThis.WebAssembly);
+  await page.reload();
+  await answerTo(page, { code: scanOf("ok") });
+  await expect(page.locator(".verdict")).toContainText("no WebAssembly");
+});

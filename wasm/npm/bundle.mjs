@@ -26,6 +26,7 @@ await build({
     "src/sample.ts",
     "src/testing.ts",
     "src/answer/index.ts",
+    "src/texts/leaflets.ts",
     "src/texts/en.ts",
     "src/texts/zh-Hans.ts",
   ],
@@ -56,3 +57,6 @@ await build({ ...common, entryPoints: modules, plugins: [inlineOnlyStyles] });
 await build({ ...common, entryPoints: [WORKER], minify: true });
 copyFileSync("node_modules/zxing-wasm/dist/reader/zxing_reader.wasm", "dist/ui/scan/zxing_reader.wasm");
 copyFileSync("node_modules/zxing-wasm/LICENSE", "dist/ui/scan/zxing-wasm.LICENSE");
+
+// These types need React's, which only an application has.
+copyFileSync("src/elements/jsx.d.ts", "dist/elements/jsx.d.ts");

@@ -10,6 +10,12 @@ import { dirname, join } from "node:path";
 const ANSWER_CODE =
   /^((age|agreement|answer|expiry|freshness|identifier|issuer|overall|recall|role|state|trust)\.|event-kind\.(40|50))/;
 
+/** The further codes that the leaflet reader uses. */
+const LEAFLET_CODE = /^(answer\.)?leaflet\./;
+
+/** The failures whose `detail` only the reader shows. An answer has their title and next step. */
+const FAILURE_CODE = /^(trust|identifier\.scan)\./;
+
 const MESSAGE_TYPE = `interface Message {
   title: string;
   detail: string;
@@ -18,11 +24,17 @@ const MESSAGE_TYPE = `interface Message {
 }`;
 
 const [checkout = "", output = ""] = process.argv.slice(2);
+/** @type {Record<string, unknown>} */
+const leaflets = {};
 for (const language of ["en", "zh-Hans"]) {
   copy("node-full/messages", "messages/node", language);
-  const texts = Object.entries(copy("core/messages", "messages", language)).filter(([code]) => ANSWER_CODE.test(code));
+  const all = Object.entries(copy("core/messages", "messages", language));
+  leaflets[language] = Object.fromEntries(all.filter(([code]) => LEAFLET_CODE.test(code) || FAILURE_CODE.test(code)));
+  const texts = all.filter(([code]) => ANSWER_CODE.test(code) && !LEAFLET_CODE.test(code));
   // Columns compress best, and spare the field names: WeChat limits the uncompressed size.
-  const columns = ["title", "detail", "next", "severity"].map((field) => texts.map(([, message]) => message[field]));
+  const columns = ["title", "detail", "next", "severity"].map((field) =>
+    texts.map(([code, message]) => (field === "detail" && FAILURE_CODE.test(code) ? "" : message[field])),
+  );
   write(
     `src/texts/${language}.ts`,
     `import type { Catalogue } from "../explain.js";
@@ -38,6 +50,13 @@ export const texts = Object.fromEntries(
 `,
   );
 }
+write(
+  "src/texts/leaflets.ts",
+  `import type { Catalogue } from "../explain.js";
+
+export const texts: Record<"en" | "zh-Hans", Catalogue> = ${JSON.stringify(leaflets)};
+`,
+);
 
 /**
  * Copies one catalogue and returns it.

@@ -172,7 +172,7 @@ const TASKS: &[TaskDefinition] = &[
     },
     TaskDefinition {
         name: "app",
-        arguments: "[--anchor FILE] [--node URL]... [--official-lookup URL] [--key KEYSTORE] [--release N] [--abi ABI]...",
+        arguments: "[--anchor FILE] [--node URL]... [--official-lookup URL] [--privacy-policy URL] [--key KEYSTORE] [--release N] [--abi ABI]...",
         about: "build the Android app for patients as a signed APK and app bundle (for the demo by default)",
         run: app::task,
     },

@@ -1,8 +1,10 @@
 import { listLines } from "@medproof/verify/ui/answer/list_lines.js";
+import { expiryBadge } from "@medproof/verify/ui/answer/medicine.js";
+import { MAX_LABEL_LENGTH } from "@medproof/verify/ui/answer/save_offer.js";
 import { toneShape } from "@medproof/verify/ui/answer/panel.js";
 import { type Child, element } from "@medproof/verify/ui/dom.js";
 import { button, form, textField } from "@medproof/verify/ui/fields.js";
-import { formatDate, formatTime } from "@medproof/verify/ui/iso_date.js";
+import { formatTime } from "@medproof/verify/ui/iso_date.js";
 import { filled } from "@medproof/verify/ui/language.js";
 import { unbroken } from "@medproof/verify/ui/unbroken.js";
 import type { App } from "./app.js";
@@ -81,7 +83,6 @@ export function updateStatus(card: Element, fresh: Element): void {
 function findings(app: App, { pack, answer, status }: Saved): Child[] {
   const { language } = app;
   const text = keptWords(app);
-  const expiry = formatDate(language, answer?.item?.expiryDate);
   const values = [
     pack.lot && `${text.codeLot} ${pack.lot}`,
     pack.serial && `${text.codeSerial} ${pack.serial}`,
@@ -91,10 +92,7 @@ function findings(app: App, { pack, answer, status }: Saved): Child[] {
   return [
     ...(status === answer ? listLines(answer) : []),
     typeof answer?.replies.hospital?.recallReason === "number" && element("p", { class: "hint" }, text.storedNotice),
-    expiry &&
-      answer?.item?.expiresSoon === true &&
-      status.tone !== "bad" &&
-      element("p", { class: "badge soon" }, filled(text.cabinetSoon, { day: expiry })),
+    answer && expiryBadge(app, answer),
     element("p", { class: "hint values" }, ...values.map((value) => (value ? element("span", {}, value) : null))),
   ];
 }
@@ -110,7 +108,7 @@ async function remove({ packs }: App, { id, hospital }: Pack): Promise<void> {
 function labelForm(app: App, pack: Pack, changed: Changed): HTMLElement {
   const text = keptWords(app);
   const field = textField("label", text.labelField, text.labelHint, pack.label ?? "");
-  field.input.setAttribute("maxlength", String(LONGEST_LABEL));
+  field.input.setAttribute("maxlength", String(MAX_LABEL_LENGTH));
   const save = () => {
     const label = field.input.value.replace(/\s+/g, " ").trim();
     void app.packs.renew(pack.id, { label }).then(() => changed(label ? text.labelSaved : text.labelGone, pack));
@@ -120,5 +118,3 @@ function labelForm(app: App, pack: Pack, changed: Changed): HTMLElement {
   queueMicrotask(() => field.input.focus());
   return form(text.labelSave, save, field.whole);
 }
-
-const LONGEST_LABEL = 40;

@@ -7,6 +7,7 @@ import { finished, objectStore } from "@medproof/verify/ui/database.js";
 import type { LeafletState } from "./leaflet/versions.js";
 import type { ReleasedFields } from "./released_record.js";
 
+export { isFromNode } from "@medproof/verify/ui/answer/expiry.js";
 export { packId } from "@medproof/verify/ui/pack.js";
 
 /** A checked item, with what is needed to assess it again without a connection. */
@@ -63,9 +64,6 @@ export function checkedFields({ facts, checkedAt, item, source }: Assessment, ev
 
 /** Returns true if the register shows a hospital's recall notice on the pack itself. */
 export const provesNotice = ({ reasons }: Assessment): boolean => reasons.includes("state.recalled-pack");
-
-/** Returns true if a node answered the latest check. */
-export const isFromNode = ({ source }: Assessment): boolean => source === "node" || source === "batch";
 
 /** Packs on this device. Only this page's origin can read them. */
 export class Packs {

@@ -1,6 +1,7 @@
 // Decides when the saved medicines are checked again.
 
 import type { CheckMode } from "@medproof/verify/answer";
+import { RENEW_MS, RETRY_MS, watchDevice } from "@medproof/verify/ui/device.js";
 import type { App } from "./app.js";
 import { checkDaily } from "./daily.js";
 import type { RecheckCount } from "./kept.js";
@@ -11,20 +12,16 @@ export function watch(app: App): void {
   const run = () => {
     if (!document.hidden) void recheck(app);
   };
-  document.addEventListener("visibilitychange", run);
-  for (const change of ["online", "offline"]) addEventListener(change, run);
+  watchDevice({ onChange: run, onPoll: () => recheckIfDue(app) }, RETRY_MS);
   app.news.addEventListener("outdated", run);
   app.news.addEventListener("saved", () => refreshLeaflets(app));
-  setInterval(() => {
-    if (!document.hidden) recheckIfDue(app);
-  }, POLL_MS);
   recheckIfDue(app);
   void checkDaily(app);
 }
 
 /** Checks the saved medicines, unless a check is running or a recent one covered them all. */
 export function recheckIfDue(app: App): void {
-  if (running === 0 && Math.abs(Date.now() - completedMs) >= INTERVAL_MS) void recheck(app);
+  if (running === 0 && Math.abs(Date.now() - completedMs) >= RENEW_MS) void recheck(app);
 }
 
 /** Checks the saved medicines, after any check that is running. Returns null if the verifier failed. */
@@ -51,6 +48,3 @@ export const isPending = (): boolean => running > 0;
 let queue: Promise<RecheckCount | null> = Promise.resolve(null);
 let running = 0;
 let completedMs = 0;
-
-const POLL_MS = 60_000;
-const INTERVAL_MS = 5 * 60_000;

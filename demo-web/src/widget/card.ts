@@ -4,7 +4,7 @@ import type { Verdict } from "@medproof/verify";
 import type { Assessment } from "@medproof/verify/answer";
 import { age, moment, sentence } from "@medproof/verify/explain";
 import { leafletButton, mayHaveLeaflet } from "@medproof/verify/ui/answer/leaflet_button.js";
-import { medicineHeading, packValues } from "@medproof/verify/ui/answer/medicine.js";
+import { medicineName, medicineOrigin, packValues } from "@medproof/verify/ui/answer/medicine.js";
 import {
   alternativeRows,
   isYesOrNo,
@@ -66,7 +66,8 @@ export function answerCard(
       element(
         "section",
         { class: "tile medicine" },
-        ...medicineHeading(setting, answer),
+        medicineName(setting, answer),
+        medicineOrigin(answer),
         packValues(setting, answer),
         answer.item.kind === "product" &&
           verdict?.axes.identifier === "registered" &&
@@ -88,14 +89,17 @@ export function answerCard(
 export const failureOf = (text: Words, failure: SetupFailure): PanelContent => ({
   tone: "cannot-tell",
   headline: text[failure],
-  lines: [text[`${failure}Detail`]],
+  lines: [text[`${causeOf(failure)}Detail`]],
 });
 
 /** Builds the card for a check that cannot begin. */
 export function failureCard(text: Words, failure: SetupFailure): HTMLElement {
   const content = failureOf(text, failure);
-  return card(content, panel(content), nextStepTile({ title: text.next, text: text[`${failure}Next`] }));
+  return card(content, panel(content), nextStepTile({ title: text.next, text: text[`${causeOf(failure)}Next`] }));
 }
+
+const causeOf = (failure: SetupFailure): SetupFailure | "noWasm" =>
+  failure === "noStart" && !("WebAssembly" in globalThis) ? "noWasm" : failure;
 
 const card = ({ tone }: PanelContent, ...parts: Child[]): HTMLElement =>
   element("div", { class: "card", part: `card ${tone}`, tabindex: "-1" }, ...parts);

@@ -20,7 +20,7 @@ import { words } from "./words.js";
 export { renewAnchor } from "./renewal.js";
 
 /**
- * `<medproof-verify code product nodes anchor purpose seller look lang official-lookup>`: checks a code and shows the answer.
+ * `<medproof-verify code product nodes anchor purpose seller look lang official-lookup unknown>`: checks a code and shows the answer.
  *
  * Without `purpose` the card asks for one if the verdict depends on it. With `look="seal"` the answer is one line that
  * opens the card.
@@ -29,7 +29,7 @@ export { renewAnchor } from "./renewal.js";
  * stands inside the element is shown until it has started.
  */
 export class MedproofVerify extends HTMLElement {
-  static readonly observedAttributes = ["code", "product", "nodes", "anchor", "purpose", "seller", "look", "lang", "official-lookup"];
+  static readonly observedAttributes = ["code", "product", "nodes", "anchor", "purpose", "seller", "look", "lang", "official-lookup", "unknown"];
   readonly #root = this.attachShadow({ mode: "open" });
   readonly #live = element("div", { role: "status", "aria-live": "polite" });
   /** Aborts when the check or the answer on display is replaced. */
@@ -147,6 +147,7 @@ export class MedproofVerify extends HTMLElement {
       onLeaflet: () => this.#openLeaflet(setting, answer, signal),
     });
     this.#show(card, sealOf(setting, answer));
+    this.#live.hidden = answer.code === "identifier.unknown-product" && answer.tone === "unknown" && this.getAttribute("unknown") === "hide";
     watchExpiry([answer], signal, () => this.#plan());
     if (answer.source !== "node") addEventListener("online", () => this.#plan(), { signal });
     this.#announce(structuredClone(answer));
@@ -177,6 +178,7 @@ export class MedproofVerify extends HTMLElement {
       this.#root.adoptedStyleSheets = [sheet];
       this.#root.replaceChildren(this.#live);
     }
+    this.#live.hidden = false;
     this.#live.setAttribute("lang", this.#language);
     const focused = this.#root.activeElement;
     if (this.getAttribute("look")?.trim().toLowerCase() !== "seal") this.#live.replaceChildren(content);

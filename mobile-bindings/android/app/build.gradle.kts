@@ -90,6 +90,7 @@ androidComponents.onVariants { variant ->
         anchor = setting("anchor")?.let(::file) ?: cargoTarget.resolve("demo/anchor.mpanchor")
         nodes = (setting("nodes") ?: "http://127.0.0.1:7410").split(",").map { it.trim().trimEnd('/') }
         officialLookup = setting("officialLookup").orEmpty()
+        privacyPolicy = setting("privacyPolicy").orEmpty()
     }
     variant.sources.assets?.addGeneratedSourceDirectory(register, EmbedRegister::assets)
     variant.sources.manifests.addGeneratedManifestFile(register, EmbedRegister::manifest)
@@ -151,6 +152,9 @@ abstract class EmbedRegister : DefaultTask() {
     @get:Input
     abstract val officialLookup: Property<String>
 
+    @get:Input
+    abstract val privacyPolicy: Property<String>
+
     @get:OutputDirectory
     abstract val assets: DirectoryProperty
 
@@ -169,6 +173,7 @@ abstract class EmbedRegister : DefaultTask() {
         anchor.get().asFile.copyTo(folder.resolve("anchor.mpanchor"), overwrite = true)
         folder.resolve("nodes.txt").writeText(urls.joinToString("\n"))
         folder.resolve("lookup.txt").writeText(officialLookup.get())
+        folder.resolve("privacy.txt").writeText(privacyPolicy.get())
         manifest.get().asFile.writeText(manifestFor(urls))
     }
 

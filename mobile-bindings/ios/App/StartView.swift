@@ -23,9 +23,14 @@ struct StartView: View {
                 if let register = model.register {
                     LabeledContent(model.labels[.fingerprint], value: register.fingerprint)
                 }
+                if let url = privacyPolicy { Link(model.labels[.privacyPolicy], destination: url) }
             }
         }
         .announcing(model.state.warnings.first?.announcement)
+    }
+
+    private var privacyPolicy: URL? {
+        (Bundle.main.object(forInfoDictionaryKey: "MedProofPrivacyPolicy") as? String).flatMap { URL(string: $0) }
     }
 
     private func link(_ route: Route, _ label: Labels.Key, symbol: String) -> some View {

@@ -8,7 +8,9 @@ export async function scanCode(): Promise<string | null> {
     // The default types leave out Data Matrix.
     const { result, scanType } = await wx.scanCode({ scanType: ["datamatrix", "barCode", "qrCode"] });
     // Without an identifier the verifier allows for keyboard errors, and must name the pack to a node.
-    if (scanType === "DATA_MATRIX" && /^\W?01\d{14}.{5}/.test(result)) return `]d1${result}`;
+    const isGs1 = /^\W?01\d{14}.{5}/.test(result);
+    if (scanType === "DATA_MATRIX" && isGs1) return `]d1${result}`;
+    if (scanType === "CODE_128" && isGs1) return `]C0${result}`;
     return scanType === "UPC_E" ? expandUpcE(result) : result;
   } catch (failure) {
     if ((failure as { errMsg?: string }).errMsg?.includes("cancel")) return null;

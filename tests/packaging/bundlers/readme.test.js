@@ -2,13 +2,12 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { codes } from "@medproof/verify/sample";
 import { buildSync } from "esbuild";
-import { build, createServer } from "vite";
 import { serve } from "../npm/browser.js";
 import { withDemo } from "../../e2e/demo.js";
 import { byVite } from "./build.js";
@@ -92,7 +91,7 @@ test("it prints the same in workerd, which also reaches a real node", { timeout:
 });
 
 test("it prints the same in a page without a bundler", { timeout: 60_000 }, async (context) => {
-  put("index.html", example("html"));
+  put("index.html", example("html", readme.split("## In a page")[1]));
   assert.equal((await opened(context, project)).printed, promised);
 });
 
@@ -115,40 +114,10 @@ test("the Vue example shows the answer about each code", { timeout: 120_000 }, a
   assert.equal(await shown.count(), 2);
 });
 
-test(
-  "the React example runs in a new project from Vite's TypeScript template, built and in development",
-  { timeout: 180_000 },
-  async (context) => {
-    const app = join(project, "react");
-    cpSync(join(installed, "create-vite/template-react-ts"), app, { recursive: true });
-    // The template's dependencies are installed beside this test. Its caches must not go there.
-    mkdirSync(join(app, "node_modules"));
-    for (const name of readdirSync(installed).filter((name) => !/^(\.|@medproof)/.test(name)))
-      symlinkSync(join(installed, name), join(app, "node_modules", name));
-    cpSync(join(installed, "@medproof"), join(app, "node_modules/@medproof"), { recursive: true });
-    writeFileSync(join(app, "src/App.tsx"), example("tsx"));
-    execFileSync(process.execPath, [join(installed, "typescript/bin/tsc"), "-b"], { cwd: app, stdio: "inherit" });
-
-    const options = { root: app, logLevel: "warn", server: { host: "127.0.0.1", port: 0 } };
-    await build(options);
-    const [built, development] = [
-      await serve({ "/": join(app, "dist") }, undefined, { policy: "", fallback: "index.html" }),
-      await createServer(options),
-    ];
-    context.after(() => Promise.all([built.close(), development.close()]));
-    await development.listen();
-    for (const url of [built.url, development.resolvedUrls.local[0]]) {
-      const page = await here.browser.newPage();
-      const errors = [];
-      page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
-      await page.goto(url);
-      for (const title of [GOOD, "Do not buy this pack"])
-        await page.getByRole("heading", { name: title }).waitFor({ timeout: 60_000 });
-      await page.close();
-      assert.deepEqual(errors, [], url);
-    }
-  },
-);
+test("its apps are the tested examples", () => {
+  for (const path of ["page/index.html", "page/main.js", "react/App.tsx"])
+    assert.ok(readme.includes(readFileSync(join(import.meta.dirname, "../../../examples", path), "utf8")), path);
+});
 
 for (const name of ["README.md", "README.zh.md"]) {
   const markdown = readFileSync(join(import.meta.dirname, "../../..", name), "utf8");

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { load, MedProof } from "@medproof/verify";
 import { Checker, VolatileStorage } from "@medproof/verify/flow";
 import { codes, sample } from "@medproof/verify/sample";
@@ -25,18 +26,76 @@ function gate() {
   return { open, opened };
 }
 
-test("overlapping checks share one header check and ask at the same time", async () => {
-  const all = gate();
+test("overlapping checks share their header and equal requests", async () => {
   const sent = [];
-  const count = (path) => sent.filter((url) => url.includes(path)).length;
-  const medproof = await connect((url) => {
-    sent.push(url);
-    if (count("bundles") === 24) all.open();
-    return url.includes("bundles") ? all.opened : null;
-  });
+  const medproof = await connect((url) => setImmediate(void sent.push(new URL(url).pathname)));
   const answers = await Promise.all(Array.from({ length: 24 }, () => medproof.check(codes.barcode)));
   assert.deepEqual(new Set(answers.map(({ code }) => code)), new Set(["answer.product"]));
-  assert.deepEqual([count("updates"), sent.length], [1, 49]);
+  assert.deepEqual(sent, ["/v1/updates", "/v1/bundles", "/v1/safety"]);
+});
+
+test("32 checks ask at the same time, 10,000 wait, and a waiting one can be cancelled", async () => {
+  const full = gate();
+  const release = gate();
+  let asked = 0;
+  const hold = (url) => {
+    if (!url.includes("code=")) return null;
+    if (++asked === 32) full.open();
+    return release.opened;
+  };
+  const medproof = await connect(hold, { timeoutMs: 600_000 });
+  const controllers = Array.from({ length: 10_032 }, () => new AbortController());
+  const checks = controllers.map(({ signal }, index) =>
+    medproof.check(`${codes.good}${index}`, { mode: "exact", signal }),
+  );
+  await assert.rejects(medproof.check(codes.good), { code: "verifier.busy" });
+  await full.opened;
+  for (const controller of controllers.slice(40)) controller.abort("cancelled");
+  const cancelled = await Promise.allSettled(checks.slice(40));
+  assert.deepEqual([asked, cancelled.every(({ reason }) => reason === "cancelled")], [32, true]);
+  release.open();
+  await Promise.all(checks.slice(0, 40));
+  assert.equal(asked, 40);
+});
+
+test("a short Retry-After is waited for", async () => {
+  const times = [];
+  const busy = new Response(null, { status: 503, headers: { "retry-after": "1" } });
+  const medproof = await connect(
+    (url) => (url.includes("proofs?code") && times.push(performance.now()) === 1 ? busy : null),
+    { timeoutMs: 600_000 },
+  );
+  assert.equal((await medproof.check(codes.good, { mode: "exact", purpose: "buyer" })).tone, "ok");
+  assert.ok(times[1] - times[0] >= 1_000);
+});
+
+test("a long Retry-After stops that kind of request, and hides no recall", async () => {
+  let asked = 0;
+  const headers = { "retry-after": new Date(Date.now() + 3_600_000).toUTCString() };
+  const medproof = await connect((url) =>
+    url.includes("proofs?code") && ++asked ? new Response(null, { status: 429, headers }) : null,
+  );
+  const good = await medproof.check(codes.otherMedicine, { mode: "exact" });
+  const recalled = await medproof.check(codes.recalled.replace("/21", "/10/LOT-RECALLED/21"), { mode: "exact" });
+  assert.deepEqual([good.code, recalled.tone, asked], ["answer.failed.limit", "bad", 1]);
+});
+
+test("a key goes only to its node", async () => {
+  const seen = new Set();
+  const options = { nodes: ["https://a.example", "https://b.example"], apiKeys: { "https://a.example/": "secret\n" } };
+  const medproof = await connect(
+    (url, { headers }) => void seen.add(`${new URL(url).host} ${headers.authorization}`),
+    options,
+  );
+  await medproof.checkMany([codes.good]);
+  assert.deepEqual(seen, new Set(["a.example Bearer secret", "b.example undefined"]));
+  for (const apiKeys of [
+    "secret",
+    { "https://c.example": "secret" },
+    { "https://a.example": undefined },
+    { "https://a.example": "密钥" },
+  ])
+    await assert.rejects(MedProof.connect({ ...sample, ...options, apiKeys }), { code: "argument.api-keys" });
 });
 
 for (const path of ["updates", "buckets", "notices"]) {
@@ -74,7 +133,7 @@ test("a recall is stored and shown before its details arrive", async () => {
   };
   const answer = await medproof.check(codes.recalled, { onVerdict });
   const { tone, recall } = await early.opened;
-  assert.deepEqual([tone, recall.cause, answer.recall.cause], ["bad", null, "Contaminated, or not sterile"]);
+  assert.deepEqual([tone, recall.orderedBy, answer.recall.orderedBy], ["bad", null, "Example Pharmacy"]);
   assert.ok(Buffer.from(await memory).includes("LOT-RECALLED"));
 });
 

@@ -29,6 +29,7 @@ pub(super) fn build(arguments: &[&str]) -> Result<PathBuf> {
     }
     let mut build = gradle(&["--quiet", ":app:checkApiLevel", ":app:verifyReleaseSignature", ":app:bundleRelease"]);
     build.args([property("anchor", &anchor), property("nodes", options.nodes.join(",")), property("key", keys)]);
+    build.args(options.privacy_policy.map(|url| property("privacyPolicy", url)));
     build.args(options.official_lookup.map(|url| property("officialLookup", url)));
     build.args(options.release.map(|release| property("release", release.to_string())));
     command::run(build.env("MEDPROOF_KEY_PASSWORD", password))?;

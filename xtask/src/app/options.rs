@@ -12,6 +12,8 @@ pub(super) struct AppOptions {
     pub(super) nodes: Vec<String>,
     /// The URL of the official lookup, which the app offers for a medicine that is not in the register.
     pub(super) official_lookup: Option<String>,
+    /// The URL of the publisher's privacy policy, which app stores require.
+    pub(super) privacy_policy: Option<String>,
     /// The signing key store. Defaults to a generated trial key.
     pub(super) key: Option<PathBuf>,
     /// The Android version code. Phones install an update only if its code is higher than the installed one.
@@ -28,7 +30,8 @@ impl AppOptions {
             match *name {
                 "--anchor" => options.anchor = Some(existing(value)?),
                 "--node" => options.nodes.push(parse_node_url(value)?),
-                "--official-lookup" => options.official_lookup = Some(parse_lookup_url(value)?),
+                "--official-lookup" => options.official_lookup = Some(parse_https_url(value)?),
+                "--privacy-policy" => options.privacy_policy = Some(parse_https_url(value)?),
                 "--key" => options.key = Some(existing(value)?),
                 "--release" => {
                     options.release = Some(value.parse().map_err(|_| format!("`{value}` is no number of a release"))?)
@@ -58,7 +61,7 @@ fn existing(path: &str) -> Result<PathBuf> {
     if path.is_file() { Ok(path) } else { Err(format!("there is no file {}", path.display()).into()) }
 }
 
-fn parse_lookup_url(url: &str) -> Result<String> {
+fn parse_https_url(url: &str) -> Result<String> {
     match url.strip_prefix("https://") {
         Some(rest) if !rest.is_empty() && !rest.contains(char::is_whitespace) => Ok(url.to_owned()),
         _ => Err(format!("`{url}` is not an HTTPS address").into()),

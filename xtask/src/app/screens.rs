@@ -43,6 +43,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
 pub(super) fn test_command() -> Result<Command> {
     let mut test = gradle(&["--continue", ":app:testReleaseUnitTest"]);
     test.arg(property("anchor", demonstration::data()?.join("anchor.mpanchor")));
+    test.arg(property("privacyPolicy", "https://publisher.example/privacy"));
     Ok(test)
 }
 

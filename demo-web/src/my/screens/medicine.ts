@@ -1,7 +1,7 @@
 import type { Assessment, Choice } from "@medproof/verify/answer";
-import { medicineHeading } from "@medproof/verify/ui/answer/medicine.js";
+import { medicineOrigin } from "@medproof/verify/ui/answer/medicine.js";
 import { alternativeRows, isYesOrNo, nextStepTile, questionTile } from "@medproof/verify/ui/answer/next_step.js";
-import { answerPanel } from "@medproof/verify/ui/answer/panel.js";
+import { namedPanel } from "@medproof/verify/ui/answer/panel.js";
 import { row } from "@medproof/verify/ui/answer/row.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { pairs } from "@medproof/verify/ui/fields.js";
@@ -25,7 +25,7 @@ export async function medicine(app: App, { entry }: About): Promise<Shown> {
       drawn.focus();
     });
     const shown = withNotes(app, { ...judged, answer });
-    drawn.replaceChildren(answerPanel(app, shown), questionTile(shown, reply) ?? nextStepTile(shown.next) ?? "",
+    drawn.replaceChildren(namedPanel(app, shown, judged.name || nameIn(app, entry)), questionTile(shown, reply) ?? nextStepTile(shown.next) ?? "",
       element("div", { class: "tile menu" }, ...alternativeRows(text, answer.alternatives.filter(isYesOrNo), reply)));
   };
   show(judged.answer);
@@ -36,7 +36,7 @@ export async function medicine(app: App, { entry }: About): Promise<Shown> {
     answers: [judged.answer],
     content: [
       drawn,
-      element("section", { class: "tile medicine" }, ...medicineHeading(app, judged.answer, judged.name || nameIn(app, entry)), element("p", {}, given(app, entry)),
+      element("section", { class: "tile medicine" }, medicineOrigin(judged.answer), element("p", {}, given(app, entry)),
         pairs([text.codeSerial, judged.answer.item?.serial ?? entry.contained?.[0]?.identifier?.[0]?.value], [text.lot, lotIn(entry)])),
       element("div", { class: "tile menu" }, leafletRow(app, judged, drawn), how && row("shield", text.how, "how", under(how))),
     ],

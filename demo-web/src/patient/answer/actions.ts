@@ -1,3 +1,5 @@
+import type { Assessment } from "@medproof/verify/answer";
+import { maySave, saveOffer } from "@medproof/verify/ui/answer/save_offer.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { button } from "@medproof/verify/ui/fields.js";
 import { icon } from "@medproof/verify/ui/icon.js";
@@ -18,10 +20,7 @@ export function actions(app: App, { answer, pack }: InHand): Actions {
   const { text } = app;
   const { tone, question, purpose, reasons, replies } = answer;
   const status = element("p", { role: "status", class: "told" }, pack?.isKept === true ? text.kept : "");
-  const keep =
-    pack && !pack.isKept && tone !== "cannot-tell" && question?.kind !== "purpose"
-      ? keepButton(app, pack, status)
-      : null;
+  const keep = pack && !pack.isKept && maySave(answer) ? keepButton(app, answer, pack, status) : null;
   const again = button(text.again, "plain", () => app.go("start"), "again");
   const recheck = button(text.recheck, "plain", () => checkAgain(app), "recheck");
   const report = button(text.report, "row", () => app.go("report"), "way-report");
@@ -35,11 +34,11 @@ export function actions(app: App, { answer, pack }: InHand): Actions {
     ok: keep ?? again,
     bad: isSuspect ? report : (show ?? again),
     warn: again,
-    unknown: again,
+    unknown: keep ?? again,
     "cannot-tell": recheck,
     note: question ? null : (keep ?? again),
   }[tone];
-  primary?.setAttribute("class", "main");
+  if (primary instanceof HTMLButtonElement) primary.className = "main";
   if (primary !== report) report.prepend(icon("flag"));
   return {
     primary: element("div", { class: "primary" }, primary, primary !== show && show, status),
@@ -48,16 +47,16 @@ export function actions(app: App, { answer, pack }: InHand): Actions {
   };
 }
 
-function keepButton(app: App, pack: Pack, status: HTMLElement): HTMLElement {
+function keepButton(app: App, answer: Assessment, pack: Pack, status: HTMLElement): HTMLElement {
   const { text, session } = app;
   const { key } = session;
-  const save = async () => {
+  const save = async (label: string) => {
     // Without this the browser may evict the list when it needs room.
     const persisted =
       "storage" in navigator && "persist" in navigator.storage
         ? navigator.storage.persist().catch(() => false)
         : Promise.resolve(false);
-    const hasProof = await app.packs.change(pack, { isKept: true, proof: pack.proof });
+    const hasProof = await app.packs.change(pack, { isKept: true, proof: pack.proof, ...(label && { label }) });
     status.textContent = hasProof ? text.kept : text.keptBare;
     keep.remove();
     if (session.key === key) session.replies = { ...session.replies, saved: true };
@@ -70,16 +69,11 @@ function keepButton(app: App, pack: Pack, status: HTMLElement): HTMLElement {
     // Loading the list now lets it open without a connection later.
     await Promise.allSettled([app.watchKept(), import("../screens/cabinet.js"), explainEviction()]);
   };
-  const keep = button(
-    text.keep,
-    "plain",
-    () => {
-      save().catch(() => {
-        status.textContent = text.notKept;
-      });
-    },
-    "keep",
-  );
+  const keep = saveOffer(text, answer, (label) => {
+    save(label).catch(() => {
+      status.textContent = text.notKept;
+    });
+  });
   return keep;
 }
 

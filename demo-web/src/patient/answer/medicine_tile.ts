@@ -1,22 +1,21 @@
 import type { Answer } from "@medproof/verify/flow";
-import { medicineHeading, packValues } from "@medproof/verify/ui/answer/medicine.js";
+import { medicineOrigin, packValues } from "@medproof/verify/ui/answer/medicine.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { catalogueOf, filled } from "@medproof/verify/ui/language.js";
 import { isShopCode } from "@medproof/verify/ui/scan/digits.js";
 import type { App } from "../app.js";
 import { codeView, isOtherHost, shortened } from "../code_view.js";
-import { medicineOf } from "../medicine.js";
 import type { InHand } from "./in_hand.js";
 
 /** Builds the tile with the medicine's name and the values to compare with the pack. */
-export function medicineTile(app: App, { answer, evidence, pack }: InHand): HTMLElement {
-  const { text, session, language } = app;
+export function medicineTile(app: App, { answer, evidence }: InHand): HTMLElement {
+  const { text, session } = app;
   if (!answer.item) return element("section", { class: "tile medicine" }, codeView(app));
   const host = session.read?.readings[0]?.host ?? null;
   return element(
     "section",
     { class: "tile medicine" },
-    ...medicineHeading(app, answer, medicineOf(language, answer, pack)),
+    medicineOrigin(answer),
     packValues(app, answer),
     typeof answer.replies.hospital?.recallReason === "number" && element("p", { class: "hint" }, text.storedNotice),
     evidence && readAs(app, evidence),

@@ -6,7 +6,7 @@ import {
   type OnChoice,
   questionTile,
 } from "@medproof/verify/ui/answer/next_step.js";
-import { answerPanel, panel } from "@medproof/verify/ui/answer/panel.js";
+import { namedPanel, panel } from "@medproof/verify/ui/answer/panel.js";
 import { row } from "@medproof/verify/ui/answer/row.js";
 import { typedBatchTile } from "@medproof/verify/ui/answer/typed_batch.js";
 import { element } from "@medproof/verify/ui/dom.js";
@@ -16,6 +16,7 @@ import { under } from "../../shared/card/host.js";
 import { setting } from "../../shared/setting.js";
 import { aloud } from "../aloud.js";
 import type { App } from "../app.js";
+import { medicineOf } from "../medicine.js";
 import { actions } from "./actions.js";
 import { journeyRow } from "./details.js";
 import { checkAgain, choose, type InHand } from "./in_hand.js";
@@ -35,12 +36,12 @@ export async function answerView(app: App, inHand: InHand): Promise<HTMLElement>
   const content: HTMLElement = element(
     "div",
     {},
-    answerPanel(app, answer),
+    namedPanel(app, answer, medicineOf(app.language, answer, pack) ?? (pack?.label || null)),
     questionTile(answer, onChoice) ??
       nextStepTile(answer.next, officialLookup(text, answer, setting("official-lookup"))),
     typedBatchTile(text, answer, (batch) => app.check.assessBatch(answer, batch)),
-    medicineTile(app, inHand),
-    primary,
+    // The register has nothing to compare an unknown medicine with, so saving it matters more.
+    ...(answer.tone === "unknown" ? [primary, medicineTile(app, inHand)] : [medicineTile(app, inHand), primary]),
     element(
       "div",
       { class: "tile menu" },
@@ -58,11 +59,13 @@ export async function answerView(app: App, inHand: InHand): Promise<HTMLElement>
 /** Builds the screen for a verifier that did not start. */
 export function notStartedView(app: App): HTMLElement {
   const { text } = app;
+  const [detail, next] =
+    "WebAssembly" in globalThis ? [text.noStartDetail, text.noStartNext] : [text.noWasmDetail, text.noWasmNext];
   return element(
     "div",
     {},
-    panel({ tone: "cannot-tell", headline: text.noStart, lines: [text.noStartDetail] }),
-    nextStepTile({ title: text.next, text: text.noStartNext }),
+    panel({ tone: "cannot-tell", headline: text.noStart, lines: [detail] }),
+    nextStepTile({ title: text.next, text: next }),
     element(
       "div",
       { class: "primary" },

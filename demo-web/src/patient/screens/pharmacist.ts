@@ -1,5 +1,5 @@
-import { medicineHeading, productCode } from "@medproof/verify/ui/answer/medicine.js";
-import { answerPanel } from "@medproof/verify/ui/answer/panel.js";
+import { medicineOrigin, productCode } from "@medproof/verify/ui/answer/medicine.js";
+import { namedPanel } from "@medproof/verify/ui/answer/panel.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { formatDate, isoDate } from "@medproof/verify/ui/iso_date.js";
 import { filled } from "@medproof/verify/ui/language.js";
@@ -18,13 +18,8 @@ export async function pharmacist(app: App): Promise<Shown> {
   return {
     title: text.pharmacistScreen,
     content: [
-      answerPanel(app, answer),
-      element(
-        "section",
-        { class: "tile" },
-        ...medicineHeading(app, answer, medicineOf(language, answer, pack)),
-        values(app, inHand),
-      ),
+      namedPanel(app, answer, medicineOf(language, answer, pack)),
+      element("section", { class: "tile" }, medicineOrigin(answer), values(app, inHand)),
       element("p", { class: "hint" }, filled(text.pharmacistVerify, { host: location.host })),
     ],
   };

@@ -161,6 +161,15 @@ test("a failed scan is reported, and a cancelled one is not", simulated, async (
   }
 });
 
+test("a linear pack code has one reading, so that a bucket can hide it", simulated, async () => {
+  const phone = open();
+  const verifier = await (await import("@medproof/verify")).load();
+  for (const result of ["010950400000001121KZ47UM", "81234560000000000017"]) {
+    phone.wx.scanCode = async () => ({ result, scanType: "CODE_128" });
+    assert.equal(verifier.scanCodes(await phone.require("scanner").scanCode()).length, 1, result);
+  }
+});
+
 test("UPC-E is expanded", simulated, async () => {
   const phone = open();
   const expanded = {

@@ -55,6 +55,11 @@ export class Assessor {
     return languageTag(this.#options.language);
   }
 
+  /** The texts that answers use. `@medproof/verify/messages` has the whole catalogue. */
+  get messages(): Catalogue {
+    return this.#options.messages;
+  }
+
   /** Reads a code without checking it. */
   parseScan(scan: string): ScanInfo {
     return this.#options.verifier.parseScan(scan);

@@ -12,7 +12,6 @@ export const english = {
   cabinetRemoved: "Removed from My medicines",
   cabinetFromHospital: "From your hospital’s records",
   cabinetAddHospital: "Add medicines from your hospital",
-  cabinetSoon: "Use by {day}",
   cabinetChecked: "Checked: {time}",
   savedAll: "See all and manage ({count})",
   newsSeen: "I have seen this",

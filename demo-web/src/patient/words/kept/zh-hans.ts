@@ -14,7 +14,6 @@ export const chinese: KeptWords = {
   cabinetRemoved: "已从“我的药品”移除",
   cabinetFromHospital: "来自医院发药记录",
   cabinetAddHospital: "从医院记录添加药品",
-  cabinetSoon: "有效期至 {day}",
   cabinetChecked: "核验时间 {time}",
   savedAll: "查看和管理全部（{count}）",
   newsSeen: "知道了",

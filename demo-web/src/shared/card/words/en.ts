@@ -3,6 +3,8 @@ export const english = {
   checking: "Checking…",
   noStart: "The check cannot start",
   noStartDetail: "Part of this page is missing or was changed. This says nothing about the medicine.",
+  noWasmDetail: "This browser has no WebAssembly, or has it switched off. This says nothing about the medicine.",
+  noWasmNext: "Use another browser, or exempt this site from Lockdown Mode. If you cannot, ask your pharmacist.",
   noStartNext: "Reload the page. If that does not help, ask your pharmacist.",
   happened: "Where it has been",
   happenedAsk: "Show its journey",

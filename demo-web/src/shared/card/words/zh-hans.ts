@@ -5,6 +5,8 @@ export const chinese: CardWords = {
   checking: "正在核验……",
   noStart: "无法开始核验",
   noStartDetail: "本页面的一部分缺失或被改动。这不说明药品本身有无问题。",
+  noWasmDetail: "此浏览器不支持或已关闭 WebAssembly。这不说明药品本身有无问题。",
+  noWasmNext: "请换用其他浏览器，或为本网站关闭“锁定模式”。如果不便操作，请咨询药师。",
   noStartNext: "请重新打开页面。如果仍然如此，请咨询药师。",
   happened: "流通记录",
   happenedAsk: "查看流通记录",

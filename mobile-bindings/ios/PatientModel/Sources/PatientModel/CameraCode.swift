@@ -13,8 +13,10 @@ public struct CameraCode: Sendable {
 
     /// Adds the identifier that iOS omits. Without it, a check allows for keyboard errors and must name the pack.
     public init(_ text: String, _ symbology: Symbology) {
+        // Of the linear kinds, only Code 128 is longer than a shop's barcode.
+        let identifier = symbology == .linear && text.count > 14 ? "]C0" : symbology.rawValue
         // Twenty digits may be a trace code or a GS1 code. An identifier would rule out one of them.
-        scan = text.count == 20 && text.allSatisfy(\.isNumber) ? text : symbology.rawValue + text
+        scan = text.count == 20 && text.allSatisfy(\.isNumber) ? text : identifier + text
     }
 
     var readings: [Reading] { parseScan(text: scan, strict: false).readings }

@@ -16,6 +16,7 @@ public struct Labels: Sendable {
         case noStart = "app.noStart"
         case noStartDetail = "app.noStartDetail"
         case unconfirmed = "app.unconfirmed"
+        case privacyPolicy = "app.privacyPolicy"
         case checkedAt = "app.checkedAt"
         case openToAnswer = "app.openToAnswer"
     }

@@ -41,6 +41,7 @@ final class InputTests: XCTestCase, @unchecked Sendable {
         let codes: [CameraCode] = [
             .square(pack.scan), .square("\u{1D}" + pack.scan), CameraCode("81234560000000000017", .linear),
             CameraCode("https://example.com/01/09504000000042/21/aZ", .qr),
+            CameraCode("010950400000001121KZ47UM", .linear),
         ]
         for code in codes {
             XCTAssertTrue(code.namesPack, code.scan)

@@ -26,9 +26,10 @@ final class ProjectTests: XCTestCase {
         }
     }
 
-    func testTheCameraPermissionIsExplainedInBothLanguages() throws {
+    func testEachPermissionIsExplainedInBothLanguages() throws {
         for path in ["Info.plist", "App/zh-Hans.lproj/InfoPlist.strings"] {
             XCTAssertNotNil(try plist(path)["NSCameraUsageDescription"], path)
+            XCTAssertNotNil(try plist(path)["NSLocalNetworkUsageDescription"], path)
         }
     }
 

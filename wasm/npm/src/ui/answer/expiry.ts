@@ -1,4 +1,8 @@
 import type { Assessment } from "../../answer/index.js";
+import { watchDevice } from "../device.js";
+
+/** Returns true if a node answered the latest check. */
+export const isFromNode = ({ source }: Assessment): boolean => source === "node" || source === "batch";
 
 /** Returns true if the answer must be checked again before it is shown. A clock that was set back counts too. */
 export function hasExpired({ expiresAt, checkedAt }: Assessment): boolean {
@@ -9,25 +13,19 @@ export function hasExpired({ expiresAt, checkedAt }: Assessment): boolean {
   );
 }
 
-/**
- * Calls `onExpiry` once, when one of the answers has expired and the page is visible. It polls, because timers stop while a
- * device sleeps.
- */
+/** Calls `onExpiry` once, when one of the answers has expired and the page is visible. */
 export function watchExpiry(answers: Assessment[], signal: AbortSignal, onExpiry: () => void): void {
   if (signal.aborted || answers.every(({ expiresAt }) => expiresAt === null)) return;
-  const stop = () => {
-    clearInterval(timer);
-    document.removeEventListener("visibilitychange", poll);
-  };
+  const watching = new AbortController();
   const poll = () => {
-    if (document.hidden || !answers.some(hasExpired)) return;
-    stop();
+    if (!answers.some(hasExpired)) return;
+    watching.abort();
     onExpiry();
   };
-  const timer = setInterval(poll, POLL_MS);
-  document.addEventListener("visibilitychange", poll);
-  signal.addEventListener("abort", stop);
+  watchDevice({ onChange: poll, onPoll: poll }, POLL_MS, watching.signal);
+  signal.addEventListener("abort", () => watching.abort());
 }
 
-const POLL_MS = 5_000;
+/** The time for which an expired answer can stay on the screen. */
+export const POLL_MS = 5_000;
 const MAX_CLOCK_SKEW_MS = 15 * 60_000;

@@ -39,6 +39,7 @@ export function questionTile({ question }: Assessment, onChoice: OnChoice): HTML
       "options stacked",
       choices.filter((choice) => !isYesOrNo(choice)),
       onChoice,
+      kind === "date",
     ),
   );
 }
@@ -80,10 +81,11 @@ export function officialLookup(text: AnswerWords, { tone }: Assessment, address:
 /** Returns true for a reply that is neither a purpose nor a reading. */
 export const isYesOrNo = ({ kind }: Choice): boolean => kind === "yes" || kind === "no";
 
-function options(className: string, choices: Choice[], onChoice: OnChoice): HTMLElement | null {
+function options(className: string, choices: Choice[], onChoice: OnChoice, isDate = false): HTMLElement | null {
   const buttons = choices.map((choice) => {
     const id = choice.kind === "reading" ? undefined : `${isYesOrNo(choice) ? "got-it" : "purpose"}-${choice.kind}`;
     const option = button(choice.label, "plain", () => onChoice(choice), id);
+    if (isDate && choice.kind === "holder") option.id = "got-it-forgotten";
     if (choice.hint) option.append(element("span", {}, choice.hint));
     return option;
   });

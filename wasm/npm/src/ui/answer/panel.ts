@@ -4,6 +4,7 @@ import { icon } from "../icon.js";
 import { formatTime } from "../iso_date.js";
 import { filled } from "../language.js";
 import { unbroken } from "../unbroken.js";
+import { expiryBadge, medicineName } from "./medicine.js";
 import type { Locale } from "./words/en.js";
 
 /** The part of an assessment or an overview that a panel shows. */
@@ -30,8 +31,17 @@ export function panel(content: PanelContent, ...footer: Child[]): HTMLElement {
 }
 
 /** Builds an answer's panel, with the time at which this device verified a node's proof. */
-export const answerPanel = (locale: Locale, answer: Assessment): HTMLElement =>
-  panel(answer, answer.source !== "saved" && proofLine(locale, answer.checkedAt));
+export function answerPanel(locale: Locale, answer: Assessment): HTMLElement {
+  const badge = answer.tone === "unknown" && expiryBadge(locale, answer);
+  return panel(answer, badge, answer.source !== "saved" && proofLine(locale, answer.checkedAt));
+}
+
+/** Builds the same panel with the medicine's name first. */
+export function namedPanel(locale: Locale, answer: Assessment, fallbackName: string | null = null): HTMLElement {
+  const section = answerPanel(locale, answer);
+  section.prepend(element("div", { class: "subject" }, section.firstChild, medicineName(locale, answer, fallbackName)));
+  return section;
+}
 
 /** Builds the line with the time of a check, if there was one. */
 export function proofLine({ text, language }: Locale, checkedAt: string | null): Child {

@@ -1,4 +1,4 @@
-import { assetUrl } from "../../asset_url.js";
+import { unmovedFolder } from "../../asset_url.js";
 
 /** A picture to look at. A photo is looked at longer than one of many frames. */
 export interface Picture {
@@ -49,9 +49,8 @@ export class Scanner {
 }
 
 function startWorker(): Worker {
-  const script = import.meta.url;
-  const unmoved = new URL("ui/scan/scan_worker.js", script);
-  if (assetUrl(unmoved).href !== unmoved.href) return new Worker(assetUrl(unmoved), { type: "module" });
+  const folder = unmovedFolder(import.meta.url);
+  if (folder) return new Worker(/* turbopackIgnore: true */ `${folder}ui/scan/scan_worker.js`, { type: "module" });
   // Bundlers find the worker only in this form.
   return new Worker(new URL("./scan_worker.js", import.meta.url), { type: "module" });
 }

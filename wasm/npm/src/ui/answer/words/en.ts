@@ -19,6 +19,10 @@ export const english = {
   keep: "Save to My medicines",
   kept: "Saved to My medicines",
   notKept: "This browser could not keep it.",
+  keepUnknown: "Save it to be warned",
+  keepUnknownWhy: "If a recall of it is entered here later, My medicines will show it.",
+  ownName: "Its name (optional)",
+  cabinetSoon: "Use by {day}",
 };
 
 export type AnswerWords = Record<keyof typeof english, string>;

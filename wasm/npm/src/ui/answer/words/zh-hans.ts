@@ -21,4 +21,8 @@ export const chinese: AnswerWords = {
   keep: "存入“我的药品”",
   kept: "已存入“我的药品”",
   notKept: "浏览器未能保存。",
+  keepUnknown: "保存，有召回时提醒我",
+  keepUnknownWhy: "今后如有该药的召回录入本系统，“我的药品”中会提示。",
+  ownName: "药品名称（选填）",
+  cabinetSoon: "有效期至 {day}",
 };

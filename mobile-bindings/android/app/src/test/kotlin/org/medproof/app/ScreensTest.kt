@@ -34,6 +34,7 @@ class ScreensTest {
         person.canUseAll()
         person.picture("start")
         person.press("About this app")
+        person.sees("Privacy policy")
         person.sees("Fingerprint of the trust file")
         person.canUseAll()
         person.picture("about")

@@ -25,6 +25,8 @@ class About : Screen() {
         link(words["app.registers"]) { app.go(Registers()) }
         heading(words["aboutPrivacy"])
         text(words["app.aboutPrivacyDetail"])
+        val policy = into.context.assets.open("privacy.txt").reader().use { it.readText() }
+        if (policy.isNotEmpty()) link(words["app.privacyPolicy"]) { app.browse(policy) }
         folded(words["app.licences"]) { text(words["app.licencesDetail"]) }
     }
 

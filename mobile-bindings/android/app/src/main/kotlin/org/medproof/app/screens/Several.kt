@@ -3,6 +3,7 @@ package org.medproof.app.screens
 import org.medproof.Assessment
 import org.medproof.CheckedMany
 import org.medproof.Choice
+import org.medproof.ChoiceKind
 import org.medproof.Contents
 import org.medproof.Overview
 import org.medproof.Purpose
@@ -85,7 +86,9 @@ class Several(private val scans: List<String>, private val typed: Set<String> = 
         val question = answers.mapNotNull { it.question }.find { it.kind == QuestionKind.PURPOSE }
         question?.let { questionTile(it, choose) }
         val asked = question?.choices.orEmpty().map { it.kind }
-        val others = answers.flatMap { it.question?.choices.orEmpty() + it.alternatives }.filter { it.isPurpose && it.kind !in asked }
+        // In the question about a date, the holder's choice is "I don't remember".
+        val offered = answers.flatMap { answer -> answer.question?.choices.orEmpty().filter { it.kind != ChoiceKind.HOLDER } + answer.alternatives }
+        val others = offered.filter { it.isPurpose && it.kind !in asked }
         if (others.isNotEmpty()) menu { purposeRow(answers.first().purpose, others.distinctBy { it.kind }, choose) }
     }
 

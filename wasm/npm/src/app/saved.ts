@@ -1,0 +1,157 @@
+/**
+ * The medicines that a person has saved, to be warned of later recalls.
+ *
+ * @module
+ */
+
+import type { Assessment, Assessor, Change, GivenReplies, RequestOptions } from "../answer/index.js";
+import { isFromNode } from "../ui/answer/expiry.js";
+import { Renewal, type Watcher } from "./renewal.js";
+import { indexedStore, type SavedRecord, type SavedStore } from "./stores.js";
+
+export { indexedStore, MemoryStore, type SavedRecord, type SavedStore } from "./stores.js";
+
+/** A saved medicine with its answer at the current time. */
+export interface SavedMedicine {
+  id: string;
+  label: string;
+  answer: Assessment;
+  /** The change that this check found. Each is reported once, so notify the person then. */
+  change: Change | null;
+}
+
+/** A list of saved medicines. It returns them with the most urgent first. */
+export class SavedMedicines {
+  readonly medproof: Assessor;
+  readonly #store: SavedStore;
+  readonly #listeners = new Set<() => void>();
+
+  /** Each register needs its own `store`. The default is the IndexedDB database `medproof-saved`. */
+  constructor(medproof: Assessor, store: SavedStore = indexedStore("medproof-saved")) {
+    this.medproof = medproof;
+    this.#store = store;
+  }
+
+  /** Saves an answer's medicine. Rejects if its code is unreadable or in doubt, or if the device cannot store it. */
+  async add(answer: Assessment, label?: string): Promise<void> {
+    const { item, scan, facts, replies, question } = answer;
+    if (!item || question?.kind === "typing") throw new TypeError("Only an answer with a settled `item` can be saved.");
+    // Without this, a browser may evict the list when it needs room.
+    void (globalThis as Partial<typeof globalThis>).navigator?.storage?.persist?.().catch(() => false);
+    await this.#change(item.id, (record) => ({
+      ...(record ? this.#merged(record, answer) : { id: item.id, scan, facts, replies }),
+      label: label ?? record?.label ?? "",
+    }));
+  }
+
+  /** Stores a later answer or reply if its medicine is saved, and returns whether it is. */
+  async update(answer: Assessment): Promise<boolean> {
+    let isSaved = false;
+    await this.#change(answer.item?.id ?? "", (record) => {
+      isSaved = record !== null;
+      return record && this.#merged(record, answer);
+    });
+    return isSaved;
+  }
+
+  async remove(id: string): Promise<void> {
+    await this.#change(id, () => null);
+  }
+
+  /** Returns the medicines without any request. A recall that the device has verified since their last check shows too. */
+  async list(): Promise<SavedMedicine[]> {
+    const records = await this.#store.all();
+    const { answers, changes } = await this.medproof.recheck(records, { mode: "offline" });
+    return this.#sorted(
+      records.map((record, index) => {
+        const known = answers[index] as Assessment;
+        const isWarned = changes[index] && changes[index] !== "lifted";
+        return { ...record, answer: (!isWarned && this.#assess(record)) || known, change: null };
+      }),
+    );
+  }
+
+  /** Checks all medicines without naming a pack to a node, and stores the results. */
+  async recheck(options: RequestOptions = {}): Promise<SavedMedicine[]> {
+    const records = await this.#store.all();
+    const { answers, changes } = await this.medproof.recheck(records, options);
+    const found = new Map<string, Change | null>();
+    for (const [index, before] of records.entries()) {
+      const change = changes[index] ?? null;
+      await this.#store.update(before.id, (now) => {
+        // Another check may have been stored meanwhile. Only a new warning overwrites its facts.
+        if (!now || (now.facts !== before.facts && (!change || change === "lifted"))) return now;
+        found.set(now.id, change);
+        return { ...now, facts: answers[index]?.facts ?? now.facts };
+      });
+    }
+    for (const answer of answers) if (found.get(answer.item?.id ?? "")) Renewal.announce(answer);
+    return (await this.list()).map((medicine) => ({ ...medicine, change: found.get(medicine.id) ?? null }));
+  }
+
+  /** Passes the list to `callback`, and keeps it current as `watch` does an answer. `onError` receives failures of the store. */
+  watch(callback: (medicines: SavedMedicine[]) => void, onError?: (error: unknown) => void): Watcher {
+    let shown: SavedMedicine[] = [];
+    const show = (medicines: SavedMedicine[]): void => {
+      shown = medicines;
+      if (!renewal.signal.aborted) callback(medicines);
+    };
+    const renewal = new Renewal({
+      onError,
+      shown: () => shown.map(({ answer }) => answer),
+      check: async (signal) => {
+        show(await this.list());
+        show(await this.recheck({ signal }));
+        return shown.every(({ answer }) => isFromNode(answer) && answer.tone !== "cannot-tell");
+      },
+      assess: () => {
+        const now = shown.map((medicine) => ({
+          ...medicine,
+          answer: this.medproof.assess(medicine.answer),
+          change: null,
+        }));
+        const hasChanged = now.some(({ answer }, index) => answer.tone !== shown[index]?.answer.tone);
+        if (hasChanged) show(this.#sorted(now));
+        return hasChanged;
+      },
+    });
+    const listener = (): void => renewal.renew();
+    this.#listeners.add(listener);
+    renewal.signal.addEventListener("abort", () => this.#listeners.delete(listener));
+    return { refresh: renewal.refresh, stop: renewal.stop };
+  }
+
+  async #change(...change: Parameters<SavedStore["update"]>): Promise<void> {
+    await this.#store.update(...change);
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Returns null for damaged facts, which must not hide the other medicines. The next check replaces them. */
+  #assess(record: SavedRecord): Assessment | null {
+    try {
+      return this.medproof.assess({ ...record, replies: { ...record.replies, saved: true } });
+    } catch {
+      return null;
+    }
+  }
+
+  /** Takes an answer's facts only if they are newer and about the same code: a copy with that serial must not replace them. */
+  #merged(record: SavedRecord, answer: Assessment): SavedRecord {
+    const isNewer = answer.source === "node" && (answer.checkedAt ?? "") > (this.#assess(record)?.checkedAt ?? "");
+    const facts = isNewer && answer.scan === record.scan ? answer.facts : record.facts;
+    return { ...record, facts, replies: { ...record.replies, ...dateReply(answer) } };
+  }
+
+  #sorted(medicines: SavedMedicine[]): SavedMedicine[] {
+    const { order } = this.medproof.assessMany(medicines.map(({ answer }) => answer));
+    return order
+      .flatMap((index) => medicines[index] ?? [])
+      .map(({ id, label, answer, change }) => ({ id, label, answer, change }));
+  }
+}
+
+/** Returns the reply about the dispensing date, if there is one. Only a Yes ends a No. */
+function dateReply({ replies: { denied, confirmedDate }, item }: Assessment): GivenReplies {
+  if (denied || (confirmedDate !== null && confirmedDate === item?.dispensedDate)) return { denied, confirmedDate };
+  return confirmedDate === null ? {} : { confirmedDate };
+}

@@ -1,0 +1,46 @@
+import type { Stored } from "../answer/index.js";
+import { finished, objectStore } from "../ui/database.js";
+
+/** A saved medicine as it is stored. It is plain JSON. */
+export interface SavedRecord extends Stored {
+  /** The `id` of the answer's `item`. */
+  id: string;
+  /** The person's own name for it, or nothing. */
+  label: string;
+}
+
+/** The storage of saved medicines. Their facts are trusted, so it must be on the device. */
+export interface SavedStore {
+  all(): Promise<SavedRecord[]>;
+  /** Replaces a record in one transaction. Null stands for no record. */
+  update(id: string, change: (record: SavedRecord | null) => SavedRecord | null): Promise<void>;
+}
+
+/** A store that forgets everything when the program ends, for tests. */
+export class MemoryStore implements SavedStore {
+  readonly #records = new Map<string, SavedRecord>();
+
+  async all(): Promise<SavedRecord[]> {
+    return [...this.#records.values()];
+  }
+
+  async update(id: string, change: (record: SavedRecord | null) => SavedRecord | null): Promise<void> {
+    const record = change(this.#records.get(id) ?? null);
+    if (record) this.#records.set(id, record);
+    else this.#records.delete(id);
+  }
+}
+
+/** Returns the store in the IndexedDB database of this name. */
+export function indexedStore(name: string): SavedStore {
+  const transact = objectStore(name, "medicines");
+  return {
+    all: () => transact("readonly", (store) => finished<SavedRecord[]>(store.getAll())),
+    update: (id, change) =>
+      transact("readwrite", async (store) => {
+        const record = change((await finished<SavedRecord | undefined>(store.get(id))) ?? null);
+        if (record) store.put(record);
+        else store.delete(id);
+      }),
+  };
+}

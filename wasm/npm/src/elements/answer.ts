@@ -1,0 +1,144 @@
+import type { Assessment, Assessor, Choice } from "../answer/index.js";
+import type { SavedMedicines } from "../app/saved.js";
+import { type AnswerWatcher, watch, type WatchOptions } from "../app/watch.js";
+import type { Purpose } from "../records.js";
+import { leafletButton, mayHaveLeaflet } from "../ui/answer/leaflet_button.js";
+import { medicineOrigin, packValues } from "../ui/answer/medicine.js";
+import { alternativeRows, isYesOrNo, nextStepTile, questionTile } from "../ui/answer/next_step.js";
+import { namedPanel, panel } from "../ui/answer/panel.js";
+import { maySave, saveOffer } from "../ui/answer/save_offer.js";
+import { typedBatchTile } from "../ui/answer/typed_batch.js";
+import { element } from "../ui/dom.js";
+import { button } from "../ui/fields.js";
+import { packId } from "../ui/pack.js";
+import { define, MedproofElement } from "./base.js";
+import { type Words, wordsOf } from "./words.js";
+
+/** `<medproof-answer>`: checks `scan`, asks the answer's questions, keeps it current, and fires `answer` with each result. */
+export class MedproofAnswer extends MedproofElement {
+  static readonly observedAttributes = ["scan", "purpose"];
+  declare medproof: Assessor | null | undefined;
+  declare scan: string | null | undefined;
+  /** Whether the person typed the code. */
+  declare typed: boolean | undefined;
+  /** The reason for the check. Without it, the answer asks if that matters. */
+  declare purpose: Purpose | null | undefined;
+  /** The list to which the person can save the medicine. */
+  declare saved: SavedMedicines | null | undefined;
+
+  constructor() {
+    super(["medproof", "scan", "typed", "purpose", "saved"]);
+  }
+
+  protected start(view: HTMLElement, signal: AbortSignal): void {
+    const { medproof, scan, saved } = this;
+    if (!medproof || typeof scan !== "string") return;
+    const text = wordsOf(medproof.language);
+    const live = element(
+      "div",
+      { role: "status", tabindex: "-1", lang: medproof.language },
+      element("p", {}, text.checking),
+    );
+    view.append(live);
+    const onError = (error: unknown): void => {
+      console.error(error);
+      live.replaceChildren(
+        element("div", { class: "card" }, panel({ tone: "cannot-tell", headline: text.failed, lines: [] })),
+      );
+    };
+    const run = async (): Promise<void> => {
+      const options = await this.#options(medproof, scan);
+      if (signal.aborted) return;
+      const show = (answer: Assessment): void => {
+        const hasFocus = live.contains(this.shadowRoot?.activeElement ?? null);
+        live.replaceChildren(
+          card({ medproof, text, watcher, live, saved, onError, hasPurpose: Boolean(this.purpose) }, answer),
+        );
+        if (hasFocus) live.focus();
+        this.emit("answer", structuredClone(answer));
+      };
+      const watcher = watch(medproof, scan, show, { ...options, onError });
+      signal.addEventListener("abort", watcher.stop);
+    };
+    run().catch(onError);
+  }
+
+  /** Returns the inputs of the check, with the facts and replies of a saved medicine. */
+  async #options(medproof: Assessor, scan: string): Promise<WatchOptions> {
+    const id = packId(scan, medproof.parseScan(scan));
+    const medicines = await this.saved?.list().catch(() => []);
+    const known = medicines?.find((medicine) => medicine.id === id)?.answer;
+    const typed = this.typed === true;
+    // A pack that is on offer is not the saved one, even if it has the same code.
+    const saved = !typed && (this.purpose ?? "holder") === "holder";
+    const earlier = known && {
+      ...known.replies,
+      facts: known.facts,
+      saved,
+      ...(typed && { compared: false, purpose: null }),
+    };
+    return { ...earlier, typed, ...(this.purpose && { purpose: this.purpose }) };
+  }
+}
+
+interface Context {
+  medproof: Assessor;
+  text: Words;
+  watcher: AnswerWatcher;
+  live: HTMLElement;
+  saved: SavedMedicines | null | undefined;
+  hasPurpose: boolean;
+  onError: (error: unknown) => void;
+}
+
+function card(context: Context, answer: Assessment): HTMLElement {
+  const { medproof, text, watcher, live, saved, hasPurpose, onError } = context;
+  const locale = { text, language: medproof.language };
+  const onChoice = (choice: Choice): void => void watcher.reply(choice).catch(onError);
+  const refresh = (): void => void watcher.refresh().catch(onError);
+  const openLeaflet = async (): Promise<void> => {
+    const { openLeafletDialog, readerOptions } = await import("./leaflet_source.js");
+    if (live.isConnected) openLeafletDialog(live, readerOptions(medproof, answer));
+    if (medproof.assess(answer).needsRecheck) refresh();
+  };
+  return element(
+    "div",
+    { class: "card", part: `card ${answer.tone}` },
+    namedPanel(locale, answer),
+    questionTile(answer, onChoice) ?? nextStepTile(answer.next),
+    typedBatchTile(text, answer, (batch) => medproof.assessBatch(answer, batch)),
+    answer.item && element("section", { class: "tile medicine" }, medicineOrigin(answer), packValues(locale, answer)),
+    saved ? saveTile(text, saved, answer) : null,
+    element(
+      "div",
+      { class: "tile menu" },
+      answer.source !== "unproved" && mayHaveLeaflet(answer) && leafletButton(text, openLeaflet),
+      ...alternativeRows(
+        text,
+        answer.alternatives.filter((choice) => !hasPurpose || isYesOrNo(choice)),
+        onChoice,
+      ),
+      button(text.recheck, "row", refresh),
+    ),
+  );
+}
+
+function saveTile(text: Words, saved: SavedMedicines, answer: Assessment): HTMLElement {
+  const tile = element("div", { class: "tile", part: "save" });
+  const tell = (words: string) => (): void => tile.replaceChildren(element("p", { class: "told" }, words));
+  const offer = (isSaved: boolean): void => {
+    if (isSaved) return tell(text.kept)();
+    const save = (label: string): void => void saved.add(answer, label).then(tell(text.kept), tell(text.notKept));
+    if (maySave(answer)) tile.append(saveOffer(text, answer, save));
+  };
+  saved.update(answer).then(offer, tell(text.notKept));
+  return tile;
+}
+
+define("medproof-answer", MedproofAnswer);
+
+declare global {
+  interface HTMLElementTagNameMap {
+    "medproof-answer": MedproofAnswer;
+  }
+}
