@@ -37,6 +37,20 @@ async fn newest_letter(staff: Staff<'_>) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_trace_code_is_no_batch() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let [first, last] = boxes(staff, 1, 260_502).await.map(|scan| scan[scan.len() - 20..].to_owned());
+    let amend = format!("{}/amend", staff.letter(named_line(1, "260401")).await);
+    for text in [format!("260402, {first}"), format!("{first}~{last}")] {
+        let refusal = staff.send(&amend, &json!({ "lines": [named_line(1, &text)] })).await.text();
+        assert!(refusal.contains("trace code of one pack"), "{refusal}");
+    }
+    let notice = json!({ "product": trace_code(1, 0).0, "lot": first, "issuer": "Example Pharma" });
+    assert!(staff.send("/v1/recalls/notices", &notice).await.text().contains("trace code of one pack"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn later_lines_for_a_bare_barcode_reach_the_included_code() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);

@@ -5,7 +5,7 @@ use super::{
     letters::{
         self,
         medicines::MedicineFinder,
-        reading::read_unattended,
+        reading::{read_stored, read_unattended},
         store,
         types::{LetterChange, LetterChangeKind, LetterKind, LetterStatus, LineRule, NewRecallLetter, RecallLetter},
     },
@@ -94,7 +94,7 @@ pub fn migrate(node: &Node) -> error::Result {
         }
         let finder = MedicineFinder::new(LedgerIndex::new(&view), member);
         let line =
-            read_unattended(&finder, &notice.product, notice.lot.as_deref()).map_err(|_| EARLIER_NOTICES.damaged())?;
+            read_stored(&finder, &notice.product, notice.lot.as_deref()).map_err(|_| EARLIER_NOTICES.damaged())?;
         let StockNotice { severity, cause, issuer, reference, entered_by, time_ms, lifted, .. } = notice;
         let change = |NoticeLifting { reason, by, time_ms }| LetterChange {
             kind: LetterChangeKind::Lifted,

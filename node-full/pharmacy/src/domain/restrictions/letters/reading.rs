@@ -7,7 +7,7 @@ use super::{
 use crate::domain::{medicines::service::own, scanned};
 use medproof_basics::clock::format_day;
 use medproof_core::{
-    coverage::{LotKey, RecallScope, serial_key},
+    coverage::{LotKey, RecallScope, narrow, serial_key},
     identity::{Day, Lot, PackId, ProductCode, Serial},
     scan::ScanTarget,
     text::is_unprintable,
@@ -46,6 +46,17 @@ pub(crate) fn read_lines(
 
 /// Reads the one batch field of a call that cannot ask. Unless the text is a known batch, the line has all its meanings.
 pub(crate) fn read_unattended(
+    finder: &MedicineFinder<'_>,
+    product: &str,
+    text: Option<&str>,
+) -> Result<LetterLine, Problem> {
+    let line = read_stored(finder, product, text)?;
+    refuse_pack_codes(finder, &line.text, &known_batches(finder, &line)?)?;
+    Ok(line)
+}
+
+/// Reads the batch field of a notice that an earlier release has accepted.
+pub(crate) fn read_stored(
     finder: &MedicineFinder<'_>,
     product: &str,
     text: Option<&str>,
@@ -149,7 +160,11 @@ fn read_line(
         read_batch_text(&new.text).parts.into_iter().map(affix).collect::<Result<Vec<_>, _>>()
     };
     let rules = match new.scope {
-        LineScope::Batches => read.read_batches(new, &known_batches(finder, &read.line)?),
+        LineScope::Batches => {
+            let known = known_batches(finder, &read.line)?;
+            refuse_pack_codes(finder, &new.text, &known)?;
+            read.read_batches(new, &known)
+        }
         LineScope::Prefix => affixes()?.into_iter().map(|text| LineRule::Prefix { text }).collect(),
         LineScope::Suffix => affixes()?.into_iter().map(|text| LineRule::Suffix { text }).collect(),
         LineScope::Expiry => vec![expiry_rule(new)?],
@@ -181,6 +196,21 @@ fn require_fitting_fields(new: &NewLetterLine) -> Result<(), Problem> {
     ];
     let unused = fields.into_iter().find(|(_, is_unused)| *is_unused);
     unused.map_or(Ok(()), |(name, _)| Err(invalid::parameter(name).because("invalid.letter-field")))
+}
+
+/// Refuses the trace code of a known medicine. It fits into a batch number, and would recall nothing.
+fn refuse_pack_codes(finder: &MedicineFinder<'_>, text: &str, known: &BTreeMap<LotKey, Day>) -> Result<(), Problem> {
+    const TRACE_CODE_LEN: usize = 20;
+    let is_batch = |text: &str| known.contains_key(&LotKey::new(text));
+    let text: String = text.chars().map(narrow).collect();
+    for digits in text.split(|c: char| !c.is_ascii_digit()).filter(|it| it.len() == TRACE_CODE_LEN && !is_batch(it)) {
+        if let Ok(ScanTarget::Pack(packs)) = scanned::read_new(&finder.index, digits).map(|reading| reading.target)
+            && finder.info(&scanned::known_pack(&finder.index, &packs)?.product)?.is_some()
+        {
+            return Err(invalid::value("text", digits, "invalid.letter-pack-as-batch"));
+        }
+    }
+    Ok(())
 }
 
 fn require_printable(text: &str) -> Result<(), Problem> {
