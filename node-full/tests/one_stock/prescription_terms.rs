@@ -494,7 +494,7 @@ async fn a_line_without_its_old_number_escapes_neither_a_stop_nor_a_fill() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_paper_without_a_number_may_be_any_order_of_its_day() {
+async fn lines_without_a_common_number_may_be_one_prescription() {
     let node = region().await;
     let (staff, product) = counter(&node).await;
     let stronger = staff.counted(2, with(tablets("Examplol"), "strength", "10 mg")).await;
@@ -503,6 +503,7 @@ async fn a_paper_without_a_number_may_be_any_order_of_its_day() {
         staff.prescribe(&patient, product, units(1)).await;
         assert_eq!(staff.answer(&patient, product, 1).await, expected);
     }
+    let other = staff.counted(3, tablets("Glipizide")).await;
     for (steps, is_match) in [
         ("type stop send", false),
         ("send type stop", false),
@@ -510,8 +511,30 @@ async fn a_paper_without_a_number_may_be_any_order_of_its_day() {
         ("type fill send", false),
         ("send fill type", false),
         ("type cancel", false),
-        ("earlier fill type", true),
-        ("earlier stop send", true),
+        ("type send replace", false),
+        ("type send swap", false),
+        ("type send reduce", false),
+        ("bare fill P1", false),
+        ("P1 stop bare", false),
+        ("bare-cancel P1", false),
+        ("send bare-cancel", false),
+        ("send fill bare", false),
+        ("cancel mistyped", false),
+        ("P1 fill p-01", false),
+        ("old-cancel type", false),
+        ("old-cancel P1", true),
+        ("P1 fill P10", true),
+        ("type send", true),
+        ("earlier fill type", false),
+        ("earlier stop send", false),
+        ("last-week fill type", true),
+        ("last-week stop send", true),
+        ("old-cancel RX21345", false),
+        ("old-cancel 2345", false),
+        ("RX12345 fill RZ12345", false),
+        ("emergency type send", false),
+        ("send bare-less", false),
+        ("RX12345 cancel new", true),
         ("unmapped type", true),
         ("unmapped stop type", false),
         ("type cancel-unmapped", false),
@@ -519,12 +542,30 @@ async fn a_paper_without_a_number_may_be_any_order_of_its_day() {
     ] {
         let patient = staff.patient().await;
         let paper = json!({ "patient": patient, "lines": [{ "product": product, "quantity": units(2) }] });
-        let sent = with(with(numbered("A"), "dispenseRequest", tabs(2)), "authoredOn", staff.day(0));
+        let sent = with(with(numbered("RX12345"), "dispenseRequest", tabs(2)), "authoredOn", staff.day(0));
+        let bare = with(sent.clone(), "identifier", Value::Null);
+        let cancelled = |order: &Value| with(order.clone(), "status", "cancelled");
         let mut id = Value::Null;
+        let mut sent_id = String::new();
         for step in steps.split(' ') {
             match step {
-                "send" => drop(staff.order(&patient, sent.clone()).await),
-                "cancel" => drop(staff.order(&patient, with(sent.clone(), "status", "cancelled")).await),
+                "send" => sent_id = staff.order(&patient, sent.clone()).await,
+                "bare" => drop(staff.order(&patient, bare.clone()).await),
+                "bare-less" => drop(staff.order(&patient, with(bare.clone(), "dispenseRequest", tabs(1))).await),
+                "new" => drop(staff.order(&patient, numbered("B")).await),
+                "emergency" => drop(
+                    staff
+                        .post(DISPENSE, with(request(&patient, &product, units(2)), "override_reason", "Verbal"))
+                        .await,
+                ),
+                "bare-cancel" => drop(staff.order(&patient, cancelled(&bare)).await),
+                "old-cancel" => drop(staff.order(&patient, with(cancelled(&sent), "authoredOn", staff.day(-2))).await),
+                "replace" => {
+                    drop(staff.order(&patient, with(coded(&other), "priorPrescription", reference(&sent_id))).await)
+                }
+                "swap" => staff.amend_order(&sent_id, "X1", "X9").await,
+                "reduce" => staff.amend_order(&sent_id, r#""value":2"#, r#""value":1"#).await,
+                "cancel" => drop(staff.order(&patient, cancelled(&sent)).await),
                 "fill" => assert_eq!(staff.answer(&patient, &product, 2).await, "matches"),
                 "unmapped" => id = staff.order(&patient, unmapped()).await.into(),
                 "cancel-unmapped" => drop(staff.order(&patient, with(unmapped(), "status", "cancelled")).await),
@@ -535,14 +576,15 @@ async fn a_paper_without_a_number_may_be_any_order_of_its_day() {
                     staff.post(&path, json!({ "reason": "Rash" })).await;
                 }
                 _ => {
-                    let day = (step == "earlier").then(|| staff.day(-2));
-                    id = staff.post("/v1/prescriptions", with(paper.clone(), "authored_on", json!(day))).await["ids"]
-                        [0]
-                    .clone();
+                    let day =
+                        [("earlier", -2), ("last-week", -7)].iter().find(|it| it.0 == step).map(|it| staff.day(it.1));
+                    let paper = with(paper.clone(), "number", json!((day.is_none() && step != "type").then_some(step)));
+                    id =
+                        staff.post("/v1/prescriptions", with(paper, "authored_on", json!(day))).await["ids"][0].clone();
                 }
             }
         }
-        assert_eq!(staff.answer(&patient, &product, 1).await == "matches", is_match, "{steps}");
+        assert_eq!(staff.answer(&patient, &product, 2).await == "matches", is_match, "{steps}");
     }
 }
 

@@ -10,6 +10,7 @@ pub(crate) mod list;
 mod measure;
 mod objections;
 mod orders;
+mod possible_copies;
 mod remainder;
 mod rivals;
 pub mod types;

@@ -62,13 +62,9 @@ impl<'a> Orders<'a> {
     fn is_outdated(&self, order: &Order<'a>, line: &Line<'_>) -> bool {
         self.parents(order).any(|(parent, limit)| {
             let terms = &limit.request.order;
-            let mut versions = parent
-                .copies
-                .iter()
-                .flat_map(|it| it.request.earlier_terms.iter().chain([&it.request.order.identity.terms]));
             let written = line.request.order.authored.as_ref().zip(terms.authored.as_ref());
             let gap_ms = written.and_then(|(own, parent)| self.validity.gap_ms(own, parent));
-            let is_changed = versions.any(|it| *it != terms.identity.terms) || gap_ms.is_some_and(|gap| gap > 0);
+            let is_changed = parent.has_other_terms(limit) || gap_ms.is_some_and(|gap| gap > 0);
             !limit.coverage.has_medicine_of(&line.coverage) || (is_changed && terms.dosage != line.request.order.dosage)
         })
     }

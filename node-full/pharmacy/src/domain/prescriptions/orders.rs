@@ -189,6 +189,12 @@ impl<'a> Order<'a> {
         self.requests().map(|it| it.received).min().unwrap_or(UnixMillis(0))
     }
 
+    /// Returns true if any of its versions has another date, dosage or limit than `line`.
+    pub(super) fn has_other_terms(&self, line: &Line<'_>) -> bool {
+        let mut versions = self.requests().flat_map(|it| it.earlier_terms.iter().chain([&it.order.identity.terms]));
+        versions.any(|terms| *terms != line.request.order.identity.terms)
+    }
+
     fn requests(&self) -> impl Iterator<Item = &'a Prescription> {
         self.copies.iter().map(|line| line.request)
     }
@@ -217,6 +223,16 @@ impl Line<'_> {
 
     pub(super) const fn is_unnumbered_paper(&self) -> bool {
         self.is_typed() && self.request.order.number.is_none()
+    }
+
+    /// Returns true for a typed line that a sent or retyped one with its number has replaced.
+    pub(super) const fn is_superseded_paper(&self) -> bool {
+        self.is_typed() && !self.is_in_force
+    }
+
+    /// Returns true if an update has changed its medicine.
+    pub(super) fn has_replaced_medicine(&self) -> bool {
+        !self.request.order.identity.earlier_codes.is_empty()
     }
 
     pub(super) fn is_void(&self) -> bool {

@@ -61,6 +61,7 @@ impl Orders<'_> {
         let is_issued = |it: &&Line<'_>| {
             it.coverage.has_medicine_of(&line.coverage)
                 && matches!(it.request.order.status.as_str(), "active" | "completed")
+                && !self.may_be_copies(line, it)
                 && !parents.contains(&it.request.id)
         };
         let mut uncovered = 1.0_f64;

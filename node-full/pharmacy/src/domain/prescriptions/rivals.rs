@@ -14,6 +14,7 @@ impl Orders<'_> {
                 let is_supplied = !other.fills.is_empty() && !other.is_replaced && has_same_substance(line, rival)?;
                 let is_retyped = rival.is_void() || (!other.stopped.is_empty() && other.received() < order.received());
                 if self.is_rival((order, line), (other, rival))?
+                    || (rival.is_typed() && !other.fills.is_empty() && line.has_replaced_medicine())
                     || (is_supplied && (is_retyped || self.is_rival((other, rival), (order, line))?))
                 {
                     return Ok(true);
@@ -40,34 +41,14 @@ impl Orders<'_> {
         }
         // Without a number, a typed line may be any stopped one again.
         let mut alike = with_substance(self.all.iter().filter(|it| !it.stopped.is_empty()), line)?;
+        let earlier = self.predecessors(order);
+        let lineage =
+            || earlier.iter().flat_map(|it| &it.copies).chain(&order.copies).filter(|it| !it.is_superseded_paper());
         alike.retain(|(it, other)| {
-            (line.is_unnumbered_paper() && self.is_current(it, other)) || self.may_be_one_paper(line, other)
+            (line.is_unnumbered_paper() && self.is_current(it, other))
+                || lineage().any(|own| self.may_be_copies(own, other))
         });
         Ok(alike.iter().flat_map(|(it, _)| &it.stopped).find_map(|it| Some(it.stop.as_ref()?.reason.clone())))
-    }
-
-    /// Returns true if a paper without a number may also be another order, which is supplied, changed or cancelled.
-    pub(super) fn has_possible_copy(&self, line: &Line<'_>) -> Result<bool> {
-        let others = self.all.iter().filter(|it| it.in_force().any(|other| self.may_be_one_paper(line, other)));
-        for (order, other) in with_substance(others, line)? {
-            let is_changed = other.request.order.status != "active"
-                || (!other.coverage.has_medicine_of(&line.coverage) && has_same_substance(line, other)?);
-            if !order.fills.is_empty() || (is_changed && !other.is_typed()) {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    /// Returns true for lines that were written within a day and arrived apart, if one is a paper without a number.
-    fn may_be_one_paper(&self, line: &Line<'_>, other: &Line<'_>) -> bool {
-        let apart_ms = line.request.received.0.abs_diff(other.request.received.0);
-        let written = line.request.order.authored.as_deref().zip(other.request.order.authored.as_deref());
-        let gap_ms = |(one, other)| self.validity.gap_ms(one, other).map_or(0, i64::unsigned_abs);
-        (line.is_unnumbered_paper() || other.is_unnumbered_paper())
-            && (apart_ms > 0 || line.is_typed() != other.is_typed())
-            && !other.is_void()
-            && written.map_or(apart_ms, gap_ms) < DAY_MS
     }
 
     /// Returns true if a voided line has supplied the substance, and no earlier order has taken that line's place.
@@ -124,7 +105,7 @@ impl Orders<'_> {
 }
 
 /// Selects the lines in force that have the substance of `line`, or are unmapped and may have it.
-fn with_substance<'o, 'a>(
+pub(super) fn with_substance<'o, 'a>(
     orders: impl Iterator<Item = &'o Order<'a>>,
     line: &Line<'_>,
 ) -> Result<Vec<(&'o Order<'a>, &'o Line<'a>)>> {
@@ -157,4 +138,3 @@ fn compare_substances(line: &Line<'_>, rival: &Line<'_>) -> Result<Option<bool>>
 
 /// The time after which a line is no longer part of the same prescription's first message.
 const MIN_GAP_MS: i64 = 60_000;
-const DAY_MS: u64 = 86_400_000;
