@@ -72,6 +72,9 @@ pub(super) fn read(uri: &[u8], draft: &mut InterpretationBuilder) -> Result<(), 
 fn read_into(uri: &[u8], draft: &mut InterpretationBuilder) -> Result<usize, ScanError> {
     draft.begin(ScanNotation::DigitalLink);
     let rest = after_scheme(uri).filter(|_| uri.iter().all(is_uri_character)).ok_or(ScanError::Link)?;
+    if has_second_link(rest) {
+        return Err(ScanError::Contradiction);
+    }
     let (rest, _fragment) = cut(rest, b'#');
     let (rest, query) = cut(rest, b'?');
     let (host, path) = cut(rest, b'/');
@@ -86,6 +89,20 @@ fn read_into(uri: &[u8], draft: &mut InterpretationBuilder) -> Result<usize, Sca
         link.read_query(query)?;
     }
     Ok(path_len)
+}
+
+/// Returns true for two links in a row, as from scanning twice into one field. One of the packs would go unchecked.
+fn has_second_link(text: &[u8]) -> bool {
+    let mut keys = 0;
+    let mut is_new_link = true;
+    for window in text.windows(4) {
+        is_new_link |= window.starts_with(b"://");
+        if is_new_link && matches!(window, b"/01/" | b"/00/") {
+            keys += 1;
+            is_new_link = false;
+        }
+    }
+    keys > 1
 }
 
 struct LinkParser<'a> {

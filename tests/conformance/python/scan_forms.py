@@ -138,6 +138,8 @@ def read_link(text: str, notes: Notes) -> Reading:
     """A GS1 Digital Link, uncompressed."""
     if not LINK_TEXT.fullmatch(text):
         raise ScanFault("link")
+    if re.search(r"/0[01]/.*:(?=//).*/0[01]/", text.split("://", 1)[1]):
+        raise ScanFault("contradiction")
     rest = text.split("://", 1)[1].split("#", 1)[0]
     before_query, _, query = rest.partition("?")
     host, slash, path = before_query.partition("/")

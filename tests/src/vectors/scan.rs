@@ -225,6 +225,8 @@ fn texts() -> Vec<(&'static str, String, &'static str, &'static str)> {
         ("web-address", "https://example.com/".to_string(), "", ""),
         ("javascript", "javascript:alert(1)".to_string(), "", ""),
         ("data-url", "data:text/html,<b>x</b>".to_string(), "", ""),
+        ("two-links", format!("https://id.gs1.org/01/{g}/21/Ahttps://id.gs1.org/01/{g}/21/B"), "", ""),
+        ("two-links-query", format!("https://id.gs1.org/01/{g}/21/A?x=1https://id.gs1.org/01/{g}/21/B"), "", ""),
         ("userinfo", format!("https://id.gs1.org@evil.example/01/{g}/21/A"), "", ""),
         ("mixed-case-scheme", format!("HtTps://a/01/{g}/21/A"), "", ""),
         ("link-duplicate", format!("https://a/01/{g}/21/A?17=280531&17=280531"), "", ""),
