@@ -10,7 +10,10 @@ fn main() -> Result<(), Box<dyn Error>> {
         // One line per entry. A slice of slices would need a relocation for every text.
         let mut table = String::new();
         for (code, entry) in catalogue.iter().filter(|(code, _)| !code.starts_with("axis.")) {
-            let texts = ["title", "detail", "next"].map(|field| entry.get(field).map_or("", String::as_str));
+            // Answers and errors show only the title and the next step of a failed proof.
+            let is_shown = |field| field != "detail" || !code.starts_with("trust.");
+            let texts = ["title", "detail", "next"]
+                .map(|field| entry.get(field).filter(|_| is_shown(field)).map_or("", String::as_str));
             if texts.iter().any(|text| text.contains(['\t', '\n'])) {
                 return Err(format!("`{code}` contains a tab or line break").into());
             }

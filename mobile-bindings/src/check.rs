@@ -159,6 +159,13 @@ pub fn assess_many_local(
     Ok(answer::assess_many(&entries, Timestamp(now_ms), &texts)?.into())
 }
 
+/// Adds the warnings that the client has verified since `facts` were proved.
+#[uniffi::export]
+pub fn with_later_warnings(client: &Client, facts: String, now_ms: u64) -> Result<String, ClientError> {
+    let facts = Facts::decode(&facts)?;
+    Ok(client.with(|client| answer::with_later_warnings(client, facts, Timestamp(now_ms))).encode())
+}
+
 /// Converts a saved verdict to facts. Its warnings stay, and a good verdict is green again after the next check.
 #[uniffi::export]
 pub fn import_saved(saved: SavedVerdict) -> String {

@@ -29,6 +29,7 @@ pub use bundle::{Happening, MemberInfo, Opened, ProductInfo};
 pub use catalogue::error_advice;
 pub use check::{
     CheckReport, CheckRun, StoredAnswer, assess, assess_local, assess_many, assess_many_local, import_saved,
+    with_later_warnings,
 };
 pub use client::Client;
 pub use contract::ContractValue;

@@ -4,8 +4,9 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::{
     answer::{
         Assessment, Catalogue, Change, CheckItem, CheckMode, CheckRun, ChoiceKind, Facts, HospitalRecord, ProofSource,
-        QuestionKind, Replies, SavedVerdict, Timestamp, Tone, assess, assess_many,
+        QuestionKind, Replies, SavedVerdict, Timestamp, Tone, assess, assess_many, with_later_warnings,
     },
+    encoding::Message as _,
     leaf::State,
     plain::{Client, scan_codes},
     verdict::Purpose,
@@ -23,6 +24,23 @@ fn item(scan: &str) -> CheckItem {
 
 fn shows_recall(answer: &Assessment) -> bool {
     answer.recall.is_some() || answer.recalled_batches.iter().any(|recall| recall.batch.as_deref() == Some(LOT))
+}
+
+#[test]
+fn the_check_of_one_pack_ends_the_green_of_another_of_its_batch() {
+    for (lot, state, tone) in
+        [(LOT, State::Recalled, Tone::Bad), (LOT, State::Locked, Tone::Bad), ("lot-7a", State::Recalled, Tone::Ok)]
+    {
+        let mut device = Device::default();
+        device.check(&pack_code(2, "1001"), Some(Purpose::Buyer));
+        let (facts, replies) = device.stored[0].clone();
+        device.world.set_named_lot(2, lot, state);
+        assert_eq!(device.check(&batch_code(2, lot), None).tone, Tone::Bad);
+        let client = Client::resume(&device.world.chains.anchor.to_bytes(), &device.memory.unwrap()).unwrap();
+        let now = Timestamp(device.world.now_ms);
+        let answer = assess(&with_later_warnings(&client, facts, now), &replies, now, &*ENGLISH).unwrap();
+        assert_eq!(answer.tone, tone, "{lot} {state:?}");
+    }
 }
 
 #[test]

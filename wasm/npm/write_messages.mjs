@@ -16,6 +16,9 @@ const LEAFLET_CODE = /^(answer\.)?leaflet\./;
 /** The failures whose `detail` only the reader shows. An answer has their title and next step. */
 const FAILURE_CODE = /^(trust|identifier\.scan)\./;
 
+/** The texts that no answer shows, as `code field`. */
+const UNUSED = new RegExp(`${FAILURE_CODE.source}.* detail|^(age|role|recall)\\..* (detail|next)`);
+
 const MESSAGE_TYPE = `interface Message {
   title: string;
   detail: string;
@@ -33,7 +36,7 @@ for (const language of ["en", "zh-Hans"]) {
   const texts = all.filter(([code]) => ANSWER_CODE.test(code) && !LEAFLET_CODE.test(code));
   // Columns compress best, and spare the field names: WeChat limits the uncompressed size.
   const columns = ["title", "detail", "next", "severity"].map((field) =>
-    texts.map(([code, message]) => (field === "detail" && FAILURE_CODE.test(code) ? "" : message[field])),
+    texts.map(([code, message]) => (UNUSED.test(`${code} ${field}`) ? "" : message[field])),
   );
   write(
     `src/texts/${language}.ts`,

@@ -133,6 +133,13 @@ pub fn assess_batch(request: JsValue, locale: &Locale, now_ms: BigInt) -> JsResu
     record(answer::assess_batch(&facts, &replies, &request.text("batch")?, Timestamp(millis(now_ms)?), locale))
 }
 
+/// Returns the facts of `{ facts }`, with the warnings that the client has verified since.
+#[wasm_bindgen(js_name = withLaterWarnings)]
+pub fn with_later_warnings(client: &Client, stored: JsValue, now_ms: BigInt) -> JsResult<String> {
+    let (facts, _) = read_stored(&Fields(stored))?;
+    Ok(answer::with_later_warnings(&client.0, facts, Timestamp(millis(now_ms)?)).encode())
+}
+
 /// Returns the cause and risk of a recall, for `{ facts, replies, batch }`.
 #[wasm_bindgen(js_name = recallGrounds)]
 pub fn recall_grounds(request: JsValue) -> JsResult<Ts<RecallGrounds>> {

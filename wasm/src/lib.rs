@@ -14,7 +14,10 @@ mod fields;
 mod functions;
 mod inquiry;
 
-pub use answer::{CheckRun, Locale, assess, assess_batch, assess_many, import_saved, search_recalls};
+pub use answer::{
+    CheckRun, Locale, assess, assess_batch, assess_many, import_saved, recall_grounds, search_recalls,
+    with_later_warnings,
+};
 pub use client::Client;
 pub use functions::{check_fork, message_from_text, parse_scan, read_message, scan_codes, verify_signature};
 pub use inquiry::{Inquiry, Reply};

@@ -46,7 +46,7 @@ mod situation;
 mod typed_batch;
 
 pub use assess::{assess, decide};
-pub use check::{CheckItem, CheckReport, CheckRun, MAX_NAMED_LOTS, MAX_PROVED_LOTS};
+pub use check::{CheckItem, CheckReport, CheckRun, MAX_NAMED_LOTS, MAX_PROVED_LOTS, with_later_warnings};
 pub use date::Timestamp;
 pub use decision::{Decision, Prompt, PromptChoice};
 pub use facts::{Facts, SavedVerdict};

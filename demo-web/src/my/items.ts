@@ -24,7 +24,8 @@ export function medicineItem(app: App, judged: Judged): HTMLElement {
   more.setAttribute("aria-label", `${text.moreAbout}: ${printable(name)}`);
   return element("li", { class: answer.tone },
     element("div", { class: "head" }, toneShape(answer), element("div", {}, element("h3", {}, ...unbroken(name)), element("p", { class: "status" }, answer.headline))),
-    element("div", { class: "findings" }, ...listLines(answer), element("p", { class: "hint values" }, ...givenWithBatch(app, entry).split(" · ").map((part) => element("span", {}, part)))),
+    element("div", { class: "findings" }, ...listLines(answer), element("p", { class: "hint values" }, ...givenWithBatch(app, entry).split(" · ").map((part) => element("span", {}, part)),
+      answer.item?.serial ? element("span", {}, `${text.codeSerial} ${answer.item.serial}`) : null)),
     element("div", { class: "actions" }, more));
 }
 

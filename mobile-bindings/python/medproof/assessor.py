@@ -91,12 +91,12 @@ class MedProof:
         """Assesses a saved answer at the current time, without any request."""
         with with_advice(self.language):
             return core.assess_local(
-                stored.facts, stored.replies, self.language, self._session.now_ms(), time.localtime().tm_gmtoff
+                self._latest(stored), stored.replies, self.language, self._session.now_ms(), time.localtime().tm_gmtoff
             )
 
     def assess_many(self, stored: Sequence[Stored | Assessment]) -> Overview:
         """Assesses saved answers together at the current time, without any request."""
-        return self._overview([core.StoredAnswer(facts=each.facts, replies=each.replies) for each in stored])
+        return self._overview([core.StoredAnswer(facts=self._latest(each), replies=each.replies) for each in stored])
 
     def check_many(
         self, scans: Sequence[str], replies: Replies | None = None, mode: CheckMode = CheckMode.TOGETHER, *, cancel: Event | None = None
@@ -144,7 +144,7 @@ class MedProof:
 
         Fails with ``argument.batch`` if the text is no batch number.
         """
-        answer = core.StoredAnswer(facts=stored.facts, replies=stored.replies)
+        answer = core.StoredAnswer(facts=self._latest(stored), replies=stored.replies)
         with with_advice(self.language):
             return core.assess_batch(answer, well_formed(batch), self.language, self._session.now_ms(), time.localtime().tm_gmtoff)
 
@@ -191,6 +191,10 @@ class MedProof:
         if len(matching) != 1:
             raise MedProofError("argument.choice", self.language)
         return matching[0]
+
+    def _latest(self, stored: Stored | Assessment) -> str:
+        with with_advice(self.language):
+            return core.with_later_warnings(self._session.client, stored.facts, self._session.now_ms())
 
     def _overview(self, stored: list[core.StoredAnswer]) -> Overview:
         with with_advice(self.language):

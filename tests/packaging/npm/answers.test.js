@@ -75,7 +75,7 @@ test("a long Retry-After stops that kind of request, and hides no recall", async
   const medproof = await connect((url) =>
     url.includes("proofs?code") && ++asked ? new Response(null, { status: 429, headers }) : null,
   );
-  const good = await medproof.check(codes.otherMedicine, { mode: "exact" });
+  const good = await medproof.check(codes.good.replace("/21", "/10/LOT-7A/21"), { mode: "exact" });
   const recalled = await medproof.check(codes.recalled.replace("/21", "/10/LOT-RECALLED/21"), { mode: "exact" });
   assert.deepEqual([good.code, recalled.tone, asked], ["answer.failed.limit", "bad", 1]);
 });

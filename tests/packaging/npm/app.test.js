@@ -151,6 +151,34 @@ test("a recall that one part of an app finds reaches the others", { timeout: 60_
   }
 });
 
+test("no earlier answer stays calm once the connection has verified its recall", async () => {
+  const { register, medproof } = await start();
+  const green = await medproof.check(codes.good, BUYER);
+  const asked = await medproof.check(codes.dispensed);
+  const barcode = await medproof.check(`(01)0${codes.barcodeWithRecall}`);
+  assert.equal(medproof.assessBatch(barcode, "LOT-7A").tone, "note");
+  const other = await medproof.check(codes.otherMedicine, BUYER);
+  register.recall();
+  await medproof.recheck([]);
+  const answers = [
+    medproof.assess(green),
+    medproof.assessMany([green]),
+    medproof.assessBatch(barcode, "LOT-7A"),
+    await medproof.reply(asked, "yes"),
+    medproof.assess(other),
+  ];
+  assert.deepEqual(
+    answers.map(({ tone }) => tone),
+    ["bad", "bad", "bad", "bad", "ok"],
+  );
+});
+
+test("saving a pack that is dispensed and on offer does not calm it", async () => {
+  const { medproof, saved } = await start();
+  await saved.add(await medproof.check(codes.dispensed, BUYER));
+  assert.deepEqual(states(await saved.recheck()), ["bad null"]);
+});
+
 test("only a Yes ends a saved No", async () => {
   const { medproof, saved } = await start();
   await saved.add(await medproof.reply(await medproof.check(codes.dispensed), "no"));

@@ -29,5 +29,5 @@ export function replay(
   return new Response(bytes, { status: response.status });
 }
 
-/** Drops a scanner's symbology identifier, so that a printed sample code works too. */
-const bare = (code: string): string => code.replace(/^\]\w\w/, "");
+/** Drops a scanner's symbology identifier and the form of a typed barcode, so that those work too. */
+const bare = (code: string): string => code.replace(/^(\]\w\w)?(\(?01\)?0)?/, "");

@@ -341,7 +341,7 @@ pub(super) fn has_unknown_signers(attempts: &[Attempt]) -> bool {
 }
 
 /// Compares a holder's outcome before and after a check.
-fn change(earlier: &Facts, facts: &Facts, now_ms: u64) -> Option<Change> {
+pub(super) fn change(earlier: &Facts, facts: &Facts, now_ms: u64) -> Option<Change> {
     let replies = Replies::default();
     let state = |facts: &Facts| -> Option<(Tone, Option<RecallKind>, bool)> {
         let mut situation = Situation::new(facts, &replies, now_ms).ok()?;

@@ -8,10 +8,12 @@
 //! A node that fails to respond is not asked again.
 
 mod entry;
+mod later;
 mod learn;
 mod lists;
 mod plan;
 
+pub use later::with_later_warnings;
 pub use plan::{MAX_NAMED_LOTS, MAX_PROVED_LOTS};
 
 use super::{Change, CheckMode, facts::Names};

@@ -40,7 +40,11 @@ impl Client {
 
     /// Returns the day of the newest trusted header, which no wrong clock affects.
     pub(crate) fn certified_day(&self) -> Day {
-        Day((self.0.newest().time().0 / Day(0).end_ms()) as u32)
+        Day((self.certified_ms() / Day(0).end_ms()) as u32)
+    }
+
+    pub(crate) fn certified_ms(&self) -> u64 {
+        self.0.newest().time().0
     }
 
     pub(crate) const fn notices(&self) -> &NoticeMemory {

@@ -71,14 +71,15 @@ public struct Assessor: Sendable {
     public func assess(_ stored: Stored) throws -> Assessment {
         try withAdvice(language) {
             try assessLocal(
-                facts: stored.facts, replies: stored.replies, language: language, nowMs: session.nowMs(),
+                facts: latest(stored), replies: stored.replies, language: language, nowMs: session.nowMs(),
                 utcOffsetSeconds: utcOffsetSeconds())
         }
     }
 
     /// Assesses saved answers together at the current time, without any request.
     public func assessMany(_ stored: [Stored]) throws -> Overview {
-        try overview(stored.map { StoredAnswer(facts: $0.facts, replies: $0.replies) })
+        let facts = try withAdvice(language) { try stored.map(latest) }
+        return try overview(zip(facts, stored).map { StoredAnswer(facts: $0, replies: $1.replies) })
     }
 
     /// Checks several scans with one proof. The node learns which packs they are.
@@ -117,7 +118,7 @@ public struct Assessor: Sendable {
     public func assessBatch(_ stored: Stored, _ batch: String) throws -> Assessment {
         try withAdvice(language) {
             try MedProofCore.assessBatch(
-                stored: StoredAnswer(facts: stored.facts, replies: stored.replies), batch: batch, language: language,
+                stored: StoredAnswer(facts: latest(stored), replies: stored.replies), batch: batch, language: language,
                 nowMs: session.nowMs(), utcOffsetSeconds: utcOffsetSeconds())
         }
     }
@@ -156,6 +157,10 @@ public struct Assessor: Sendable {
 
     /// Returns an entry point for another language that shares this one's session.
     public func withLanguage(_ language: String) -> Assessor { Assessor(session: session, language: language) }
+
+    private func latest(_ stored: Stored) throws -> String {
+        try withLaterWarnings(client: session.client, facts: stored.facts, nowMs: session.nowMs())
+    }
 
     private func overview(_ stored: [StoredAnswer]) throws -> Overview {
         try withAdvice(language) {

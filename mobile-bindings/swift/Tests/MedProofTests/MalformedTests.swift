@@ -158,6 +158,7 @@ final class MalformedTests: XCTestCase {
                 "assessBatch",
                 { try assessBatch(stored: stored[0], batch: text, language: text, nowMs: time, utcOffsetSeconds: .min) }
             ),
+            ("withLaterWarnings", { try withLaterWarnings(client: client, facts: text, nowMs: time) }),
             ("recallGrounds", { try recallGrounds(stored: stored[0], batch: text) }),
             (
                 "searchRecalls",

@@ -9,6 +9,7 @@ import { checkSeller, fetchLeaflet, fetchPicture } from "../flow/lookups.js";
 import { baseUrl } from "../flow/transport.js";
 import * as wasm from "../glue/medproof_wasm.js";
 import type { ScanInfo } from "../records.js";
+import { withKnownWarnings } from "./known_state.js";
 import { languageTag, type Locale, localeOf } from "./locale.js";
 import { type Report, runCheck } from "./run.js";
 import { Sessions } from "./shared_session.js";
@@ -87,7 +88,7 @@ export class Assessor {
     const report = this.#reports.get(answer);
     const mode = options.mode ?? report?.mode ?? (replies.saved ? "anonymous" : "standard");
     if (scan !== null) return this.check(scan, { ...replies, ...options, mode });
-    const replied = this.#assess({ facts: answer.facts, replies }, report);
+    const replied = this.#assess({ ...this.#latest(answer), replies }, report);
     if (!replied.needsRecheck) return replied;
     const earlier = { facts: answer.facts, savedProof: report?.evidence.proof };
     return this.check(answer.scan, { ...replies, ...options, ...earlier, mode });
@@ -160,18 +161,18 @@ export class Assessor {
 
   /** Decides an answer whose code names no batch for the printed one, without any request. Throws `argument.batch` for other text. */
   assessBatch(stored: Stored, batch: string): Assessment {
-    return attempt(() => wasm.assessBatch({ ...stored, batch }, this.#locale, this.#nowMs()));
+    return attempt(() => wasm.assessBatch({ ...this.#latest(stored), batch }, this.#locale, this.#nowMs()));
   }
 
-  /** Decides a stored answer again at the current time, without any request. An expired green turns grey. */
+  /** Decides a stored answer again at the current time, without any request. Green expires, or yields to a recall verified since. */
   assess(stored: Stored): Assessment {
-    return this.#assess(stored, this.#reports.get(stored));
+    return this.#assess(this.#latest(stored), this.#reports.get(stored));
   }
 
   /** Decides several stored answers again, and sums them up. */
   assessMany(stored: readonly Stored[]): Overview {
     const reports = argument.list(stored).map((one) => this.#reports.get(one));
-    return this.#assessMany(stored, reports);
+    return this.#assessMany(withKnownWarnings(this.#sessions.environment, stored), reports);
   }
 
   /** Converts a saved verdict to `facts`. Its warnings stay, and a good verdict is green again after the next check. */
@@ -191,6 +192,10 @@ export class Assessor {
     other.#sessions = this.#sessions;
     other.#reports = this.#reports;
     return other;
+  }
+
+  #latest(stored: Stored): Stored {
+    return withKnownWarnings(this.#sessions.environment, [stored])[0] ?? stored;
   }
 
   #assess(stored: object, report: Report | undefined): Assessment {

@@ -36,10 +36,12 @@ export class SavedMedicines {
   async add(answer: Assessment, label?: string): Promise<void> {
     const { item, scan, facts, replies, question } = answer;
     if (!item || question?.kind === "typing") throw new TypeError("Only an answer with a settled `item` can be saved.");
+    // A pack that was on offer after its dispensing is not the one that was dispensed then.
+    const denied = replies.denied || (answer.purpose === "buyer" && item.dispensedDate !== null);
     // Without this, a browser may evict the list when it needs room.
     void (globalThis as Partial<typeof globalThis>).navigator?.storage?.persist?.().catch(() => false);
     await this.#change(item.id, (record) => ({
-      ...(record ? this.#merged(record, answer) : { id: item.id, scan, facts, replies }),
+      ...(record ? this.#merged(record, answer) : { id: item.id, scan, facts, replies: { ...replies, denied } }),
       label: label ?? record?.label ?? "",
     }));
   }

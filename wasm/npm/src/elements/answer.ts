@@ -51,10 +51,12 @@ export class MedproofAnswer extends MedproofElement {
       if (signal.aborted) return;
       const show = (answer: Assessment): void => {
         const hasFocus = live.contains(this.shadowRoot?.activeElement ?? null);
+        const restore = keepInputs(live);
         live.replaceChildren(
           card({ medproof, text, watcher, live, saved, onError, hasPurpose: Boolean(this.purpose) }, answer),
         );
-        if (hasFocus) live.focus();
+        if (hasFocus) live.focus({ preventScroll: true });
+        restore();
         this.emit("answer", structuredClone(answer));
       };
       const watcher = watch(medproof, scan, show, { ...options, onError });
@@ -79,6 +81,18 @@ export class MedproofAnswer extends MedproofElement {
     };
     return { ...earlier, typed, ...(this.purpose && { purpose: this.purpose }) };
   }
+}
+
+/** Returns a function that puts the typed batch into a renewed card, and compares it again. */
+function keepInputs(live: HTMLElement): () => void {
+  const field = (): HTMLInputElement | null => live.querySelector("#printed-batch");
+  const value = field()?.value ?? "";
+  const wasCompared = live.querySelector("#batch-result > *") !== null;
+  return () => {
+    const input = field();
+    if (input) input.value = value;
+    if (wasCompared) input?.form?.requestSubmit();
+  };
 }
 
 interface Context {

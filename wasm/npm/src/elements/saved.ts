@@ -30,7 +30,7 @@ export class MedproofSaved extends MedproofElement {
         button(text.open, "plain", () =>
           this.emit("scan", { scan: medicine.answer.scan, typed: false } satisfies Scanned),
         ),
-        button(text.remove, "plain", () => void saved.remove(medicine.id).catch(onError)),
+        removeButton(text, () => void saved.remove(medicine.id).catch(onError)),
       ]);
     const show = (medicines: SavedMedicine[]): void => {
       const content =
@@ -42,6 +42,15 @@ export class MedproofSaved extends MedproofElement {
     };
     signal.addEventListener("abort", saved.watch(show, onError).stop);
   }
+}
+
+/** Builds a button that takes two presses, because a removed medicine gets no more warnings. */
+function removeButton(text: Words, remove: () => void): HTMLElement {
+  const control = button(text.remove, "plain", () => {
+    if (control.textContent === text.confirmRemove) remove();
+    control.textContent = text.confirmRemove;
+  });
+  return control;
 }
 
 function item(text: Words, { id, label, answer }: SavedMedicine, buttons: HTMLElement[]): HTMLElement {

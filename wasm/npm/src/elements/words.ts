@@ -16,6 +16,7 @@ const english = {
   listFailed: "Your saved medicines could not be checked. Reload the page, or scan each pack.",
   open: "Open",
   remove: "Remove",
+  confirmRemove: "Yes, remove it",
 };
 
 export type Words = typeof english;
@@ -32,6 +33,7 @@ const chinese: Words = {
   listFailed: "未能核验已保存的药品。请重新打开页面，或逐盒扫码核验。",
   open: "查看结果",
   remove: "移除",
+  confirmRemove: "确认移除",
 };
 
 export const wordsOf = (language: string): Words => (catalogueOf(language) === "en" ? english : chinese);

@@ -22,6 +22,8 @@ export interface Environment {
   storage: Storage;
   transport: Dispatcher;
   now: () => number;
+  /** The latest state of the client, for calls that cannot wait for the storage. */
+  memory?: Uint8Array;
 }
 
 /** The result of an inquiry, and the state of the client afterwards. */
@@ -76,7 +78,7 @@ export function withClient<T>(environment: Environment, work: (open: OpenClient)
     const memory = await storage.load().catch(() => undefined);
     const { client, resumed } = restore(environment, memory);
     // A state that could not be loaded may still exist, with a newer header or a fork. Never overwrite it.
-    const save = memory === undefined ? (): Promise<boolean> => Promise.resolve(false) : saver(storage, client);
+    const save = saver(environment, client, memory !== undefined);
     try {
       return await work({ client, resumed, silent, save });
     } finally {
@@ -111,13 +113,15 @@ export async function exchange(
 }
 
 /** Returns a function that writes the client's state in order, and skips a write that would change nothing. */
-function saver(storage: Storage, client: Client): () => Promise<boolean> {
+function saver(environment: Environment, client: Client, mayWrite: boolean): () => Promise<boolean> {
   let queue = Promise.resolve(false);
   let written: Uint8Array = new Uint8Array();
   const write = async (isStored: boolean): Promise<boolean> => {
     const memory = client.memory();
+    environment.memory = memory;
+    if (!mayWrite) return false;
     const isSame = memory.length === written.length && memory.every((byte, index) => byte === written[index]);
-    if (!isStored || !isSame) await storage.save(memory);
+    if (!isStored || !isSame) await environment.storage.save(memory);
     written = memory;
     return true;
   };

@@ -38,10 +38,12 @@ struct Presenter {
         }
         let id = answer.item?.id ?? ""
         let isListed = cabinet.medicines.records[id] != nil
+        // Saving would turn a pack that is dispensed and on offer into the person's own.
+        let isResold = answer.purpose == .buyer && answer.item?.dispensedDate != nil
         let isSettled = answer.question == nil || answer.question?.kind == .date
         return AnswerState(
             card: Card(id: id, answer, labels), question: answer.question, alternatives: answer.alternatives,
-            canSave: !isListed && isSettled && answer.item != nil && answer.source != .unproved,
+            canSave: !isListed && !isResold && isSettled && answer.item != nil && answer.source != .unproved,
             isSaved: isListed && !cabinet.hasFailed,
             asksForBatch: answer.tone == .warn && answer.item?.product != nil && answer.item?.batch == nil,
             compared: comparison(pack))

@@ -3,9 +3,13 @@ import { element } from "../dom.js";
 import { button, textField } from "../fields.js";
 import type { AnswerWords } from "./words/en.js";
 
-/** Returns true if the answer is about one settled item. */
-export const maySave = ({ item, tone, question }: Assessment): boolean =>
-  item !== null && tone !== "cannot-tell" && question?.kind !== "purpose" && question?.kind !== "typing";
+/** Returns true if the answer is about one settled item. Saving would make a pack that is dispensed and on offer the person's own. */
+export const maySave = ({ item, tone, question, purpose }: Assessment): boolean =>
+  item !== null &&
+  !(purpose === "buyer" && item.dispensedDate !== null) &&
+  tone !== "cannot-tell" &&
+  question?.kind !== "purpose" &&
+  question?.kind !== "typing";
 
 /** Builds the button that saves a medicine. For one that the register does not know, it says why, and asks for a name. */
 export function saveOffer(

@@ -50,7 +50,10 @@ export function typedBatchTile(
 }
 
 function resultPanel(answer: Assessment): HTMLElement {
-  const lines = [...answer.lines, ...(answer.next ? [answer.next.text] : [])];
+  const lines = [
+    ...answer.lines,
+    ...(answer.next ? [...(answer.tone === "bad" ? [answer.next.title] : []), answer.next.text] : []),
+  ];
   return element(
     "div",
     { class: `verdict ${answer.tone}` },

@@ -56,10 +56,10 @@ class MedProof private constructor(private val session: Session, private val tra
 
     /** Assesses a saved answer at the current time, without any request. */
     fun assess(stored: Stored): Assessment =
-        withAdvice(language) { assessLocal(stored.facts, stored.replies, language, session.now(), utcOffsetSeconds()) }
+        withAdvice(language) { assessLocal(latest(stored), stored.replies, language, session.now(), utcOffsetSeconds()) }
 
     /** Assesses saved answers together at the current time, without any request. */
-    fun assessMany(stored: List<Stored>): Overview = overview(stored.map { StoredAnswer(it.facts, it.replies) })
+    fun assessMany(stored: List<Stored>): Overview = overview(stored.map { StoredAnswer(latest(it), it.replies) })
 
     /** Checks several scans with one proof. The node learns which packs they are. */
     suspend fun checkMany(scans: List<String>, replies: Replies = Replies(), mode: CheckMode = CheckMode.TOGETHER): CheckedMany =
@@ -102,7 +102,8 @@ class MedProof private constructor(private val session: Session, private val tra
      * Fails with `argument.batch` if the text is no batch number.
      */
     fun assessBatch(stored: Stored, batch: String): Assessment = withAdvice(language) {
-        org.medproof.assessBatch(StoredAnswer(stored.facts, stored.replies), wellFormed(batch), language, session.now(), utcOffsetSeconds())
+        val answer = StoredAnswer(latest(stored), stored.replies)
+        org.medproof.assessBatch(answer, wellFormed(batch), language, session.now(), utcOffsetSeconds())
     }
 
     /** Returns the typed cause and risk of an answer's `recall`, or of one of its `recalledBatches`. */
@@ -133,6 +134,8 @@ class MedProof private constructor(private val session: Session, private val tra
     fun withLanguage(language: String): MedProof = MedProof(session, transport, language)
 
     override fun close() = session.client.close()
+
+    private fun latest(stored: Stored) = withAdvice(language) { withLaterWarnings(session.client, stored.facts, session.now()) }
 
     private fun overview(stored: List<StoredAnswer>) =
         withAdvice(language) { assessManyLocal(stored, language, session.now(), utcOffsetSeconds()) }

@@ -111,6 +111,7 @@ class MalformedTest {
             "assessManyLocal" to { assessManyLocal(listOf(StoredAnswer(text, Replies())), text, time, time.toInt()) },
             "assessBatch" to { assessBatch(StoredAnswer(text, Replies()), text, text, time, time.toInt()) },
             "recallGrounds" to { recallGrounds(StoredAnswer(text, Replies()), text) },
+            "withLaterWarnings" to { withLaterWarnings(client, text, time) },
             "searchRecalls" to { searchRecalls(client, text, text, time.toUInt(), text, time, time.toInt()) },
             "importSaved" to { assess(importSaved(SavedVerdict(scan, text, listOf(text), text, time.toUInt(), time.toUInt(), time)), Replies(), text, now) },
             "chainKey" to { chainKey(input) },

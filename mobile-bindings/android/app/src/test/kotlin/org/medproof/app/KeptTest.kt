@@ -32,6 +32,22 @@ class KeptTest {
     }
 
     @Test
+    fun theCheckOfAnotherCodeWarnsAboutAKeptMedicine(): Unit = Person().use { person ->
+        val scan = TestMedicine(TestMedicine.Origin.REGISTERED_WITH_BUCKETS).packCode
+        val gtin = scan.substring(5, 19)
+        val lot = scan.substringAfter("\u001D10").substringBefore('\u001D')
+        person.enter(scan)
+        person.press("I am checking it for work")
+        person.press("I am about to give it to a patient")
+        person.press("Save to My medicines")
+        person.press("Check another pack")
+        Demonstration.awaitIdle()
+        Demonstration.recall(gtin, lot)
+        person.enter("]d201${gtin}10$lot")
+        person.until("the news") { Cabinet(app).all().single().news?.name == "RECALLED" }
+    }
+
+    @Test
     fun aKeptMedicineThatIsRecalledLaterIsNoticed(): Unit = Person().use { person ->
         val scan = TestMedicine(TestMedicine.Origin.REGISTERED_WITH_BUCKETS).packCode
         val (gtin, lot) = scan.substring(5, 19) to scan.substringAfter("\u001D10").substringBefore('\u001D')

@@ -1,17 +1,20 @@
 package org.medproof.app.answer
 
 import org.medproof.Assessment
+import org.medproof.Change
 import org.medproof.CheckMode
 import org.medproof.CheckOptions
 import org.medproof.CheckReport
 import org.medproof.Inspection
 import org.medproof.ProofSource
 import org.medproof.Purpose
+import org.medproof.Tone
 import org.medproof.Verdict
 import org.medproof.app.Cabinet
 import org.medproof.app.KeptPack
 import org.medproof.app.Medproof
 import org.medproof.app.Pack
+import org.medproof.app.Words
 
 /** The result of checking a pack. `evidence` is null while names and recall details are outstanding. */
 class CheckResult(val answer: Assessment, val evidence: CheckReport?) {
@@ -32,7 +35,20 @@ suspend fun Medproof.checkPack(
     val facts = before?.takeIf { it.scan != kept?.stored?.scan }?.facts ?: kept?.stored?.facts
     val result = library.inspect(pack.scan, pack.replies, CheckOptions(mode, facts, pack.carried, kept?.proof, onVerdict))
     if (kept != null && kept.id in cabinet.idsOf(result.answer, network.id)) renew(kept, cabinet, pack.scan, result)
+    warnKept(cabinet)
     return CheckResult(result.answer, result.evidence)
+}
+
+/** Passes the warnings that another check has verified on to the saved medicines. Only from [Medproof.ask]. */
+fun Medproof.warnKept(cabinet: Cabinet) {
+    val words = Words("en")
+    for (kept in cabinet.all().filter { it.network == network.id }) {
+        val answer = library.assess(kept.stored)
+        val change = if (answer.recall == null) Change.BLOCKED else Change.RECALLED
+        if (answer.tone < words.assess(kept.stored).tone) {
+            cabinet.change(kept.id) { it.renewed(answer, change.takeIf { answer.tone <= Tone.WARN }) }
+        }
+    }
 }
 
 private suspend fun Medproof.renew(kept: KeptPack, cabinet: Cabinet, scan: String, result: Inspection) {

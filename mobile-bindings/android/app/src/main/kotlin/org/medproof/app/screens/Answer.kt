@@ -9,6 +9,7 @@ import org.medproof.Assessment
 import org.medproof.Choice
 import org.medproof.ItemKind
 import org.medproof.OpenQuestion
+import org.medproof.Purpose
 import org.medproof.QuestionKind
 import org.medproof.Replies
 import org.medproof.Tone
@@ -109,7 +110,9 @@ class Answer(private var pack: Pack) : Screen() {
 
     /** Draws the buttons. The primary one is the likely next step; an open question has none. */
     private fun Page.actions(app: App, answer: Assessment, isKept: Boolean) {
-        val canKeep = !isKept && running == null && answer.question?.kind != QuestionKind.PURPOSE
+        // Saving would turn a pack that is dispensed and on offer into the person's own.
+        val isResold = answer.purpose == Purpose.BUYER && answer.item?.dispensedDate != null
+        val canKeep = !isKept && !isResold && running == null && answer.question?.kind != QuestionKind.PURPOSE
         val keep = KeptPack.of(answer, result?.proof, network)?.takeIf { canKeep }?.let { Action("keep") { keep(app, it) } }
         val again = Action("again") { app.home() }
         val recheck = Action("recheck", ::checkAgain)

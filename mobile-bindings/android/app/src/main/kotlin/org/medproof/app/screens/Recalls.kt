@@ -10,6 +10,7 @@ import org.medproof.app.Screen
 import org.medproof.app.Slot
 import org.medproof.app.Words
 import org.medproof.app.answer.resultTile
+import org.medproof.app.answer.warnKept
 import org.medproof.app.onChange
 
 /** The current recalls, with a search by name and batch. No node learns the query. */
@@ -61,7 +62,9 @@ class Recalls : Screen() {
         summary.show { strong(words["checking"]) }
         val language = app.words.tag
         lateinit var job: Job
-        job = app.medproof.ask({ library.withLanguage(language).searchRecalls(name, batch, limit) }) { outcome ->
+        job = app.medproof.ask({
+            library.withLanguage(language).searchRecalls(name, batch, limit).also { warnKept(app.cabinet) }
+        }) { outcome ->
             if (running !== job) return@ask
             running = null
             outcome.onSuccess { show(app, it) }.onFailure { showError(it) }

@@ -26,6 +26,7 @@ import org.medproof.app.answer.purposeRow
 import org.medproof.app.answer.questionTile
 import org.medproof.app.answer.severity
 import org.medproof.app.answer.verdictPanel
+import org.medproof.app.answer.warnKept
 import org.medproof.app.shown
 
 /** Core's overview of several packs from one proof. `typed` are the codes that were entered by hand. */
@@ -87,8 +88,8 @@ class Several(private val scans: List<String>, private val typed: Set<String> = 
         question?.let { questionTile(it, choose) }
         val asked = question?.choices.orEmpty().map { it.kind }
         // In the question about a date, the holder's choice is "I don't remember".
-        val offered = answers.flatMap { answer -> answer.question?.choices.orEmpty().filter { it.kind != ChoiceKind.HOLDER } + answer.alternatives }
-        val others = offered.filter { it.isPurpose && it.kind !in asked }
+        val offered = answers.flatMap { it.question?.choices.orEmpty() }.filter { it.kind != ChoiceKind.HOLDER }
+        val others = (offered + answers.flatMap { it.alternatives }).filter { it.isPurpose && it.kind !in asked }
         if (others.isNotEmpty()) menu { purposeRow(answers.first().purpose, others.distinctBy { it.kind }, choose) }
     }
 
@@ -132,7 +133,7 @@ class Several(private val scans: List<String>, private val typed: Set<String> = 
     private fun check(app: App) {
         if (isChecking) return
         isChecking = true
-        app.medproof.ask({ library.checkMany(scans) }) {
+        app.medproof.ask({ library.checkMany(scans).also { warnKept(app.cabinet) } }) {
             isChecking = false
             result = it
             redraw()
