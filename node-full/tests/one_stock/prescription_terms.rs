@@ -534,6 +534,10 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
         ("RX12345 fill RZ12345", false),
         ("emergency type send", false),
         ("send bare-less", false),
+        ("08:00 fill 08:05", false),
+        ("RZ12345 replace-by-number", false),
+        ("type replace-by-number", false),
+        ("P1 replace-by-number", true),
         ("RX12345 cancel new", true),
         ("unmapped type", true),
         ("unmapped stop type", false),
@@ -552,6 +556,15 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
                 "send" => sent_id = staff.order(&patient, sent.clone()).await,
                 "bare" => drop(staff.order(&patient, bare.clone()).await),
                 "bare-less" => drop(staff.order(&patient, with(bare.clone(), "dispenseRequest", tabs(1))).await),
+                "08:00" | "08:05" => drop(
+                    staff
+                        .order(&patient, with(bare.clone(), "authoredOn", format!("{}T{step}:00Z", staff.day(-1))))
+                        .await,
+                ),
+                "replace-by-number" => {
+                    let prior = json!({ "identifier": sent["identifier"][0] });
+                    staff.order(&patient, with(coded(&other), "priorPrescription", prior)).await;
+                }
                 "new" => drop(staff.order(&patient, numbered("B")).await),
                 "emergency" => drop(
                     staff

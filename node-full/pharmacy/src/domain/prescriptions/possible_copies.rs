@@ -2,7 +2,7 @@
 
 use super::{
     orders::{Line, Order, Orders},
-    rivals::with_substance,
+    rivals::{MIN_GAP_MS, with_substance},
 };
 use medproof_basics::error::Result;
 use medproof_core::coverage::narrow;
@@ -16,9 +16,11 @@ impl Orders<'_> {
         };
         let others = || self.all.iter().filter(is_candidate);
         // The medicine that an update has replaced may have been the other line's.
-        if others().any(|it| {
-            it.in_force().any(Line::has_replaced_medicine) || (line.has_replaced_medicine() && !it.fills.is_empty())
-        }) {
+        if self.may_be_replaced(line)
+            || others().any(|it| {
+                it.in_force().any(Line::has_replaced_medicine) || (line.has_replaced_medicine() && !it.fills.is_empty())
+            })
+        {
             return Ok(true);
         }
         Ok(with_substance(others(), line)?.into_iter().any(|(order, other)| {
@@ -28,6 +30,19 @@ impl Orders<'_> {
             let is_changed = terms.status != "active" || order.is_replaced || order.has_other_terms(other);
             !order.fills.is_empty() || (!other.is_typed() && (outranks || is_changed))
         }))
+    }
+
+    /// Returns true if an order replaces one that never arrived, and the typed line may be that one.
+    fn may_be_replaced(&self, line: &Line<'_>) -> bool {
+        let own = line.request.order.number.as_deref().map(number_core);
+        let orders = self.all.iter().filter(|it| line.is_typed() && it.is_order() && self.predecessors(it).is_empty());
+        orders.flat_map(Order::in_force).any(|other| {
+            let is_meant = |key: &String| match &own {
+                Some(own) => may_be_mistyped(own, &number_core(key)),
+                None => self.may_be_copies(line, other),
+            };
+            other.request.order.identity.replaces.iter().any(is_meant)
+        })
     }
 
     /// Returns true if two lines without a common number may be one prescription, given that they share a substance.
@@ -44,23 +59,25 @@ impl Orders<'_> {
         let numbers = own.number.as_deref().map(number_core).zip(its.number.as_deref().map(number_core));
         let is_alike = numbers.as_ref().is_none_or(|(own, its)| may_be_mistyped(own, its));
         let is_stop = (its.has_ended() && its.status != "completed") || its.status == "on-hold";
+        let is_current = || !self.validity.has_expired(its, other.request.received);
         match (line.is_typed(), other.is_typed()) {
             // The papers of consecutive days often have consecutive numbers.
             (true, true) if numbers.as_ref().is_some_and(|(own, its)| own != its) => is_alike && is_same_day,
             (true, true) => is_near && arrival_ms != 0,
             (false, false) if numbers.is_some() || [own, its].into_iter().any(refers_to_order) => false,
             (false, false) => {
+                let is_changed =
+                    gap_ms.abs().max(arrival_ms.abs()) >= MIN_GAP_MS && own.identity.terms != its.identity.terms;
                 let is_later_stop = is_stop && arrival_ms > 0 && other.request.earlier_terms.is_empty();
-                (is_later_stop && (gap_ms >= 0 || is_same_day)) || (own.number != its.number && is_same_day)
+                (is_later_stop && (gap_ms >= 0 || is_same_day))
+                    || ((own.number != its.number || is_changed) && is_same_day && is_current())
             }
             _ if is_alike => {
                 let (sent, delay_ms) = if line.is_typed() { (other, gap_ms) } else { (line, -gap_ms) };
                 let may_be_redated =
                     !sent.request.earlier_terms.is_empty() && delay_ms > 0 && arrival_ms.abs() < MAX_DATE_GAP_MS;
                 let is_known = !other.coverage.products.is_empty();
-                is_near
-                    || may_be_redated
-                    || (is_stop && is_known && !self.validity.has_expired(its, other.request.received))
+                is_near || may_be_redated || (is_stop && is_known && is_current())
             }
             _ => is_same_day && line.coverage.has_medicine_of(&other.coverage),
         }

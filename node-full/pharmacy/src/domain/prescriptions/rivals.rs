@@ -13,8 +13,10 @@ impl Orders<'_> {
             for rival in other.in_force().filter(|rival| !rival.coverage.has_medicine_of(&line.coverage)) {
                 let is_supplied = !other.fills.is_empty() && !other.is_replaced && has_same_substance(line, rival)?;
                 let is_retyped = rival.is_void() || (!other.stopped.is_empty() && other.received() < order.received());
+                let is_former = (rival.is_typed() && line.has_replaced_medicine())
+                    || was(&line.request.order, &rival.request.order);
                 if self.is_rival((order, line), (other, rival))?
-                    || (rival.is_typed() && !other.fills.is_empty() && line.has_replaced_medicine())
+                    || (is_former && !other.fills.is_empty())
                     || (is_supplied && (is_retyped || self.is_rival((other, rival), (order, line))?))
                 {
                     return Ok(true);
@@ -82,9 +84,6 @@ impl Orders<'_> {
         (other, rival): (&Order<'_>, &Line<'_>),
     ) -> Result<bool> {
         let (old, new) = (&line.request.order, &rival.request.order);
-        let was = |one: &MedicationOrder, other: &MedicationOrder| {
-            other.codings.iter().any(|it| one.identity.earlier_codes.contains(&it.code))
-        };
         let is_related = other.is_replaced || old.identity.based_on != new.identity.based_on;
         if new.identity.is_typed || is_related || old.identity.is_other_line(&new.identity) || was(old, new) {
             return Ok(false);
@@ -120,6 +119,11 @@ pub(super) fn with_substance<'o, 'a>(
     Ok(found)
 }
 
+/// Returns true if `one` had the medicine of `other` before an update.
+fn was(one: &MedicationOrder, other: &MedicationOrder) -> bool {
+    other.codings.iter().any(|it| one.identity.earlier_codes.contains(&it.code))
+}
+
 fn has_same_substance(line: &Line<'_>, rival: &Line<'_>) -> Result<bool> {
     Ok(compare_substances(line, rival)? == Some(true))
 }
@@ -137,4 +141,4 @@ fn compare_substances(line: &Line<'_>, rival: &Line<'_>) -> Result<Option<bool>>
 }
 
 /// The time after which a line is no longer part of the same prescription's first message.
-const MIN_GAP_MS: i64 = 60_000;
+pub(super) const MIN_GAP_MS: i64 = 60_000;
