@@ -62,7 +62,7 @@ const NAMELESS = { unknown_product: /\d{14}/, pallet_1000: /\d{18}/ };
 function edges() {
   const box = (selector) => document.querySelector(selector).getBoundingClientRect();
   const last = document.querySelector(".verdict.unknown") ? "#keep" : ".medicine";
-  return [...["#medicine", ".verdict", ".next", last].map((part) => box(`#answer ${part}`).bottom + scrollY), Math.min(innerHeight, box("#demo").top)];
+  return [...[".subject", ".verdict", ".next", last].map((part) => box(`#answer ${part}`).bottom + scrollY), Math.min(innerHeight, box("#demo").top)];
 }
 
 for (const [column, [language, locale]] of [["en", "en-GB"], ["zh-Hans", "zh-CN"]].entries()) {

@@ -142,7 +142,7 @@ test("only an unknown medicine links to the official lookup, and it shows its ba
   await expect.poll(() => codeRead(page)).toMatch(/ELSE7/);
   await expect(page.locator(".verdict.unknown ~ .next #official-lookup")).toHaveAttribute("href", LOOKUP);
   await type(page, node.demo.outcomes.absent.scan);
-  assert.match(await panelText(page), /^Not registered/);
+  assert.match(await panelText(page), /^.*pack of \d+\s+Not registered/);
   await assertAbsent(page.locator("#official-lookup"));
 });
 
@@ -186,6 +186,8 @@ test(
     await page.locator("#code").fill(gtin.slice(1));
     await page.locator("#lot").fill("TYPED");
     await page.locator('button[type="submit"]').click();
-    await expect.poll(() => panelText(page)).toMatch(/^No recall for this batch\.\s+In date until 30\sJune/);
+    await expect
+      .poll(() => panelText(page))
+      .toMatch(/^Ibuprofen.*\s+No recall for this batch\.\s+In date until 30\sJune/);
   },
 );

@@ -58,7 +58,7 @@ for (const [language, locale] of LANGUAGES) {
     await expect.poll(() => lotsNotice(page)).toMatch(/Batch BAD1 is recalled|批号 BAD1 已召回/);
     await inspect(page, language, "confirm", { site: "lots" });
     await press(page, "#confirm-yes", "answer");
-    await expect.poll(() => lotsNotice(page)).toMatch(/^(Recalled|已召回)/);
+    await expect.poll(() => lotsNotice(page)).toMatch(/^(Ibuprofen.*pack of 20Recalled|布洛芬.*盒已召回)/);
   });
 
   test(`a bad answer can be shown to a pharmacist, ${language}`, OPTIONS, async (context) => {

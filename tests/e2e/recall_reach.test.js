@@ -166,7 +166,7 @@ test(
     await page.context().setOffline(true);
     for (const scan of [seen, unseen]) {
       await type(page, scan);
-      assert.match(await panelText(page), /^Recalled\. Do not take this pack\.\s+It may cause death/);
+      assert.match(await panelText(page), /^Ibuprofen.*\s+Recalled\. Do not take this pack\.\s+It may cause death/);
     }
     await type(page, other);
     assert.equal(await headline(page), "You are offline");
