@@ -534,6 +534,7 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
         ("RX12345 fill RZ12345", false),
         ("emergency type send", false),
         ("send bare-less", false),
+        ("type uncoded", false),
         ("08:00 fill 08:05", false),
         ("RZ12345 replace-by-number", false),
         ("type replace-by-number", false),
@@ -565,6 +566,9 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
                     let prior = json!({ "identifier": sent["identifier"][0] });
                     staff.order(&patient, with(coded(&other), "priorPrescription", prior)).await;
                 }
+                "uncoded" => drop(
+                    staff.order(&patient, json!({ "medicationCodeableConcept": { "text": "Examplol 10 mg" } })).await,
+                ),
                 "new" => drop(staff.order(&patient, numbered("B")).await),
                 "emergency" => drop(
                     staff

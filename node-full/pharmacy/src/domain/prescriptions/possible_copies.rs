@@ -2,7 +2,7 @@
 
 use super::{
     orders::{Line, Order, Orders},
-    rivals::{MIN_GAP_MS, with_substance},
+    rivals::{MIN_GAP_MS, has_same_substance, with_substance},
 };
 use medproof_basics::error::Result;
 use medproof_core::coverage::narrow;
@@ -23,13 +23,17 @@ impl Orders<'_> {
         {
             return Ok(true);
         }
-        Ok(with_substance(others(), line)?.into_iter().any(|(order, other)| {
+        for (order, other) in with_substance(others(), line)? {
             let terms = &other.request.order;
             let is_amendment = order.received() > line.request.received && order.has_other_terms(line);
-            let outranks = (line.is_typed() || is_amendment) && !other.coverage.products.is_empty();
+            let is_known = !other.coverage.products.is_empty() || has_same_substance(line, other)?;
+            let outranks = (line.is_typed() || is_amendment) && is_known;
             let is_changed = terms.status != "active" || order.is_replaced || order.has_other_terms(other);
-            !order.fills.is_empty() || (!other.is_typed() && (outranks || is_changed))
-        }))
+            if !order.fills.is_empty() || (!other.is_typed() && (outranks || is_changed)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Returns true if an order replaces one that never arrived, and the typed line may be that one.

@@ -124,7 +124,7 @@ fn was(one: &MedicationOrder, other: &MedicationOrder) -> bool {
     other.codings.iter().any(|it| one.identity.earlier_codes.contains(&it.code))
 }
 
-fn has_same_substance(line: &Line<'_>, rival: &Line<'_>) -> Result<bool> {
+pub(super) fn has_same_substance(line: &Line<'_>, rival: &Line<'_>) -> Result<bool> {
     Ok(compare_substances(line, rival)? == Some(true))
 }
 
