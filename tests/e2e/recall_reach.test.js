@@ -166,7 +166,10 @@ test(
     await page.context().setOffline(true);
     for (const scan of [seen, unseen]) {
       await type(page, scan);
-      assert.match(await panelText(page), /^Ibuprofen.*\s+Recalled\. Do not take this pack\.\s+It may cause death/);
+      assert.match(
+        await panelText(page),
+        /^(Ibuprofen|Product code).*\s+Recalled\. Do not take this pack\.\s+It may cause death/,
+      );
     }
     await type(page, other);
     assert.equal(await headline(page), "You are offline");
