@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { daysAgo } from "../calendar.js";
 import { asked, checked, entered } from "../staff.js";
 import { answers, scanFor, wristband } from "./bedside.js";
 import { checkScreen, choose, click, fill, goTo, row, scan, shows, staffToken } from "./driver.js";
@@ -103,7 +104,9 @@ test("a code is mapped once, and a person chooses among several lines", async (t
       intent: "order",
       subject: { reference: `Patient/${patient}` },
       medicationCodeableConcept: { coding: [{ system: "urn:example:his", code: "YP7" }], text: "Metformin 500 mg" },
-      dispenseRequest: { quantity: { value: 30, unit: "TAB" } },
+      // An order of the same day would outrank the paper as its possible original.
+      authoredOn: daysAgo(10),
+      dispenseRequest: { quantity: { value: 30, unit: "TAB" }, validityPeriod: { end: daysAgo(-10) } },
     },
   );
   const page = await open(t, "/dispense");
