@@ -1,7 +1,8 @@
 // Checks the saved medicines again and stores the results. The page's worker and the service worker both use it.
 
-import type { Assessor, Change, CheckMode } from "@medproof/verify/answer";
-import { checkedFields, isFromNode, type News, type Packs, provesNotice } from "./packs.js";
+import type { Assessor, Change, CheckMode, Stored } from "@medproof/verify/answer";
+import { recheckRecords } from "@medproof/verify/saved";
+import { checkedFields, isFromNode, type News, type Pack, type Packs, provesNotice } from "./packs.js";
 import { storedOf } from "./released_record.js";
 
 /** The number of saved medicines, and of those that a node answered for. */
@@ -16,20 +17,15 @@ export async function recheckSaved(
   packs: Packs,
   options: { mode?: CheckMode; signal?: AbortSignal } = {},
 ): Promise<RecheckCount> {
-  const saved = await packs.kept();
-  const items = saved.map((pack) => ({
+  const toStored = (pack: Pack): Stored => ({
     ...storedOf(assessor, pack),
     ...(pack.hospital && { knownTo: location.origin }),
-  }));
-  const { answers, changes } = await assessor.recheck(items, options);
-  for (const [index, before] of saved.entries()) {
-    const answer = answers[index];
-    const change = changes[index];
-    if (!answer) continue;
+  });
+  const results = await recheckRecords(assessor, await packs.kept(), toStored, options);
+  for (const { record: before, answer, change, replaces } of results) {
     const fields = { ...checkedFields(answer, assessor.evidence(answer)), ...(change && { news: NEWS[change] }) };
     await packs.update(before.id, (now) => {
-      // Another check may have been stored meanwhile. Only a new warning overwrites its facts.
-      if (now.facts !== before.facts && (!change || change === "lifted")) return {};
+      if (!replaces(now)) return {};
       // Once the register has a notice, the stored copy must go: only the register can show that it was lifted.
       const hospital = now.replies?.hospital;
       const isProved = provesNotice(answer) || (before.hospital?.isNoticeProved && now.hospital?.isNoticeProved);
@@ -37,7 +33,7 @@ export async function recheckSaved(
       return { ...fields, replies: { ...now.replies, hospital: { ...hospital, recallReason: null } } };
     });
   }
-  return { done: answers.filter(isFromNode).length, count: saved.length };
+  return { done: results.filter(({ answer }) => isFromNode(answer)).length, count: results.length };
 }
 
 const NEWS: Record<Change, News> = { recalled: "recalled", blocked: "bad", lifted: "ended" };

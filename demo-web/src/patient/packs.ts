@@ -1,9 +1,10 @@
 import type { Reading, Recalled, ScanInfo } from "@medproof/verify";
 import type { Assessment, Replies, ScannedItem } from "@medproof/verify/answer";
 import type { Answer } from "@medproof/verify/flow";
+import { indexedStore } from "@medproof/verify/saved";
 import { idOf, packId } from "@medproof/verify/ui/pack.js";
 import { gtinOfPzn } from "@medproof/verify/ui/product.js";
-import { finished, objectStore } from "@medproof/verify/ui/database.js";
+import { finished } from "@medproof/verify/ui/database.js";
 import type { LeafletState } from "./leaflet/versions.js";
 import type { ReleasedFields } from "./released_record.js";
 
@@ -68,8 +69,7 @@ export const provesNotice = ({ reasons }: Assessment): boolean => reasons.includ
 /** Packs on this device. Only this page's origin can read them. */
 export class Packs {
   async all(): Promise<Pack[]> {
-    const packs: Pack[] = await inStore("readonly", (store) => finished(store.getAll()));
-    return packs.sort((left, right) => right.checkedMs - left.checkedMs);
+    return (await store.all()).sort((left, right) => right.checkedMs - left.checkedMs);
   }
 
   /** Those that a person keeps; none where a browser stores nothing. */
@@ -78,7 +78,7 @@ export class Packs {
   }
 
   async find(id: string): Promise<Pack | null> {
-    return inStore("readonly", async (store) => (await finished<Pack | undefined>(store.get(id))) ?? null);
+    return store.get(id);
   }
 
   /** Finds the record that `reading` names by any of its product codes. A saved one comes first. */
@@ -114,18 +114,18 @@ export class Packs {
   }
 
   async #write(id: string, first: Pack | null, fieldsFor: (stored: Pack) => Partial<Pack>): Promise<boolean> {
-    const write = (isBare: boolean) => inStore("readwrite", async (store) => {
-      const known = (await finished<Pack | undefined>(store.get(id))) ?? first;
-      if (!known) return;
+    const write = (isBare: boolean) => store.update(id, (stored) => {
+      const known = stored ?? first;
+      if (!known) return null;
       const news = fieldsFor(known);
       const less = isBare && { bundle: undefined, ..."proof" in news && { proof: null } };
-      await finished(store.put({ ...first, ...known, ...news, ...less }));
+      return { ...first, ...known, ...news, ...less };
     });
     return write(false).then(() => true, () => write(true).then(() => false));
   }
 
   async remove(id: string): Promise<void> {
-    await inStore("readwrite", (store) => finished(store.delete(id)));
+    await store.update(id, () => null);
   }
 
   /** Forgets what nobody kept and is older than a saved answer may be. */
@@ -149,4 +149,4 @@ export async function forgetAll(): Promise<void> {
 }
 
 const DAY_MS = 86_400_000;
-const inStore = objectStore("medproof-page", "packs");
+const store = indexedStore<Pack>("medproof-page", "packs");

@@ -6,10 +6,12 @@
 
 import type { Assessment, Assessor, Change, GivenReplies, RequestOptions } from "../answer/index.js";
 import { isFromNode } from "../ui/answer/expiry.js";
+import { isWarning, type RecheckedRecord, recheckRecords } from "./recheck.js";
 import { Renewal, type Watcher } from "./renewal.js";
 import { indexedStore, type SavedRecord, type SavedStore } from "./stores.js";
 
-export { indexedStore, MemoryStore, type SavedRecord, type SavedStore } from "./stores.js";
+export { type RecheckedRecord, recheckRecords };
+export { type IndexedStore, indexedStore, MemoryStore, type SavedRecord, type SavedStore } from "./stores.js";
 
 /** A saved medicine with its answer at the current time. */
 export interface SavedMedicine {
@@ -62,32 +64,28 @@ export class SavedMedicines {
 
   /** Returns the medicines without any request. A recall that the device has verified since their last check shows too. */
   async list(): Promise<SavedMedicine[]> {
-    const records = await this.#store.all();
-    const { answers, changes } = await this.medproof.recheck(records, { mode: "offline" });
+    const results = await this.#recheck({ mode: "offline" });
     return this.#sorted(
-      records.map((record, index) => {
-        const known = answers[index] as Assessment;
-        const isWarned = changes[index] && changes[index] !== "lifted";
-        return { ...record, answer: (!isWarned && this.#assess(record)) || known, change: null };
-      }),
+      results.map(({ record, answer, change }) => ({
+        ...record,
+        answer: (!isWarning(change) && this.#assess(record)) || answer,
+        change: null,
+      })),
     );
   }
 
   /** Checks all medicines without naming a pack to a node, and stores the results. */
   async recheck(options: RequestOptions = {}): Promise<SavedMedicine[]> {
-    const records = await this.#store.all();
-    const { answers, changes } = await this.medproof.recheck(records, options);
+    const results = await this.#recheck(options);
     const found = new Map<string, Change | null>();
-    for (const [index, before] of records.entries()) {
-      const change = changes[index] ?? null;
-      await this.#store.update(before.id, (now) => {
-        // Another check may have been stored meanwhile. Only a new warning overwrites its facts.
-        if (!now || (now.facts !== before.facts && (!change || change === "lifted"))) return now;
-        found.set(now.id, change);
-        return { ...now, facts: answers[index]?.facts ?? now.facts };
+    for (const { record, answer, change, replaces } of results) {
+      await this.#store.update(record.id, (current) => {
+        if (!current || !replaces(current)) return current;
+        found.set(record.id, change);
+        return { ...current, facts: answer.facts };
       });
     }
-    for (const answer of answers) if (found.get(answer.item?.id ?? "")) Renewal.announce(answer);
+    for (const { record, answer } of results) if (found.get(record.id)) Renewal.announce(answer);
     return (await this.list()).map((medicine) => ({ ...medicine, change: found.get(medicine.id) ?? null }));
   }
 
@@ -121,6 +119,10 @@ export class SavedMedicines {
     this.#listeners.add(listener);
     renewal.signal.addEventListener("abort", () => this.#listeners.delete(listener));
     return { refresh: renewal.refresh, stop: renewal.stop };
+  }
+
+  async #recheck(options: RequestOptions): Promise<RecheckedRecord<SavedRecord>[]> {
+    return recheckRecords(this.medproof, await this.#store.all(), (record) => record, options);
   }
 
   async #change(...change: Parameters<SavedStore["update"]>): Promise<void> {

@@ -10,10 +10,10 @@ export interface SavedRecord extends Stored {
 }
 
 /** The storage of saved medicines. Their facts are trusted, so it must be on the device. */
-export interface SavedStore {
-  all(): Promise<SavedRecord[]>;
+export interface SavedStore<R = SavedRecord> {
+  all(): Promise<R[]>;
   /** Replaces a record in one transaction. Null stands for no record. */
-  update(id: string, change: (record: SavedRecord | null) => SavedRecord | null): Promise<void>;
+  update(id: string, change: (record: R | null) => R | null): Promise<void>;
 }
 
 /** A store that forgets everything when the program ends, for tests. */
@@ -31,14 +31,25 @@ export class MemoryStore implements SavedStore {
   }
 }
 
+/** A store that can also read one record. */
+export interface IndexedStore<R> extends SavedStore<R> {
+  get(id: string): Promise<R | null>;
+}
+
 /** Returns the store in the IndexedDB database of this name. */
-export function indexedStore(name: string): SavedStore {
-  const transact = objectStore(name, "medicines");
+export function indexedStore<R extends { id: string } = SavedRecord>(
+  name: string,
+  storeName = "medicines",
+): IndexedStore<R> {
+  const transact = objectStore(name, storeName);
+  const read = async (store: IDBObjectStore, id: string): Promise<R | null> =>
+    (await finished<R | undefined>(store.get(id))) ?? null;
   return {
-    all: () => transact("readonly", (store) => finished<SavedRecord[]>(store.getAll())),
+    all: () => transact("readonly", (store) => finished<R[]>(store.getAll())),
+    get: (id) => transact("readonly", (store) => read(store, id)),
     update: (id, change) =>
       transact("readwrite", async (store) => {
-        const record = change((await finished<SavedRecord | undefined>(store.get(id))) ?? null);
+        const record = change(await read(store, id));
         if (record) store.put(record);
         else store.delete(id);
       }),
