@@ -338,7 +338,7 @@ fn an_answer_states_the_class_of_its_entry() {
     let mut scene = Scene::new();
     scene.put(&recall(1, "A1"), SafetyStatus::Active);
     let (answer, _) = scene.check(&pack(1, "A1"), None, Network::Honest);
-    assert!(answer.lines.contains(&ENGLISH.text("recall.severity.2", "title").unwrap()), "{answer:?}");
+    assert!(answer.lines.contains(&(ENGLISH.text("recall.severity.2", "title").unwrap() + ".")), "{answer:?}");
 }
 
 #[test]

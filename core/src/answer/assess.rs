@@ -5,7 +5,7 @@ use super::{
     Recall, Replies, ScannedItem, Timestamp,
     date::{DAY_MS, to_iso},
     facts::Names,
-    message::{printable, render_all, title},
+    message::{printable, render_all, render_sentences, title},
     rules::{self, RecallMessages},
     situation::Situation,
 };
@@ -36,7 +36,7 @@ pub(super) fn render(situation: &Situation<'_>, decision: &Decision, catalogue: 
         tone: decision.tone,
         code: decision.code.clone(),
         headline: decision.headline.render(catalogue),
-        lines: render_all(&decision.lines, catalogue),
+        lines: render_sentences(&decision.lines, catalogue),
         next: (!decision.next.is_empty()).then(|| NextStep {
             title: decision.next_title.render(catalogue),
             text: render_all(&decision.next, catalogue).join(if catalogue.is_chinese() { "" } else { " " }),

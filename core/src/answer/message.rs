@@ -129,6 +129,17 @@ pub(super) fn render_all(messages: &[Message], catalogue: &dyn Catalogue) -> Vec
     messages.iter().map(|message| message.render(catalogue)).collect()
 }
 
+/// Renders each message with a full stop, which the catalogue's titles lack.
+pub(super) fn render_sentences(messages: &[Message], catalogue: &dyn Catalogue) -> Vec<String> {
+    let mut lines = render_all(messages, catalogue);
+    for line in &mut lines {
+        if ![".", "?", ":", "。", "？", "："].iter().any(|end| line.ends_with(end)) {
+            line.push_str(if catalogue.is_chinese() { "。" } else { "." });
+        }
+    }
+    lines
+}
+
 /// Replaces control and bidirectional characters, with which "1 mg" could be made to read as "500 mg".
 pub(super) fn printable(text: &str) -> String {
     text.chars().map(|c| if is_unprintable(c) { '\u{fffd}' } else { c }).collect()

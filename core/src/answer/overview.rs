@@ -3,7 +3,7 @@
 use super::{
     Assessment, Catalogue, Facts, Overview, QuestionKind, Replies, Timestamp, Tone,
     assess::{item_id, render},
-    message::{Message, render_all, title},
+    message::{Message, render_sentences, title},
     rules,
     situation::Situation,
 };
@@ -52,7 +52,7 @@ pub fn assess_many(
     Ok(Overview {
         tone,
         headline: headline.render(catalogue),
-        lines: render_all(&counts, catalogue),
+        lines: render_sentences(&counts, catalogue),
         order: order.into_sorted_vec().iter().map(|(_, index)| *index).collect(),
         answers,
     })

@@ -6,7 +6,7 @@ use super::{
     Argument, Catalogue, Message, NextStep, Timestamp, Tone,
     assess::medicine,
     date::DAY_MS,
-    message::{detail, next, render_all, title},
+    message::{detail, next, render_sentences, title},
     rules::{KINDS, add_link, add_why, describe, kind_of},
     typed_batch::TypedBatch,
 };
@@ -104,7 +104,7 @@ pub fn search_recalls(
         tone: if has_match { Tone::Warn } else { Tone::CannotTell },
         code: code.into(),
         headline: title(code).with_count("count", total).render(catalogue),
-        lines: render_all(&lines, catalogue),
+        lines: render_sentences(&lines, catalogue),
         next: NextStep { title: title("answer.next").render(catalogue), text: next(code).render(catalogue) },
         medicines: best.into_iter().map(|it| it.render(batch.as_ref(), catalogue)).collect(),
         total: total as u32,
@@ -161,7 +161,7 @@ impl Candidate {
             }
             None => (code.render(catalogue), String::new()),
         };
-        ListedMedicine { tone, label, manufacturer, lines: render_all(&lines, catalogue) }
+        ListedMedicine { tone, label, manufacturer, lines: render_sentences(&lines, catalogue) }
     }
 }
 

@@ -1,5 +1,4 @@
 import { productCode } from "@medproof/verify/ui/answer/medicine.js";
-import { sentenceLine } from "@medproof/verify/ui/answer/panel.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { button } from "@medproof/verify/ui/fields.js";
 import { isoDate, formatDate } from "@medproof/verify/ui/iso_date.js";
@@ -27,7 +26,7 @@ export function confirm(app: App): Shown {
       element(
         "div",
         { id: "findings", class: tone === "bad" || recall || recalledBatches.length > 0 ? "notice bad" : "" },
-        ...lines.map((words) => sentenceLine("cause", words)),
+        ...lines.map((words) => element("p", { class: "cause" }, words)),
       ),
       element(
         "dl",

@@ -1,6 +1,6 @@
 import type { ListedMedicine, RecallSearch } from "@medproof/verify/answer";
 import { nextStepTile } from "@medproof/verify/ui/answer/next_step.js";
-import { panel, sentenceLine } from "@medproof/verify/ui/answer/panel.js";
+import { panel } from "@medproof/verify/ui/answer/panel.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { button, form, textField } from "@medproof/verify/ui/fields.js";
 import type { App, Shown } from "../app.js";
@@ -61,7 +61,7 @@ function medicineTile({ tone, label, manufacturer, lines }: ListedMedicine): HTM
     { class: "tile listed", "data-tone": tone, tabindex: "-1" },
     element("h2", {}, label),
     manufacturer !== "" && element("p", { class: "origin" }, manufacturer),
-    ...lines.map((line) => sentenceLine("cause", line)),
+    ...lines.map((line) => element("p", { class: "cause" }, line)),
   );
 }
 

@@ -25,7 +25,7 @@ export function panel(content: PanelContent, ...footer: Child[]): HTMLElement {
     },
     toneShape(content),
     element("h2", { id: "headline", part: "title" }, ...unbroken(headline)),
-    ...lines.map((line) => sentenceLine("cause", line)),
+    ...lines.map((line) => element("p", { class: "cause" }, line)),
     ...footer,
   );
 }
@@ -55,10 +55,6 @@ export function proofLine({ text, language }: Locale, checkedAt: string | null):
     )
   );
 }
-
-/** Builds one line of an answer. The style sheet adds a full stop to those that are titles in the catalogue. */
-export const sentenceLine = (className: string, line: string): HTMLElement =>
-  element("p", { class: /[.?!:。？！：]$/.test(line) ? className : `${className} unstopped` }, line);
 
 /** Returns the sign of a tone. A calm answer has a question mark while it asks something, and otherwise a shield. */
 export const toneShape = ({ tone, question }: { tone: Tone; question?: unknown }): SVGElement =>

@@ -4,7 +4,7 @@ import type { Assessment } from "../../answer/index.js";
 import { element } from "../dom.js";
 import { textField } from "../fields.js";
 import { watchExpiry } from "./expiry.js";
-import { sentenceLine, toneShape } from "./panel.js";
+import { toneShape } from "./panel.js";
 import type { AnswerWords } from "./words/en.js";
 
 /** Builds the tile with the field and its result. `assess` fails for a text that is no batch number. */
@@ -50,15 +50,14 @@ export function typedBatchTile(
 }
 
 function resultPanel(answer: Assessment): HTMLElement {
-  const lines = [
-    ...answer.lines,
-    ...(answer.next ? [...(answer.tone === "bad" ? [answer.next.title] : []), answer.next.text] : []),
-  ];
+  const { lines, next } = answer;
   return element(
     "div",
     { class: `verdict ${answer.tone}` },
     toneShape(answer),
     element("h2", {}, answer.headline),
-    ...lines.map((line) => sentenceLine("cause", line)),
+    ...lines.map((line) => element("p", { class: "cause" }, line)),
+    next && answer.tone === "bad" && element("p", { class: "cause" }, element("strong", {}, next.title)),
+    next && element("p", { class: "cause" }, next.text),
   );
 }

@@ -46,7 +46,8 @@ class ReleasedDetails(record: JSONObject) {
         val name = words.name(order.optString("english"), order.optString("chinese")).ifEmpty { title("role", "role") }
         val values = mapOf("name" to (name ?: words.say("role.other").title), "day" to words.day(order.optInt("day").toUInt()))
         val ordered = words.say("event-kind.${order.optInt("kind")}", values).detail
-        return listOfNotNull(title("recall.severity", "severity"), title("recall.reason", "reason"), ordered) - answer.lines.toSet()
+        val lines = listOfNotNull(title("recall.severity", "severity"), title("recall.reason", "reason"), ordered)
+        return lines.filter { line -> answer.lines.none { it.startsWith(line) } }
     }
 
     fun writeTo(record: JSONObject): JSONObject = record.put("medicine", medicine).put("recall", order)
