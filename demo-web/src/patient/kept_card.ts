@@ -85,15 +85,20 @@ function findings(app: App, { pack, answer, status }: Saved): Child[] {
   const text = keptWords(app);
   const values = [
     pack.lot && `${text.codeLot} ${pack.lot}`,
-    pack.serial && `${text.codeSerial} ${pack.serial}`,
     pack.hospital && text.cabinetFromHospital,
     answer?.checkedAt && filled(text.cabinetChecked, { time: formatTime(language, answer.checkedAt) }),
   ];
+  const serial = pack.serial && element("span", { class: "serial" }, `${text.codeSerial} ${pack.serial}`);
   return [
     ...(status === answer ? listLines(answer) : []),
     typeof answer?.replies.hospital?.recallReason === "number" && element("p", { class: "hint" }, text.storedNotice),
     answer && expiryBadge(app, answer),
-    element("p", { class: "hint values" }, ...values.map((value) => (value ? element("span", {}, value) : null))),
+    element(
+      "p",
+      { class: "hint values" },
+      ...values.map((value) => (value ? element("span", {}, value) : null)),
+      serial,
+    ),
   ];
 }
 

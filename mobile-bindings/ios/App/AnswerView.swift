@@ -41,7 +41,7 @@ struct AnswerView: View {
     }
 
     @ViewBuilder private func actions(for answer: AnswerState) -> some View {
-        if answer.canSave { Button(model.labels[.keep]) { model.save() } }
+        if answer.canSave { Button(model.labels[answer.card.tone == .unknown ? .keepUnknown : .keep]) { model.save() } }
         if answer.isSaved { Text(model.labels[.kept]) }
         Button(model.labels[.recheck]) { model.checkAgain() }
         Button(model.labels[.again]) { model.navigate(to: []) }

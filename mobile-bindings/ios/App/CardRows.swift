@@ -20,8 +20,8 @@ struct VerdictPanel: View {
     var body: some View {
         VStack(alignment: .leading, spacing: 8) {
             Image(systemName: style.symbol).font(.largeTitle).accessibilityHidden(true)
-            Text(card.headline).font(.title2.bold())
             if !card.name.isEmpty { Text(card.name).font(.headline) }
+            Text(card.headline).font(.title2.bold())
             ForEach(card.lines, id: \.self) { Text($0) }
             if let checkedAt = card.checkedAt { Text(checkedAt).font(.subheadline) }
         }

@@ -7,7 +7,7 @@ public struct Labels: Sendable {
         case startTitle, startIntro, scanCode, typeCode, limits, fingerprint
         case cameraStart, cameraHint, cameraOther, shopCode, cameraDenied, cameraUnavailable, openSettings
         case product, productHint, serial, serialHint, lot, lotHint, productMissing, serialMissing, productOnly, goOn
-        case answerTitle, checking, confirmNo, keep, kept, recheck, again
+        case answerTitle, checking, confirmNo, keep, keepUnknown, kept, recheck, again
         case codeProduct, codeSerial, codeUnit, codeLot, codeExpiry
         case cabinetTitle, cabinetIntro, cabinetEmpty, cabinetAll, cabinetOpen, cabinetRemove, noBackgroundCheck
         case recallsLink, recallsTitle, recallsName, recallsNameHint, recallsSearch, recallsMore

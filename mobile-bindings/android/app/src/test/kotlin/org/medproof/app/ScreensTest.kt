@@ -96,6 +96,7 @@ class ScreensTest {
         person.activity.go(Answer(unknown))
         person.sees("B2407")
         assertTrue(person.tone == "unknown" && label !in person.text)
+        assertTrue("Save it to be warned" in person.text)
         Demonstration.useNode(Demonstration.node, officialLookup = "https://lookup.example/")
         person.activity.go(Answer(unknown))
         person.press(label)

@@ -15,11 +15,13 @@ import org.medproof.errorAdvice
 import java.time.Instant
 
 /** Draws the filled panel with the answer. `checkedAt` is the time at which this device verified the proof. */
-fun Page.verdictPanel(tone: Tone, headline: String, lines: List<String>, checkedAt: Instant? = null) = panel(tone.severity) {
-    heading(headline, 26f, 8)
-    lines.forEach { text(it, 17f, above = 4) }
-    checkedAt?.let { withIcon(text(words["proofChecked", "time" to words.time(it.toEpochMilli())], 16f), Icon.SHIELD) }
-}
+fun Page.verdictPanel(tone: Tone, headline: String, lines: List<String>, checkedAt: Instant? = null, name: String? = null) =
+    panel(tone.severity) {
+        name?.let(::strong)
+        heading(headline, 26f, 8)
+        lines.forEach { text(it, 17f, above = 4) }
+        checkedAt?.let { withIcon(text(words["proofChecked", "time" to words.time(it.toEpochMilli())], 16f), Icon.SHIELD) }
+    }
 
 /** Draws a result below the top of the screen, with the shape and colour of its tone. */
 fun Page.resultTile(tone: Tone, headline: String, lines: List<String>) = tile(colours.tone(tone.severity)) {

@@ -81,7 +81,8 @@ class Answer(private var pack: Pack) : Screen() {
     private fun Page.show(app: App, answer: Assessment) {
         val kept = kept(app, answer)
         val lines = kept?.released?.recallLines(words, answer).orEmpty() + answer.lines
-        verdictPanel(answer.tone, answer.headline, lines, answer.checkedAt.takeIf { answer.isFromNode })
+        val name = answer.medicine?.let { words.nameOf(answer) }
+        verdictPanel(answer.tone, answer.headline, lines, answer.checkedAt.takeIf { answer.isFromNode }, name)
         expiry.watch(listOf(answer))
         val question = answer.question
         if (question?.kind == QuestionKind.TYPING) return typingQuestion(app, question)
@@ -113,15 +114,16 @@ class Answer(private var pack: Pack) : Screen() {
         // Saving would turn a pack that is dispensed and on offer into the person's own.
         val isResold = answer.purpose == Purpose.BUYER && answer.item?.dispensedDate != null
         val canKeep = !isKept && !isResold && running == null && answer.question?.kind != QuestionKind.PURPOSE
-        val keep = KeptPack.of(answer, result?.proof, network)?.takeIf { canKeep }?.let { Action("keep") { keep(app, it) } }
+        val keepLabel = if (answer.tone == Tone.UNKNOWN) "keepUnknown" else "keep"
+        val keep = KeptPack.of(answer, result?.proof, network)?.takeIf { canKeep }?.let { Action(keepLabel) { keep(app, it) } }
         val again = Action("again") { app.home() }
         val recheck = Action("recheck", ::checkAgain)
         val report = Action("report") { app.go(ReportForm(report(answer), network)) }
         val primary = when (answer.tone) {
-            Tone.OK, Tone.NOTE -> keep ?: again
+            Tone.OK, Tone.NOTE, Tone.UNKNOWN -> keep ?: again
             Tone.BAD -> if (answer.replies.denied || answer.reasons.any(SUSPECT::containsMatchIn)) report else again
             Tone.CANNOT_TELL -> recheck
-            Tone.WARN, Tone.UNKNOWN -> again
+            Tone.WARN -> again
         }.takeIf { answer.question == null }
         val (purposes, corrections) = answer.alternatives.partition { it.isPurpose }
         if (isKept) told(words["kept"])
