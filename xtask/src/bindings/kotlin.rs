@@ -46,8 +46,8 @@ pub(crate) fn package() -> Result {
         if !is_maven_available() {
             return kotlin_npm::package();
         }
-        // Remove any libraries left by the fallback build in `kotlin_npm`.
-        recreate_dir(&samples().join("libraries"))?;
+        // Maven would keep the classes of deleted sources, and the libraries of the fallback build in `kotlin_npm`.
+        recreate_dir(&folder().join("build"))?;
         command::run(maven().args(["package", "--quiet", "-DskipTests"]))
     })
 }
