@@ -59,7 +59,7 @@ export async function openSaved(page, buffer, name = "pack.mproof") {
 
 /** Types a code and submits it. */
 export async function type(page, scan) {
-  if ((await page.locator("body").getAttribute("data-screen")) !== "start") await home(page);
+  if ((await page.locator("body[data-screen]").getAttribute("data-screen")) !== "start") await home(page);
   await page.locator("#way-type").click();
   await page.locator("#code").fill(scan);
   await page.locator('button[type="submit"]').click();

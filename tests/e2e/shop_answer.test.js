@@ -212,8 +212,8 @@ test(
       .poll(() => page.locator(".cause").allInnerTexts())
       .toStrictEqual([
         "Do not take or buy a pack with the batch number D0000.",
-        says("recall.severity.1"),
-        says("recall.reason.2"),
+        `${says("recall.severity.1")}.`,
+        `${says("recall.reason.2")}.`,
       ]);
     await picture(page, "widget-lot-order");
   },

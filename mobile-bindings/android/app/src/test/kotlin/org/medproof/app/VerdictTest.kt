@@ -218,7 +218,7 @@ class VerdictTest {
         }
     }
 
-    /** The medicine is below the cause and the next step, so all three fit if it does. */
+    /** The medicine, the cause and the next step fit. A known medicine comes first. */
     private fun Person.checkFirstScreen(words: Words, stated: Demonstration.Stated, expected: String, step: String) {
         val medicine = if (stated.overall == "unknown") {
             words["codeProduct"]
@@ -233,7 +233,9 @@ class VerdictTest {
         assertTrue(stated.name, seesWithoutScrolling(expected))
         assertTrue(stated.name, seesWithoutScrolling(medicine))
         val steps = listOf("pharmacist", "next", "ask.purpose", "reply.yes").map { words.say("answer.$it").title }
-        assertTrue(stated.name, text.indexOfFirst { it in steps } in 0..<text.indexOfFirst { medicine in it })
+        assertTrue(stated.name, seesWithoutScrolling(text.first { it in steps }))
+        val isNameFirst = text.indexOfFirst { medicine in it } < text.indexOfFirst { expected in it }
+        assertEquals(stated.name, stated.overall != "unknown", isNameFirst)
         assertEquals(emptyList<String>(), text.filter { line -> line.any { it != '\n' && it.isISOControl() } })
     }
 

@@ -44,8 +44,8 @@ fun Page.itemFields(item: ScannedItem) {
 }
 
 /** Draws the medicine's name and what its code says. */
-fun Page.medicineTile(name: String, scan: String, answer: Assessment) = tile {
-    heading(name, above = 0)
+fun Page.medicineTile(name: String?, scan: String, answer: Assessment) = tile {
+    name?.let { heading(it, above = 0) }
     answer.medicine?.run { listOf(form, manufacturer).filter(String::isNotEmpty).ifEmpty { null } }?.let { hint(it.joinToString(" · ")) }
     itemFields(answer.item ?: return@tile)
     if ("identifier.read-as" in answer.reasons) hint(words.say("identifier.read-as").detail)

@@ -94,7 +94,7 @@ class Answer(private var pack: Pack) : Screen() {
             }
         }
         typedBatch.draw(this, answer)
-        medicineTile(words.nameOf(answer, kept?.released), pack.scan, answer)
+        medicineTile(words.nameOf(answer, kept?.released).takeIf { name == null }, pack.scan, answer)
         val source = app.medproof(network).network
         source.officialLookup?.takeIf { answer.tone == Tone.UNKNOWN }?.let { plain(words["officialLookup"]) { app.browse(it) } }
         register(source)
