@@ -310,9 +310,11 @@ fn answer_codes() -> BTreeSet<String> {
         "answer.leaflet.publisher-barred",
         "answer.leaflet.publisher-unchecked",
         "argument.anchor",
+        "argument.api-keys",
         "argument.choice",
         "argument.nodes",
         "storage.failed",
+        "verifier.busy",
     ];
     texts.iter().flat_map(|text| text.split('"').filter(is_code)).chain(clients).map(String::from).collect()
 }

@@ -9,7 +9,9 @@ from pathlib import Path
 from threading import Event
 
 from medproof import medproof_mobile as core
+from medproof.api_keys import are_valid
 from medproof.checker import Checker, LeafletOutcome, leaflet_outcome, well_formed
+from medproof.dispatcher import Dispatcher
 from medproof.errors import MedProofError, with_advice
 from medproof.medproof_mobile import Assessment, CheckItem, CheckMode, CheckRun, Choice, ChoiceKind, Overview, Replies
 from medproof.records import CheckedMany, CheckOptions, Inspection, Rechecked, Stored
@@ -47,8 +49,10 @@ class MedProof:
         """
         if not all(re.fullmatch(r"https?://\S+", node) for node in nodes):
             raise MedProofError("argument.nodes", language)
+        if isinstance(transport, HttpTransport) and not are_valid(transport.api_keys, nodes):
+            raise MedProofError("argument.api-keys", language)
         with with_advice(language):
-            return cls(Session(anchor, nodes, memory, transport or HttpTransport(), now_ms), language)
+            return cls(Session(anchor, nodes, memory, Dispatcher(transport or HttpTransport()), now_ms), language)
 
     def check(
         self, scan: str, replies: Replies | None = None, options: CheckOptions | None = None, *, cancel: Event | None = None
@@ -212,19 +216,20 @@ class MedProof:
 
         with with_advice(self.language):
             run = CheckRun(self._session.client, items, mode)
-        try:
-            self._session.exchange(run, cancel, notify_once)
-        finally:
-            # A cancelled check may already have verified a recall or a fork.
-            self._save()
+        self._exchange(run, cancel, notify_once)
         return run
 
     def _look_up(self, inquiry: core.Inquiry, cancel: Event | None) -> core.Inquiry:
-        try:
-            self._session.exchange(inquiry, cancel)
-        finally:
-            self._save()
+        self._exchange(inquiry, cancel)
         return inquiry
+
+    def _exchange(self, source: core.Inquiry | CheckRun, cancel: Event | None, before_sending: Callable[[], None] = lambda: None) -> None:
+        with self._session.queue.turn(self.language, cancel):
+            try:
+                self._session.exchange(source, cancel, before_sending)
+            finally:
+                # A cancelled check may already have verified a recall or a fork.
+                self._save()
 
     def _save(self) -> None:
         with with_advice(self.language):

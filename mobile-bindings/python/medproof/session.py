@@ -10,6 +10,7 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import CancelledError, ThreadPoolExecutor, wait
 from pathlib import Path
 
+from medproof.check_queue import CheckQueue
 from medproof.medproof_mobile import CheckRun, Client, Inquiry, Question, Reply
 from medproof.transport import Transport, reply_to
 
@@ -37,6 +38,7 @@ class Session:
     ) -> None:
         self.client = Client.resume(anchor, memory.read_bytes()) if memory and memory.exists() else Client(anchor)
         self.now_ms = now_ms
+        self.queue = CheckQueue()
         self._nodes = list(nodes)
         self._memory = memory
         self._transport = transport

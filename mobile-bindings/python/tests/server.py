@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import threading
 from collections.abc import Callable, Iterator
+from email.message import Message
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 #: From a path to a status and a body.
@@ -12,15 +13,20 @@ Answer = Callable[[str], tuple[int, bytes]]
 
 
 @contextlib.contextmanager
-def serving(answer: Answer, is_gzip: bool = False) -> Iterator[tuple[str, list[str]]]:
+def serving(
+    answer: Answer, is_gzip: bool = False, retry_after: str | None = None, on_headers: Callable[[Message], None] = lambda _: None
+) -> Iterator[tuple[str, list[str]]]:
     asked: list[str] = []
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             asked.append(self.path)
+            on_headers(self.headers)
             status, body = answer(self.path)
             with contextlib.suppress(OSError):
                 self.send_response(status)
+                if retry_after:
+                    self.send_header("Retry-After", retry_after)
                 if status == 302:
                     self.send_header("Location", "http://127.0.0.1:1/")
                 if is_gzip and self.headers["Accept-Encoding"] == "gzip":

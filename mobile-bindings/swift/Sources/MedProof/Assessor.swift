@@ -12,8 +12,11 @@ public func connect(
     guard nodes.allSatisfy({ ["http", "https"].contains($0.scheme) && $0.host != nil }) else {
         throw MedProofError("argument.nodes", language: language)
     }
+    if let http = transport as? HttpTransport, !http.apiKeys.areValid(for: nodes) {
+        throw MedProofError("argument.api-keys", language: language)
+    }
     let session = try withAdvice(language) {
-        try Session(anchor: anchor, nodes: nodes, memory: memory, transport: transport, nowMs: nowMs)
+        try Session(anchor: anchor, nodes: nodes, memory: memory, transport: Dispatcher(transport), nowMs: nowMs)
     }
     return Assessor(session: session, language: language)
 }
@@ -172,7 +175,8 @@ public struct Assessor: Sendable {
     private func execute(
         _ items: [CheckItem], mode: CheckMode, onDecided: ((CheckRun) throws -> Void)? = nil
     ) async throws -> CheckRun {
-        try Task.checkCancellation()
+        let turn = try await session.queue.enter(language: language)
+        defer { session.queue.leave(turn) }
         let run = try withAdvice(language) { try CheckRun(client: session.client, items: items, mode: mode) }
         var pending = onDecided
         try await session.exchange(run) { questions in
@@ -192,6 +196,8 @@ public struct Assessor: Sendable {
     }
 
     private func lookUp(_ create: (Client) throws -> Inquiry) async throws -> Inquiry {
+        let turn = try await session.queue.enter(language: language)
+        defer { session.queue.leave(turn) }
         let inquiry = try withAdvice(language) { try create(session.client) }
         await session.exchange(inquiry) { await session.transport.replies(to: $0, cause: failureCause) }
         try save()

@@ -35,12 +35,12 @@ final class Download: NSObject, URLSessionDataDelegate, @unchecked Sendable {
         let count = body.count + data.count
         guard count > (status == nil ? maxBytes : maxRefusalBytes) else { return body.append(data) }
         isTooLong = true
-        result.continuation.finish(throwing: status.map(refusal) ?? TransportError.tooLong(count))
+        result.continuation.finish(throwing: refusal(dataTask) ?? TransportError.tooLong(count))
         dataTask.cancel()
     }
 
     func urlSession(_ session: URLSession, task: URLSessionTask, didCompleteWithError error: (any Error)?) {
-        let failure = error ?? errorStatus(task).map(refusal)
+        let failure = error ?? refusal(task)
         if failure == nil { result.continuation.yield(body) }
         result.continuation.finish(throwing: failure)
     }
@@ -57,9 +57,16 @@ final class Download: NSObject, URLSessionDataDelegate, @unchecked Sendable {
         return (200..<300).contains(status) ? nil : status
     }
 
-    private func refusal(_ status: Int) -> TransportError {
+    /// Returns a `TransportError` for an error status, or a `Pause` if a busy node says when to ask again.
+    private func refusal(_ task: URLSessionTask) -> (any Error)? {
+        guard let status = errorStatus(task) else { return nil }
         let problem = isTooLong ? nil : try? JSONDecoder().decode(ProblemDetails.self, from: body)
-        return .refused(status: status, code: problem?.type, bits: problem?.bits)
+        let refusal = TransportError.refused(status: status, code: problem?.type, bits: problem?.bits)
+        let header = (task.response as? HTTPURLResponse)?.value(forHTTPHeaderField: "Retry-After")
+        guard [429, 503].contains(status), let header, let pause = Pause(refusal, retryAfter: header) else {
+            return refusal
+        }
+        return pause
     }
 }
 

@@ -5,6 +5,7 @@ final class Session: Sendable {
     let client: Client
     let nodes: [URL]
     let transport: any Transport
+    let queue = CheckQueue()
     let nowMs: @Sendable () -> UInt64
     private let memory: (any Memory)?
     private let order: @Sendable ([URL]) -> [URL]

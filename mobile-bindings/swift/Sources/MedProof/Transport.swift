@@ -21,11 +21,22 @@ public enum TransportError: Error, Equatable {
 
 /// The platform's HTTP client, without cookies, cache and redirects: a node that sends the client
 /// elsewhere would choose who learns what is asked.
+///
+/// It obeys `Retry-After`, and repeats a request if the wait fits into `timeoutSeconds`.
 public final class HttpTransport: NSObject, Transport, URLSessionTaskDelegate {
+    let apiKeys: ApiKeys
     private let timeoutSeconds: Double
+    private let pauses = Pauses()
 
     public init(timeoutSeconds: Double = 4) {
         self.timeoutSeconds = timeoutSeconds
+        apiKeys = ApiKeys([:])
+    }
+
+    /// Creates a transport for a server, with API keys by node address.
+    public init(timeoutSeconds: Double = 4, apiKeys: [URL: String]) {
+        self.timeoutSeconds = timeoutSeconds
+        self.apiKeys = ApiKeys(apiKeys)
     }
 
     public func ask(_ address: URL, body: Data?) async throws -> Data {
@@ -33,6 +44,13 @@ public final class HttpTransport: NSObject, Transport, URLSessionTaskDelegate {
     }
 
     public func ask(_ address: URL, body: Data?, maxBytes: Int) async throws -> Data {
+        try await pauses.obey(address, timeoutSeconds: timeoutSeconds) {
+            try await sendOnce(address, body: body, maxBytes: maxBytes)
+        }
+    }
+
+    private func sendOnce(_ address: URL, body: Data?, maxBytes: Int) async throws -> Data {
+        let timeoutSeconds = self.timeoutSeconds * max(1, (Double(body?.count ?? 0) / bytesPerTimeout).rounded(.up))
         let configuration = URLSessionConfiguration.ephemeral
         configuration.timeoutIntervalForRequest = timeoutSeconds
         let isLarge = address.path.contains("/v1/leaflets/") || address.path.hasSuffix("/v1/safety")
@@ -40,6 +58,9 @@ public final class HttpTransport: NSObject, Transport, URLSessionTaskDelegate {
         configuration.httpCookieStorage = nil
         configuration.urlCache = nil
         var request = URLRequest(url: address)
+        if let key = apiKeys.key(for: address) {
+            request.setValue("Bearer \(key)", forHTTPHeaderField: "Authorization")
+        }
         if let body {
             request.httpMethod = "POST"
             request.httpBody = body
@@ -100,5 +121,7 @@ extension Transport {
 
 /// A leaflet, a picture or the safety list may take this many timeouts while bytes keep arriving.
 private let downloadTimeoutFactor: Double = 15
+/// About 1,000 codes. A proof for more of them gets more time.
+private let bytesPerTimeout: Double = 50_000
 private let defaultMaxBytes = 16 * 1_024 * 1_024
 private let maxParallelRequests = 8

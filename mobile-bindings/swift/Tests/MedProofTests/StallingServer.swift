@@ -1,13 +1,20 @@
 import Foundation
 import XCTest
 
-/// A loopback server that sends the start of one response, and then waits until the client hangs up.
+/// A loopback server that sends the start of a response, and then waits until the client hangs up.
 struct StallingServer {
     let url: URL
     let asked = XCTestExpectation(description: "a request arrived")
     let closed = XCTestExpectation(description: "the client closed the connection")
 
     init(response: String) throws {
+        try self.init(connections: 1) { _, _ in response }
+    }
+
+    /// Serves connections one after the other. `respond` gets the index and the text of each request.
+    init(connections: Int, respond: @escaping @Sendable (Int, String) -> String) throws {
+        asked.expectedFulfillmentCount = connections
+        closed.expectedFulfillmentCount = connections
         let streamSocket: Int32 = 1
         let listener = socket(AF_INET, streamSocket, 0)
         var address = sockaddr_in()
@@ -22,15 +29,18 @@ struct StallingServer {
         guard isListening else { throw POSIXError(.EADDRNOTAVAIL) }
         url = try XCTUnwrap(URL(string: "http://127.0.0.1:\(UInt16(bigEndian: address.sin_port))"))
         Thread.detachNewThread { [asked, closed] in
-            let connection = accept(listener, nil, nil)
-            close(listener)
-            var buffer = [UInt8](repeating: 0, count: 4_096)
-            _ = read(connection, &buffer, buffer.count)
-            _ = write(connection, response, response.utf8.count)
-            asked.fulfill()
-            while read(connection, &buffer, buffer.count) > 0 {}
-            close(connection)
-            closed.fulfill()
+            for index in 0..<connections {
+                let connection = accept(listener, nil, nil)
+                if index == connections - 1 { close(listener) }
+                var buffer = [UInt8](repeating: 0, count: 4_096)
+                let count = read(connection, &buffer, buffer.count)
+                let response = respond(index, String(decoding: buffer.prefix(max(count, 0)), as: UTF8.self))
+                _ = write(connection, response, response.utf8.count)
+                asked.fulfill()
+                while read(connection, &buffer, buffer.count) > 0 {}
+                close(connection)
+                closed.fulfill()
+            }
         }
     }
 }

@@ -1,8 +1,6 @@
 package org.medproof
 
-import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.runBlocking
-import kotlinx.coroutines.withContext
 import java.net.URI
 import java.util.TimeZone
 
@@ -11,7 +9,12 @@ import java.util.TimeZone
  *
  * Suspending calls are safe on the main thread and can be cancelled. Errors are [MedProofException].
  */
-class MedProof private constructor(private val session: Session, private val transport: Transport, val language: String) : AutoCloseable {
+class MedProof private constructor(
+    private val session: Session,
+    private val transport: Transport,
+    private val queue: CheckQueue,
+    val language: String,
+) : AutoCloseable {
     /** The blocking, lower-level calls, such as timelines. They share this instance's memory and transport. */
     val checker: Checker = Checker(session, LookupPolicy.BUCKET) { runBlocking { transport.sendAll(it) } }
 
@@ -131,7 +134,7 @@ class MedProof private constructor(private val session: Session, private val tra
     fun importSaved(saved: SavedVerdict): String = org.medproof.importSaved(saved)
 
     /** Returns an entry point for another language. Both share one session, so closing one closes the other. */
-    fun withLanguage(language: String): MedProof = MedProof(session, transport, language)
+    fun withLanguage(language: String): MedProof = MedProof(session, transport, queue, language)
 
     override fun close() = session.client.close()
 
@@ -145,14 +148,14 @@ class MedProof private constructor(private val session: Session, private val tra
         mode: CheckMode,
         onDecided: ((CheckRun) -> Unit)? = null,
         result: (CheckRun) -> T,
-    ): T = withContext(Dispatchers.IO) {
+    ): T = queue.run(language) {
         withAdvice(language) { CheckRun(session.client, items, mode) }.use { run ->
             exchange(run, onDecided)
             result(run)
         }
     }
 
-    private suspend fun <T> lookUp(create: (Client) -> Inquiry, result: (Inquiry) -> T): T = withContext(Dispatchers.IO) {
+    private suspend fun <T> lookUp(create: (Client) -> Inquiry, result: (Inquiry) -> T): T = queue.run(language) {
         withAdvice(language) { create(session.client) }.use { inquiry ->
             try {
                 session.exchange(inquiry::begin, inquiry::next) { transport.sendAll(it) }
@@ -197,7 +200,8 @@ class MedProof private constructor(private val session: Session, private val tra
             nowMs: () -> Long = System::currentTimeMillis,
         ): MedProof = withAdvice(language) {
             if (!nodes.all(::isHttpUrl)) throw MedProofException("argument.nodes", language)
-            MedProof(Session(anchor, nodes, memory, nowMs), transport, language)
+            if (transport is HttpTransport && !transport.apiKeys.areValid(nodes)) throw MedProofException("argument.api-keys", language)
+            MedProof(Session(anchor, nodes, memory, nowMs), Dispatcher(transport), CheckQueue(), language)
         }
 
         private fun isHttpUrl(node: String) =

@@ -12,7 +12,7 @@ import java.util.zip.GZIPInputStream
 internal fun Question.send(timeoutMs: Int): Reply {
     val connection = open()
     return try {
-        send(connection, timeoutMs)
+        send(connection, timeoutMs).reply
     } catch (broken: IOException) {
         Reply.Broken(broken.describe())
     }
@@ -25,8 +25,13 @@ internal fun Exception.describe() = printable(message ?: javaClass.simpleName)
 
 internal class ResponseTooLargeException(maxBytes: Int) : IOException("more than $maxBytes bytes")
 
+/** A reply, and the time for which a busy node wants no more requests. */
+internal class Received(val reply: Reply, val pauseMs: Long? = null)
+
 /** Sends the request and closes the connection. Throws [IOException] if no complete response arrives. */
-internal fun Question.send(connection: HttpURLConnection, timeoutMs: Int): Reply {
+internal fun Question.send(connection: HttpURLConnection, baseTimeoutMs: Int): Received {
+    val timeouts = 1L + ((body?.size ?: 0) - 1) / BYTES_PER_TIMEOUT
+    val timeoutMs = (baseTimeoutMs * timeouts).coerceAtMost(Int.MAX_VALUE.toLong()).toInt()
     val isLarge = listOf("/v1/leaflets/", "/v1/safety").any { it in url.substringBefore('?') }
     val deadline = System.nanoTime() + timeoutMs * 1_000_000L * (if (isLarge) DOWNLOAD_TIMEOUT_FACTOR else 1)
     connection.connectTimeout = timeoutMs
@@ -39,9 +44,10 @@ internal fun Question.send(connection: HttpURLConnection, timeoutMs: Int): Reply
         body?.let(connection::post)
         val status = connection.responseCode
         if (status in 200..299) {
-            Reply.Answered(connection.whole(mostBytes.toInt(), deadline))
+            Received(Reply.Answered(connection.whole(mostBytes.toInt(), deadline)))
         } else {
-            refusal(status, connection.errorStream, deadline)
+            val pauseMs = if (status == 429 || status == 503) connection.retryAfterMs() else null
+            Received(refusal(status, connection.errorStream, deadline), pauseMs)
         }
     } finally {
         connection.disconnect()
@@ -59,6 +65,17 @@ private fun HttpURLConnection.whole(most: Int, deadline: Long): ByteArray {
     if (sent.size < contentLengthLong) throw IOException("broke off after ${sent.size} of $contentLengthLong bytes")
     if (!contentEncoding.equals("gzip", ignoreCase = true)) return sent
     return GZIPInputStream(sent.inputStream()).use { it.readBounded(most, deadline) }
+}
+
+/** Reads `Retry-After`, which has seconds or a date (RFC 9110 section 10.2.3). */
+private fun HttpURLConnection.retryAfterMs(): Long? {
+    val header = getHeaderField("Retry-After") ?: return null
+    val waitMs = if (header.all { it in '0'..'9' }) {
+        header.toDoubleOrNull()?.times(1_000)?.toLong()
+    } else {
+        getHeaderFieldDate("Retry-After", -1).takeIf { it >= 0 }?.minus(System.currentTimeMillis())
+    }
+    return waitMs?.coerceIn(MIN_PAUSE_MS, MAX_PAUSE_MS)
 }
 
 /** Nothing of a refusal is believed: two members are picked out, where the platforms share no JSON library. */
@@ -87,6 +104,13 @@ private fun InputStream.readBounded(most: Int, deadline: Long): ByteArray {
 
 /** A leaflet, a picture or the safety list may take this many timeouts while bytes keep arriving. */
 private const val DOWNLOAD_TIMEOUT_FACTOR = 15
+
+/** About 1,000 codes. A proof for more of them gets more time. */
+private const val BYTES_PER_TIMEOUT = 50_000
+
+/** A longer pause would keep recalls from the device. */
+private const val MAX_PAUSE_MS = 60_000L
+private const val MIN_PAUSE_MS = 1_000L
 private const val MAX_REFUSAL_BYTES = 64 * 1_024
 private val CODE = Regex("\"type\"[ \t\r\n]*:[ \t\r\n]*\"([a-z0-9.-]{1,100})\"")
 private val BITS = Regex("\"bits\"[ \t\r\n]*:[ \t\r\n]*([0-9]{1,3})(?![0-9A-Za-z_])")

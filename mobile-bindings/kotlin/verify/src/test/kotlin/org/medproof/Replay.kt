@@ -9,8 +9,8 @@ import java.io.IOException
 class Replay(var step: JsonObject) : Transport {
     val scans: List<String> get() = step["scans"].asJsonArray.map { it.asString }
 
-    fun connect(language: String = "en", memory: Memory? = null): MedProof =
-        MedProof.connect(anchor, listOf(vectors.text("node")), language, memory, this) { step["now_ms"].asLong }
+    fun connect(language: String = "en", memory: Memory? = null, transport: Transport = this): MedProof =
+        MedProof.connect(anchor, listOf(vectors.text("node")), language, memory, transport) { step["now_ms"].asLong }
 
     override suspend fun send(question: Question): Reply {
         val response = step["responses"].asJsonObject[question.url]?.asJsonObject ?: throw IOException("not recorded")
