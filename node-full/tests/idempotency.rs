@@ -243,6 +243,10 @@ async fn outside_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let earlier = format!("{}-01-31", calendar::expiry_year() - 1);
     vec![
         json_request("/v1/goods-in", "", json!({ "lines": [line("O4")] })),
+        TestRequest {
+            uri: "/v1/goods-in/1/correct".into(),
+            ..json_request("/v1/goods-in/{number}/correct", "", json!({ "supplier": "South", "reason": "Typo" }))
+        },
         json_request("/v1/packs/return-outside", "", json!([code("O3")])),
         stocktake("/v1/stocktakes/{number}/cancel", "1", json!({ "reason": "Wrong day" })),
         json_request("/v1/stocktakes", "", json!({ "location": "Counted" })),
@@ -271,6 +275,11 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let given =
         prepare("/v1/dispensings", json!({ "patient": patient, "product": product, "lot": "H1", "location": "Holds" }))
             .await;
+    let second = json!({ "code": product, "lot": "J2", "expiry": calendar::expiry_date(), "quantity": 1 });
+    prepare("/v1/goods-in", json!({ "lines": [second], "location": "Holds" })).await;
+    let wrong =
+        prepare("/v1/dispensings", json!({ "patient": patient, "product": product, "lot": "J2", "location": "Holds" }))
+            .await;
     let hold = json!({ "reason": "quality", "lines": [batch] });
     prepare("/v1/stock/holds", hold.clone()).await;
     let held = server.call("GET", "/v1/stock/quarantine", Some(token), "").await.json();
@@ -290,6 +299,11 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
             ..json_request(release, "", json!({ "reason": "Checked" }))
         },
         json_request("/v1/dispensings/discard", "", json!({ "dispensing": given.json()["id"], "amount": "0 mL" })),
+        json_request(
+            "/v1/dispensings/correct",
+            "",
+            json!({ "dispensing": wrong.json()["id"], "lot": "H1", "reason": "Typo" }),
+        ),
         json_request("/v1/dispensings/return", "", json!({ "dispensing": given.json()["id"] })),
         json_request("/v1/medicines/link", "", json!({ "product": product, "other": "3:8123456", "is_same": true })),
         json_request(
@@ -571,6 +585,10 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
             || matches!(call.route, "/v1/medicines/link" | "/v1/lots/distinct" | "/v1/dispensings/return")
             || matches!(call.route, "/v1/settings" | "/v1/stock/prices" | "/v1/stock/costs" | "/v1/stock/controlled")
+            || matches!(
+                call.route,
+                "/v1/goods-in/{number}/correct" | "/v1/dispensings/correct" | "/v1/stock/value/close"
+            )
             || ["/v1/prescription", "/v1/dispensings/discard", "/v1/recalls/synonyms"]
                 .iter()
                 .any(|start| call.route.starts_with(start))

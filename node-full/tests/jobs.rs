@@ -82,6 +82,15 @@ fn read_folder(folder: &Path) -> Vec<(PathBuf, fs::Permissions, Option<Vec<u8>>)
     entries
 }
 
+/// Sends a request, and returns a copy of the data folder from each of its writes.
+async fn crash_images(node: &TestNode, path: &str, body: Value) -> Vec<TempDir> {
+    let barrier =
+        Arc::new(CrashImages { folder: node.node.folder().path().into(), images: Mutex::new(Some(Vec::new())) });
+    node.node.ledger().store().set_barrier(barrier.clone());
+    post(node, ME, path, body).await;
+    barrier.images.lock().unwrap().take().unwrap()
+}
+
 /// Sends a request, and restarts a copy of the node from each of its writes. Unless nothing was stored yet, each copy
 /// must reach the request's result by itself. Returns that result.
 async fn crash_after_each_write(
@@ -91,11 +100,7 @@ async fn crash_after_each_write(
     state: impl AsyncFn(&TestNode) -> Value,
 ) -> Value {
     let before = state(node).await;
-    let barrier =
-        Arc::new(CrashImages { folder: node.node.folder().path().into(), images: Mutex::new(Some(Vec::new())) });
-    node.node.ledger().store().set_barrier(barrier.clone());
-    post(node, ME, path, body).await;
-    let images = barrier.images.lock().unwrap().take().unwrap();
+    let images = crash_images(node, path, body).await;
     let expected = state(node).await;
     let mut interrupted = 0;
     for (number, image) in images.into_iter().enumerate() {
@@ -228,15 +233,53 @@ async fn a_counted_box_gets_its_serial_after_a_crash() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_corrected_dispensing_reaches_its_record_after_a_crash() {
+    let node = stocked(1).await;
+    let request = json!({ "patient": counted_boxes(&node).await["patient"], "product": "3:8123456", "lot": "A" });
+    let given = post(&node, ME, "/v1/dispensings", request).await;
+    let request = json!({ "dispensing": given["id"], "lot": "B", "reason": "Typo" });
+    let state = async |node: &TestNode| stock_and_recorded_batch(node, &given).await;
+    assert_eq!(crash_after_each_write(&node, "/v1/dispensings/correct", request, state).await, json!([[20, 10], "B"]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_crash_leaves_a_receipt_correction_or_a_close_done_or_not_done() {
+    let correction = json!({ "reason": "Typo", "lines": [{ "line": 1, "quantity": 7, "price": "3" }] });
+    for (path, body) in
+        [("/v1/goods-in/1/correct", correction), ("/v1/stock/value/close", json!({ "month": "2020-01" }))]
+    {
+        let node = stocked(1).await;
+        counted_boxes(&node).await;
+        let state = async |node: &TestNode| {
+            let books = get(node, ME, "/v1/stock/value?from=2020-01-01").await;
+            json!([
+                books["rows"],
+                get(node, ME, "/v1/goods-in").await,
+                get(node, ME, "/v1/stock/value?to=2020-01-31").await
+            ])
+        };
+        let before = state(&node).await;
+        let mut states = vec![before.clone()];
+        for image in crash_images(&node, path, body).await {
+            states.push(state(&TestNode::opened(image, Clock::wall(), &unlimited())).await);
+        }
+        states.dedup();
+        assert_eq!(states, [before, state(&node).await]);
+    }
+}
+
+async fn stock_and_recorded_batch(node: &TestNode, given: &Value) -> Value {
+    let record = get(node, ME, &format!("/fhir/MedicationDispense/{}", given["record"].as_str().unwrap())).await;
+    let lines = get(node, ME, "/v1/stock/lines?product=3:8123456").await;
+    let units: Vec<_> = lines["lines"].as_array().unwrap().iter().map(|line| &line["on_hand"]["value"]).collect();
+    json!([units, record["contained"][0]["batch"]["lotNumber"]])
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_corrected_batch_reaches_the_record_and_the_books_after_a_crash() {
     let node = stocked(1).await;
     let given = post(&node, ME, "/v1/dispensings", counted_boxes(&node).await).await;
-    let record = format!("/fhir/MedicationDispense/{}", given["record"].as_str().unwrap());
-    let state = async |node: &TestNode| {
-        let lines = get(node, ME, "/v1/stock/lines?product=3:8123456").await;
-        let units: Vec<_> = lines["lines"].as_array().unwrap().iter().map(|line| &line["on_hand"]["value"]).collect();
-        json!([units, get(node, ME, &record).await["contained"][0]["batch"]["lotNumber"]])
-    };
+    let state = async |node: &TestNode| stock_and_recorded_batch(node, &given).await;
     let request = json!({ "code": TRACE_CODE, "lot": "B" });
     assert_eq!(crash_after_each_write(&node, "/v1/packs/correct-batch", request, state).await, json!([[20, 10], "B"]));
 }

@@ -85,7 +85,7 @@ pub use quantity::MAX_QUANTITY;
 pub use recall_table::{RecallRow, read_recall_table};
 pub use serial_text::read_serial_text;
 pub use stock::ListedQuantity;
-pub use uploaded::{UploadedCode, uploaded_codes};
+pub use uploaded::{UploadedCode, UploadedList, uploaded_codes, uploaded_list};
 pub use value::{product_code, product_text};
 pub use write::{CellValue, ListFileFormat, write};
 

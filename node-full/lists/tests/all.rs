@@ -23,4 +23,5 @@ mod recall_letters;
 mod shuffled;
 mod spellings;
 mod stock_sheets;
+mod uploaded;
 mod workbooks;

@@ -1,4 +1,4 @@
-//! `medproof medicine correct`, `take-over` and `history`, `medproof lot correct` and `medproof pack correct-batch`.
+//! `medproof medicine correct`, `take-over` and `history`, `medproof lot correct` and `correct-batch`.
 
 use super::{
     CommandContext,
@@ -111,6 +111,27 @@ impl CorrectLotArgs {
             node.post("/v1/lots/correct", role.as_deref().map(|role| ("as", role)).as_slice(), &correction)?;
         let lot = DisplayNameResolver::new(context).lot(&correction.product, Some(&correction.lot));
         context.output.recorded("done.lot-correct", &[("lot", &lot), ("expiry", &correction.expiry)], receipt)
+    }
+}
+
+/// The right batch of a dispensing without a serial.
+#[derive(Debug, Args)]
+pub(crate) struct CorrectDispensingArgs {
+    /// The dispensing's ID, as listed by `stock dispensings`.
+    dispensing: String,
+    /// The batch that the patient really got.
+    #[arg(long)]
+    lot: String,
+    /// The reason for the correction.
+    #[arg(long)]
+    reason: String,
+}
+
+impl CorrectDispensingArgs {
+    pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        let request = serde_json::json!({ "dispensing": self.dispensing, "lot": self.lot, "reason": self.reason });
+        let view = node.post("/v1/dispensings/correct", &[], &request)?;
+        Ok(CommandOutput::lines(vec![context.output.phrase("done.correct-dispensing", &[("lot", &self.lot)])], view))
     }
 }
 

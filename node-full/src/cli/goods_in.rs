@@ -6,6 +6,7 @@ use super::{
     medicine_details::MedicineDetailArgs,
     node_client::{NodeClient, typed},
     output::{CommandError, CommandOutput, Printer, Result, item_text, with_scans},
+    receipt::{self, ReceiptCorrectionArgs},
     serials::{CodeInputArgs, prefix_ssccs, read_json},
     table::table,
 };
@@ -31,6 +32,13 @@ pub(crate) enum GoodsInCommand {
     Receive(Box<DeliveryArgs>),
     /// Show what receiving would do, and which details are missing.
     Check(Box<DeliveryArgs>),
+    /// Show a goods receipt with its lines and corrections.
+    Show {
+        /// The receipt's number.
+        number: u64,
+    },
+    /// Reverse a goods receipt, or correct its quantities, costs or supplier.
+    Correct(ReceiptCorrectionArgs),
     /// List goods receipts, newest first.
     List {
         /// Only receipts with a lower number.
@@ -105,6 +113,8 @@ impl GoodsInCommand {
         match self {
             Self::Receive(args) => receive(context, &node, &args.into_delivery(context, &node)?),
             Self::Check(args) => check(&context.output, &node, &args.into_delivery(context, &node)?),
+            Self::Show { number } => receipt::show(context, &node, number),
+            Self::Correct(args) => args.perform(context, &node),
             Self::List { before } => list(&context.output, &node, before),
         }
     }

@@ -88,6 +88,7 @@ mod recall_notice;
 mod recall_patients;
 mod recall_progress;
 mod recall_synonym;
+mod receipt;
 mod recover;
 mod recovery_report;
 mod report;

@@ -81,7 +81,8 @@ fn sale_cells(output: &Printer, line: SaleLine) -> [String; 8] {
 
 fn comparison_lines(context: &CommandContext, comparison: TraceCodeComparison) -> Vec<String> {
     let (output, labels) = (&context.output, DisplayNameResolver::new(context));
-    let TraceCodeComparison { from, to, listed, matched, without_code, counts, findings, .. } = comparison;
+    let TraceCodeComparison { from, to, listed, matched, without_code, counts, findings, unread_sheets, .. } =
+        comparison;
     let (count, shown) = (counts.values().sum::<usize>(), findings.len());
     let mut names = std::collections::BTreeMap::new();
     let row = |finding: TraceCodeFinding| {
@@ -90,11 +91,14 @@ fn comparison_lines(context: &CommandContext, comparison: TraceCodeComparison) -
             flags.iter().filter(|(is_set, _)| *is_set).map(|(_, key)| output.phrase(key, &[])).collect();
         let name =
             finding.product.map(|code| names.entry(code).or_insert_with_key(|code| labels.product(code)).clone());
+        let place = |(at, row): (usize, &u32)| {
+            finding.sheets.get(at).map_or_else(|| row.to_string(), |sheet| format!("{sheet}!{row}"))
+        };
         [
             word(output, "trace-finding", finding.kind),
             finding.code.unwrap_or_default(),
             name.unwrap_or_default(),
-            output.list(&finding.rows.iter().map(u32::to_string).collect::<Vec<_>>()),
+            output.list(&finding.rows.iter().enumerate().map(place).collect::<Vec<_>>()),
             finding.time_ms.map(local_time_ms).unwrap_or_default(),
             output.list(&flags),
         ]
@@ -111,6 +115,10 @@ fn comparison_lines(context: &CommandContext, comparison: TraceCodeComparison) -
             ("other", &without_code),
         ],
     ));
+    lines.extend(
+        (!unread_sheets.is_empty())
+            .then(|| output.phrase("note.unread-sheets", &[("names", &output.list(&unread_sheets))])),
+    );
     lines.extend((shown < count).then(|| output.phrase("note.first-findings", &[("count", &shown)])));
     lines
 }

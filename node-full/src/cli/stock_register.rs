@@ -93,7 +93,11 @@ pub(super) fn origin_cells(context: &CommandContext, entry: &CardEntry) -> [Stri
             .reversal
             .map_or_else(|| word(output, "flow", entry.kind.replace('_', "-")), |kind| word(output, "flow", kind)),
         signatures(entry.staff.as_ref(), entry.countersigner.as_ref()),
-        if document == "shortfall" { output.phrase("entry.shortfall", &[]) } else { document },
+        if ["shortfall", "count-explained"].contains(&document.as_str()) {
+            output.phrase(&format!("entry.{document}"), &[])
+        } else {
+            document
+        },
     ]
 }
 

@@ -119,6 +119,9 @@ fn remarks(output: &Printer, entry: &JournalEntry) -> String {
     if entry.kind == EntryKind::Adjustment && details.dispensing.is_some() {
         return output.phrase("entry.shortfall", &[]);
     }
+    if details.reason.as_deref() == Some("count-explained") {
+        return output.phrase("entry.count-explained", &[]);
+    }
     if let Some(serial) = details.serial.as_ref().filter(|_| entry.kind == EntryKind::Receipt) {
         return output.phrase("entry.identified", &[("serial", serial)]);
     }

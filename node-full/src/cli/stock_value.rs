@@ -14,7 +14,7 @@ use medproof_pharmacy::{
         controlled::{ControlledChange, ControlledMedicines},
         prices::types::{NewCost, NewPrice, PriceList, SellingPrice},
     },
-    queries::sales::types::{StockValue, ValueColumns, ValueRow},
+    queries::sales::types::{MonthClose, NewMonthClose, StockValue, ValueColumns, ValueRow},
 };
 use serde_json::json;
 
@@ -56,6 +56,11 @@ pub(crate) enum StockValueCommand {
         #[command(flatten)]
         page: PageArgs,
     },
+    /// Close a month for good. Later corrections appear in the open month.
+    Close {
+        /// The month, `YYYY-MM`.
+        month: String,
+    },
     /// List the controlled medicines, or change the list. `stock register` shows the register of one.
     Controlled {
         /// The code of a medicine to mark as controlled.
@@ -79,6 +84,10 @@ impl StockValueCommand {
                 Ok(CommandOutput::lines(vec![context.output.phrase("done.stock-cost", &[])], json!(cost)))
             }
             Self::Value { period, page } => value(&context.output, node, &period, &page),
+            Self::Close { month } => {
+                let view = node.post("/v1/stock/value/close", &[], &NewMonthClose { month })?;
+                Ok(CommandOutput::lines(vec![closed_line(&context.output, &typed(&view)?)], view))
+            }
             Self::Controlled { add, remove } => {
                 let (path, is_controlled) = ("/v1/stock/controlled", add.is_some());
                 let change = add.or(remove).map(|product| ControlledChange { product, is_controlled });
@@ -125,6 +134,7 @@ fn value(output: &Printer, node: &NodeClient, period: &PeriodArgs, page: &PageAr
         "stock-report.value-period",
         &[("from", &report.from), ("to", &report.to), ("currency", &report.currency)],
     )];
+    lines.extend(report.closed.as_ref().map(|close| closed_line(output, close)));
     lines.extend(table(
         output,
         "columns.stock-value",
@@ -132,6 +142,10 @@ fn value(output: &Printer, node: &NodeClient, period: &PeriodArgs, page: &PageAr
     ));
     lines.extend(page.rest(output, report.total));
     Ok(CommandOutput::lines(lines, view))
+}
+
+fn closed_line(output: &Printer, close: &MonthClose) -> String {
+    output.phrase("stock-report.closed", &[("name", &close.staff), ("time", &local_time_ms(close.time_ms))])
 }
 
 fn cells<T>(labels: [String; 2], columns: &ValueColumns<T>, text: impl Fn(&T) -> String) -> [String; 10] {

@@ -2,6 +2,7 @@
 
 use super::{
     CommandContext,
+    corrections::CorrectDispensingArgs,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
     stock::present,
@@ -46,6 +47,8 @@ pub(crate) enum StockViewCommand {
     Register(RegisterArgs),
     /// Record the discarded rest of a dispensing, such as half an ampoule.
     Discard(DiscardArgs),
+    /// Correct the batch of a dispensing without a serial.
+    CorrectBatch(CorrectDispensingArgs),
 }
 
 impl StockViewCommand {
@@ -57,6 +60,7 @@ impl StockViewCommand {
             }
             Self::Register(args) => args.perform(context, node),
             Self::Discard(args) => args.perform(context, node),
+            Self::CorrectBatch(args) => args.perform(context, node),
             Self::Tasks => tasks(&context.output, node),
         }
     }

@@ -122,3 +122,46 @@ async fn a_regulators_correction_does_not_extend_a_date_that_the_hospital_shorte
         assert_eq!(staff.get("/v1/stock/lines").await["lines"][0]["expiry"], expiring_in(days, "A")["expiry"]);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_counted_dispensing_moves_to_a_recalled_batch_and_keeps_its_price() {
+    // The right batch has enough, has too little, or was counted after the mistake.
+    for (received, is_counted, left) in [(5, false, 30), (1, false, 0), (5, true, 30)] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let product = gtin(1);
+        for (lot, quantity, price) in [("A", 5, "10"), ("B", received, "20")] {
+            let line =
+                json!({ "code": batch_code(&product, lot), "quantity": quantity, "medicine": tablets("Examplol") });
+            staff.post("/v1/goods-in", json!({ "lines": [line], "prices": [{ "price": price }] })).await;
+        }
+        staff.set("/v1/stock/prices", json!({ "product": product, "price": "30" })).await;
+        let request =
+            json!({ "patient": staff.patient().await, "product": product, "lot": "A", "quantity": units(20) });
+        let given = staff.post("/v1/dispensings", request).await;
+        staff.set("/v1/stock/prices", json!({ "product": product, "price": "99" })).await;
+        if is_counted {
+            let batches =
+                [("A", 5), ("B", 3)].map(|(lot, it)| json!({ "product": product, "lot": lot, "quantity": it }));
+            staff.post("/v1/stocktakes", json!({})).await;
+            staff.post("/v1/stocktakes/1/count", json!({ "batches": batches })).await;
+            staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+        }
+        staff.notice(&product, "B").await;
+        let to = |lot| json!({ "dispensing": given["id"], "lot": lot, "reason": "Wrong shelf" });
+        for refused in ["C", "A"] {
+            assert_eq!(staff.refusal("/v1/dispensings/correct", to(refused)).await, "request.parameter");
+            assert_eq!(staff.post("/v1/dispensings/correct", to("b")).await["time_ms"], given["time_ms"]);
+        }
+        for (lot, records) in [("A", json!([])), ("B", json!([[given["record"]]]))] {
+            assert_eq!(staff.progress(&product, lot).await["patients"]["affected"], records.as_array().unwrap().len());
+            let listed = staff.get(&format!("/v1/dispensings?product={product}&lot={lot}")).await;
+            assert_eq!(fields(&listed["dispensings"], &["record"]), records);
+        }
+        assert_eq!([balance(staff, "on_hand").await, balance(staff, "dispensed").await], [[50, left], [0, 20]]);
+        let sum = &staff.get("/v1/stock/value?from=2020-01-01").await["sum"];
+        assert_eq!([&sum["sales"]["amount"], &sum["revenue"]["amount"]], ["40.00", "60.00"]);
+        staff.post("/v1/dispensings/undo", json!({ "dispensing": given["id"] })).await;
+        assert_eq!(balance(staff, "on_hand").await, [50, received * 10]);
+    }
+}

@@ -46,7 +46,7 @@ const OTHER_STOCK_ROUTES: &str = "/fhir/{kind}/{id} /v1/packs/export /v1/dispens
     /v1/packs/return /v1/packs/return-outside /v1/packs/sample /v1/packs/ship-cancel /v1/packs/stolen /v1/packs/take-back \
     /v1/packs/undo /v1/packs/unlock /v1/packs/write-off-partly /v1/readings/import /v1/stock/holds /v1/stock/holds/{id}/release /v1/stock/return \
     /v1/stock/write-off /v1/stocktakes/{number}/approve /v1/stocktakes/{number}/write-off /v1/units/pack /v1/units/unpack \
-    /v1/contract-proposals/{number}/accept /v1/alerts /v1/alerts/{id} /v1/recalls/notices /v1/recalls/notices/{id}/lift";
+    /v1/dispensings/correct /v1/goods-in/{number}/correct /v1/contract-proposals/{number}/accept /v1/alerts /v1/alerts/{id} /v1/recalls/notices /v1/recalls/notices/{id}/lift";
 
 /// The beginnings of the routes that change no stock.
 const NO_STOCK: &str = "/demo /epcis/queries /fhir/$ /fhir/Patient/ /fhir/{kind}/_search /v1/accounts /v1/api-keys /v1/approvals \
@@ -54,7 +54,7 @@ const NO_STOCK: &str = "/demo /epcis/queries /fhir/$ /fhir/Patient/ /fhir/{kind}
     /v1/deliveries/check /v1/forks /v1/goods-in/preview /v1/import/ /v1/labels /v1/leaflets /v1/login /v1/lots /v1/medicines \
     /v1/members /v1/my/ /v1/orders /v1/packs/alias /v1/packs/verify /v1/parameters /v1/proofs /v1/purchase-orders /v1/recalls \
     /v1/readings/preview /v1/reports /v1/search /v1/serials /v1/setup /v1/ssccs /v1/stock/anchor /v1/stock/levels /v1/stocktakes /v1/validators /v1/wards \
-    /v1/dispensings/discard /v1/prescription /v1/sales/compare /v1/settings /v1/stock/controlled /v1/stock/costs /v1/stock/prices";
+    /v1/dispensings/discard /v1/prescription /v1/sales/compare /v1/settings /v1/stock/controlled /v1/stock/costs /v1/stock/prices /v1/stock/value/close";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_route_that_changes_something_is_classified() {

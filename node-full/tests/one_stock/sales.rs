@@ -10,18 +10,18 @@ use medproof_tests::calendar;
 use serde_json::{Value, json};
 
 impl Staff<'_> {
-    async fn set(self, path: &str, body: Value) {
+    pub(super) async fn set(self, path: &str, body: Value) {
         let response = self.send(path, &body).await;
         assert_eq!(response.status, 204, "{}", response.text());
     }
 
-    async fn buy(self, product: &str, quantity: u32, price: &str) -> Value {
+    pub(super) async fn buy(self, product: &str, quantity: u32, price: &str) -> Value {
         let line = json!({ "code": batch_code(product, "A1"), "quantity": quantity, "medicine": tablets("Examplol") });
         self.post("/v1/goods-in", json!({ "lines": [line], "prices": [{ "price": price }] })).await
     }
 
     /// Returns the report's only row as `units amount` for each column.
-    async fn value(self) -> [String; 5] {
+    pub(super) async fn value(self) -> [String; 5] {
         let report = self.get("/v1/stock/value?from=2020-01-01").await;
         assert_eq!(report["total"], 1, "{report}");
         ["purchases", "sales", "losses", "closing", "revenue"].map(|column| {
@@ -30,7 +30,7 @@ impl Staff<'_> {
         })
     }
 
-    async fn receive_boxes(self, number: u32, name: &str, count: u32) -> Vec<String> {
+    pub(super) async fn receive_boxes(self, number: u32, name: &str, count: u32) -> Vec<String> {
         let codes: Vec<_> = (0..count).map(|serial| trace_code(number, serial).1).collect();
         let line =
             |code| json!({ "code": code, "lot": "A1", "expiry": calendar::expiry_date(), "medicine": tablets(name) });
@@ -156,6 +156,35 @@ async fn an_uploaded_list_is_compared_with_the_dispensings() {
     ]);
     assert_eq!(fields(&compared.json()["findings"], &["kind", "code"]), expected);
     assert!(compared.json()["matched"] == 1 && !compared.text().contains("王芳"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn failed_uploads_reversals_and_parts_mean_what_they_say() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = staff.receive_boxes(1, "Examplol", 5).await;
+    let patient = staff.patient().await;
+    let give = async |code, count| {
+        staff.post("/v1/dispensings", json!({ "patient": patient, "code": code, "quantity": units(count) })).await
+    };
+    let [again, failed, retried, part, returned] = &codes[..] else { panic!() };
+    for (path, code) in [("/v1/dispensings/undo", again), ("/v1/dispensings/return", returned)] {
+        staff.post(path, json!({ "dispensing": give(code, 10).await["id"], "code": code })).await;
+    }
+    for (code, count) in [(again, 10), (failed, 10), (retried, 10), (part, 2)] {
+        give(code, count).await;
+    }
+    let compare = async |list: String| {
+        staff.send_bytes("/v1/sales/compare", "application/octet-stream", list.into_bytes()).await.json()
+    };
+    let own = compare(node.call("GET", "/v1/sales/export?format=csv", Some(&staff.token()), "").await.text()).await;
+    assert_eq!((&own["matched"], &own["counts"]), (&json!(5), &json!({})));
+    let list = format!(
+        "追溯码1,追溯码2,业务类型,拆零标志,上传结果\n{again},{returned},销售,0,成功\n{returned},,退药,0,成功\n\
+         {failed},{retried},销售,0,失败\n{retried},{part},销售,0,成功\n8.00001E+19,,销售,0,成功\n"
+    );
+    let expected = json!([["unreadable", null], ["not-uploaded", failed], ["split-differs", part]]);
+    assert_eq!(fields(&compare(list).await["findings"], &["kind", "code"]), expected);
 }
 
 #[tokio::test(flavor = "multi_thread")]

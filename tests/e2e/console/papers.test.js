@@ -110,3 +110,53 @@ test("transfers, stocktakes and recalls are printed from their history", async (
   await click(page, "Print");
   await checkPaper(page, "recall", [/<b>Hopper<\/b>.*ICU\s*555 0100/, "1 bag", "Confidential"]);
 });
+
+test("a receipt is corrected and reversed from its row, and a month is closed and printed", async (t) => {
+  const medicine = { name_en: "Examplol", pack_size: "10 tablets", holder: "Lakeside", approval_number: "H2099001" };
+  const lines = [{ code: gs1(checked("0690123400033"), "C1"), quantity: 200, medicine }];
+  await call("/v1/goods-in", { lines, delivery_note: "DN-33", supplier: "North", prices: [{ price: "100" }] });
+  const page = await open(t, "/receive/history");
+  const press = (name) => row(page, "DN-33").getByRole("button", { name }).click();
+  await press("Correct");
+  await fill(page, { Supplier: "South", "Whole packs": "２０", "Cost per pack": "10", Reason: "<b>Typo</b>" });
+  await checkScreen(page, "receipt-correction");
+  await click(page, "Save");
+  await row(page, /South.*Corrected/).waitFor();
+  await press("Print");
+  await checkPaper(page, "receipt-corrected", [
+    "Lakeside",
+    "H2099001",
+    "Total: 200.00 CNY",
+    "North → South",
+    "<b>Typo</b>",
+  ]);
+  await press("Correct");
+  await page.getByLabel("Reverse the whole receipt").check();
+  await fill(page, { Reason: "Entered twice" });
+  await click(page, "Save");
+  await row(page, /DN-33.*Reversed/).waitFor();
+
+  await goTo(page, "/sales");
+  await click(page, "Print");
+  await checkPaper(page, "month-end", ["Not a closed month", "Total in CNY"]);
+  await click(page, "Previous month");
+  await page.getByRole("button", { name: /^Close \d/ }).click();
+  await click(page, "Close for good");
+  await page.getByText(/^Closed by/).waitFor();
+});
+
+test("a dispensing's batch is corrected from the patient's record", async (t) => {
+  const gtin = checked("0690123400034");
+  const medicine = { name_en: "Batchol", pack_size: "1 bag" };
+  await call("/v1/goods-in", {
+    lines: ["WRONG1", "RIGHT2"].map((lot) => ({ code: gs1(gtin, lot), quantity: 5, medicine })),
+  });
+  const patient = await hospital.patient("Example");
+  await call("/v1/dispensings", { patient, code: gs1(gtin, "WRONG1") });
+  const page = await open(t, `/patients/${patient}`);
+  await click(page, "Correct the batch");
+  await fill(page, { "Batch that the patient got": "right2", "Reason for the correction": "Wrong shelf" });
+  await checkScreen(page, "dispensing-correction");
+  await page.getByRole("dialog").getByRole("button", { name: "Correct the batch" }).click();
+  await row(page, "RIGHT2").waitFor();
+});

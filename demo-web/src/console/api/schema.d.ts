@@ -1310,6 +1310,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/dispensings/correct": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Corrects the batch of a dispensing from counted stock, and its record */
+        post: operations["post_dispensings_correct"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/dispensings/discard": {
         parameters: {
             query?: never;
@@ -1458,6 +1475,23 @@ export interface paths {
         put?: never;
         /** Shows what receiving a delivery would do, and which details are missing */
         post: operations["post_goods_in_preview"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/goods-in/{number}/correct": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Reverses a goods receipt, or corrects its quantities, costs or supplier */
+        post: operations["post_goods_in_number_correct"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3868,6 +3902,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/stock/value/close": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Closes a month, so that its report never changes */
+        post: operations["post_stock_value_close"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/stock/verify": {
         parameters: {
             query?: never;
@@ -5603,6 +5654,15 @@ export interface components {
             /** @description The number under which the hospital's own system knows this dispensing, for the export of trace codes. */
             reference?: string | null;
         };
+        /** @description A request to correct the batch of a dispensing from counted stock. */
+        DispensingCorrection: {
+            /** @description The dispensing's ID. */
+            dispensing: string;
+            /** @description The batch that the patient really got. The member must have received it as counted stock. */
+            lot: string;
+            /** @description The reason for the correction. It must not name the patient. */
+            reason: string;
+        };
         /** @description The member's dispensings from one pack. */
         DispensingList: {
             /** @description The dispensings on the ledger, newest first. */
@@ -5905,6 +5965,8 @@ export interface components {
         GoodsAction: "shorten-expiry" | "extend-expiry" | "change" | "take-over" | "enter-notice" | "link" | "give-up" | "consent";
         /** @description The record of a received delivery. */
         GoodsReceipt: {
+            /** @description The corrections, oldest first. The other fields include them. */
+            corrections?: components["schemas"]["ReceiptCorrection"][];
             /** @description The currency of the prices, if a line has one. */
             currency?: string | null;
             /** @description The number of the delivery note. */
@@ -7882,6 +7944,16 @@ export interface components {
              */
             received: number;
         };
+        /** @description The close of a month, after which its report never changes. */
+        MonthClose: {
+            /** @description The person who closed it. */
+            staff: string;
+            /**
+             * Format: uint64
+             * @description The time, in Unix ms.
+             */
+            time_ms: number;
+        };
         /** @description The result of shipping or receiving packs. */
         MovementResult: {
             /** @description The event's id, hexadecimal. */
@@ -8287,6 +8359,11 @@ export interface components {
             /** @description The key's signature over its registration, hexadecimal. */
             signature: string;
         };
+        /** @description A request to close a month. */
+        NewMonthClose: {
+            /** @description The month, `YYYY-MM`. */
+            month: string;
+        };
         /** @description An order that the caller's member places. */
         NewOrder: {
             /** @description The ISO 4217 code of the prices' currency, such as `CNY`. Required if a line has a price. */
@@ -8455,6 +8532,23 @@ export interface components {
              * @default 0
              */
             severity?: number;
+        };
+        /** @description A request to correct a goods receipt. */
+        NewReceiptCorrection: {
+            /**
+             * @description The lines to change.
+             * @default []
+             */
+            lines?: components["schemas"]["ReceiptLineChange"][];
+            /** @description The reason. It must not name a patient. */
+            reason: string;
+            /**
+             * @description True sets the quantity of every line to zero.
+             * @default false
+             */
+            reverse?: boolean;
+            /** @description The right supplier. */
+            supplier?: string | null;
         };
         /** @description A request to set or remove a reorder level. */
         NewReorderLevel: {
@@ -9617,6 +9711,24 @@ export interface components {
         };
         /** @description The way in which a line enters stock. */
         ReceiptAction: "receive" | "record" | "count" | "in-stock";
+        /** @description One correction of a receipt, with the values that it replaced. */
+        ReceiptCorrection: {
+            /** @description The second person who confirmed it. */
+            countersigner: string | null;
+            /** @description Each changed line before and after. */
+            lines: components["schemas"]["ReceiptLine"][][];
+            /** @description The reason. */
+            reason: string;
+            /** @description The person who made it. */
+            staff: string;
+            /** @description The supplier before and after, if it changed. */
+            supplier: string[] | null;
+            /**
+             * Format: uint64
+             * @description The time, in Unix ms.
+             */
+            time_ms: number;
+        };
         /** @description The packs of one batch that entered stock in the same way. */
         ReceiptLine: {
             /** @description The way in which they entered stock. */
@@ -9649,6 +9761,26 @@ export interface components {
              * @description The site number of the ward that received them. Absent for the store.
              */
             ward?: number | null;
+        };
+        /** @description The right values of one line of a receipt. */
+        ReceiptLineChange: {
+            /**
+             * Format: uint
+             * @description The line's position in the receipt, from 1.
+             */
+            line: number;
+            /**
+             * Format: uint32
+             * @description Its further base units.
+             */
+            loose_units?: number | null;
+            /** @description The cost of one pack. It applies to all lines of the batch. */
+            price?: string | null;
+            /**
+             * Format: uint32
+             * @description The whole packs of a counted line.
+             */
+            quantity?: number | null;
         };
         /** @description The receipt under which goods arrived. */
         ReceiptReference: {
@@ -10528,6 +10660,8 @@ export interface components {
         };
         /** @description A period's stock in units and money. */
         StockValue: {
+            /** @description The close, if the period is exactly one closed month. */
+            closed?: components["schemas"]["MonthClose"] | null;
             /** @description The currency. */
             currency: string;
             /** @description The first day, `YYYY-MM-DD` in the node's time zone. */
@@ -11043,6 +11177,8 @@ export interface components {
             matched: number;
             /** @description The last day. */
             to: string;
+            /** @description The sheets that were not read, because they are hidden or have no codes. */
+            unread_sheets?: string[];
             /**
              * Format: uint
              * @description The number of dispensings that have no trace code, and so were not compared.
@@ -11063,6 +11199,8 @@ export interface components {
             product: string | null;
             /** @description The first rows of the list that have the code. */
             rows: number[];
+            /** @description The sheet of each of those rows, if the list has several. */
+            sheets?: string[];
             /**
              * Format: uint64
              * @description The time of the member's last dispensing from the pack, in Unix ms.
@@ -11070,7 +11208,7 @@ export interface components {
             time_ms: number | null;
         };
         /** @description The kind of a finding. */
-        TraceCodeFindingKind: "dispensed-elsewhere" | "doubled" | "in-stock" | "not-dispensed" | "unknown" | "unreadable" | "missing" | "returned" | "other-period";
+        TraceCodeFindingKind: "dispensed-elsewhere" | "doubled" | "in-stock" | "not-dispensed" | "unknown" | "unreadable" | "missing" | "returned" | "other-period" | "not-uploaded" | "split-differs";
         /** @description A step of a trade. */
         TradeStep: {
             /**
@@ -11231,13 +11369,13 @@ export interface components {
         ValueFigureColumns: {
             /** @description The stock at the end. */
             closing: components["schemas"]["ValueFigure"];
-            /** @description Revaluations and corrected batches. */
+            /** @description Revaluations, corrected batches, and corrected costs of goods that have left. */
             corrections: components["schemas"]["ValueFigure"];
             /** @description Written off, and stocktake differences. A surplus is negative. */
             losses: components["schemas"]["ValueFigure"];
             /** @description The stock at the start. */
             opening: components["schemas"]["ValueFigure"];
-            /** @description Received, at the cost of each receipt. */
+            /** @description Received, at the cost of each receipt, and the corrections of receipts. */
             purchases: components["schemas"]["ValueFigure"];
             /** @description Returned to a supplier, or shipped. */
             returns: components["schemas"]["ValueFigure"];
@@ -11278,13 +11416,13 @@ export interface components {
         ValueSumColumns: {
             /** @description The stock at the end. */
             closing: components["schemas"]["ValueSum"];
-            /** @description Revaluations and corrected batches. */
+            /** @description Revaluations, corrected batches, and corrected costs of goods that have left. */
             corrections: components["schemas"]["ValueSum"];
             /** @description Written off, and stocktake differences. A surplus is negative. */
             losses: components["schemas"]["ValueSum"];
             /** @description The stock at the start. */
             opening: components["schemas"]["ValueSum"];
-            /** @description Received, at the cost of each receipt. */
+            /** @description Received, at the cost of each receipt, and the corrections of receipts. */
             purchases: components["schemas"]["ValueSum"];
             /** @description Returned to a supplier, or shipped. */
             returns: components["schemas"]["ValueSum"];
@@ -14816,6 +14954,51 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    post_dispensings_correct: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DispensingCorrection"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DispensingRecord"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DispensingRecord"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     post_dispensings_discard: {
         parameters: {
             query?: {
@@ -15214,6 +15397,50 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["DeliveryPreview"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_goods_in_number_correct: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path: {
+                number: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewReceiptCorrection"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GoodsReceipt"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GoodsReceipt"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -21953,6 +22180,48 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["StockValue"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_value_close: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewMonthClose"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MonthClose"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MonthClose"];
                 };
             };
             default: components["responses"]["Problem"];

@@ -1,5 +1,6 @@
 //! Exact prices and amounts.
 
+use medproof_core::coverage::narrow;
 use medproof_platform::api::{invalid, problem::Problem};
 use std::{fmt, num::NonZeroU32};
 
@@ -30,9 +31,10 @@ impl Money {
         Some(Self { units, decimals: fraction.len() })
     }
 
-    /// Parses a price that a person typed.
+    /// Parses a price that a person typed, also with a Chinese input method.
     pub(crate) fn typed(text: &str) -> Result<Self, Problem> {
-        Self::parse(text.trim()).ok_or_else(|| invalid::value("price", text.trim(), "invalid.price"))
+        let digits: String = text.trim().chars().map(|c| if c == '。' { '.' } else { narrow(c) }).collect();
+        Self::parse(&digits).ok_or_else(|| invalid::value("price", text.trim(), "invalid.price"))
     }
 
     /// Returns the amount in ten-thousandths, if it fits.

@@ -117,6 +117,19 @@ pub(crate) async fn patient_return(
     Ok(response::json(&block_in_place(|| service::returns::book(&app.node, &app.records, call, &request))?))
 }
 
+/// Corrects the batch of a dispensing from counted stock.
+pub(crate) async fn correct(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    let caller = member_request(&context)?.caller;
+    Ok(response::json(&block_in_place(|| {
+        service::counted_correction::correct(&app.node, &app.records, caller, &request)
+    })?))
+}
+
 /// Corrects the batch of a recorded pack.
 pub(crate) async fn correct_batch(
     State(app): State<SharedState>,

@@ -8,8 +8,8 @@ use crate::{
 use medproof_pharmacy::{
     domain::controlled::DiscardedRest,
     workflows::dispensing::types::{
-        BatchCorrectionRequest, DiscardRequest, DispenseRequest, DispensingList, DispensingRecord, PatientReturn,
-        UndoDispensingRequest,
+        BatchCorrectionRequest, DiscardRequest, DispenseRequest, DispensingCorrection, DispensingList,
+        DispensingRecord, PatientReturn, UndoDispensingRequest,
     },
 };
 use medproof_platform::{
@@ -45,6 +45,11 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow(UNDO_DISPENSING)
         .body::<DiscardRequest>()
         .returns::<DiscardedRest>(),
+    Route::post("/v1/dispensings/correct", |method| on(method, handlers::correct))
+        .summary("Corrects the batch of a dispensing from counted stock, and its record")
+        .allow(CORRECT_BATCH)
+        .body::<DispensingCorrection>()
+        .returns::<DispensingRecord>(),
     Route::post("/v1/packs/correct-batch", |method| on(method, handlers::correct_batch))
         .summary("Corrects the batch of a recorded pack, and its patients' records")
         .allow(CORRECT_BATCH)

@@ -7,9 +7,14 @@ use crate::http::{
     request::{MemberContext, RequestContext},
     response, warnings,
 };
-use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    http::StatusCode,
+    response::Response,
+};
 use medproof_pharmacy::workflows::goods_in::{service, types::NewDelivery};
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{invalid, problem::Problem};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use std::collections::BTreeSet;
@@ -36,6 +41,19 @@ pub(crate) async fn receive(
     let (delivery, call): (NewDelivery, _) = (request::json(&context, &bytes)?, request::member_request(&context)?);
     let receipt = service::receive(app.submitter(), call, &delivery, context.language).await?;
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), receipt.warnings))
+}
+
+/// Corrects a receipt.
+pub(crate) async fn correct(
+    State(app): State<SharedState>,
+    Path(number): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let number = number.parse().map_err(|_| invalid::value("number", &number, "invalid.integer"))?;
+    let new = request::json(&context, &bytes)?;
+    let caller = context.caller()?;
+    Ok(response::json(&block_in_place(|| service::correction::correct(&app.node, caller, number, &new))?))
 }
 
 /// A page of goods receipts.

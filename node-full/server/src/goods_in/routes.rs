@@ -1,14 +1,16 @@
 //! Endpoints for goods-in.
 
 use crate::{
-    access::StaffRole::{GoodsIn, Machine, Pharmacist},
+    access::StaffRole::{GoodsIn, Machine, Pharmacist, Qa},
     goods_in::handlers,
     http::{
         handler::on,
         route::{MIB, Route},
     },
 };
-use medproof_pharmacy::workflows::goods_in::types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery};
+use medproof_pharmacy::workflows::goods_in::types::{
+    DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery, NewReceiptCorrection,
+};
 use medproof_platform::permission::{STOCK_READERS, SUPPLY_CHAIN};
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -26,6 +28,12 @@ pub(crate) const ROUTES: &[Route] = &[
         .members(SUPPLY_CHAIN)
         .max_body(4 * MIB)
         .body::<NewDelivery>()
+        .returns::<GoodsReceipt>(),
+    Route::post("/v1/goods-in/{number}/correct", |method| on(method, handlers::correct))
+        .summary("Reverses a goods receipt, or corrects its quantities, costs or supplier")
+        .staff(&[Pharmacist, Qa])
+        .members(SUPPLY_CHAIN)
+        .body::<NewReceiptCorrection>()
         .returns::<GoodsReceipt>(),
     Route::get("/v1/goods-in", |method| on(method, handlers::list))
         .summary("Lists goods receipts, newest first")

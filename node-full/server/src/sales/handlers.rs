@@ -61,6 +61,13 @@ pub(crate) async fn value(
     Ok(response::json(&block_in_place(|| value::report(&app.node, member, &query))?))
 }
 
+/// Closes a month.
+pub(crate) async fn close(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+    let new = request::json(&context, &bytes)?;
+    let caller = context.caller()?;
+    Ok(response::json(&block_in_place(|| value::close(&app.node, caller, &new))?))
+}
+
 /// Lists a period's dispensings.
 pub(crate) async fn list(
     State(app): State<SharedState>,

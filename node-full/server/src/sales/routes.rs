@@ -11,7 +11,7 @@ use crate::{
 use axum::http::StatusCode;
 use medproof_pharmacy::{
     domain::prices::types::{NewCost, NewPrice, PriceList},
-    queries::sales::types::{SaleList, StockValue, TraceCodeComparison},
+    queries::sales::types::{MonthClose, NewMonthClose, SaleList, StockValue, TraceCodeComparison},
 };
 use medproof_platform::permission::{MAINTAIN_MEDICINES, REVIEW_DISPENSINGS, STOCK_READERS};
 
@@ -34,6 +34,11 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns opening stock, purchases, sales, losses and closing stock in units and money")
         .staff(STOCK_READERS)
         .returns::<StockValue>(),
+    Route::post("/v1/stock/value/close", |method| on(method, handlers::close))
+        .summary("Closes a month, so that its report never changes")
+        .allow(MAINTAIN_MEDICINES)
+        .body::<NewMonthClose>()
+        .returns::<MonthClose>(),
     Route::get("/v1/sales", |method| on(method, handlers::list))
         .summary("Lists a period's dispensings and returns with their trace codes and prices")
         .allow(REVIEW_DISPENSINGS)

@@ -59,6 +59,7 @@ export const ACTIONS: readonly Action[] = [
     ["Cancel the registration of packs", "注销误登记的追溯码"],
     "Cancelled the registration of packs",
   ],
+  ["POST /v1/dispensings/correct", ["Correct a dispensing’s batch", "更正发药批号"], "Corrected a dispensing’s batch"],
   ["POST /v1/packs/correct-batch", ["Correct a pack’s batch", "更正追溯码的批号"], "Corrected a pack’s batch"],
   ["POST /v1/ssccs", ["Generate case codes", "生成箱码"], "Generated case codes"],
   ["POST /v1/labels", ["Create labels", "生成标签"], "Created labels"],
@@ -98,6 +99,8 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/readings/import", ["Import temperatures", "导入温度记录"], "Imported temperatures"],
   ["POST /v1/stock/levels", ["Set a reorder level", "设置库存下限"], "Set a reorder level"],
   ["POST /v1/stock/prices", ["Set a selling price", "设置零售价"], "Set a selling price"],
+  ["POST /v1/goods-in/{number}/correct", ["Correct a goods receipt", "更正入库单"], "Corrected a goods receipt"],
+  ["POST /v1/stock/value/close", ["Close a month", "月结"], "Closed a month"],
   ["POST /v1/stock/costs", ["Enter a cost", "补录进价"], "Entered a cost"],
   [
     "POST /v1/stock/controlled",

@@ -273,6 +273,14 @@ export const REVERSAL_MESSAGES = defineMessages({
     "Only for a mistake: the patient never had this medicine. It goes back into stock, and the record is marked as entered in error.",
     "仅用于录入错误、药品实际未交给患者的情况。药品恢复库存，用药记录标记为录入错误。",
   ],
+  correct: ["Correct the batch", "更正批号"],
+  correctEffect: [
+    "The stock and the patient's record move to the right batch, even if it is recalled. Time, price and prescription stay.",
+    "库存和用药记录将改为正确的批号，已召回的批号也可填写。发药时间、价格和处方不变。",
+  ],
+  correctDone: ["The batch was corrected", "批号已更正"],
+  correctLot: ["Batch that the patient got", "实发批号"],
+  correctReason: ["Reason for the correction", "更正原因"],
   undoDone: ["The dispensing was undone", "已撤销发药"],
   return: ["Patient's return", "患者退药"],
   returnEffect: [

@@ -34,7 +34,7 @@ export function useReversals(): (product: string | undefined) => Reversal[] {
 }
 
 interface ReversalDialogProps {
-  kind: Reversal;
+  kind: Reversal | "correct";
   /** The pack, or the batch without serials. */
   source: Source;
   /** Offers only the dispensing with this ID. */
@@ -50,11 +50,12 @@ interface ReversalDialogProps {
 interface Values {
   id?: string;
   quantity?: string;
-  /** The reason for an undo, or the discarded amount. */
+  lot?: string;
+  /** The reason for an undo or a correction, or the discarded amount. */
   text?: string;
 }
 
-/** Undoes a dispensing, or takes back what a patient returns. */
+/** Undoes or corrects a dispensing, or takes back what a patient returns. */
 export function ReversalDialog({
   kind,
   source,
@@ -83,10 +84,14 @@ export function ReversalDialog({
   const choose = (id: string | undefined): Dispensing | undefined =>
     candidates.data?.find((found, _, all) => found.id === id || all.length === 1);
   const chosen = choose(Form.useWatch("id", form));
-  const submit = async ({ id, quantity = "", text = "" }: Values): Promise<void> => {
+  const submit = async ({ id, quantity = "", lot = "", text = "" }: Values): Promise<void> => {
     const dispensing = choose(id);
     if (!dispensing) throw new InputError(t(candidates.data?.length ? "chooseOne" : "nothing"));
     const request = { ...("code" in source && source), dispensing: dispensing.id };
+    if (kind === "correct") {
+      await api.POST("/v1/dispensings/correct", { body: { dispensing: dispensing.id, lot, reason: text } });
+      return;
+    }
     if (kind === "discard") {
       await api.POST("/v1/dispensings/discard", { body: { ...request, amount: text } });
       return;
@@ -148,6 +153,11 @@ export function ReversalDialog({
                   max={outstanding(chosen)}
                 />
               )}
+              {kind === "correct" && (
+                <Form.Item name="lot" label={t("correctLot")} rules={[{ required: true, whitespace: true }]}>
+                  <Input autoComplete="off" />
+                </Form.Item>
+              )}
               {kind !== "return" && <TextField kind={kind} />}
               {kind !== "discard" && chosen && !chosen.record && <p className="secondary">{t("noRecord")}</p>}
             </>
@@ -158,12 +168,15 @@ export function ReversalDialog({
   );
 }
 
-function TextField({ kind }: { kind: Reversal }): ReactNode {
+function TextField({ kind }: Pick<ReversalDialogProps, "kind">): ReactNode {
   const t = useMessages(REVERSAL_MESSAGES);
   const props =
     kind === "undo"
       ? { label: t("undoReason"), extra: t("undoReasonHint") }
-      : { label: t("discardedAmount"), rules: [{ required: true, whitespace: true }] };
+      : {
+          label: t(kind === "correct" ? "correctReason" : "discardedAmount"),
+          rules: [{ required: true, whitespace: true }],
+        };
   return (
     <Form.Item name="text" {...props}>
       <Input autoComplete="off" maxLength={100} />

@@ -38,8 +38,12 @@ export function RecordTable({
   const language = useLanguage();
   const reversalsOf = useReversals();
   const mayReverse = reversalsOf(undefined).length > 0;
+  const actionsOf = (record: PatientRecord): (Reversal | "correct")[] => {
+    const mayCorrect = "lot" in (sourceOf(record) ?? {}) && user.may("post /v1/dispensings/correct");
+    return [...reversalsOf(productOf(record)), ...(mayCorrect ? (["correct"] as const) : [])];
+  };
   const [mistake, setMistake] = useState<PatientRecord>();
-  const [reversed, setReversed] = useState<{ kind: Reversal; record: PatientRecord; name: string }>();
+  const [reversed, setReversed] = useState<{ kind: Reversal | "correct"; record: PatientRecord; name: string }>();
   const source = reversed && sourceOf(reversed.record);
   const medicineName = useMedicineNames(records.flatMap((record) => productOf(record) ?? []));
   const registered = (record: PatientRecord): string | undefined => {
@@ -118,7 +122,7 @@ export function RecordTable({
               wasGiven(record) && (
                 <>
                   {sourceOf(record) &&
-                    reversalsOf(productOf(record)).map((kind) => (
+                    actionsOf(record).map((kind) => (
                       <Button key={kind} type="link" size="small" onClick={() => setReversed({ kind, record, name })}>
                         {reversal(kind)}
                       </Button>

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { Schema } from "../../api/client.js";
-import { productCode, useMedicineNames } from "../../api/queries.js";
+import { productCode, useMedicineNames, useMedicines } from "../../api/queries.js";
 import { MONEY } from "../../components/price_field.js";
 import { Sheet } from "../../components/printout.js";
 import { quantityText } from "../../components/quantity.js";
@@ -9,6 +9,7 @@ import { formatTime, withCurrency } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { useLocationNames } from "../stock/queries.js";
+import { useCorrectionTexts } from "./correction.js";
 import { MESSAGES } from "./messages.js";
 
 /** A goods receipt on paper. It leaves out packs that were scanned again and are already in stock. */
@@ -17,6 +18,8 @@ export function ReceiptSheet({ receipt }: { receipt: Schema<"GoodsReceipt"> }): 
   const language = useLanguage();
   const locationName = useLocationNames();
   const nameOf = useMedicineNames(receipt.lines.map(({ product }) => product));
+  const medicines = useMedicines(receipt.lines.map(({ product }) => product));
+  const corrections = useCorrectionTexts(receipt);
   return (
     <Sheet
       title={t("receiptSheet")}
@@ -32,6 +35,8 @@ export function ReceiptSheet({ receipt }: { receipt: Schema<"GoodsReceipt"> }): 
       rows={receipt.lines.filter(({ action }) => action !== "in-stock")}
       columns={[
         { title: common("medicine"), text: ({ product }) => nameOf(product) },
+        { title: common("manufacturer"), text: ({ product }) => medicines?.get(product)?.info?.holder },
+        { title: t("field.approval_number"), text: ({ product }) => medicines?.get(product)?.info?.approval_number },
         { title: common("productCode"), kind: "whole", text: ({ product }) => productCode(product) },
         { title: common("batch"), kind: "whole", text: ({ lot }) => lot },
         { title: common("expiry"), kind: "whole", text: ({ expiry }) => expiry },
@@ -48,6 +53,7 @@ export function ReceiptSheet({ receipt }: { receipt: Schema<"GoodsReceipt"> }): 
       notes={[
         t("receiptTotal", { total: receipt.total ? withCurrency(receipt.total, receipt.currency) : money("missing") }),
         !receipt.is_complete && t("interruptedHint"),
+        ...corrections,
       ]}
       signatures={[t("signDelivered"), t("signChecked"), t("signStored")]}
     />

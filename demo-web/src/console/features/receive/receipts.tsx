@@ -1,5 +1,6 @@
 import { useInfiniteQuery } from "@tanstack/react-query";
-import type { ReactNode } from "react";
+import { Button } from "antd";
+import { type ReactNode, useState } from "react";
 import { Link } from "react-router";
 import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
@@ -16,6 +17,7 @@ import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { LoadedPages } from "../orders/load_more.js";
 import { useLocationNames } from "../stock/queries.js";
+import { CORRECTION, CorrectionDialog, useCorrectionTexts } from "./correction.js";
 import { MESSAGES } from "./messages.js";
 import { ReceiptSheet } from "./receipt_sheet.js";
 
@@ -25,6 +27,8 @@ type Receipt = Schema<"GoodsReceipt">;
 export function Receipts(): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
+  const correction = useMessages(CORRECTION);
+  const [correcting, setCorrecting] = useState<Receipt>();
   const query = useInfiniteQuery({
     queryKey: ["receipts"],
     queryFn: ({ pageParam }) =>
@@ -73,31 +77,45 @@ export function Receipts(): ReactNode {
               { title: t("receivedBy"), value: ({ staff }) => staff },
               {
                 title: common("status"),
-                render: (receipt) => (
-                  <StatusTag tone={receipt.is_complete ? "success" : "warning"}>
-                    {t(receipt.is_complete ? "receiptComplete" : "interrupted")}
-                  </StatusTag>
-                ),
+                render: (receipt) => <ReceiptStatus receipt={receipt} />,
               },
               {
                 title: common("actions"),
                 render: (receipt) => (
-                  <PrintButton type="link" size="small">
-                    <ReceiptSheet receipt={receipt} />
-                  </PrintButton>
+                  <>
+                    <PrintButton type="link" size="small">
+                      <ReceiptSheet receipt={receipt} />
+                    </PrintButton>
+                    {receipt.is_complete && user.may("post /v1/goods-in/{number}/correct") && (
+                      <Button type="link" size="small" onClick={() => setCorrecting(receipt)}>
+                        {correction("correct")}
+                      </Button>
+                    )}
+                  </>
                 ),
               },
             ]}
           />
         )}
       </LoadedPages>
+      {correcting && <CorrectionDialog receipt={correcting} onClose={() => setCorrecting(undefined)} />}
     </Page>
   );
+}
+
+function ReceiptStatus({ receipt: { is_complete: isComplete, corrections, lines } }: { receipt: Receipt }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const correction = useMessages(CORRECTION);
+  if (!isComplete) return <StatusTag tone="warning">{t("interrupted")}</StatusTag>;
+  if (!corrections?.length) return <StatusTag tone="success">{t("receiptComplete")}</StatusTag>;
+  const isReversed = lines.every(({ action, quantity }) => action === "in-stock" || quantity?.value === 0);
+  return <StatusTag tone="neutral">{correction(isReversed ? "reversed" : "corrected")}</StatusTag>;
 }
 
 /** A receipt's packs by batch. */
 export function ReceiptLines({ receipt }: { receipt: Receipt }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const corrections = useCorrectionTexts(receipt);
   const locationName = useLocationNames();
   const nameOf = useMedicineNames(receipt.lines.map(({ product }) => product));
   return (
@@ -125,6 +143,9 @@ export function ReceiptLines({ receipt }: { receipt: Receipt }): ReactNode {
           { title: t("source"), render: ({ action }) => t(`action.${action}`) },
         ]}
       />
+      {corrections.map((text, index) => (
+        <p key={index}>{text}</p>
+      ))}
     </>
   );
 }

@@ -1,6 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { Alert, Button, Flex } from "antd";
 import { type ReactNode, useState } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
 import { uploadFile } from "../../api/files.js";
 import { useMedicineNames } from "../../api/queries.js";
@@ -60,7 +61,11 @@ function Findings({ result }: { result: Result }): ReactNode {
     { title: t("finding"), value: ({ kind }) => kinds(kind) },
     code,
     { title: common("medicine"), value: ({ product }) => product && nameOf(product) },
-    { title: t("rows"), value: (finding) => finding.rows.join(", ") },
+    {
+      title: t("rows"),
+      value: ({ rows: numbers, sheets }) =>
+        numbers.map((row, at) => (sheets ? `${sheets[at]}!${row}` : row)).join(", "),
+    },
     { title: t("dispensedAt"), value: ({ time_ms: time }) => (time ? formatTime(time) : "") },
     remarks,
   ];
@@ -79,6 +84,9 @@ function Findings({ result }: { result: Result }): ReactNode {
         title={t(title, { count })}
         description={t("summary", { from, to, listed, matched, other })}
       />
+      {result.unread_sheets && (
+        <Alert type="info" showIcon title={t("unreadSheets", { names: printable(result.unread_sheets.join(", ")) })} />
+      )}
       {count > 0 && (
         <DataTable
           rows={rows}

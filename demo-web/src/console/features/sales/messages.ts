@@ -20,6 +20,22 @@ export const MESSAGES = defineMessages({
   valueHint: ["Stock is valued at each batch's average cost.", "库存按各批号的移动加权平均进价计价。"],
   saveReport: ["Save as CSV", "导出 CSV"],
   noRows: ["No stock and no movements in this period", "所选期间没有库存和出入库记录"],
+  previousMonth: ["Previous month", "上月"],
+  close: ["Close {month}", "月结 {month}"],
+  closeForGood: ["Close for good", "确认月结"],
+  closeHint: [
+    "This report is stored and never changes. Later corrections appear in the month in which you make them.",
+    "月结后报表固定保存，不可撤销。此后的更正计入更正当月。",
+  ],
+  closeMissing: [
+    "Some amounts are missing, and will stay missing in this month. Enter the costs first.",
+    "部分金额未录入，月结后该月将无法补齐。请先补录进价。",
+  ],
+  closedBy: ["Closed by {name} on {time}", "已月结：{name}，{time}"],
+  notClosed: ["Not a closed month", "非月结报表"],
+  period: ["Period", "期间"],
+  signPrepared: ["Prepared by", "制表人"],
+  signApproved: ["Approved by", "审核人"],
   enterCost: ["Enter a cost", "补录进价"],
   costSaved: ["The cost is saved", "进价已保存"],
   costHint: ["It applies to the receipts so far that have no cost.", "适用于此前未填进价的入库记录。"],
@@ -64,8 +80,8 @@ export const MESSAGES = defineMessages({
 
   comparison: ["Compare trace codes", "追溯码比对"],
   comparisonHint: [
-    "Choose the list of codes that your hospital's system sent to the insurer for this period. Only the codes and the flag for split packs are read, and the file is not stored.",
-    "请选择 HIS 在该期间已上传医保平台的追溯码清单。仅读取追溯码和拆零标志，文件不会保存。",
+    "Choose the list of codes that your hospital's system sent to the insurer for this period. No details of patients are read, and the file is not stored.",
+    "请选择 HIS 在该期间已上传医保平台的追溯码清单。不读取患者信息，文件不会保存。",
   ],
   list: ["List as Excel or CSV", "清单文件（Excel 或 CSV）"],
   compare: ["Compare", "比对"],
@@ -75,6 +91,10 @@ export const MESSAGES = defineMessages({
   summary: [
     "{from} to {to}. Codes in the list: {listed}. Packs that agree: {matched}. Dispensings without a trace code, not compared: {other}.",
     "{from} 至 {to}：清单含追溯码 {listed} 个，相符 {matched} 个。另有 {other} 笔发药无追溯码，未比对。",
+  ],
+  unreadSheets: [
+    "Hidden sheets and sheets without codes were not read: {names}",
+    "以下工作表已隐藏或没有追溯码，未读取：{names}",
   ],
   firstShown: ["Only the first {count} are shown.", "仅显示前 {count} 项。"],
   finding: ["Finding", "差异"],
@@ -92,5 +112,7 @@ export const FINDINGS = defineMessages<Schema<"TraceCodeFindingKind">>({
   unreadable: ["Not a trace code", "无法识别"],
   missing: ["Missing from the list", "漏传"],
   returned: ["Returned by the patient", "已退药"],
+  "not-uploaded": ["Upload failed or unconfirmed", "上传失败或结果不明"],
+  "split-differs": ["Whole and split packs differ", "拆零标志不符"],
   "other-period": ["Dispensed in another period", "非本期发药"],
 });

@@ -9,6 +9,7 @@ import { type Column, DataTable } from "../../components/data_table.js";
 import { StatusTag } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
 import { MONEY } from "../../components/price_field.js";
+import { PrintButton } from "../../components/printout.js";
 import { unitName } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatNumber } from "../../i18n/format.js";
@@ -18,15 +19,12 @@ import { batchColumn } from "../stock/columns.js";
 import { type Period, PeriodPicker, useChosenPeriod } from "../stock/period.js";
 import { loadAllPages } from "../stock/queries.js";
 import { MESSAGES } from "./messages.js";
+import { MonthClose } from "./month_close.js";
+import { type Figure, FIGURES, labelOf, MonthSheet } from "./month_sheet.js";
 import { CostDialog } from "./prices.js";
 
 type Report = Schema<"StockValue">;
 type Row = Schema<"ValueRow">;
-type Figure = keyof Row["figures"];
-
-const FIGURES: Figure[] = ["opening", "purchases", "returns", "sales", "losses", "corrections", "closing", "revenue"];
-
-const labelOf = (figure: Figure): keyof typeof MESSAGES => (figure === "sales" ? "costOfSales" : figure);
 
 /** Each batch's opening stock, purchases, sales, losses and closing stock, in units and money. */
 export function MonthEnd(): ReactNode {
@@ -71,6 +69,8 @@ export function MonthEnd(): ReactNode {
     <Flex vertical gap="small">
       <Flex gap="small" align="center" wrap>
         <PeriodPicker period={report ? { from: report.from, to: report.to } : chosen} />
+        {report && <MonthClose report={report} />}
+        <PrintButton disabled={!query.isSuccess}>{report && <MonthSheet report={report} />}</PrintButton>
         <Button disabled={!query.isSuccess} onClick={() => report && save(report)}>
           {t("saveReport")}
         </Button>
@@ -83,7 +83,7 @@ export function MonthEnd(): ReactNode {
             <Totals report={loaded} />
             <DataTable
               rows={loaded.rows}
-              rowKey={({ product, lot, contents }) => [product, lot, contents.unit].join("\n")}
+              rowKey={({ product, lot, contents }) => [product, lot, contents.unit, contents.per_pack].join("\n")}
               empty={t("noRows")}
               columns={[...labels, ...FIGURES.map(figureColumn)]}
               tableProps={{ size: "small", className: "balance" }}

@@ -99,12 +99,13 @@ function Movements({ filter }: { filter: { product: string; lot?: string } }): R
 
 /** Returns an entry's document or reason. */
 export const documentOf = (entry: Schema<"StockCardEntry">): string =>
-  kindOf(entry) === "shortfall" ? "" : (entry.document ?? "");
+  ["shortfall", "countExplained"].includes(kindOf(entry)) ? "" : (entry.document ?? "");
 
 /** Returns the key of the text that names an entry's kind. */
 export function kindOf({ kind, reversal, document }: Schema<"StockCardEntry">): keyof typeof MESSAGES {
   if (reversal) return reversal === "undo" ? "undone" : "takenBack";
   if (kind === "adjusted" && document === "shortfall") return "shortfall";
+  if (kind === "adjusted" && document === "count-explained") return "countExplained";
   if (kind === "batch_corrected") return "batchCorrected";
   return FIGURES.find((figure) => figure === kind) ?? "adjusted";
 }

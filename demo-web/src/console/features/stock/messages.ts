@@ -90,6 +90,7 @@ export const MESSAGES = defineMessages({
   adjusted: ["Adjusted", "调整"],
   on_hand: ["Closing", "期末"],
 
+  countExplained: ["Stocktake difference reversed by a correction", "更正后冲回盘点盈亏"],
   shortfall: ["Shortfall at dispensing", "发药时账面不足补记"],
   checkJournal: ["Check the journal", "校验流水"],
   journalIntact: [

@@ -8,7 +8,7 @@ use crate::domain::{
     stock::has_had,
 };
 use medproof_basics::{
-    db::{Json, Table},
+    db::{IndexEntries, Json, Readable, Table},
     error::NodeError,
 };
 use medproof_core::{
@@ -19,14 +19,33 @@ use medproof_core::{
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names, problem::Problem};
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 
 /// The costs that were entered for one medicine. Batch numbers are in upper case, and empty for all batches.
 #[derive(Default)]
 pub(crate) struct EnteredCosts {
     /// Oldest first.
     late: Vec<LateCost>,
-    /// The revaluations, oldest first.
-    pub(crate) revaluations: Vec<(UnixMillis, String, Price)>,
+    /// Oldest first.
+    pub(crate) changes: Vec<(UnixMillis, CostChange)>,
+}
+
+/// A change in the cost of goods that were received earlier.
+pub(crate) enum CostChange {
+    /// A new cost for a batch's stock on hand.
+    Revaluation(String, Price),
+    Receipt(ReceivedBatch, Amendment),
+}
+
+/// A batch on the goods receipt with this ID.
+pub(crate) type ReceivedBatch = (Digest, ProductCode, Lot);
+
+/// The correction of a batch on a goods receipt. The journal has any change in its quantity.
+#[derive(Deserialize, Serialize)]
+pub(crate) struct Amendment {
+    pub(crate) received_ms: u64,
+    /// The right cost, if it changed.
+    pub(crate) price: Option<Price>,
 }
 
 /// The cost of the earlier receipts that had none.
@@ -92,25 +111,65 @@ impl EnteredCosts {
             }
             for row in REVALUATIONS.under(rows, &prefix) {
                 let ((.., time, lot), price) = row?;
-                costs.revaluations.extend((price.currency == currency).then_some((
-                    time,
-                    lot,
-                    Price { current_size, ..price },
-                )));
+                if price.currency == currency {
+                    costs.changes.push((time, CostChange::Revaluation(lot, Price { current_size, ..price })));
+                }
+            }
+            for row in AMENDMENTS.under(rows, &prefix) {
+                let ((_, product, (time, _), receipt, lot), amendment) = row?;
+                costs.changes.push((time, CostChange::Receipt((receipt, product, lot), amendment)));
             }
         }
         costs.late.sort_by_key(|cost| cost.mark.time_ms);
-        costs.revaluations.sort_by_key(|(time, ..)| *time);
+        costs.changes.sort_by_key(|(time, _)| *time);
         Ok(costs)
     }
 
-    /// Returns the cost that was entered after a receipt. Without `receipt`, it is that of stock that came in no receipt.
-    pub(crate) fn of_batch(&self, lot: &str, receipt: Option<Position>) -> Option<&Price> {
+    /// Returns the first cost that was entered after a receipt, or by correcting it. Without `receipt`, it is that of
+    /// stock that came in no receipt.
+    pub(crate) fn of_batch(
+        &self,
+        lot: &str,
+        receipt: Option<Position>,
+        batch: Option<&ReceivedBatch>,
+    ) -> Option<&Price> {
         let is_later = |cost: &LateCost| receipt.is_none_or(|position| !cost.mark.is_before(position));
-        self.late.iter().find(|cost| (cost.lot.is_empty() || cost.lot == lot) && is_later(cost)).map(|cost| &cost.price)
+        let late = self.late.iter().find(|cost| (cost.lot.is_empty() || cost.lot == lot) && is_later(cost));
+        let mut corrected = self.amendments().filter(|(_, corrected, _)| Some(*corrected) == batch);
+        let corrected = corrected.find_map(|(time, _, amendment)| Some((time.0, amendment.price.as_ref()?)));
+        let both = late.map(|cost| (cost.mark.time_ms, &cost.price)).into_iter().chain(corrected);
+        both.min_by_key(|(time_ms, _)| *time_ms).map(|(_, price)| price)
+    }
+
+    /// Iterates over the corrections of receipts, oldest first.
+    pub(crate) fn amendments(&self) -> impl Iterator<Item = (UnixMillis, &ReceivedBatch, &Amendment)> {
+        self.changes.iter().filter_map(|(time, change)| match change {
+            CostChange::Receipt(batch, amendment) => Some((*time, batch, amendment)),
+            CostChange::Revaluation(..) => None,
+        })
     }
 }
 
+/// Lists the products with a receipt that was corrected in a period.
+pub(crate) fn amended_products(
+    rows: &impl Readable,
+    member: MemberId,
+    times: &Range<UnixMillis>,
+) -> Result<Vec<ProductCode>, NodeError> {
+    let found = AMENDED_AT.under(rows, &member).from(&(member, times.start)).before(&(member, times.end));
+    found.keys().map(|key| Ok(key?.2)).collect()
+}
+
+fn index_amendment((member, product, (time, _), ..): &AmendmentKey, _: &Amendment, entries: &mut IndexEntries) {
+    entries.add(AMENDED_AT, &(*member, *time, product.clone()), &());
+}
+
+/// The product, the time and number of the correction, the receipt's ID and the batch.
+type AmendmentKey = (MemberId, ProductCode, (UnixMillis, u64), Digest, Lot);
+
+pub(crate) const AMENDMENTS: Table<AmendmentKey, Json<Amendment>> =
+    Table::new("receipt-amendment").with_indexes(index_amendment);
+const AMENDED_AT: Table<(MemberId, UnixMillis, ProductCode), ()> = Table::new("receipt-amendment-time");
 /// The cost of each product of a goods receipt, by the receipt's ID.
 pub(crate) const RECEIPT_COSTS: Table<(MemberId, Digest, ProductCode), Json<Price>> = Table::new("receipt-cost");
 /// The ID of the goods receipt that a journal entry belongs to.

@@ -20,7 +20,7 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
 use serde::{Deserialize, Serialize};
 
-/// The changes of one product's price, oldest first.
+/// The changes of one product's price, oldest first, after those of its linked codes.
 pub(crate) struct PriceHistory(Vec<PriceChange>);
 
 #[derive(Clone, Deserialize, Serialize)]
@@ -38,7 +38,7 @@ pub fn set(node: &Node, caller: &Caller, new: &NewPrice) -> Result<(), Problem> 
     let (currency, contents) = (settings::read(&view, member)?.currency, own::contents(&index, member, &product)?);
     let price = new.price.as_deref().map(Money::typed).transpose()?;
     let price = price.map(|price| Price::new(price, &currency, contents.per_pack));
-    let codes = same_packs(&index, member, &product)?;
+    let codes = same_packs(&index, member, &links::products(&index, member, &product)?)?;
     node.db().write(member, |tx| {
         let change = PriceChange { price, staff: caller.subject.clone(), mark: Mark::now(node, tx, member)? };
         for key in codes.into_iter().map(|code| (member, code)) {
@@ -74,19 +74,16 @@ pub fn list(node: &Node, member: MemberId) -> Result<PriceList, NodeError> {
 }
 
 impl PriceHistory {
-    /// Reads the prices of a product. One that never had a price takes those of a code that was linked to it later.
-    pub(crate) fn read(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode) -> Result<Self, NodeError> {
-        for code in same_packs(index, member, product)? {
-            if let Some(mut changes) = PRICES.get(index.view(), &(member, code.clone()))? {
-                let size = own::contents(index, member, &code)?.per_pack;
-                changes
-                    .iter_mut()
-                    .filter_map(|change| change.price.as_mut())
-                    .for_each(|price| price.current_size = size);
-                return Ok(Self(changes));
-            }
+    /// Reads the prices of the first of `codes`. Until its own first price, it takes those of a linked code.
+    pub(crate) fn read(index: &LedgerIndex<'_>, member: MemberId, codes: &[ProductCode]) -> Result<Self, NodeError> {
+        let mut all = Vec::new();
+        for code in same_packs(index, member, codes)?.into_iter().rev() {
+            let mut changes = PRICES.get(index.view(), &(member, code.clone()))?.unwrap_or_default();
+            let size = own::contents(index, member, &code)?.per_pack;
+            changes.iter_mut().filter_map(|change| change.price.as_mut()).for_each(|price| price.current_size = size);
+            all.append(&mut changes);
         }
-        Ok(Self(Vec::new()))
+        Ok(Self(all))
     }
 
     /// Returns the price that applied to a movement.
@@ -95,14 +92,15 @@ impl PriceHistory {
     }
 }
 
-/// Lists `product`, and then its linked codes that have no other pack size.
-fn same_packs(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode) -> Result<Vec<ProductCode>, NodeError> {
-    let mut codes = vec![product.clone()];
-    for code in links::products(index, member, product)?.into_iter().skip(1) {
-        let sizes = own::contents(index, member, &code)?.per_pack.zip(own::contents(index, member, product)?.per_pack);
-        codes.extend(sizes.is_none_or(|(one, other)| one == other).then_some(code));
+/// Lists the codes that have no other pack size than the first.
+fn same_packs(index: &LedgerIndex<'_>, member: MemberId, codes: &[ProductCode]) -> Result<Vec<ProductCode>, NodeError> {
+    let size = |code| own::contents(index, member, code).map(|contents| contents.per_pack);
+    let first = codes.first().map(size).transpose()?.flatten();
+    let mut same = Vec::new();
+    for code in codes {
+        same.extend(size(code)?.zip(first).is_none_or(|(one, other)| one == other).then(|| code.clone()));
     }
-    Ok(codes)
+    Ok(same)
 }
 
 const PRICES: Table<(MemberId, ProductCode), Json<Vec<PriceChange>>> = Table::new("selling-price");

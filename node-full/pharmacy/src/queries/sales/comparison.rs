@@ -9,7 +9,7 @@ use crate::domain::{pack_history::HistoryReader, scanned, stock::inventory::serv
 use medproof_basics::{clock::format_day, identifiers::product_text, messages::Language};
 use medproof_core::identity::{MemberId, PackId};
 use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
-use medproof_lists::{ListReadOptions, UploadedCode, printed_code, uploaded_codes};
+use medproof_lists::{ListReadOptions, UploadedCode, UploadedList, printed_code, uploaded_list};
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_records::PatientRecordStore;
 use serde_json::json;
@@ -17,17 +17,19 @@ use std::collections::BTreeMap;
 
 /// One pack in the books and in the list.
 #[derive(Default)]
-struct Pack {
+struct Pack<'a> {
     /// The dispensings of the period that were not undone.
     dispensings: usize,
     /// The units that patients still have from them.
     units: i64,
+    /// The period's dispensings less its undos and returns.
+    net: i64,
+    /// The same for whole packs.
+    net_whole: i64,
     has_return: bool,
     last: Option<SaleLine>,
     listed: Option<PackId>,
-    rows: Vec<u32>,
-    /// The number of rows that say that the whole pack was sold.
-    listed_whole: usize,
+    rows: Vec<&'a UploadedCode>,
 }
 
 /// Reads the list in `file`, and reports every pack on which it differs from the books.
@@ -37,11 +39,12 @@ pub fn compare(
     period: Period,
     (file, options): (&[u8], &ListReadOptions),
 ) -> Result<TraceCodeComparison, Problem> {
-    let listed = uploaded_codes(file, options).map_err(|cause| invalid::to_node_error(&cause))?;
+    let UploadedList { codes: listed, unread_sheets, .. } =
+        uploaded_list(file, options).map_err(|cause| invalid::to_node_error(&cause))?;
     let books = Books::open(node, member, period, None)?;
     let mut sales = dispensings::read(&books, Language::English)?;
     dispensings::add_notes(records, &mut sales, None)?;
-    let (mut packs, mut without_code) = (BTreeMap::<String, Pack>::new(), 0);
+    let (mut packs, mut without_code) = (BTreeMap::<String, Pack<'_>>::new(), 0);
     for line in sales.into_iter().map(|sale| sale.line) {
         match line.code.clone() {
             Some(code) => packs.entry(code).or_default().add(line),
@@ -62,14 +65,14 @@ pub fn compare(
     }
     findings.truncate(MAX_FINDINGS);
     let [from, to] = [period.from, period.to].map(format_day);
-    Ok(TraceCodeComparison { from, to, listed: listed.len(), matched, without_code, counts, findings })
+    Ok(TraceCodeComparison { from, to, listed: listed.len(), matched, without_code, counts, findings, unread_sheets })
 }
 
 /// Adds the list's codes to `packs`, and returns a finding for each cell that names no pack.
-fn add_list(
+fn add_list<'a>(
     index: &LedgerIndex<'_>,
-    listed: &[UploadedCode],
-    packs: &mut BTreeMap<String, Pack>,
+    listed: &'a [UploadedCode],
+    packs: &mut BTreeMap<String, Pack<'a>>,
 ) -> Result<Vec<TraceCodeFinding>, Problem> {
     let mut unreadable = Vec::new();
     for uploaded in listed {
@@ -77,13 +80,12 @@ fn add_list(
             Ok(ItemReference::Pack(id)) => {
                 let id = index.canonical_pack(&id)?.unwrap_or(id);
                 let pack = packs.entry(printed_code(&id)).or_default();
-                pack.rows.push(uploaded.row);
-                pack.listed_whole += usize::from(uploaded.is_split == Some(false));
+                pack.rows.push(uploaded);
                 pack.listed = Some(id);
             }
             Err(problem) if problem.is_server_error() => return Err(problem),
             _ => {
-                let finding = Pack { rows: vec![uploaded.row], ..Pack::default() }.into_finding(
+                let finding = Pack { rows: vec![uploaded], ..Pack::default() }.into_finding(
                     FindingKind::Unreadable,
                     String::new(),
                     None,
@@ -95,9 +97,11 @@ fn add_list(
     Ok(unreadable)
 }
 
-impl Pack {
+impl Pack<'_> {
     fn add(&mut self, line: SaleLine) {
         self.units += line.quantity.value;
+        self.net += line.quantity.value.signum();
+        self.net_whole += if line.is_split { 0 } else { line.quantity.value.signum() };
         match line.kind {
             SaleKind::Dispensing => {
                 self.dispensings += 1;
@@ -110,10 +114,16 @@ impl Pack {
 
     /// Returns the finding, and the time of a dispensing outside the period.
     fn judge(&self, books: &Books) -> Result<Option<(FindingKind, Option<u64>)>, Problem> {
+        let listed = self.listed_net(|_| true);
+        let has_failure = self.rows.iter().any(|row| !row.is_accepted);
+        let has_success = self.rows.iter().any(|row| row.is_accepted);
         let kind = match &self.listed {
             None => (self.dispensings > 0 && self.units > 0).then_some(FindingKind::Missing),
+            Some(_) if has_failure && (!has_success || listed < self.net) => Some(FindingKind::NotUploaded),
+            Some(_) if listed < self.net => Some(FindingKind::Missing),
+            Some(_) if listed == self.net => self.judge_parts(),
             Some(_) if self.has_return => Some(FindingKind::Returned),
-            Some(_) if self.dispensings > 0 => self.is_doubled(self.dispensings).then_some(FindingKind::Doubled),
+            Some(_) if self.dispensings > 0 => Some(FindingKind::Doubled),
             Some(id) => return self.judge_by_ledger(books, id).map(Some),
         };
         Ok(kind.map(|kind| (kind, None)))
@@ -137,8 +147,26 @@ impl Pack {
         Ok((kind, own.last().map(|dispensing| dispensing.head.time.0)))
     }
 
-    const fn is_doubled(&self, dispensings: usize) -> bool {
-        self.listed_whole > 1 || self.rows.len() > dispensings
+    /// Compares the list's flags for split packs with the books. A returned part may be reported under either flag.
+    fn judge_parts(&self) -> Option<FindingKind> {
+        let [whole, split] = [false, true].map(|flag| self.listed_net(|row| row.is_split == Some(flag)));
+        let differs = whole > self.net_whole.max(0) || split > (self.net - self.net_whole).max(0);
+        if whole > 1 {
+            Some(FindingKind::Doubled)
+        } else {
+            (differs && !self.has_return).then_some(FindingKind::SplitDiffers)
+        }
+    }
+
+    fn is_doubled(&self, dispensings: usize) -> bool {
+        self.listed_net(|row| row.is_split == Some(false)) > 1
+            || usize::try_from(self.listed_net(|_| true)).is_ok_and(|listed| listed > dispensings)
+    }
+
+    /// Counts the uploaded sales among the selected rows, less their reversals.
+    fn listed_net(&self, is_selected: impl Fn(&UploadedCode) -> bool) -> i64 {
+        let rows = self.rows.iter().filter(|row| row.is_accepted && is_selected(row));
+        rows.map(|row| if row.is_reversal { -1 } else { 1 }).sum()
     }
 
     fn into_finding(mut self, kind: FindingKind, code: String, time_ms: Option<u64>) -> TraceCodeFinding {
@@ -148,7 +176,8 @@ impl Pack {
             kind,
             code: Some(code),
             product: self.listed.map(|id| product_text(&id.product)).or_else(|| Some(last.as_ref()?.product.clone())),
-            rows: self.rows,
+            rows: self.rows.iter().map(|it| it.row).collect(),
+            sheets: self.rows.iter().filter_map(|it| it.sheet.clone()).collect(),
             time_ms: last.as_ref().map(|line| line.time_ms).or(time_ms),
             is_split: last.as_ref().is_some_and(|line| line.is_split),
             is_inpatient: last.is_some_and(|line| line.is_inpatient),

@@ -8,7 +8,7 @@ use crate::domain::{
     pack_history::{DispensingEvent, HistoryReader},
     prices::Position,
     stock::counted::{
-        service::{dispensing::Dispensing, journal},
+        service::{corrections::Correction, dispensing::Dispensing, journal},
         types::EntryKind,
     },
     stock::inventory::service::book::{CardRow, StockBook},
@@ -46,7 +46,9 @@ pub(crate) struct Handover {
 /// Returns the position that decides a movement's selling price.
 pub(super) fn sold_at(books: &Books, movement: &Movement) -> Result<Position> {
     let own = position(&movement.row);
-    if movement.flows.dispensed > 0 {
+    let is_correction = !movement.row.key.is_serialised
+        && Correction::of_entry(books.book.rows(), books.member, movement.row.position)?.is_some();
+    if movement.flows.dispensed > 0 && !is_correction {
         return Ok(own);
     }
     Ok(read(books, movement)?.first().map_or(own, |found| found.sold_at))
@@ -72,7 +74,8 @@ fn of_entry(book: &StockBook, member: MemberId, row: &CardRow, units: i64) -> Re
         _ => SaleKind::Return,
     };
     let (mut pack, mut sold_at) = (None, Position::Journal(row.position));
-    if let Some(dispensing) = Dispensing::find(rows, member, &id)? {
+    let counted = Dispensing::find(rows, member, &id)?;
+    if let Some(dispensing) = &counted {
         sold_at = Position::Journal(dispensing.entry);
     } else if let Some(event) =
         index.find_by_request(member, &id)?.map_or_else(|| index.event_index(&id), |at| Ok(Some(at)))?
@@ -85,7 +88,8 @@ fn of_entry(book: &StockBook, member: MemberId, row: &CardRow, units: i64) -> Re
     let path = pack
         .as_ref()
         .map_or_else(|| index.paths().lot(&row.key.product, &row.key.lot), |pack| index.paths().pack(pack));
-    let link = DispensingKey::new(member, &id, &path);
+    let corrected = counted.filter(|it| it.corrected_entry.is_some());
+    let link = corrected.map_or_else(|| Ok(DispensingKey::new(member, &id, &path)), |it| it.link_key(&index))?;
     Ok(Handover { kind, pack, lot: row.key.lot.clone(), units, id, staff: Some(entry.staff), sold_at, link })
 }
 

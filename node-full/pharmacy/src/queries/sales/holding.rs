@@ -44,3 +44,8 @@ impl Holding {
         Some(self.value()? - before?)
     }
 }
+
+/// Subtracts `other` from `one`.
+pub(super) fn difference(one: Amount, other: Amount) -> Amount {
+    Some(one?.saturating_sub(other?))
+}

@@ -4,20 +4,25 @@
 //! the history of the batches that it shows.
 
 use super::{
+    batch_account::BatchAccount,
     handovers,
-    holding::{Amount, Holding},
+    holding::{Amount, Holding, difference},
+    origin::{Origin, OriginReader, Purchase},
 };
 use crate::domain::{
-    medicines::{service::links, types::quantity::PackContents},
+    medicines::{
+        service::{links, past_links::PastLinks},
+        types::quantity::PackContents,
+    },
     money::UnitValue,
     prices::{
         Position, Price,
-        costs::{EnteredCosts, RECEIPT_COSTS, RECEIPT_OF_ENTRY},
+        costs::{self, Amendment, CostChange, EnteredCosts, ReceivedBatch},
         selling::PriceHistory,
     },
     settings,
     stock::{
-        counted::service::journal,
+        counted::service::batch::signed,
         inventory::{
             service::{
                 balance::{self, Period},
@@ -25,22 +30,18 @@ use crate::domain::{
             },
             types::balance::StockFlows,
         },
-        notes::MovementNote,
     },
-    trade::service::orders::{self, index::Orders},
+    trade::service::orders::index::Orders,
 };
 use medproof_core::{
     coverage::LotKey,
-    hash::Digest,
     header::UnixMillis,
-    identity::{MemberId, ProductCode},
-    log::LeafIndex,
+    identity::{MemberId, PackId, ProductCode},
 };
 use medproof_ledger::node::Node;
-use medproof_platform::{api::problem::Problem, history};
-use medproof_rules::body::Act;
+use medproof_platform::api::problem::Problem;
 use std::{
-    collections::{BTreeMap, btree_map::Entry},
+    collections::{BTreeMap, BTreeSet, btree_map::Entry},
     mem::discriminant,
     ops::Range,
 };
@@ -50,7 +51,9 @@ pub(super) struct Books {
     pub(super) book: StockBook,
     pub(super) member: MemberId,
     pub(super) currency: String,
-    orders: Orders,
+    pub(super) orders: Orders,
+    /// The links at the end of the period.
+    links: PastLinks,
     times: Range<UnixMillis>,
     /// The closing stock of each line that had stock or moved, by the medicine's main code.
     pub(super) medicines: BTreeMap<ProductCode, Vec<(StockKey, i64)>>,
@@ -68,18 +71,27 @@ pub(super) struct MedicineHistory<'a> {
     pub(super) batches: BTreeMap<BatchKey, Batch>,
     /// The movements, oldest last.
     movements: Vec<Movement>,
-    revalued: usize,
+    /// The number of cost changes that the replay has passed.
+    applied: usize,
+    /// The costs that corrections have given receipts so far.
+    corrected: BTreeMap<ReceivedBatch, Price>,
+    /// The packs that were taken back from each receipt.
+    taken_back: BTreeMap<ReceivedBatch, BTreeSet<PackId>>,
 }
 
 /// One batch at the moment that the replay has reached.
 pub(super) struct Batch {
     pub(super) lot: String,
     pub(super) contents: PackContents,
-    pub(super) holding: Holding,
+    pub(super) account: BatchAccount,
+    /// The units and the cost of each receipt.
+    receipts: BTreeMap<ReceivedBatch, Holding>,
     /// Whether the cost depends on earlier movements than those read so far.
     needs_history: bool,
     /// The cost of the dispensings from each position on.
     sale_costs: Vec<(Position, Option<UnitValue>)>,
+    /// The cost of each dispensing that a correction moved to this batch.
+    moved_costs: BTreeMap<Position, Option<UnitValue>>,
 }
 
 /// One row of the stock card.
@@ -88,10 +100,7 @@ pub(super) struct Movement {
     pub(super) contents: PackContents,
     /// The base units, without moves between locations.
     pub(super) flows: StockFlows,
-    /// The cost of a purchase. Other receipts only rebook stock.
-    purchase: Option<Option<UnitValue>>,
-    /// Whether it takes back packs that were recorded by mistake.
-    is_unpurchased: bool,
+    origin: Origin,
 }
 
 /// One change of a batch, with the signs of a change in stock.
@@ -114,32 +123,42 @@ impl Books {
     ) -> Result<Self, Problem> {
         let book = StockBook::open(node, member)?;
         let index = book.index();
+        let times = period.times(node);
+        let links = PastLinks::before(&index, member, times.end)?;
+        let main_code = |code: &ProductCode| links::canonical(&index, code).map(|code| links.main_code(&code).clone());
         let mut medicines = BTreeMap::<_, Vec<_>>::new();
+        for product in costs::amended_products(book.rows(), member, &times)? {
+            medicines.entry(main_code(&product)?).or_default();
+        }
         for (key, [_, units]) in balance::figures(&book, period.from, period.to)? {
-            medicines.entry(links::main_code(&index, member, &key.product)?).or_default().push((key, units.on_hand));
+            medicines.entry(main_code(&key.product)?).or_default().push((key, units.on_hand));
         }
         if let Some(product) = only {
             index.product(product)?.ok_or_else(|| Problem::new(medproof_rules::Rule::ProductAbsent))?;
-            let main = links::main_code(&index, member, product)?;
+            let main = main_code(product)?;
             medicines.retain(|code, _| *code == main);
         }
         let currency = settings::read(book.rows(), member)?.currency;
-        Ok(Self { orders: Orders::read(node)?, times: period.times(node), book, member, currency, medicines })
+        Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines })
     }
 }
 
 impl<'a> MedicineHistory<'a> {
     /// Reads a medicine's movements, and replays those before the period.
     pub(super) fn until_opening(books: &'a Books, medicine: &ProductCode) -> Result<Self, Problem> {
-        let codes = links::products(&books.book.index(), books.member, medicine)?;
+        let codes = books.links.products(medicine);
         let costs = EnteredCosts::read(&books.book.index(), books.member, &codes, &books.currency)?;
-        let (prices, contents, batches, movements) = Default::default();
-        let mut history = Self { books, costs, prices, contents, batches, movements, revalued: 0 };
+        let (prices, contents, batches, movements, corrected, taken_back) = Default::default();
+        let mut history =
+            Self { books, costs, prices, contents, batches, movements, applied: 0, corrected, taken_back };
         for code in &codes {
-            history.prices.insert(code.clone(), PriceHistory::read(&books.book.index(), books.member, code)?);
+            history.prices.insert(
+                code.clone(),
+                PriceHistory::read(&books.book.index(), books.member, &books.links.products(code))?,
+            );
         }
         for (key, units) in books.medicines.get(medicine).into_iter().flatten() {
-            history.batch(key)?.holding.units += units;
+            history.batch(key)?.account.holding.units += units;
         }
         history.read_back(&codes)?;
         history.replay_before(books.times.start, &mut |_, _, _| Ok(()))?;
@@ -153,44 +172,94 @@ impl<'a> MedicineHistory<'a> {
 
     fn replay_before(&mut self, end: UnixMillis, post: &mut Post<'_>) -> Result<(), Problem> {
         while let Some(movement) = self.movements.pop_if(|movement| movement.row.time < end) {
-            self.revalue_before(movement.row.time, post)?;
-            let key = batch_key(&movement.row.key, movement.contents);
-            let Some(batch) = self.batches.get_mut(&key) else { continue };
-            let holding = &mut batch.holding;
-            let prices = self.prices.get(&movement.row.key.product);
-            let mut post = |posting| post(&key, prices, posting);
-            let StockFlows { received, dispensed, written_off, returned, adjusted, .. } = movement.flows;
-            if let Some(cost) = movement.purchase {
-                let (amount, correction) = holding.purchase(received, cost);
-                post(Posting::Purchase(received, amount))?;
-                post(Posting::Correction(0, correction))?;
-            } else {
-                post(Posting::Correction(received, holding.change(received)))?;
-            }
-            let (lost, amount) = (adjusted - written_off, holding.change(adjusted - written_off));
-            post(if movement.is_unpurchased { Posting::Purchase(lost, amount) } else { Posting::Loss(lost, amount) })?;
-            post(Posting::Return(-returned, holding.change(-returned)))?;
-            if dispensed != 0 {
-                let (change, cost) = (holding.change(-dispensed), batch.sale_cost(self.books, &movement)?);
-                if cost == batch.holding.cost {
-                    post(Posting::Sale(&movement, change, cost))?;
-                } else {
-                    let amount = cost.map(|cost| cost.times(-dispensed));
-                    post(Posting::Sale(&movement, amount, cost))?;
-                    post(Posting::Correction(0, change.zip(amount).map(|(change, amount)| change - amount)))?;
-                }
-            }
+            self.change_costs_before(movement.row.time, post)?;
+            self.apply(&movement, post)?;
         }
-        self.revalue_before(end, post)
+        self.change_costs_before(end, post)
     }
 
-    fn revalue_before(&mut self, end: UnixMillis, post: &mut Post<'_>) -> Result<(), Problem> {
-        while let Some((_, lot, price)) = self.costs.revaluations.get(self.revalued).filter(|(time, ..)| *time < end) {
-            for (key, batch) in self.batches.iter_mut().filter(|((number, _), _)| lot.is_empty() || number == lot) {
-                let change = batch.holding.revalue(price.unit_value(batch.contents, &self.books.currency));
-                post(key, None, Posting::Correction(0, change))?;
+    fn apply(&mut self, movement: &Movement, post: &mut Post<'_>) -> Result<(), Problem> {
+        let key = batch_key(&movement.row.key, movement.contents);
+        let Some(batch) = self.batches.get_mut(&key) else { return Ok(()) };
+        let prices = self.prices.get(&movement.row.key.product);
+        let mut post = |posting| post(&key, prices, posting);
+        let StockFlows { received, dispensed, written_off, returned, adjusted, .. } = movement.flows;
+        match &movement.origin {
+            Origin::Purchase(Purchase { receipt, cost }) | Origin::Transfer(Purchase { receipt, cost }) => {
+                let corrected = receipt.as_ref().and_then(|receipt| self.corrected.get(receipt));
+                let cost = corrected.and_then(|it| it.unit_value(batch.contents, &self.books.currency)).or(*cost);
+                let (amount, correction) = batch.account.purchase(receipt.clone(), Holding { units: received, cost });
+                let is_bought = matches!(movement.origin, Origin::Purchase(_));
+                if let Some(receipt) = receipt.clone().filter(|_| is_bought) {
+                    batch.receipts.entry(receipt).or_insert(Holding { units: 0, cost }).units += received;
+                }
+                post(if is_bought {
+                    Posting::Purchase(received, amount)
+                } else {
+                    Posting::Correction(received, amount)
+                })?;
+                post(Posting::Correction(0, correction))?;
             }
-            self.revalued += 1;
+            Origin::Amendment(receipt) => {
+                let amount = batch.receipts.get_mut(receipt).and_then(|goods| goods.change(received));
+                post(Posting::Purchase(received, amount))?;
+                post(Posting::Correction(0, difference(batch.account.amend(receipt, received, None), amount)))?;
+            }
+            _ => post(Posting::Correction(received, batch.account.change(received)))?,
+        }
+        if let Origin::TakeBack(packs) = &movement.origin {
+            for (receipt, pack) in packs {
+                self.taken_back.entry(receipt.clone()).or_default().insert(pack.clone());
+            }
+            post(Posting::Purchase(adjusted, batch.account.change(adjusted)))?;
+        } else if adjusted != 0 {
+            let is_reversal = matches!(movement.origin, Origin::ReversedAdjustment);
+            post(Posting::Loss(adjusted, batch.account.adjust(adjusted, is_reversal)))?;
+        }
+        post(Posting::Loss(-written_off, batch.account.change(-written_off)))?;
+        post(Posting::Return(-returned, batch.account.change(-returned)))?;
+        if dispensed == 0 {
+            return Ok(());
+        }
+        let change = batch.account.change(-dispensed);
+        let cost = batch.sale_cost(self.books, movement)?;
+        if cost == batch.account.holding.cost {
+            return post(Posting::Sale(movement, change, cost));
+        }
+        let amount = cost.map(|cost| cost.times(-dispensed));
+        post(Posting::Sale(movement, amount, cost))?;
+        post(Posting::Correction(0, difference(change, amount)))
+    }
+
+    fn change_costs_before(&mut self, end: UnixMillis, post: &mut Post<'_>) -> Result<(), Problem> {
+        let currency = &self.books.currency;
+        while let Some((_, change)) = self.costs.changes.get(self.applied).filter(|(time, _)| *time < end) {
+            self.applied += 1;
+            match change {
+                CostChange::Revaluation(lot, price) => {
+                    for (key, batch) in
+                        self.batches.iter_mut().filter(|((number, _), _)| lot.is_empty() || number == lot)
+                    {
+                        let change = batch.account.revalue(price.unit_value(batch.contents, currency));
+                        post(key, None, Posting::Correction(0, change))?;
+                    }
+                }
+                CostChange::Receipt(receipt, Amendment { price: Some(price), .. }) => {
+                    self.corrected.insert(receipt.clone(), price.clone());
+                    let taken_back = self.taken_back.get(receipt).map_or(0, BTreeSet::len) as u64;
+                    for (key, batch) in &mut self.batches {
+                        let cost = price.unit_value(batch.contents, currency);
+                        let amount = batch.reprice(receipt, taken_back, cost);
+                        post(key, None, Posting::Purchase(0, amount))?;
+                        post(
+                            key,
+                            None,
+                            Posting::Correction(0, difference(batch.account.amend(receipt, 0, cost), amount)),
+                        )?;
+                    }
+                }
+                CostChange::Receipt(..) => {}
+            }
         }
         Ok(())
     }
@@ -198,6 +267,10 @@ impl<'a> MedicineHistory<'a> {
     /// Reads the cards backwards from the end of the period, and takes each movement off its batch's stock.
     fn read_back(&mut self, codes: &[ProductCode]) -> Result<(), Problem> {
         let Books { book, times, .. } = self.books;
+        // A correction in the period needs its receipt, however old that is.
+        let amended = self.costs.amendments().filter(|(time, ..)| times.contains(time));
+        let received = amended.map(|(.., it)| UnixMillis(it.received_ms.saturating_sub(MAX_CLOCK_SKEW_MS)));
+        let start = received.fold(times.start, UnixMillis::min);
         let mut cards: Vec<_> = codes.iter().map(|code| book.card_before(code, times.end).peekable()).collect();
         loop {
             // An error has no order and comes first.
@@ -208,7 +281,7 @@ impl<'a> MedicineHistory<'a> {
                 return Ok(());
             };
             let row = row?;
-            if row.time < times.start {
+            if row.time < start {
                 if self.batches.values().all(|batch| !batch.needs_history) {
                     return Ok(());
                 }
@@ -224,57 +297,26 @@ impl<'a> MedicineHistory<'a> {
     fn take_back(&mut self, row: CardRow) -> Result<(), Problem> {
         let contents = self.contents(&row.key)?;
         let flows = StockFlows { moved_in: 0, moved_out: 0, ..row.movements.units(&row.key, contents) };
-        let purchase = if flows.received > 0 { self.purchase(&row, contents)? } else { None };
-        let is_unpurchased = row.key.is_serialised
-            && flows.adjusted < 0
-            && matches!(history::act_at(&self.books.book.index(), LeafIndex(row.position))?, Act::TakeBack(_));
+        let origin = OriginReader { books: self.books, costs: &self.costs, row: &row, contents }.read(flows)?;
         let batch = self.batch(&row.key)?;
-        batch.holding.units -= flows.net();
-        batch.needs_history = purchase.is_none() || batch.holding.units != 0;
-        self.movements.push(Movement { row, contents, flows, purchase, is_unpurchased });
+        batch.account.holding.units -= flows.net();
+        batch.needs_history = !matches!(origin, Origin::Purchase(_)) || batch.account.holding.units != 0;
+        self.movements.push(Movement { row, contents, flows, origin });
         Ok(())
-    }
-
-    /// Returns the cost of a receipt, or `None` if it is no purchase.
-    fn purchase(&self, row: &CardRow, contents: PackContents) -> Result<Option<Option<UnitValue>>, Problem> {
-        let Books { book, member, currency, orders, .. } = self.books;
-        let (rows, product) = (book.rows(), &row.key.product);
-        let (receipt, trade) = if row.key.is_serialised {
-            let body = history::body_at(&book.index(), LeafIndex(row.position))?;
-            let trade = if let Act::Receive(receive) = &body.act { receive.trade } else { None };
-            match MovementNote::find(rows, *member, &body.idempotency)? {
-                Some(MovementNote::Identification) => return Ok(None),
-                _ if matches!(body.act, Act::PackLotCorrect(_)) => return Ok(None),
-                Some(MovementNote::Receipt(_, id)) => (Some(Digest(id)), trade),
-                _ => (None, trade),
-            }
-        } else if journal::entry(rows, *member, row.position)?.details.serial.is_some() {
-            return Ok(None);
-        } else {
-            (RECEIPT_OF_ENTRY.get(rows, &(*member, row.position))?, None)
-        };
-        let mut price = receipt.map_or(Ok(None), |id| RECEIPT_COSTS.get(rows, &(*member, id, product.clone())))?;
-        if let Some(step) = trade.filter(|_| price.is_none()) {
-            price = orders::agreed_price(orders, (*member, step), product, currency)?
-                .map(|it| Price::new(it, currency, None));
-        }
-        let stated = price.and_then(|price| price.unit_value(contents, currency));
-        Ok(Some(stated.or_else(|| self.late_cost(&row.key, contents, Some(position(row))))))
-    }
-
-    fn late_cost(&self, key: &StockKey, contents: PackContents, receipt: Option<Position>) -> Option<UnitValue> {
-        self.costs.of_batch(&key.lot.as_str().to_ascii_uppercase(), receipt)?.unit_value(contents, &self.books.currency)
     }
 
     fn batch(&mut self, key: &StockKey) -> Result<&mut Batch, Problem> {
         let contents = self.contents(key)?;
-        let holding = Holding { units: 0, cost: self.late_cost(key, contents, None) };
+        let late = self.costs.of_batch(&key.lot.as_str().to_ascii_uppercase(), None, None);
+        let cost = late.and_then(|price| price.unit_value(contents, &self.books.currency));
         let new = || Batch {
             lot: key.lot.as_str().to_owned(),
             contents,
-            holding,
+            account: BatchAccount::new(Holding { units: 0, cost }),
+            receipts: BTreeMap::new(),
             needs_history: true,
             sale_costs: Vec::new(),
+            moved_costs: BTreeMap::new(),
         };
         Ok(self.batches.entry(batch_key(key, contents)).or_insert_with(new))
     }
@@ -288,10 +330,25 @@ impl<'a> MedicineHistory<'a> {
 }
 
 impl Batch {
+    /// Gives a receipt another cost, and returns the change in its amount without the packs that were `taken_back`.
+    fn reprice(&mut self, receipt: &ReceivedBatch, taken_back: u64, cost: Option<UnitValue>) -> Amount {
+        let Some(goods) = self.receipts.get_mut(receipt) else { return Some(0) };
+        let mut kept = Holding { units: goods.units - signed(taken_back * self.contents.size()), ..*goods };
+        goods.cost = cost;
+        kept.revalue(cost)
+    }
+
     /// Returns the cost of a dispensing, which is the current one, or for a reversal that of its dispensing.
     fn sale_cost(&mut self, books: &Books, movement: &Movement) -> Result<Option<UnitValue>, Problem> {
-        let (sold_at, current) = (handovers::sold_at(books, movement)?, self.holding.cost);
+        let (sold_at, current) = (handovers::sold_at(books, movement)?, self.account.holding.cost);
         let is_earlier = |at: &Position| discriminant(at) == discriminant(&sold_at) && *at <= sold_at;
+        // A dispensing from a corrected batch is out of order, and has a cost of its own.
+        if movement.flows.dispensed > 0 && sold_at != position(&movement.row) {
+            self.moved_costs.insert(sold_at, current);
+        }
+        if let Some(cost) = self.moved_costs.get(&sold_at) {
+            return Ok(*cost);
+        }
         let earlier = self.sale_costs.iter().rfind(|(at, _)| is_earlier(at)).map(|(_, cost)| *cost);
         if movement.flows.dispensed < 0 {
             return Ok(earlier.unwrap_or(current));
@@ -312,3 +369,6 @@ pub(super) type Post<'a> = dyn FnMut(&BatchKey, Option<&PriceHistory>, Posting<'
 fn batch_key(key: &StockKey, contents: PackContents) -> BatchKey {
     (LotKey::from(&key.lot).as_str().into(), contents.size())
 }
+
+/// Maximum time by which the block of a receipt's packs can seem older than the receipt.
+const MAX_CLOCK_SKEW_MS: u64 = 24 * 3_600_000;

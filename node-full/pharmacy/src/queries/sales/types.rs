@@ -21,6 +21,27 @@ pub struct StockValue {
     pub sum: ValueColumns<ValueSum>,
     /// One page of rows, sorted by medicine and batch.
     pub rows: Vec<ValueRow>,
+    /// The close, if the period is exactly one closed month.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub closed: Option<MonthClose>,
+}
+
+/// A request to close a month.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewMonthClose {
+    /// The month, `YYYY-MM`.
+    pub month: String,
+}
+
+/// The close of a month, after which its report never changes.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct MonthClose {
+    /// The time, in Unix ms.
+    pub time_ms: u64,
+    /// The person who closed it.
+    pub staff: String,
 }
 
 /// The figures of one batch, at all locations together.
@@ -47,7 +68,7 @@ pub struct ValueRow {
 pub struct ValueColumns<T> {
     /// The stock at the start.
     pub opening: T,
-    /// Received, at the cost of each receipt.
+    /// Received, at the cost of each receipt, and the corrections of receipts.
     pub purchases: T,
     /// Returned to a supplier, or shipped.
     pub returns: T,
@@ -55,7 +76,7 @@ pub struct ValueColumns<T> {
     pub sales: T,
     /// Written off, and stocktake differences. A surplus is negative.
     pub losses: T,
-    /// Revaluations and corrected batches.
+    /// Revaluations, corrected batches, and corrected costs of goods that have left.
     pub corrections: T,
     /// The stock at the end.
     pub closing: T,
@@ -166,6 +187,9 @@ pub struct TraceCodeComparison {
     pub counts: BTreeMap<String, usize>,
     /// The first 10,000 findings, sorted by kind.
     pub findings: Vec<TraceCodeFinding>,
+    /// The sheets that were not read, because they are hidden or have no codes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unread_sheets: Vec<String>,
 }
 
 /// One pack that needs attention.
@@ -180,6 +204,9 @@ pub struct TraceCodeFinding {
     pub product: Option<String>,
     /// The first rows of the list that have the code.
     pub rows: Vec<u32>,
+    /// The sheet of each of those rows, if the list has several.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sheets: Vec<String>,
     /// The time of the member's last dispensing from the pack, in Unix ms.
     pub time_ms: Option<u64>,
     /// Whether a part of the pack was dispensed. Such a sale may have been uploaded without a code.
@@ -212,4 +239,8 @@ pub enum FindingKind {
     Returned,
     /// Listed, and dispensed outside the period.
     OtherPeriod,
+    /// Listed, but the row does not say that the upload succeeded.
+    NotUploaded,
+    /// Listed as a whole pack but dispensed in part, or the other way round.
+    SplitDiffers,
 }

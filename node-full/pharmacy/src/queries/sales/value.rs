@@ -1,55 +1,57 @@
 //! The month-end report: each batch's opening stock, purchases, sales, losses and closing stock, in units and money.
+//!
+//! A period is computed with the links at its end, and a closed month is read as it was stored. So a report is split at
+//! such months, and each part opens with the stock that the one before closed with.
 
 use super::{
-    handovers,
-    holding::Amount,
-    movements::{BatchKey, Books, MedicineHistory, Posting},
-    types::{StockValue, ValueColumns, ValueFigure, ValueRow, ValueSum},
+    closing::{self, ClosedMonth},
+    movements::Books,
+    statement::{Statement, Sum},
+    types::{MonthClose, NewMonthClose, StockValue, ValueColumns, ValueFigure, ValueRow, ValueSum},
 };
 use crate::domain::{
+    medicines::service::past_links::{self, PastLinks},
     money::format_amount,
-    stock::inventory::service::balance::{BalanceQuery, Period, name_with_strength},
+    settings,
+    stock::inventory::service::balance::{BalanceQuery, Period},
 };
-use medproof_basics::{clock::format_day, identifiers::product_text};
+use medproof_basics::{caller::Caller, clock::format_day, identifiers::product_text, messages::Language};
 use medproof_core::{
     coverage::is_same_lot,
     identity::{Day, Lot, MemberId, ProductCode},
 };
-use medproof_ledger::node::Node;
-use medproof_platform::api::problem::Problem;
-use std::collections::BTreeMap;
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::api::{invalid, names, problem::Problem};
+use medproof_rules::Rule;
+use std::collections::BTreeSet;
 
-/// The running sum of a figure.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-struct Sum {
-    units: i64,
-    known: i128,
-    missing: usize,
+/// The reader of one report's parts.
+struct Report<'a> {
+    node: &'a Node,
+    member: MemberId,
+    period: Period,
+    currency: String,
+    links: PastLinks,
+    /// The main code of the only medicine to show.
+    only: Option<ProductCode>,
 }
 
 /// Builds the report of `member`.
 pub fn report(node: &Node, member: MemberId, query: &BalanceQuery) -> Result<StockValue, Problem> {
     let period = Period::new(node, query.from, query.to)?;
-    let books = Books::open(node, member, period, query.product.as_ref())?;
-    let format = |amount| format_amount(amount, &books.currency);
-    let (mut rows, mut sum) = (Vec::new(), ValueColumns::<Sum>::default());
-    for medicine in books.medicines.keys() {
-        let mut history = MedicineHistory::until_opening(&books, medicine)?;
-        let name = name_with_strength(&books.book.index(), member, medicine, query.language)?;
-        for (key, figures) in figures(&books, &mut history)? {
-            let Some(batch) = history.batches.get(&key).filter(|_| !figures.is_empty()) else { continue };
-            sum.all_mut().into_iter().zip(figures.all()).for_each(|(sum, figure)| sum.add(0, figure.amount()));
-            let figures =
-                figures.map(|figure| ValueFigure { units: figure.units, amount: figure.amount().map(format) });
-            let product = product_text(medicine);
-            rows.push(ValueRow {
-                product,
-                name: name.clone(),
-                lot: batch.lot.clone(),
-                contents: batch.contents,
-                figures,
-            });
-        }
+    let report = Report::new(node, member, period, query.product.as_ref())?;
+    let format = |amount| format_amount(amount, &report.currency);
+    let mut rows = Vec::new();
+    let mut sum = ValueColumns::<Sum>::default();
+    for ((product, _), row) in report.read()?.0 {
+        sum.all_mut().into_iter().zip(row.figures.all()).for_each(|(sum, figure)| sum.add(0, figure.amount()));
+        rows.push(ValueRow {
+            product: product_text(&product),
+            name: if query.language == Language::Chinese { row.name_zh } else { row.name_en },
+            lot: row.lot,
+            contents: row.contents,
+            figures: row.figures.map(|figure| ValueFigure { units: figure.units, amount: figure.amount().map(format) }),
+        });
     }
     rows.sort_by(|one, other| one.name.cmp(&other.name));
     Ok(StockValue {
@@ -62,85 +64,108 @@ pub fn report(node: &Node, member: MemberId, query: &BalanceQuery) -> Result<Sto
             missing: sum.missing,
         }),
         rows: query.page.of(rows).collect(),
-        currency: books.currency.clone(),
+        closed: report.closed(period)?.map(|month| month.close),
+        currency: report.currency.clone(),
     })
+}
+
+/// Stores the report of a month that is over. Closing it again changes nothing.
+pub fn close(node: &Node, caller: &Caller, new: &NewMonthClose) -> Result<MonthClose, Problem> {
+    let month = new.month.trim();
+    let first = names::day(&format!("{month}-01")).map_err(|_| invalid::value("month", month, "invalid.month"))?;
+    let period = Period::month_of(first);
+    if period.to >= node.today() {
+        return Err(invalid::value("month", month, "invalid.month-open"));
+    }
+    let report = Report::new(node, caller.member, period, None)?;
+    let statement = report.read()?;
+    let close = MonthClose { time_ms: node.clock().now().0, staff: caller.subject.clone() };
+    let month = ClosedMonth { close, currency: report.currency };
+    Ok(node.db().write(caller.member, |tx| closing::save(tx, (caller.member, first), month, statement))?)
 }
 
 /// Returns true if a batch, or without `lot` any batch of the medicine, has ever had stock without a cost.
 pub fn lacks_cost(node: &Node, member: MemberId, product: &ProductCode, lot: Option<&Lot>) -> Result<bool, Problem> {
     let books = Books::open(node, member, Period::new(node, Some(Day(0)), None)?, Some(product))?;
-    let Some(medicine) = books.medicines.keys().next() else { return Ok(false) };
-    let mut figures = figures(&books, &mut MedicineHistory::until_opening(&books, medicine)?)?;
-    figures.retain(|(number, _), _| lot.is_none_or(|lot| is_same_lot(lot.as_str(), number)));
-    Ok(figures
-        .values()
-        .any(|row| [row.purchases, row.sales, row.losses, row.closing].iter().any(|sum| sum.missing > 0)))
+    let rows = Statement::compute(&books)?.0.into_values();
+    let mut figures =
+        rows.filter(|row| lot.is_none_or(|lot| is_same_lot(lot.as_str(), &row.lot))).map(|row| row.figures);
+    Ok(figures.any(|row| [row.purchases, row.sales, row.losses, row.closing].iter().any(|sum| sum.missing > 0)))
 }
 
-fn figures(books: &Books, history: &mut MedicineHistory<'_>) -> Result<BTreeMap<BatchKey, ValueColumns<Sum>>, Problem> {
-    let mut figures = BTreeMap::<_, ValueColumns<Sum>>::new();
-    for (key, batch) in &history.batches {
-        figures.entry(key.clone()).or_default().opening.add(batch.holding.units, batch.holding.value());
+impl<'a> Report<'a> {
+    fn new(node: &'a Node, member: MemberId, period: Period, only: Option<&ProductCode>) -> Result<Self, Problem> {
+        let view = node.view();
+        let index = LedgerIndex::new(&view);
+        let links = PastLinks::before(&index, member, period.times(node).end)?;
+        let main_code = |code| -> Result<_, Problem> {
+            let (canonical, _) = index.product(code)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
+            Ok(links.main_code(&canonical).clone())
+        };
+        let only = only.map(main_code).transpose()?;
+        let closed_in = closing::find(&view, member, period)?.map(|month| month.currency);
+        let currency = closed_in.unwrap_or(settings::read(&view, member)?.currency);
+        Ok(Self { node, member, period, currency, links, only })
     }
-    history.replay(&mut |key, prices, posting| {
-        let Some(row) = figures.get_mut(key) else { return Ok(()) };
-        match posting {
-            Posting::Purchase(units, amount) => row.purchases.add(units, amount),
-            Posting::Correction(units, amount) => row.corrections.add(units, amount),
-            Posting::Return(units, amount) => row.returns.subtract(units, amount),
-            Posting::Loss(units, amount) => row.losses.subtract(units, amount),
-            Posting::Sale(movement, amount, _) => {
-                let (units, position) = (movement.flows.dispensed, handovers::sold_at(books, movement)?);
-                let price =
-                    prices.and_then(|prices| prices.at(position)?.unit_value(movement.contents, &books.currency));
-                row.sales.subtract(-units, amount);
-                row.revenue.add(units, price.map(|price| price.times(units)));
-            }
+
+    fn read(&self) -> Result<Statement, Problem> {
+        let mut whole = Statement::default();
+        let mut from = self.period.from;
+        for end in self.part_ends()? {
+            let period = Period { from, to: Day(end.0 - 1) };
+            whole =
+                if from == self.period.from { self.first_part(period)? } else { whole.followed_by(self.part(period)?) };
+            from = end;
         }
-        Ok(())
-    })?;
-    for (key, batch) in &history.batches {
-        figures.entry(key.clone()).or_default().closing.add(batch.holding.units, batch.holding.value());
-    }
-    Ok(figures)
-}
-
-impl Sum {
-    fn add(&mut self, units: i64, amount: Amount) {
-        self.units += units;
-        self.known = self.known.saturating_add(amount.unwrap_or(0));
-        self.missing += usize::from(amount.is_none());
+        whole.0.retain(|(product, _), row| self.shows(product) && !row.figures.is_empty());
+        Ok(whole)
     }
 
-    fn subtract(&mut self, units: i64, amount: Amount) {
-        self.add(-units, amount.map(i128::saturating_neg));
+    /// Lists the day after each part. A month that is closed or changes a link is a part of its own.
+    fn part_ends(&self) -> Result<BTreeSet<Day>, Problem> {
+        let Period { from, to } = self.period;
+        let mut days = closing::first_days(&self.node.view(), self.member)?;
+        days.extend(self.link_changes(self.period)?);
+        let ends = days.into_iter().map(Period::month_of).flat_map(|month| [month.from, Day(month.to.0 + 1)]);
+        Ok(ends.filter(|end| from < *end && *end <= to).chain([Day(to.0 + 1)]).collect())
     }
 
-    fn amount(self) -> Amount {
-        (self.missing == 0).then_some(self.known)
-    }
-}
-
-impl ValueColumns<Sum> {
-    fn is_empty(&self) -> bool {
-        self.all().iter().all(|sum| (sum.units, sum.known) == (0, 0))
-    }
-}
-
-impl<T> ValueColumns<T> {
-    /// Returns the figures in the order of their fields.
-    pub const fn all(&self) -> [&T; 8] {
-        let Self { opening, purchases, returns, sales, losses, corrections, closing, revenue } = self;
-        [opening, purchases, returns, sales, losses, corrections, closing, revenue]
+    fn first_part(&self, period: Period) -> Result<Statement, Problem> {
+        let part = self.part(period)?;
+        let Some(eve) = period.from.0.checked_sub(1).map(Day) else { return Ok(part) };
+        let month_before = Period { to: eve, ..Period::month_of(eve) };
+        Ok(if self.closed(period)?.is_some() {
+            part
+        } else if self.closed(month_before)?.is_some() {
+            part.opened_with(self.part(month_before)?)
+        } else if self.link_changes(period)?.is_empty() {
+            part
+        } else {
+            part.opened_with(self.part(Period { from: eve, to: eve })?)
+        })
     }
 
-    const fn all_mut(&mut self) -> [&mut T; 8] {
-        let Self { opening, purchases, returns, sales, losses, corrections, closing, revenue } = self;
-        [opening, purchases, returns, sales, losses, corrections, closing, revenue]
+    fn part(&self, period: Period) -> Result<Statement, Problem> {
+        let statement = if self.closed(period)?.is_some() {
+            closing::statement(&self.node.view(), (self.member, period.from))?
+        } else {
+            let mut books = Books::open(self.node, self.member, period, None)?;
+            books.medicines.retain(|product, _| self.shows(product));
+            Statement::compute(&books)?
+        };
+        Ok(statement.regrouped(&self.links))
     }
 
-    fn map<U>(&self, convert: impl Fn(&T) -> U) -> ValueColumns<U> {
-        let [opening, purchases, returns, sales, losses, corrections, closing, revenue] = self.all().map(convert);
-        ValueColumns { opening, purchases, returns, sales, losses, corrections, closing, revenue }
+    fn closed(&self, period: Period) -> Result<Option<ClosedMonth>, Problem> {
+        Ok(closing::find(&self.node.view(), self.member, period)?.filter(|month| month.currency == self.currency))
+    }
+
+    fn link_changes(&self, period: Period) -> Result<Vec<Day>, Problem> {
+        let times = past_links::changes(&self.node.view(), self.member, period.times(self.node))?;
+        Ok(times.into_iter().map(|time| self.node.local_day(time)).collect())
+    }
+
+    fn shows(&self, product: &ProductCode) -> bool {
+        self.only.as_ref().is_none_or(|only| only == self.links.main_code(product))
     }
 }

@@ -8,6 +8,7 @@ use crate::{
             service::{corrections::canonical, links},
             types::quantity::PackContents,
         },
+        prices::costs::RECEIPT_OF_ENTRY,
         stock::{
             counted::{
                 service::{batch::signed, journal},
@@ -17,7 +18,7 @@ use crate::{
                 service::book::{CardRow, Location, StockBook, StockKey},
                 types::balance::StockFlows,
             },
-            notes::{BATCH_CORRECTED, MovementNote},
+            notes::{BATCH_CORRECTED, CORRECTED_SUPPLIERS, MovementNote},
         },
     },
     queries::sales::{
@@ -28,6 +29,7 @@ use crate::{
 use medproof_basics::identifiers::product_text;
 use medproof_core::{
     coverage::LotKey,
+    hash::Digest,
     identity::{Lot, MemberId, ProductCode},
     log::LeafIndex,
 };
@@ -176,7 +178,22 @@ fn origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Or
         }));
     }
     let papers = [details.supplier, details.delivery_note, details.reason, details.serial].into_iter().flatten();
-    Ok(Some(Origin { staff: Some(staff), countersigner, papers: papers.collect(), is_correction: false }))
+    let receipt =
+        if kind == EntryKind::Receipt { RECEIPT_OF_ENTRY.get(book.rows(), &(member, row.position))? } else { None };
+    let papers = with_supplier(book, member, receipt, papers.collect())?;
+    Ok(Some(Origin { staff: Some(staff), countersigner, papers, is_correction: false }))
+}
+
+/// Adds the corrected supplier to the papers of a receipt.
+fn with_supplier(
+    book: &StockBook,
+    member: MemberId,
+    receipt: Option<Digest>,
+    mut papers: Vec<String>,
+) -> Result<Vec<String>, Problem> {
+    let supplier = receipt.map_or(Ok(None), |id| CORRECTED_SUPPLIERS.get(book.rows(), &(member, id)))?;
+    papers.extend(supplier.map(|name| format!("→ {name}")));
+    Ok(papers)
 }
 
 fn event_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Origin>, Problem> {
@@ -187,7 +204,8 @@ fn event_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
     }
     let papers = match MovementNote::find(book.rows(), member, &body.idempotency)? {
         Some(MovementNote::Identification) => return Ok(None),
-        Some(MovementNote::Document(papers) | MovementNote::Receipt(papers, _)) => papers,
+        Some(MovementNote::Document(papers)) => papers,
+        Some(MovementNote::Receipt(papers, id)) => with_supplier(book, member, Some(Digest(id)), papers)?,
         None => match items::affected_by(&body.act).as_slice() {
             [CanonicalItem::Pack(pack)] => vec![pack.serial.as_str().to_owned()],
             _ => Vec::new(),

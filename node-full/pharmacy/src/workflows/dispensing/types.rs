@@ -110,6 +110,19 @@ pub struct BatchCorrectionRequest {
     pub expiry: Option<String>,
 }
 
+/// A request to correct the batch of a dispensing from counted stock.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct DispensingCorrection {
+    /// The dispensing's ID.
+    pub dispensing: String,
+    /// The batch that the patient really got. The member must have received it as counted stock.
+    pub lot: String,
+    /// The reason for the correction. It must not name the patient.
+    pub reason: String,
+}
+
 /// One dispensing from one pack.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]

@@ -226,6 +226,59 @@ pub struct GoodsReceipt {
     /// The warnings of all lines.
     #[serde(default)]
     pub warnings: Vec<Warning>,
+    /// The corrections, oldest first. The other fields include them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub corrections: Vec<ReceiptCorrection>,
+}
+
+/// A request to correct a goods receipt.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct NewReceiptCorrection {
+    /// The reason. It must not name a patient.
+    pub reason: String,
+    /// True sets the quantity of every line to zero.
+    #[serde(default)]
+    pub reverse: bool,
+    /// The right supplier.
+    pub supplier: Option<String>,
+    /// The lines to change.
+    #[serde(default)]
+    pub lines: Vec<ReceiptLineChange>,
+}
+
+/// The right values of one line of a receipt.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ReceiptLineChange {
+    /// The line's position in the receipt, from 1.
+    pub line: usize,
+    /// The whole packs of a counted line.
+    pub quantity: Option<u32>,
+    /// Its further base units.
+    pub loose_units: Option<u32>,
+    /// The cost of one pack. It applies to all lines of the batch.
+    pub price: Option<String>,
+}
+
+/// One correction of a receipt, with the values that it replaced.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ReceiptCorrection {
+    /// The time, in Unix ms.
+    pub time_ms: u64,
+    /// The person who made it.
+    pub staff: String,
+    /// The second person who confirmed it.
+    pub countersigner: Option<String>,
+    /// The reason.
+    pub reason: String,
+    /// The supplier before and after, if it changed.
+    pub supplier: Option<[String; 2]>,
+    /// Each changed line before and after.
+    pub lines: Vec<[ReceiptLine; 2]>,
 }
 
 /// The packs of one batch that entered stock in the same way.

@@ -14,6 +14,7 @@ use medproof_basics::{
     identifiers::{named_products, product_text},
 };
 use medproof_core::{
+    header::UnixMillis,
     identity::{Lot, MemberId, ProductCode},
     info::ProductInfo,
 };
@@ -28,7 +29,9 @@ pub fn decide(node: &Node, member: MemberId, request: &CodeLink) -> std::result:
     if request.is_same {
         link(node, member, &product, &other)?;
     } else {
-        node.db().write(member, |tx| separate(tx, &LedgerIndex::new(&node.view()), member, &product, &other))?;
+        node.db().write(member, |tx| {
+            separate(tx, &LedgerIndex::new(&node.view()), (member, node.clock().now()), &product, &other)
+        })?;
     }
     let codes = products(&LedgerIndex::new(&node.view()), member, &product)?;
     Ok(LinkedCodes { codes: codes.iter().map(product_text).collect() })
@@ -44,7 +47,7 @@ pub(super) fn link(
     let view = node.view();
     let index = LedgerIndex::new(&view);
     check_link(&index, member, product, own::info(&index, member, &canonical(&index, other)?)?.as_ref())?;
-    Ok(node.db().write(member, |tx| join(tx, &index, member, product, other))?)
+    Ok(node.db().write(member, |tx| join(tx, &index, (member, node.clock().now()), product, other))?)
 }
 
 /// Checks that `product` is on the ledger, and that a code with these details can be the same medicine.
@@ -69,7 +72,7 @@ pub(crate) fn check_link(
 pub(crate) fn join(
     tx: &Transaction<'_>,
     index: &LedgerIndex<'_>,
-    member: MemberId,
+    (member, now): (MemberId, UnixMillis),
     product: &ProductCode,
     other: &ProductCode,
 ) -> Result {
@@ -87,14 +90,14 @@ pub(crate) fn join(
         .into_iter()
         .map(|key| key.2)
         .chain([joining])
-        .try_for_each(|code| MAIN_CODES.insert(tx, &(member, code), &main))
+        .try_for_each(|code| set_main(tx, (member, now), code, Some(&main)))
 }
 
 /// Takes `other` out of the medicine `product`, and remembers that they differ.
 pub(crate) fn separate(
     tx: &Transaction<'_>,
     index: &LedgerIndex<'_>,
-    member: MemberId,
+    (member, now): (MemberId, UnixMillis),
     product: &ProductCode,
     other: &ProductCode,
 ) -> Result {
@@ -103,7 +106,7 @@ pub(crate) fn separate(
     if product != other && codes.contains(&other) {
         for code in codes {
             let main = (code != product && code != other).then_some(&product);
-            MAIN_CODES.set(tx, &(member, code), main)?;
+            set_main(tx, (member, now), code, main)?;
         }
     }
     DISTINCT.insert(tx, &(member, product.clone(), other.clone()), &())?;
@@ -257,12 +260,30 @@ pub(crate) fn fold(text: &str) -> String {
     text.split_whitespace().collect::<String>().to_lowercase()
 }
 
+fn set_main(
+    tx: &Transaction<'_>,
+    (member, now): (MemberId, UnixMillis),
+    code: ProductCode,
+    main: Option<&ProductCode>,
+) -> Result {
+    let change = (member, now, code.clone());
+    let key = (member, code);
+    if !LINK_CHANGES.contains(tx, &change)? {
+        LINK_CHANGES.insert(tx, &change, &MAIN_CODES.get(tx, &key)?)?;
+    }
+    MAIN_CODES.set(tx, &key, main)
+}
+
 fn index_link((member, code): &(MemberId, ProductCode), main: &ProductCode, entries: &mut IndexEntries) {
     entries.add(BY_MAIN_CODE, &(*member, main.clone(), code.clone()), &());
 }
 
 /// The main code of each linked code. A main code has no row.
-const MAIN_CODES: Table<(MemberId, ProductCode), ProductCode> = Table::new("medicine-link").with_indexes(index_link);
+pub(super) const MAIN_CODES: Table<(MemberId, ProductCode), ProductCode> =
+    Table::new("medicine-link").with_indexes(index_link);
 const BY_MAIN_CODE: Table<(MemberId, ProductCode, ProductCode), ()> = Table::new("medicine-link-main");
+/// The main code that each code had until a change.
+pub(super) const LINK_CHANGES: Table<(MemberId, UnixMillis, ProductCode), Option<ProductCode>> =
+    Table::new("medicine-link-change");
 /// The pairs of codes that the member has declared different medicines, in both orders.
 const DISTINCT: Table<(MemberId, ProductCode, ProductCode), ()> = Table::new("medicine-distinct");

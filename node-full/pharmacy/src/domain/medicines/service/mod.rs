@@ -8,6 +8,7 @@ pub(crate) mod mass;
 pub mod own;
 pub mod ownership;
 mod pack_size;
+pub(crate) mod past_links;
 pub mod plausibility;
 mod search_index;
 pub mod synonyms;

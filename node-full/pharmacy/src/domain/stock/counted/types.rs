@@ -59,7 +59,8 @@ pub struct EntryUnits {
 #[schemars(rename = "JournalEntryKind")]
 pub enum EntryKind {
     /// Goods received from a supplier, or the hospital's own preparation. With a `serial`, one pack of an earlier
-    /// receipt leaves the journal, because the ledger has it from then on.
+    /// receipt leaves the journal, because the ledger has it from then on. With only a `reason`, it corrects an earlier
+    /// receipt.
     Receipt,
     /// One half of a move. A move has two entries: out of one location, then into the other.
     Move,
@@ -102,6 +103,13 @@ pub struct EntryDetails {
     /// The serial of a counted pack that was scanned.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub serial: Option<String>,
+}
+
+impl JournalEntry {
+    /// Returns true if the entry changes the quantity of an earlier receipt.
+    pub(crate) fn corrects_receipt(&self) -> bool {
+        self.kind == EntryKind::Receipt && self.details.serial.is_none() && self.details.reason.is_some()
+    }
 }
 
 impl EntryKind {

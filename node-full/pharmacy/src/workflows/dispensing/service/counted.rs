@@ -139,20 +139,22 @@ pub(super) fn repeat_warning(
     done: &DispensingRecord,
 ) -> Result<Option<Warning>, Problem> {
     let Some(dispensing) = booking_of(node, member, done)? else { return Ok(None) };
-    let id = Digest(dispensing.id);
     let (entry, batch) = dispensing.entry_and_batch(node)?;
     let since = UnixMillis(entry.time_ms.saturating_sub(REPEAT_WINDOW_MS));
     if let Some(record) = &done.record
-        && !records.has_other_of_lot(member, record.parse()?, &entry.lot, since)?
+        && !records.has_other_of_lot(member, record.parse()?, batch.lot.as_str(), since)?
     {
         return Ok(None);
     }
-    let key = |id| link_key(node, member, &id, &batch);
+    let key = |it: &Dispensing| it.link_key(&LedgerIndex::new(&node.view()));
     for earlier in journal::of_batch(&node.view(), member, &batch, Some(entry.number))?.0 {
         if earlier.entry_and_batch(node)?.0.time_ms < since.0 {
+            if earlier.corrected_entry.is_some() {
+                continue;
+            }
             break;
         }
-        if earlier.returned < earlier.amount && records.is_same_patient(&key(id), &key(Digest(earlier.id)))? {
+        if earlier.returned < earlier.amount && records.is_same_patient(&key(&dispensing)?, &key(&earlier)?)? {
             return Ok(Some(Warning::RepeatedDispensing));
         }
     }
@@ -176,7 +178,7 @@ pub(super) fn reverse(
         let is_counted = code.is_empty() || find(node, member, name)?.is_some();
         return if is_counted { Err(unknown()) } else { Ok(None) };
     };
-    let (entry, batch) = dispensing.entry_and_batch(node)?;
+    let (_, batch) = dispensing.entry_and_batch(node)?;
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let is_its_box = returned_boxes::box_of(&view, member, id)?
@@ -184,14 +186,19 @@ pub(super) fn reverse(
     if !code.is_empty() && !is_its_box {
         let scanned = match scan::unrecorded_pack(&index, code)? {
             Some((pack, _)) => pack.product,
-            None => find(node, member, BatchName { lot: Some(&entry.lot), ..name })?.ok_or_else(unknown)?.batch.product,
+            None => {
+                find(node, member, BatchName { lot: Some(batch.lot.as_str()), ..name })?
+                    .ok_or_else(unknown)?
+                    .batch
+                    .product
+            }
         };
         links::products(&index, member, &scanned)?.contains(&batch.product).then_some(()).ok_or_else(unknown)?;
     }
     let reversal = reversal(&dispensing, own::batch_contents(&view, &index, &batch.key(member))?)?;
     let (call, site) = (actor::ensure_request_id(call)?, chosen_site(node, member, location, site)?);
     RequestActor::save(node.db(), &call, !matches!(reversal, Reversal::Mistake))?;
-    let dispensing = journal::reverse(node, booking(&call), id, site, reversal)?;
+    let dispensing = bulk::reversal::reverse(node, booking(&call), id, site, reversal)?;
     update_record(node, records, &dispensing)?;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
     Ok(Some(response(node, records, &dispensing, None)?))
@@ -211,7 +218,7 @@ pub fn list(
     let (page, next) = journal::of_batch(&node.view(), caller.member, &batch, before)?;
     let mut dispensings = Vec::new();
     for dispensing in page {
-        let key = link_key(node, caller.member, &Digest(dispensing.id), &batch);
+        let key = dispensing.link_key(&LedgerIndex::new(&node.view()))?;
         let record = if may_read { records.linked_record(context, &key)? } else { None };
         dispensings.push(response(node, records, &dispensing, record)?);
     }
@@ -227,14 +234,14 @@ pub fn list(
 
 /// Brings the patient's record up to the state of `dispensing`. Returns `None` if the patient was erased or the record's
 /// key file is missing.
-fn update_record(
+pub(super) fn update_record(
     node: &Node,
     records: &PatientRecordStore,
     dispensing: &Dispensing,
 ) -> Result<Option<ResourceId>, Problem> {
     let (records, member, now) = (records, MemberId(dispensing.member), node.clock().now());
     let (entry, batch) = dispensing.entry_and_batch(node)?;
-    let key = link_key(node, member, &Digest(dispensing.id), &batch);
+    let key = dispensing.link_key(&LedgerIndex::new(&node.view()))?;
     let caller = sync::actor_of(node, member, &Digest(dispensing.id))?.caller(member);
     let view = node.view();
     let index = LedgerIndex::new(&view);
@@ -252,6 +259,15 @@ fn update_record(
     };
     let build = |patient| given.to_fhir(&index, patient);
     let record = records.record_dispensing(AccessContext { caller: &caller, now }, &key, build)?;
+    if let Some(number) = dispensing.corrected_entry.filter(|_| record.is_some()) {
+        let caller = Caller { subject: bulk::journal::entry(&view, member, number)?.staff, ..caller };
+        records.correct_batch(
+            AccessContext { caller: &caller, now },
+            &key,
+            batch.lot.as_str(),
+            batch.expiry(&index, member)?,
+        )?;
+    }
     if let Some(request) = dispensing.returned_by {
         let caller = sync::actor_of(node, member, &Digest(request))?.caller(member);
         let outstanding = (!dispensing.is_mistake).then_some(dispensing.amount - dispensing.returned);
@@ -270,7 +286,7 @@ fn update_record(
     Ok(record)
 }
 
-fn response(
+pub(super) fn response(
     node: &Node,
     records: &PatientRecordStore,
     dispensing: &Dispensing,

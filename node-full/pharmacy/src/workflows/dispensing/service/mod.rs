@@ -12,6 +12,7 @@ pub mod admission;
 pub mod batch_correction;
 pub mod counted;
 pub mod counted_box;
+pub mod counted_correction;
 pub mod lost;
 mod record;
 pub mod reported;

@@ -4,7 +4,7 @@ use super::plan::Plan;
 use crate::{
     domain::{
         medicines::service::links,
-        money::{Money, format_amount},
+        money::{Money, UnitValue, format_amount},
         prices::{Price, costs::RECEIPT_COSTS, types::DeliveryPrice},
         settings,
         trade::service::orders::receipts::Purchase,
@@ -36,15 +36,22 @@ pub(super) fn save(
             costs.extend(ordered.map(|cost| (product.clone(), cost)));
         }
     }
-    let mut total = Some(0);
     for line in receipt.lines.iter_mut().filter(|line| line.action != ReceiptAction::InStock) {
         let product = names::product(&line.product)?;
         let price = costs.get(&product).map(|cost| Price::new(*cost, &currency, None));
-        let value = price.as_ref().zip(line.quantity.as_ref());
-        let amount = value
-            .and_then(|(price, quantity)| Some(price.unit_value(quantity.contents, &currency)?.times(quantity.value)));
         RECEIPT_COSTS.set(tx, &(call.caller.member, call.id, product), price.as_ref())?;
         line.price = price.map(|price| price.price);
+    }
+    add_amounts(receipt, currency);
+    Ok(())
+}
+
+/// Computes the amounts and the total from the receipt's prices.
+pub(super) fn add_amounts(receipt: &mut GoodsReceipt, currency: String) {
+    let mut total = Some(0);
+    for line in receipt.lines.iter_mut().filter(|line| line.action != ReceiptAction::InStock) {
+        let value = line.price.as_deref().and_then(Money::parse).zip(line.quantity.as_ref());
+        let amount = value.map(|(price, it)| UnitValue::of_pack(price, it.contents.size(), &currency).times(it.value));
         line.amount = amount.map(|amount| format_amount(amount, &currency));
         total = total.zip(amount).map(|(total, amount)| amount.saturating_add(total));
     }
@@ -52,7 +59,6 @@ pub(super) fn save(
         receipt.total = total.map(|total| format_amount(total, &currency));
         receipt.currency = Some(currency);
     }
-    Ok(())
 }
 
 /// Parses the prices. Each must name one of the delivery's products, once.

@@ -18,12 +18,15 @@ use crate::{
     domain::{
         prices::costs::RECEIPT_OF_ENTRY,
         stock::{
-            counted::{service as bulk, types::EntryKind},
+            counted::{
+                service::{self as bulk, delivery_note::NotedBatch},
+                types::EntryKind,
+            },
             notes::MovementNote,
         },
         trade::service::orders::receipts::Purchase,
     },
-    workflows::goods_in::types::{GoodsReceipt, NewDelivery},
+    workflows::goods_in::types::{GoodsReceipt, NewDelivery, ReceiptAction},
 };
 use medproof_basics::{
     caller::{Caller, StaffRole},
@@ -224,7 +227,7 @@ impl<'a> Receiving<'a> {
         let (member, _) = *key;
         let request = Digest(stored.id);
         let now = self.submitter.node.clock().now();
-        plan.own.save(tx, &LedgerIndex::new(&self.submitter.node.view()), member)?;
+        plan.own.save(tx, &LedgerIndex::new(&self.submitter.node.view()), (member, now))?;
         receipts::index_goods(tx, *key, plan)?;
         let GoodsReceipt { supplier, delivery_note, order, staff, .. } = stored.receipt.clone();
         let papers = bulk::Delivery { supplier, delivery_note, order };
@@ -233,6 +236,7 @@ impl<'a> Receiving<'a> {
             counted::book(self.submitter.node, journal, &papers, plan, progress.source)
         })?;
         entries.iter().try_for_each(|entry| RECEIPT_OF_ENTRY.insert(tx, &(member, entry.number), &request))?;
+        mark_scanned(tx, member, &stored.receipt)?;
         let goods = ordered_goods(&stored.receipt)?;
         if let Some(purchase) = progress.purchase.as_ref().filter(|_| !goods.is_empty()) {
             purchase.book_receipt(tx, &request, &goods, progress.override_reason.as_deref())?;
@@ -245,6 +249,18 @@ impl<'a> Receiving<'a> {
         stored.resumed_ms = self.requested_in.is_none().then_some(now.0);
         Ok(RECEIPTS.insert(tx, key, &stored)?)
     }
+}
+
+/// Notes the batches of the scanned packs, so that nobody counts them again under the delivery note.
+fn mark_scanned(tx: &Transaction<'_>, member: MemberId, receipt: &GoodsReceipt) -> Result<(), Problem> {
+    let Some(note) = &receipt.delivery_note else { return Ok(()) };
+    for line in
+        receipt.lines.iter().filter(|line| matches!(line.action, ReceiptAction::Record | ReceiptAction::Receive))
+    {
+        let (product, lot) = (&names::product(&line.product)?, &names::lot(&line.lot)?);
+        NotedBatch { member, note, product, lot, is_counted: false, site: None }.mark(tx)?;
+    }
+    Ok(())
 }
 
 /// Lists the goods that no shipment on the ledger covers, which goods-in must count for the order.

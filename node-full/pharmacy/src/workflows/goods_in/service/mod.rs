@@ -13,6 +13,7 @@ mod advices;
 mod checks;
 mod contracts;
 mod controlled;
+pub mod correction;
 mod costs;
 mod counted;
 mod details;
@@ -29,7 +30,7 @@ mod throttle;
 
 use crate::{
     domain::{
-        stock::counted::service as bulk,
+        stock::counted::service::{self as bulk, delivery_note::NotedBatch},
         suspects,
         trade::service::{orders, orders::receipts::Purchase},
     },
@@ -45,7 +46,7 @@ use medproof_core::{
     header::UnixMillis,
     identity::{MemberId, ProductCode},
 };
-use medproof_ledger::{node::Node, proofs::check_scan_count};
+use medproof_ledger::{index::LedgerIndex, node::Node, proofs::check_scan_count};
 use medproof_platform::{
     api::{
         invalid,
@@ -100,7 +101,7 @@ pub(crate) fn outcomes(
 fn previewed_plan(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result<Plan, Problem> {
     let (mut plan, _) = checked_plan(node, member, delivery, Source::GoodsIn)?;
     let view = node.view();
-    refuse_repeated_counts(&view, member, delivery, &mut plan);
+    refuse_repeats(node, &view, member, delivery, &mut plan);
     let purchase = find_purchase(node, member, delivery)?;
     compare_with_order(&view, purchase.as_ref(), delivery, &Digest::ZERO, &mut plan)?;
     contracts::check(node, member, &mut plan)?;
@@ -221,7 +222,7 @@ fn new_receipt(
     mut plan: Plan,
     (now, language): (UnixMillis, Language),
 ) -> Result<StoredReceipt, Problem> {
-    refuse_repeated_counts(tx, call.caller.member, delivery, &mut plan);
+    refuse_repeats(node, tx, call.caller.member, delivery, &mut plan);
     let order_supplier = compare_with_order(tx, purchase, delivery, &call.id, &mut plan)?;
     require_ready(&plan, language)?;
     let lines = receipt_lines::of_plan(node, call.caller.member, &plan)?;
@@ -239,6 +240,7 @@ fn new_receipt(
         lines,
         currency: None,
         total: None,
+        corrections: Vec::new(),
         warnings: plan.lines.iter().flat_map(warnings).collect::<BTreeSet<_>>().into_iter().collect(),
     };
     costs::save(tx, (node, call), (&delivery.prices, purchase, &plan), &mut receipt)?;
@@ -287,13 +289,21 @@ fn require_ready(plan: &Plan, language: Language) -> Result<(), Problem> {
     Err(first.clone().extra("item", position).extra("items", plan.lines.iter().map(item).collect::<Vec<Value>>()))
 }
 
-/// Marks the counted lines whose batch has already been received under the delivery note.
-fn refuse_repeated_counts(rows: &impl Readable, member: MemberId, delivery: &NewDelivery, plan: &mut Plan) {
+/// Marks the lines that may already have been received under the delivery note.
+fn refuse_repeats(node: &Node, rows: &impl Readable, member: MemberId, delivery: &NewDelivery, plan: &mut Plan) {
     let Some(note) = &delivery.delivery_note else { return };
-    for line in plan.lines.iter_mut().filter(|line| matches!(line.outcome, Ok(ReceiptAction::Count))) {
+    let view = node.view();
+    let mut checked = BTreeMap::new();
+    for line in plan.lines.iter_mut().filter(|line| line.outcome.as_ref().is_ok_and(|action| is_off_ledger(*action))) {
         let Some((product, lot, _)) = line.contents.first() else { continue };
-        if let Err(problem) = bulk::require_unused_note(rows, member, note, product, lot) {
-            line.outcome = Err(problem);
+        let is_counted = matches!(line.outcome, Ok(ReceiptAction::Count));
+        let check = |product| {
+            NotedBatch { member, note, product, lot, is_counted, site: None }
+                .require_new(rows, &LedgerIndex::new(&view))
+        };
+        let check_all = || plan.own.linked_to(product).chain([product]).try_for_each(check);
+        if let Err(problem) = checked.entry((product.clone(), lot.clone(), is_counted)).or_insert_with(check_all) {
+            line.outcome = Err(problem.clone());
         }
     }
 }

@@ -4,6 +4,7 @@ use crate::domain::medicines::service::{links, own};
 use crate::domain::restrictions::{boxes, letters::unidentified};
 use medproof_basics::{db::Transaction, identifiers::product_text};
 use medproof_core::{
+    header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId, ProductCode},
     info::ProductInfo,
 };
@@ -43,7 +44,12 @@ impl OwnFacts {
     }
 
     /// Stores the facts. The goods must be on the ledger.
-    pub(super) fn save(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, member: MemberId) -> Result<(), Problem> {
+    pub(super) fn save(
+        &self,
+        tx: &Transaction<'_>,
+        index: &LedgerIndex<'_>,
+        (member, now): (MemberId, UnixMillis),
+    ) -> Result<(), Problem> {
         let key = |(product, lot): &(ProductCode, Lot)| (member, product.clone(), lot.clone());
         self.details.iter().try_for_each(|(product, info)| own::set_info(tx, member, product, Some(info)))?;
         self.dates.iter().try_for_each(|(batch, day)| own::set_expiry(tx, index, &key(batch), *day))?;
@@ -60,7 +66,7 @@ impl OwnFacts {
         }
         for (product, other, is_same) in &self.links {
             let decide = if *is_same { links::join } else { links::separate };
-            decide(tx, index, member, product, other)?;
+            decide(tx, index, (member, now), product, other)?;
         }
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! Hands a list's quantities, and its packs of other companies, to goods-in.
 //!
-//! A list cannot say whether a new quantity corrects an old one or adds to it. So an import books a batch only if the
-//! member has never received it, and the same list imported again books nothing.
+//! A list cannot say whether a new quantity corrects an old one or adds to it. So an import books a batch only where
+//! it has never been or its import was reversed, and the same list imported again books nothing.
 
 use super::plan::{ImportPlan, MAX_ERRORS, OutcomeCounts, RowOutcome};
 use crate::{
@@ -13,7 +13,8 @@ use crate::{
         stock::counted::{
             service::{
                 self as bulk,
-                batch::{Amount, Batch},
+                batch::{Amount, Batch, signed},
+                delivery_note::IMPORT_NOTE,
                 totals,
             },
             types::EntryKind,
@@ -191,7 +192,8 @@ impl ImportPlan {
             else {
                 continue;
             };
-            let code = match earlier_receipt(&index, member, (&batch, site), planned)? {
+            let code = match earlier_receipt(&index, (member, bulk::location::store(node).0), (&batch, site), planned)?
+            {
                 _ if planned.outcome == RowOutcome::Refused => continue,
                 Ok(outcome) => {
                     planned.outcome = outcome;
@@ -238,7 +240,7 @@ impl ImportPlan {
 
     fn delivery(&self, entries: &[Entry]) -> NewDelivery {
         NewDelivery {
-            delivery_note: Some(DELIVERY_NOTE.to_owned()),
+            delivery_note: Some(IMPORT_NOTE.to_owned()),
             confirmed: true,
             ask_later: true,
             lines: entries.iter().map(|entry| self.line(*entry).unwrap_or_default()).collect(),
@@ -356,29 +358,36 @@ fn amount(listed: &ListedQuantity, contents: PackContents, counts_packs: bool) -
     }
 }
 
-/// Compares a quantity with what the member has received of its batch.
+/// Compares a quantity with what its location has had of the batch.
 fn earlier_receipt(
     index: &LedgerIndex<'_>,
-    member: MemberId,
+    (member, store): (MemberId, u64),
     (batch, site): (&Batch, u64),
     planned: &PlannedQuantity,
 ) -> Result<Result<RowOutcome, ListCode>, Problem> {
+    let wanted = signed(planned.units());
+    let mut imported = BTreeMap::<u64, i64>::new();
+    let mut was_listed = false;
+    let mut has_other_entries = false;
     for entry in totals::of_batch(index.view(), batch.key(member)) {
         let entry = entry?;
-        if entry.kind != EntryKind::Receipt {
-            break;
+        let is_import = entry.kind == EntryKind::Receipt
+            && entry.details.supplier.is_none()
+            && entry.details.serial.is_none()
+            && entry.details.delivery_note.as_deref().is_none_or(|note| note == IMPORT_NOTE);
+        let units = entry.units.map_or(entry.change * signed(planned.contents.size()), |units| units.change);
+        if is_import {
+            *imported.entry(entry.site).or_default() += units;
         }
-        let is_import = entry.details.supplier.is_none()
-            && entry.details.delivery_note.as_deref().is_none_or(|note| note == DELIVERY_NOTE);
-        let is_same = entry.units.map_or_else(
-            || entry.change.unsigned_abs() == planned.packs(),
-            |units| units.change.unsigned_abs() == planned.units(),
-        );
-        if is_import && is_same && entry.site == site {
-            return Ok(Ok(RowOutcome::Known));
-        }
+        was_listed |= entry.site == site && is_import && units == wanted && !entry.corrects_receipt();
+        has_other_entries |= entry.site == site && !is_import;
     }
-    Ok(if batch.was_received(index.view(), member)? {
+    let here = imported.get(&site).copied().unwrap_or(0);
+    // The same list may be read with and without its column of locations.
+    let may_repeat = imported.iter().any(|(other, units)| *units == wanted && [site, *other].contains(&store));
+    Ok(if here == wanted || (here > 0 && was_listed) {
+        Ok(RowOutcome::Known)
+    } else if here > 0 || has_other_entries || may_repeat {
         Err(ListCode::QuantityReceived)
     } else if batch.has_serials(index)? && own::batch_recorder(index, &batch.product, &batch.lot)?.is_none() {
         Err(ListCode::QuantitySerials)
@@ -403,7 +412,5 @@ fn details(info: &ProductInfo) -> MedicineDetails {
     }
 }
 
-/// The delivery note of every import. It keeps two simultaneous imports from both receiving a batch.
-const DELIVERY_NOTE: &str = "IMPORT";
 /// Maximum number of lines in one delivery.
 const MAX_LINES: usize = 10_000;

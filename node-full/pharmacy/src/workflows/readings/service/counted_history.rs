@@ -114,6 +114,7 @@ impl<'a> BatchHistory<'a> {
                 goods.units = goods.units.saturating_sub(units);
                 (stays.clone(), if entry.kind == EntryKind::Undo { *time_ms } else { entry.time_ms })
             }
+            _ if entry.corrects_receipt() => (anywhere, 0),
             (EntryKind::Receipt | EntryKind::PatientReturn, _) if entry.details.serial.is_none() => {
                 (Periods::default(), entry.time_ms)
             }
@@ -142,7 +143,7 @@ impl<'a> BatchHistory<'a> {
             self.stays.remove(&entry.site);
         }
         let fate = match entry.kind {
-            EntryKind::Dispense | EntryKind::Receipt => StockFate::Dispensed,
+            EntryKind::Dispense | EntryKind::Receipt if !entry.corrects_receipt() => StockFate::Dispensed,
             EntryKind::SupplierReturn => StockFate::SentOn,
             _ => {
                 self.moving = stays;

@@ -6,11 +6,17 @@ use super::{
 };
 use crate::{
     domain::{
-        medicines::service::own,
+        medicines::{service::own, types::quantity::PackContents},
         pack_history::HistoryReader,
         stock::{
             counted as bulk,
-            counted::{service::batch::signed, types::EntryKind},
+            counted::{
+                service::{
+                    batch::signed,
+                    corrections::{Correction, Unexplained, note_count},
+                },
+                types::EntryKind,
+            },
             inventory::{
                 service::{
                     balance::product_name,
@@ -24,7 +30,10 @@ use crate::{
     },
     workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, StocktakeReport, StocktakeStatus},
 };
-use medproof_basics::{db::Readable, messages::Language};
+use medproof_basics::{
+    db::{Readable, Transaction},
+    messages::Language,
+};
 use medproof_core::identity::{Lot, MemberId, PackId, ProductCode, Serial};
 use medproof_ledger::{
     index::{LedgerIndex, StockStatus},
@@ -134,6 +143,64 @@ pub(super) fn find(
     Ok(differences)
 }
 
+/// Stores the approved counts for the corrections that may follow.
+pub(super) fn note_counts(
+    node: &Node,
+    tx: &Transaction<'_>,
+    (index, id): (&LedgerIndex<'_>, StocktakeId),
+    ward: Option<u64>,
+) -> Result<(), Problem> {
+    for ((product, lot), (count, contents, cancelled)) in counts(node, tx, (index, id), ward)? {
+        let Some((found, site)) = count.found.zip(journal_site(node, ward)) else { continue };
+        let open = Unexplained { difference: signed(found) - signed(count.booked), cancelled };
+        note_count(tx, ((id.member, product, lot), site), count.journal_position, (open, contents.size()))?;
+    }
+    Ok(())
+}
+
+/// The counts, each with its [`Unexplained::cancelled`].
+type Counts = BTreeMap<(ProductCode, Lot), (Count, PackContents, i64)>;
+
+/// Reads the counts in base units. The booked quantity includes what has corrected the books since: the correction of
+/// an earlier entry, or an adjustment such as one for dispensing more than they had.
+fn counts(
+    node: &Node,
+    rows: &impl Readable,
+    (index, id): (&LedgerIndex<'_>, StocktakeId),
+    ward: Option<u64>,
+) -> Result<Counts, Problem> {
+    let mut counts = Counts::new();
+    for row in BATCHES.under(rows, &id) {
+        let ((_, product, lot), count) = row?;
+        let contents = own::batch_contents(rows, index, &(id.member, product.clone(), lot.clone()))?;
+        counts.insert((product, lot), (count.in_units(contents), contents, 0));
+    }
+    let first = counts.values().filter_map(|(count, ..)| count.found.map(|_| count.journal_position)).min();
+    let site = journal_site(node, ward).map(|site| site.0);
+    for entry in first.into_iter().flat_map(|after| bulk::service::entries(node, id.member, after)) {
+        let entry = entry?;
+        if Some(entry.site) == site
+            && let Some((count, contents, cancelled)) =
+                counts.get_mut(&(names::product(&entry.product)?, names::lot(&entry.lot)?))
+            && entry.number > count.journal_position
+        {
+            let change = match (Correction::of_entry(&node.view(), id.member, entry.number)?, count.found) {
+                (Some(correction), Some(found)) if correction.original <= count.journal_position => {
+                    let mut open =
+                        Unexplained { difference: signed(found) - signed(count.booked), cancelled: *cancelled };
+                    let explained = open.explain(correction);
+                    *cancelled = open.cancelled;
+                    explained
+                }
+                _ if entry.kind != EntryKind::Adjustment => continue,
+                _ => entry.units.map_or(entry.change * signed(contents.size()), |units| units.change),
+            };
+            count.booked = count.booked.saturating_add_signed(change);
+        }
+    }
+    Ok(counts)
+}
+
 fn of_batches(
     node: &Node,
     rows: &impl Readable,
@@ -143,33 +210,9 @@ fn of_batches(
     let stock = counted_stock(node, id.member, ward)?;
     let in_stock: BTreeSet<_> = stock.iter().map(|balance| (&balance.product, &balance.lot)).collect();
     let mut differences = Vec::new();
-    let mut counts = BTreeMap::new();
-    for row in BATCHES.under(rows, &id) {
-        let ((_, product, lot), count) = row?;
-        let contents = own::batch_contents(rows, index, &(id.member, product.clone(), lot.clone()))?;
-        counts.insert((product, lot), (count.in_units(contents), contents));
-    }
-    // An adjustment after the count has corrected the books already, such as one for dispensing more than they had.
-    let first = counts
-        .values()
-        .map(|(count, _)| count)
-        .filter(|count| count.found.is_some())
-        .map(|count| count.journal_position)
-        .min();
-    let site = journal_site(node, ward).map(|site| site.0);
-    for entry in first.into_iter().flat_map(|after| bulk::service::entries(node, id.member, after)) {
-        let entry = entry?;
-        if entry.kind == EntryKind::Adjustment
-            && Some(entry.site) == site
-            && let Some((count, contents)) = counts.get_mut(&(names::product(&entry.product)?, names::lot(&entry.lot)?))
-            && entry.number > count.journal_position
-        {
-            count.booked = count.booked.saturating_add_signed(
-                entry.units.map_or(entry.change * signed(contents.size()), |units| units.change),
-            );
-        }
-    }
-    for ((product, lot), (Count { booked, found, counted_by, .. }, contents)) in counts {
+    for ((product, lot), (Count { booked, found, counted_by, .. }, contents, _)) in
+        counts(node, rows, (index, id), ward)?
+    {
         let kind = match found {
             Some(found) if found != booked => DifferenceKind::Quantity,
             None if in_stock.contains(&(&product, &lot)) => DifferenceKind::NotCounted,

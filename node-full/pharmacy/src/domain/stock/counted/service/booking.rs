@@ -4,7 +4,8 @@
 
 use super::{
     batch::{Amount, Batch, LineStock},
-    delivery_note, location,
+    delivery_note::NotedBatch,
+    location,
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
@@ -19,7 +20,6 @@ use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::SiteId;
-use std::collections::HashSet;
 
 /// A number of whole packs of one batch at one location.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -97,16 +97,23 @@ pub(crate) fn append_receipt(
 ) -> Result<(), Problem> {
     let details = delivery.details()?;
     let member = journal.booking.member;
-    let mut noted = HashSet::new();
+    let note = details.delivery_note.as_deref();
+    let mut batches = Vec::new();
     append_lines(journal, lines, |journal, batch, line| {
         let units = receivable(node, journal.stock(batch, line.site)?, member, batch, line)?;
-        // One delivery may put a batch into several locations.
-        if let Some(note) = details.delivery_note.as_ref().filter(|_| noted.insert(batch.key(member))) {
-            delivery_note::require_unused_note(journal.tx, member, note, &batch.product, &batch.lot)?;
-            delivery_note::mark_used(journal.tx, member, note, batch)?;
-        }
+        note.map(|note| noted(member, note, batch, line.site).require_new(journal.tx, &journal.index)).transpose()?;
+        batches.push((batch.clone(), line.site));
         journal.append(EntryKind::Receipt, batch, line.site, units, details.clone()).map(drop)
-    })
+    })?;
+    // Mark them last: one delivery may have a batch in several lines.
+    Ok(batches
+        .iter()
+        .filter_map(|(batch, site)| Some(noted(member, note?, batch, *site)))
+        .try_for_each(|it| it.mark(journal.tx))?)
+}
+
+const fn noted<'a>(member: MemberId, note: &'a str, batch: &'a Batch, site: SiteId) -> NotedBatch<'a> {
+    NotedBatch { member, note, product: &batch.product, lot: &batch.lot, is_counted: true, site: Some(site) }
 }
 
 /// Checks whether [`receive`] would accept a line, and books nothing.

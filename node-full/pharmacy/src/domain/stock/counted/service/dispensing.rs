@@ -1,15 +1,15 @@
-//! Dispensings and their reversals in the journal.  The dispensing workflow writes the patient's record.
+//! Dispensings in the journal. The dispensing workflow writes the patient's record.
 
 use super::{
     batch::{Amount, Batch, LineStock, signed},
     journal, location, overview,
     scan::NamedBatch,
-    writer,
-    writer::Booking,
+    totals, writer,
+    writer::{Booking, JournalWriter},
 };
 use crate::domain::{
     medicines::types::quantity::PackContents,
-    restrictions::{spoiled, stock_holds, types::HoldReason, usability::Purpose},
+    restrictions::{stock_holds, usability::Purpose},
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
 use medproof_basics::{
@@ -22,6 +22,7 @@ use medproof_basics::{
 use medproof_core::{hash::Digest, identity::MemberId};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names, names::product_text, problem::Problem};
+use medproof_records::DispensingKey;
 use medproof_rules::{Rule, body::SiteId};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -33,15 +34,18 @@ pub struct Dispensing {
     pub(crate) id: [u8; 32],
     /// The number of its journal entry.
     pub(crate) entry: u64,
+    /// The number of the entry that took it from the right batch, if its batch was corrected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) corrected_entry: Option<u64>,
     /// The number of packs or, if `is_in_units`, of base units. `shortfall` and `returned` count the same way.
     pub(crate) amount: u16,
     #[serde(default)]
     pub(crate) is_in_units: bool,
     /// The amount that the books lacked.
     pub(crate) shortfall: u16,
-    /// The base units of an opened pack that made up a part of a lacking pack.
+    /// The base units of `shortfall` that the books did have: in an opened pack, or by a corrected receipt.
     #[serde(default)]
-    opened_units: u64,
+    pub(super) opened_units: u64,
     pub(crate) returned: u16,
     /// The ID of the request that made the newest reversal.
     pub(crate) returned_by: Option<[u8; 32]>,
@@ -89,42 +93,49 @@ pub(crate) fn dispense(
     writer::commit(node, booking, EntryKind::Dispense, |writer| {
         let (stock, units) = check_dispensable(node, writer.tx, member, demand)?;
         let lacking = units.unsigned_abs().saturating_sub(stock.units);
-        let factor = if is_in_units { 1 } else { stock.contents.size() };
-        if lacking > 0 {
-            let entry = writer.append(
-                EntryKind::Adjustment,
-                batch,
-                site,
-                signed(lacking),
-                shortfall_details(&booking.request),
-            )?;
-            let details = json!({
-                "item": { "product": product_text(&batch.product), "lot": batch.lot.as_str() },
-                "site": site.0,
-                "shortfall": lacking.div_ceil(stock.contents.size()),
-                "quantity": stock.contents.quantity(lacking),
-                "entry": entry,
-                "subject": booking.staff,
-            });
-            Alert::new("stock", Code::NodeStockShortfall.as_str(), writer.now, details)?
-                .for_member(member)
-                .save(writer.tx)?;
-        }
-        let dispensing = Dispensing {
+        book_shortfall(writer, (batch, site), &booking.request, lacking)?;
+        let mut dispensing = Dispensing {
             member: member.0,
             id: booking.request.0,
             entry: writer.append(EntryKind::Dispense, batch, site, -units, details(&booking.request))?,
+            corrected_entry: None,
             amount,
             is_in_units,
-            shortfall: u16::try_from(lacking.div_ceil(factor)).unwrap_or(amount),
-            opened_units: lacking.next_multiple_of(factor) - lacking,
+            shortfall: 0,
+            opened_units: 0,
             returned: 0,
             returned_by: None,
             is_mistake: false,
         };
+        dispensing.set_shortfall(lacking, stock.contents);
         dispensing.save(writer.tx)
     })?;
     Dispensing::read(&node.view(), member, &booking.request)
+}
+
+/// Adds the base units that the books lack for the dispensing `id`, and raises an alert.
+pub(super) fn book_shortfall(
+    writer: &mut JournalWriter<'_>,
+    (batch, site): (&Batch, SiteId),
+    id: &Digest,
+    lacking: u64,
+) -> Result<(), Problem> {
+    if lacking == 0 {
+        return Ok(());
+    }
+    let contents = writer.stock(batch, site)?.contents;
+    let entry = writer.append(EntryKind::Adjustment, batch, site, signed(lacking), shortfall_details(id))?;
+    let details = json!({
+        "item": { "product": product_text(&batch.product), "lot": batch.lot.as_str() },
+        "site": site.0,
+        "shortfall": lacking.div_ceil(contents.size()),
+        "quantity": contents.quantity(lacking),
+        "entry": entry,
+        "subject": writer.booking.staff,
+    });
+    let alert = Alert::new("stock", Code::NodeStockShortfall.as_str(), writer.now, details)?;
+    alert.for_member(writer.booking.member).save(writer.tx)?;
+    Ok(())
 }
 
 /// Checks that the demand may be met, and returns the stock at its location and its number of base units.
@@ -159,48 +170,33 @@ fn check_dispensable(
     Ok((stock, units))
 }
 
-/// Books units back from a dispensing. They go to `site`, or else back to where they came from.
-pub(crate) fn reverse(
-    node: &Node,
-    booking: Booking<'_>,
-    id: &Digest,
-    site: Option<SiteId>,
-    reversal: Reversal,
-) -> Result<Dispensing, Problem> {
-    let kind = if matches!(reversal, Reversal::Mistake) { EntryKind::Undo } else { EntryKind::PatientReturn };
-    writer::commit(node, booking, kind, |writer| {
-        let mut dispensing = Dispensing::read(writer.tx, booking.member, id)?;
-        let (entry, batch) = dispensing.entry_and_batch(node)?;
-        site.map(|site| location::require_known(node, writer.tx, booking.member, site)).transpose()?;
-        let origin = SiteId(entry.site);
-        let is_origin_open = location::require_known(node, writer.tx, booking.member, origin).is_ok();
-        let site = site.unwrap_or_else(|| if is_origin_open { origin } else { location::store(node) });
-        let contents = writer.stock(&batch, site)?.contents;
-        let (units, invented) = dispensing.take_back(reversal, contents)?;
-        writer.append(kind, &batch, site, signed(units), details(id))?;
-        if matches!(reversal, Reversal::OnHold(_)) {
-            let returned_box =
-                super::returned_boxes::box_of(writer.tx, booking.member, id)?.as_ref().map(stock_holds::box_name);
-            writer.hold(
-                &batch,
-                site,
-                units,
-                stock_holds::StoredHold { returned_box, ..writer.new_hold(HoldReason::PatientReturn)? },
-            )?;
-        } else {
-            if invented > 0 {
-                // The dispensing was no evidence that the lacking units existed, so its adjustment goes first.
-                writer.append(EntryKind::Adjustment, &batch, site, -signed(invented), shortfall_details(id))?;
-            }
-            writer.extend_holds(&batch, site, units - invented, entry.time_ms)?;
-            if units > invented && spoiled::has_units(writer.tx, &batch.key(booking.member), entry.time_ms)? {
-                writer.hold(&batch, site, units - invented, writer.new_hold(HoldReason::Temperature)?)?;
-            }
+/// Takes up to `units` out of the shortfalls since `receipt`, which had too few. Returns the adjustments to reverse.
+pub(super) fn take_shortfalls(
+    writer: &JournalWriter<'_>,
+    batch: &Batch,
+    receipt: &JournalEntry,
+    mut units: i64,
+) -> Result<Vec<(i64, EntryDetails)>, Problem> {
+    let member = writer.booking.member;
+    let contents = writer.stock(batch, SiteId(receipt.site))?.contents;
+    let mut taken = Vec::new();
+    for entry in totals::of_batch(writer.tx, batch.key(member)) {
+        let JournalEntry { number, kind, site, details, .. } = entry?;
+        let is_relevant = kind == EntryKind::Adjustment && number > receipt.number && site == receipt.site;
+        let Some(id) = details.dispensing.as_deref().and_then(from_hex).filter(|_| is_relevant) else { continue };
+        let Some(mut dispensing) = Dispensing::find(writer.tx, member, &Digest(id))? else { continue };
+        let factor = dispensing.factor(contents);
+        let open = u64::from(dispensing.shortfall.saturating_sub(dispensing.returned)) * factor;
+        let covered = units.min(signed(open.saturating_sub(dispensing.opened_units)));
+        // A shortfall's entry comes right before its dispensing's. Any other is from before a corrected batch.
+        if covered > 0 && dispensing.newest_entry() == number + 1 {
+            dispensing.opened_units += covered.unsigned_abs();
+            DISPENSINGS.insert(writer.tx, &(member.0, id), &dispensing)?;
+            units -= covered;
+            taken.push((covered, details));
         }
-        let is_mistake = matches!(reversal, Reversal::Mistake);
-        Dispensing { returned_by: Some(booking.request.0), is_mistake, ..dispensing }.save(writer.tx)
-    })?;
-    Dispensing::read(&node.view(), booking.member, id)
+    }
+    Ok(taken)
 }
 
 /// Returns a page of the dispensings from a batch, newest first, and the `before` value for the next page.
@@ -212,11 +208,11 @@ pub(crate) fn of_batch(
 ) -> Result<(Vec<Dispensing>, Option<u64>), Problem> {
     let is_dispensing = |entry: &JournalEntry| entry.kind == EntryKind::Dispense && entry.details.serial.is_none();
     let page = overview::page(rows, member, Some(batch), before, overview::DEFAULT_LIMIT, is_dispensing)?;
-    let read = |entry: &JournalEntry| -> Result<Dispensing, Problem> {
+    let read = |entry: &JournalEntry| -> Result<Option<Dispensing>, Problem> {
         let id = entry.details.dispensing.as_deref().and_then(from_hex).ok_or_else(|| DISPENSINGS.damaged())?;
-        Dispensing::read(rows, member, &Digest(id))
+        Ok(Some(Dispensing::read(rows, member, &Digest(id))?).filter(|it| it.newest_entry() == entry.number))
     };
-    Ok((page.entries.iter().map(read).collect::<Result<_, _>>()?, page.next))
+    Ok((page.entries.iter().map(read).filter_map(Result::transpose).collect::<Result<_, _>>()?, page.next))
 }
 
 /// Lists the dispensings whose patients' records may lag behind the journal.
@@ -234,11 +230,36 @@ impl Dispensing {
         DISPENSINGS.get(rows, &(member.0, id.0))
     }
 
-    /// Reads the dispensing's journal entry, and its batch from the ledger.
+    /// Reads the dispensing's first journal entry, and its batch after any correction.
     pub(crate) fn entry_and_batch(&self, node: &Node) -> Result<(JournalEntry, Batch), Problem> {
-        let entry = journal::entry(&node.view(), MemberId(self.member), self.entry)?;
-        let (product, lot) = (names::product(&entry.product)?, names::lot(&entry.lot)?);
-        Ok((entry, Batch::find(&LedgerIndex::new(&node.view()), &product, &lot)?))
+        let view = node.view();
+        let read = |number| journal::entry(&view, MemberId(self.member), number);
+        let entry = read(self.entry)?;
+        let corrected = self.corrected_entry.map(read).transpose()?;
+        let JournalEntry { product, lot, .. } = corrected.as_ref().unwrap_or(&entry);
+        let batch = Batch::find(&LedgerIndex::new(&view), &names::product(product)?, &names::lot(lot)?)?;
+        Ok((entry, batch))
+    }
+
+    /// Returns the key of the link to the patient. It keeps the batch that was entered first.
+    pub(crate) fn link_key(&self, index: &LedgerIndex<'_>) -> Result<DispensingKey, NodeError> {
+        let member = MemberId(self.member);
+        let entry = journal::entry(index.view(), member, self.entry)?;
+        let batch = names::product(&entry.product).ok().zip(names::lot(&entry.lot).ok());
+        let (product, lot) = batch.ok_or_else(|| DISPENSINGS.damaged())?;
+        Ok(DispensingKey::new(member, &Digest(self.id), &index.paths().lot(&product, &lot)))
+    }
+
+    fn newest_entry(&self) -> u64 {
+        self.corrected_entry.unwrap_or(self.entry)
+    }
+
+    /// Notes that the books lacked this many of the base units that have not come back.
+    pub(super) fn set_shortfall(&mut self, lacking: u64, contents: PackContents) {
+        let factor = self.factor(contents);
+        let covered = if lacking > 0 { self.returned } else { 0 };
+        self.shortfall = u16::try_from(lacking.div_ceil(factor)).map_or(self.amount, |count| count + covered);
+        self.opened_units = lacking.next_multiple_of(factor) - lacking;
     }
 
     /// Returns the base units in one of the things that the amounts count.
@@ -247,7 +268,7 @@ impl Dispensing {
     }
 
     /// Counts a reversal as returned. Returns its base units, and the part of them that reverses the shortfall.
-    fn take_back(&mut self, reversal: Reversal, contents: PackContents) -> Result<(u64, u64), Problem> {
+    pub(super) fn take_back(&mut self, reversal: Reversal, contents: PackContents) -> Result<(u64, u64), Problem> {
         let factor = self.factor(contents);
         let [amount, returned, shortfall] =
             [self.amount, self.returned, self.shortfall].map(|count| u64::from(count) * factor);
@@ -269,19 +290,22 @@ impl Dispensing {
         Ok((units, lacking.saturating_sub(returned).min(units)))
     }
 
-    /// Notes that the patient's record shows this state. A later reversal stays due.
+    /// Notes that the patient's record shows this state. A later reversal or correction stays due.
     pub(crate) fn mark_recorded(&self, db: &Database) -> Result<(), NodeError> {
         db.write(MemberId(self.member), |tx| {
+            if DISPENSINGS.require(tx, &(self.member, self.id))?.corrected_entry != self.corrected_entry {
+                return RECORDS_DUE.insert(tx, &(self.member, self.id, self.returned), &());
+            }
             let due = RECORDS_DUE.under(tx, &(self.member, self.id)).keys().collect::<Result<Vec<_>, _>>()?;
             due.iter().filter(|key| key.2 <= self.returned).try_for_each(|key| RECORDS_DUE.remove(tx, key))
         })
     }
 
-    fn read(rows: &impl Readable, member: MemberId, id: &Digest) -> Result<Self, Problem> {
+    pub(crate) fn read(rows: &impl Readable, member: MemberId, id: &Digest) -> Result<Self, Problem> {
         Self::find(rows, member, id)?.ok_or_else(|| Problem::new(Code::NodeUndoUnknown))
     }
 
-    fn save(&self, tx: &Transaction<'_>) -> Result<(), Problem> {
+    pub(super) fn save(&self, tx: &Transaction<'_>) -> Result<(), Problem> {
         DISPENSINGS.insert(tx, &(self.member, self.id), self)?;
         Ok(RECORDS_DUE.insert(tx, &(self.member, self.id, self.returned), &())?)
     }
@@ -306,4 +330,4 @@ const DISPENSINGS: Table<(u32, [u8; 32]), Json<Dispensing>> = Table::new("stock-
 const RECORDS_DUE: Table<(u32, [u8; 32], u16), ()> = Table::new("stock-record-due");
 
 /// The reason of the adjustment that covers a shortfall.
-const SHORTFALL_REASON: &str = "shortfall";
+pub(super) const SHORTFALL_REASON: &str = "shortfall";

@@ -8,7 +8,8 @@
 mod anchor;
 pub mod batch;
 mod booking;
-mod delivery_note;
+pub(crate) mod corrections;
+pub(crate) mod delivery_note;
 pub mod dispensing;
 mod held_units;
 pub mod holds;
@@ -17,6 +18,7 @@ pub(crate) mod location;
 pub mod overview;
 pub mod requests;
 pub(crate) mod returned_boxes;
+pub(crate) mod reversal;
 pub(crate) mod scan;
 pub(crate) mod suspect_boxes;
 pub(crate) mod totals;
@@ -29,7 +31,6 @@ pub use booking::{
     text as checked_text, transfer, write_off,
 };
 pub(crate) use booking::{adjust_units, append_receipt};
-pub(crate) use delivery_note::require_unused_note;
 pub use journal::{Balance, balances, entries};
 pub use location::{location, ward, ward_warning};
 pub use verify::verify;

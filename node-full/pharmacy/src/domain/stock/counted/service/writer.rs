@@ -115,6 +115,11 @@ impl JournalWriter<'_> {
         Ok(batch.stock(self.tx, &self.index, self.booking.member, site)?)
     }
 
+    /// Returns the number of the newest entry.
+    pub(super) const fn last_number(&self) -> u64 {
+        self.head.count
+    }
+
     /// Appends an entry that changes a balance by `change` base units, and returns its number.
     ///
     /// Refuses to take more than the location has. Units on hold can be written off or returned, but not moved or used.
@@ -192,7 +197,11 @@ fn summarize(entry: &JournalEntry) -> Option<ChangeSummary> {
     if (entry.kind == EntryKind::Move && units < 0) || entry.details.serial.is_some() {
         return None;
     }
-    let packs = if entry.kind == EntryKind::Adjustment { entry.change } else { entry.change.saturating_abs() };
+    let packs = if entry.kind == EntryKind::Adjustment || entry.corrects_receipt() {
+        entry.change
+    } else {
+        entry.change.saturating_abs()
+    };
     let size = entry.units.map_or(1, |units| signed(units.contents.size()));
     let (packs, amount) = if units % size == 0 { (packs, 0) } else { (0, units.unsigned_abs()) };
     let (product, lot) = (entry.product.clone(), Some(entry.lot.clone()));

@@ -57,6 +57,12 @@ impl Period {
         Ok(Self { from, to })
     }
 
+    /// Returns the whole month of a day.
+    pub(crate) fn month_of(day: Day) -> Self {
+        let from = first_of_month(day);
+        Self { from, to: Day(first_of_month(Day(from.0 + 31)).0 - 1) }
+    }
+
     /// Returns the times in it.
     pub(crate) fn times(self, node: &Node) -> Range<UnixMillis> {
         start_of_day(node.time_zone(), self.from)..start_of_day(node.time_zone(), Day(self.to.0 + 1))

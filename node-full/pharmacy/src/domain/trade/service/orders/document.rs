@@ -50,10 +50,9 @@ impl OrderDocument {
             if !products.insert(product_key(index, buyer, &product)?) {
                 return Err(invalid::value("lines", &line.product, "invalid.order-duplicate"));
             }
-            let price = line.price.as_deref().map(str::trim);
-            price.map(Money::typed).transpose()?;
+            let price = line.price.as_deref().map(Money::typed).transpose()?;
             let name = line.name.as_deref().map(|name| checked_text("name", name)).transpose()?;
-            let (product, price) = (product_text(&product), price.map(str::to_owned));
+            let (product, price) = (product_text(&product), price.map(|price| price.to_string()));
             lines.push(NewOrderLine { product, name, quantity: line.quantity, price });
         }
         let currency = new.currency.as_deref().map(currency).transpose()?;

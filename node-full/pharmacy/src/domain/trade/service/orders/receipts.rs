@@ -220,6 +220,23 @@ impl Purchase {
         Ok(open::mark(tx, &self.order.head, request)?)
     }
 
+    /// Books a change in the packs of an earlier receipt. Beyond the order, `reason` counts as its override.
+    pub(crate) fn book_correction(
+        &self,
+        tx: &Transaction<'_>,
+        (product, change): (ProductCode, i64),
+        reason: &str,
+    ) -> Result<(), Problem> {
+        let goods = [(product, u32::try_from(change.abs()).map_err(|_| invalid::parameter("quantity"))?)];
+        if change > 0 {
+            let differs = self.check(tx, &Digest::ZERO, &goods)?.problems.iter().any(Option::is_some);
+            return self.book_receipt(tx, &Digest::ZERO, &goods, differs.then_some(reason));
+        }
+        self.check_return(tx, &goods)?;
+        let booking = Booking { is_return: true, is_correction: true, ..self.booking(&goods) };
+        Ok(open::mark(tx, &self.order.head, self.book(tx, &Digest::ZERO, &booking)?)?)
+    }
+
     /// Notes the product and the serial of each outside pack that was booked, once per `request`. A pack that is later
     /// returned to the supplier or taken back is then outstanding again.
     pub(crate) fn link_packs(
@@ -240,6 +257,7 @@ impl Purchase {
             day: clock::format_day(self.orders.today),
             lines: goods.iter().map(|(product, quantity)| (product_text(product), *quantity)).collect(),
             is_return: false,
+            is_correction: false,
             override_reason: None,
             is_reserved: false,
             recorded: None,

@@ -27,6 +27,9 @@ pub(super) struct Booking {
     /// Product codes with their quantities.
     pub(super) lines: Vec<(String, u32)>,
     pub(super) is_return: bool,
+    /// True if the goods of this return never arrived, because their receipt was wrong.
+    #[serde(default)]
+    pub(super) is_correction: bool,
     pub(super) override_reason: Option<String>,
     /// True while goods-in has accepted the goods but has not received them yet. They only count against the limit.
     #[serde(default)]

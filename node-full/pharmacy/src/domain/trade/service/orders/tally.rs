@@ -168,12 +168,14 @@ impl Tally {
         // Bookings are not stored in time order, so add all receipts before subtracting returns.
         for is_return in [false, true] {
             let bookings = self.bookings.iter().filter(|(_, booking)| booking.is_return == is_return);
-            for (product, quantity) in bookings.flat_map(|(_, booking)| &booking.lines) {
+            for (booking, (product, quantity)) in
+                bookings.flat_map(|(_, it)| it.lines.iter().map(move |line| (it, line)))
+            {
                 let progress = counts.entry(key_of(&names::product(product)?)?).or_default();
                 let quantity = u64::from(*quantity);
                 if is_return {
                     progress.received = progress.received.saturating_sub(quantity);
-                    progress.returned += quantity;
+                    progress.returned += if booking.is_correction { 0 } else { quantity };
                 } else {
                     progress.received += quantity;
                 }

@@ -1,0 +1,187 @@
+// The correction of a goods receipt, and the history of its corrections.
+
+import { Checkbox, Flex, Form, Input } from "antd";
+import { type ReactNode, useState } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
+import { api, type Schema } from "../../api/client.js";
+import { useMedicineNames } from "../../api/queries.js";
+import { FormDialog } from "../../components/form_dialog.js";
+import { MONEY, PriceField, typedPrice } from "../../components/price_field.js";
+import { quantityText } from "../../components/quantity.js";
+import { COMMON } from "../../i18n/common.js";
+import { formatTime } from "../../i18n/format.js";
+import { useLanguage } from "../../i18n/language.js";
+import { defineMessages, useMessages } from "../../i18n/messages.js";
+import { useLocationNames } from "../stock/queries.js";
+
+type Receipt = Schema<"GoodsReceipt">;
+type Line = Schema<"ReceiptLine">;
+type LineValues = Partial<Record<"packs" | "loose" | "price", string>>;
+
+interface Values {
+  reason: string;
+  supplier?: string;
+  lines?: (LineValues | undefined)[];
+}
+
+/** Asks for the right values of a receipt. It sends only the changed ones, so a colleague's correction stays. */
+export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClose: () => void }): ReactNode {
+  const t = useMessages(CORRECTION);
+  const common = useMessages(COMMON);
+  const nameOf = useMedicineNames(receipt.lines.map(({ product }) => product));
+  const [reverse, setReverse] = useState(false);
+  const isCounted = receipt.lines.every(({ action }) => action === "count" || action === "in-stock");
+  const submit = ({ reason, supplier, lines }: Values): Promise<unknown> =>
+    api.POST("/v1/goods-in/{number}/correct", {
+      params: { path: { number: String(receipt.number) } },
+      body: {
+        reason,
+        reverse,
+        ...(supplier && supplier !== receipt.supplier && { supplier }),
+        lines: receipt.lines.flatMap((line, index) => changeOf(line, index, lines?.[index] ?? {})),
+      },
+    });
+  return (
+    <FormDialog<Values>
+      title={t("title", { number: String(receipt.number) })}
+      success={t("saved")}
+      width={640}
+      isLong
+      initialValues={{ supplier: receipt.supplier ?? "", lines: receipt.lines.map(valuesOf) }}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <p>{t("hint")}</p>
+      <p>
+        {isCounted ? (
+          <Checkbox checked={reverse} onChange={({ target }) => setReverse(target.checked)}>
+            {t("reverse")}
+          </Checkbox>
+        ) : (
+          t("serials")
+        )}
+      </p>
+      {!reverse && (
+        <>
+          <Form.Item name="supplier" label={common("supplier")}>
+            <Input autoComplete="off" />
+          </Form.Item>
+          {receipt.lines.map(
+            (line, index) =>
+              line.action !== "in-stock" && (
+                <LineFields
+                  key={index}
+                  index={index}
+                  line={line}
+                  name={nameOf(line.product)}
+                  currency={receipt.currency ?? undefined}
+                />
+              ),
+          )}
+        </>
+      )}
+      <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true }]}>
+        <Input autoComplete="off" />
+      </Form.Item>
+    </FormDialog>
+  );
+}
+
+/** Returns one sentence for each change to a receipt, oldest first. */
+export function useCorrectionTexts({ lines, corrections = [] }: Receipt): string[] {
+  const t = useMessages(CORRECTION);
+  const money = useMessages(MONEY);
+  const language = useLanguage();
+  const nameOf = useMedicineNames(lines.map(({ product }) => product));
+  const describe = ({ quantity, packs, price }: Line): string =>
+    `${quantity ? quantityText(quantity, language) : packs} × ${price ?? money("missing")}`;
+  return corrections.flatMap(({ time_ms: time, staff, countersigner, reason, supplier, lines: pairs }) => {
+    const changes = pairs.map(
+      (pair) => `${nameOf(pair[0]?.product ?? "")} ${pair[0]?.lot} ${pair.map(describe).join(" → ")}`,
+    );
+    const name = [staff, countersigner].filter(Boolean).join(" / ");
+    return [...(supplier ? [supplier.join(" → ")] : []), ...changes].map((change) =>
+      printable(t("history", { time: formatTime(time), name, change, reason })),
+    );
+  });
+}
+
+interface LineProps {
+  index: number;
+  line: Line;
+  name: string;
+  currency: string | undefined;
+}
+
+function LineFields({ index, line, name, currency }: LineProps): ReactNode {
+  const t = useMessages(CORRECTION);
+  const money = useMessages(MONEY);
+  const locationName = useLocationNames();
+  const label = [name, printable(line.lot), locationName(line.ward)].join(" · ");
+  const count = (field: "packs" | "loose"): ReactNode => (
+    <Form.Item
+      name={["lines", index, field]}
+      label={t(field)}
+      rules={[{ required: true, transform: typedPrice, pattern: /^\d{1,9}$/, message: t("wholeNumber") }]}
+    >
+      <Input inputMode="numeric" autoComplete="off" disabled={line.action !== "count"} />
+    </Form.Item>
+  );
+  return (
+    <div role="group" aria-label={label}>
+      <strong>{label}</strong>
+      <Flex gap="small">
+        {count("packs")}
+        {line.action === "count" && (line.quantity?.per_pack ?? 1) > 1 && count("loose")}
+        <PriceField
+          name={["lines", index, "price"]}
+          label={money("cost")}
+          currency={currency}
+          isRequired={Boolean(line.price)}
+        />
+      </Flex>
+    </div>
+  );
+}
+
+const valuesOf = ({ packs, quantity, price }: Line): LineValues => ({
+  packs: String(packs),
+  loose: String(quantity ? quantity.value - packs * (quantity.per_pack ?? 1) : 0),
+  price: price ?? "",
+});
+
+function changeOf(line: Line, index: number, typed: LineValues): Schema<"ReceiptLineChange">[] {
+  const [packs, loose, price] = (["packs", "loose", "price"] as const).map((field) =>
+    typed[field] === valuesOf(line)[field] ? "" : typedPrice(typed[field]),
+  );
+  const change = {
+    ...(packs && { quantity: Number(packs) }),
+    ...(loose && { loose_units: Number(loose) }),
+    ...(price && { price }),
+  };
+  return packs || loose || price ? [{ line: index + 1, ...change }] : [];
+}
+
+export const CORRECTION = defineMessages({
+  correct: ["Correct", "更正"],
+  corrected: ["Corrected", "已更正"],
+  reversed: ["Reversed", "已冲红"],
+  title: ["Correct receipt {number}", "更正入库单 {number}"],
+  hint: [
+    "Enter what really arrived. The difference is booked today, and the earlier values stay on record.",
+    "请按实际到货填写。差额计入今天，原记录保留备查。",
+  ],
+  reverse: ["Reverse the whole receipt", "整单冲红"],
+  serials: [
+    "To remove a pack with a serial, take it back or return it on its own page.",
+    "逐盒扫码入库的药品如需冲减，请在该盒的页面撤销或退货。",
+  ],
+  packs: ["Whole packs", "整包装数"],
+  loose: ["Loose units", "拆零数"],
+  wholeNumber: ["Enter a whole number", "请输入整数"],
+  saved: ["The receipt is corrected", "入库单已更正"],
+  history: [
+    "{name} corrected this on {time}: {change}. Reason: {reason}",
+    "{time} 由 {name} 更正：{change}。原因：{reason}",
+  ],
+});

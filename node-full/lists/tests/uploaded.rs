@@ -1,0 +1,25 @@
+//! The list of trace codes that went to the insurer.
+
+use medproof_lists::{ListReadOptions, uploaded_list};
+use rust_xlsxwriter::Workbook;
+
+#[test]
+fn every_visible_sheet_is_read_and_the_others_are_named() {
+    let mut workbook = Workbook::new();
+    workbook.add_worksheet().set_name("说明").unwrap().write(0, 0, "十一月").unwrap();
+    for (name, code) in
+        [("门诊", "81234560000000000017"), ("住院", "81234560000000000025"), ("旧", "81234560000000000033")]
+    {
+        workbook
+            .add_worksheet()
+            .set_name(name)
+            .unwrap()
+            .set_hidden(name == "旧")
+            .write_column(0, 0, ["追溯码", code])
+            .unwrap();
+    }
+    let list = uploaded_list(&workbook.save_to_buffer().unwrap(), &ListReadOptions::default()).unwrap();
+    let found = Vec::from_iter(list.codes.iter().map(|it| (it.sheet.as_deref().unwrap(), &it.code[18..])));
+    assert_eq!(found, [("门诊", "17"), ("住院", "25")]);
+    assert_eq!(list.unread_sheets, ["说明", "旧"]);
+}

@@ -1,0 +1,135 @@
+//! Takes a dispensing back in the journal, or moves it to another batch.
+
+use super::{
+    batch::{Batch, signed},
+    corrections::Correction,
+    dispensing::{Dispensing, Reversal, SHORTFALL_REASON, book_shortfall, details},
+    location,
+    writer::{self, Booking, JournalWriter},
+};
+use crate::domain::{
+    restrictions::{spoiled, stock_holds, types::HoldReason},
+    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+};
+use medproof_core::hash::Digest;
+use medproof_ledger::node::Node;
+use medproof_platform::api::problem::Problem;
+use medproof_rules::body::SiteId;
+
+/// Books units back from a dispensing. They go to `site`, or else back to where they came from.
+pub(crate) fn reverse(
+    node: &Node,
+    booking: Booking<'_>,
+    id: &Digest,
+    site: Option<SiteId>,
+    reversal: Reversal,
+) -> Result<Dispensing, Problem> {
+    let kind = if matches!(reversal, Reversal::Mistake) { EntryKind::Undo } else { EntryKind::PatientReturn };
+    writer::commit(node, booking, kind, |writer| {
+        let mut dispensing = Dispensing::read(writer.tx, booking.member, id)?;
+        let (entry, batch) = dispensing.entry_and_batch(node)?;
+        site.map(|site| location::require_known(node, writer.tx, booking.member, site)).transpose()?;
+        let site = site.unwrap_or_else(|| origin(node, writer, &entry));
+        let contents = writer.stock(&batch, site)?.contents;
+        let (units, invented) = dispensing.take_back(reversal, contents)?;
+        if matches!(reversal, Reversal::OnHold(_)) {
+            writer.append(kind, &batch, site, signed(units), details(id))?;
+            let returned_box =
+                super::returned_boxes::box_of(writer.tx, booking.member, id)?.as_ref().map(stock_holds::box_name);
+            writer.hold(
+                &batch,
+                site,
+                units,
+                stock_holds::StoredHold { returned_box, ..writer.new_hold(HoldReason::PatientReturn)? },
+            )?;
+        } else {
+            let restocked = Restocked { batch: &batch, site, original: &entry, units, invented };
+            restocked.book(writer, (kind, false), details(id))?;
+        }
+        let is_mistake = matches!(reversal, Reversal::Mistake);
+        Dispensing { returned_by: Some(booking.request.0), is_mistake, ..dispensing }.save(writer.tx)
+    })?;
+    Dispensing::read(&node.view(), booking.member, id)
+}
+
+/// Gives the units that the patient still has back to the dispensing's batch, and takes them from `right`.
+pub(crate) fn rebook(
+    node: &Node,
+    writer: &mut JournalWriter<'_>,
+    mut dispensing: Dispensing,
+    right: &Batch,
+    reason: &str,
+) -> Result<(), Problem> {
+    let id = &Digest(dispensing.id);
+    let (entry, wrong) = dispensing.entry_and_batch(node)?;
+    let site = origin(node, writer, &entry);
+    let stock = writer.stock(right, site)?;
+    let (units, invented) = dispensing.clone().take_back(Reversal::Mistake, stock.contents)?;
+    let reason = Some(format!("{} → {} · {reason}", wrong.lot.as_str(), right.lot.as_str()));
+    let details = EntryDetails { reason, ..details(id) };
+    let restocked = Restocked { batch: &wrong, site, original: &entry, units, invented };
+    restocked.book(writer, (EntryKind::Undo, true), details.clone())?;
+    let is_counted = writer.count_after(right, site, entry.number)?.is_some();
+    let lacking = if is_counted { 0 } else { units.saturating_sub(stock.units) };
+    let correction = Correction { original: entry.number, change: -signed(units - lacking), is_amendment: true };
+    writer.correct((right, site), correction, |writer| {
+        book_shortfall(writer, (right, site), id, lacking)?;
+        writer.limit_holds(right, site, writer.stock(right, site)?.units.saturating_sub(units))?;
+        dispensing.corrected_entry = Some(writer.append(EntryKind::Dispense, right, site, -signed(units), details)?);
+        Ok(())
+    })?;
+    dispensing.set_shortfall(lacking, stock.contents);
+    dispensing.save(writer.tx)
+}
+
+/// Returns the location of an entry, or the store if that has been removed.
+fn origin(node: &Node, writer: &JournalWriter<'_>, entry: &JournalEntry) -> SiteId {
+    let site = SiteId(entry.site);
+    if location::require_known(node, writer.tx, writer.booking.member, site).is_ok() {
+        site
+    } else {
+        location::store(node)
+    }
+}
+
+/// Base units of a dispensing that go back into the stock.
+struct Restocked<'a> {
+    batch: &'a Batch,
+    site: SiteId,
+    original: &'a JournalEntry,
+    units: u64,
+    /// The part of the units that a shortfall added to the books.
+    invented: u64,
+}
+
+impl Restocked<'_> {
+    fn book(
+        self,
+        writer: &mut JournalWriter<'_>,
+        (kind, is_amendment): (EntryKind, bool),
+        details: EntryDetails,
+    ) -> Result<(), Problem> {
+        let Self { batch, site, original, units, invented } = self;
+        let book = |writer: &mut JournalWriter<'_>| {
+            writer.append(kind, batch, site, signed(units), details.clone())?;
+            if invented > 0 {
+                // The dispensing was no evidence that the lacking units existed, so its adjustment goes first.
+                let details = EntryDetails { reason: Some(SHORTFALL_REASON.to_owned()), ..details };
+                writer.append(EntryKind::Adjustment, batch, site, -signed(invented), details)?;
+            }
+            Ok(())
+        };
+        let mut added = units - invented;
+        if kind == EntryKind::Undo {
+            let correction = Correction { original: original.number, change: signed(added), is_amendment };
+            added = writer.correct((batch, site), correction, book)?.max(0).unsigned_abs();
+        } else {
+            book(writer)?;
+        }
+        writer.extend_holds(batch, site, added, original.time_ms)?;
+        if added > 0 && spoiled::has_units(writer.tx, &batch.key(writer.booking.member), original.time_ms)? {
+            writer.hold(batch, site, added, writer.new_hold(HoldReason::Temperature)?)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,90 @@
+//! `medproof goods-in show` and `correct`.
+
+use super::{
+    CommandContext,
+    labels::DisplayNameResolver,
+    node_client::{NodeClient, typed},
+    output::{CommandOutput, Result},
+    stock_value::money,
+    table::{local_time_ms, table},
+};
+use clap::{ArgGroup, Args};
+use medproof_basics::{code::Code, error::NodeError};
+use medproof_pharmacy::workflows::goods_in::types::{GoodsReceipt, GoodsReceiptPage, ReceiptLine};
+use serde_json::json;
+
+/// The right values of a receipt.
+#[derive(Debug, Args)]
+#[command(group(ArgGroup::new("values").args(["quantity", "loose_units", "price"]).multiple(true).requires("line")))]
+pub(crate) struct ReceiptCorrectionArgs {
+    /// The receipt's number.
+    number: u64,
+    /// The reason for the correction.
+    #[arg(long)]
+    reason: String,
+    /// Reverse the whole receipt.
+    #[arg(long, conflicts_with = "line")]
+    reverse: bool,
+    /// The right supplier.
+    #[arg(long)]
+    supplier: Option<String>,
+    /// The line to correct, as `goods-in show` numbers it.
+    #[arg(long, value_name = "NUMBER", requires = "values")]
+    line: Option<usize>,
+    /// The right number of packs.
+    #[arg(long)]
+    quantity: Option<u32>,
+    /// The tablets or other units of opened packs, in addition to the quantity.
+    #[arg(long, value_name = "NUMBER")]
+    loose_units: Option<u32>,
+    /// The price of one pack, such as 12.50.
+    #[arg(long)]
+    price: Option<String>,
+}
+
+impl ReceiptCorrectionArgs {
+    pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        let Self { number, reason, reverse, supplier, line, quantity, loose_units, price } = self;
+        let line =
+            line.map(|line| json!({ "line": line, "quantity": quantity, "loose_units": loose_units, "price": price }));
+        let body = json!({ "reason": reason, "reverse": reverse, "supplier": supplier, "lines": line.as_slice() });
+        Ok(describe(context, &typed(&node.post(&format!("/v1/goods-in/{number}/correct"), &[], &body)?)?))
+    }
+}
+
+pub(super) fn show(context: &CommandContext, node: &NodeClient, number: u64) -> Result<CommandOutput> {
+    let before = number.saturating_add(1).to_string();
+    let page: GoodsReceiptPage = typed(&node.get("/v1/goods-in", &[("before", &before), ("most", "1")])?)?;
+    let receipt = page.receipts.iter().find(|receipt| receipt.number == number);
+    Ok(describe(context, receipt.ok_or_else(|| NodeError::new(Code::RequestNotFound))?))
+}
+
+fn describe(context: &CommandContext, receipt: &GoodsReceipt) -> CommandOutput {
+    let output = &context.output;
+    let labels = DisplayNameResolver::new(context);
+    let cells = |line: &ReceiptLine| {
+        let quantity = line.quantity.as_ref().map(|quantity| quantity.text(output.language()).to_owned());
+        [
+            labels.product(&line.product),
+            line.lot.clone(),
+            quantity.unwrap_or_else(|| line.packs.to_string()),
+            money(output, line.price.as_deref()),
+        ]
+    };
+    let rows = (1_usize..).zip(&receipt.lines).map(|(number, line)| {
+        let [medicine, lot, quantity, price] = cells(line);
+        [number.to_string(), medicine, lot, quantity, price, money(output, line.amount.as_deref())]
+    });
+    let papers = [&receipt.supplier, &receipt.delivery_note, &receipt.order].into_iter().flatten().cloned();
+    let mut lines = vec![Vec::from_iter([local_time_ms(receipt.time_ms)].into_iter().chain(papers)).join(" · ")];
+    lines.extend(table(output, "columns.receipt-lines", rows));
+    let changes = receipt.corrections.iter().flat_map(|it| {
+        let lines = it.lines.iter().map(|pair| pair.each_ref().map(|line| cells(line).join(" · ")));
+        let pairs = it.supplier.clone().into_iter().chain(lines);
+        pairs.map(|[before, after]| [local_time_ms(it.time_ms), it.staff.clone(), it.reason.clone(), before, after])
+    });
+    if !receipt.corrections.is_empty() {
+        lines.extend(table(output, "columns.receipt-corrections", changes));
+    }
+    CommandOutput::lines(lines, json!(receipt))
+}

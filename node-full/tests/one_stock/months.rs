@@ -1,0 +1,177 @@
+//! G7: earlier months stay as they were, and corrected mistakes leave the same totals as clean work.
+
+use super::{
+    HOSPITAL, Staff, gtin,
+    prescriptions::{packs, request},
+    trace_code,
+};
+use crate::{
+    jobs::unlimited,
+    rng::{SeededRng, env_or},
+    test_node::TestNode,
+};
+use medproof_core::header::UnixMillis;
+use serde_json::{Value, json};
+
+/// Moves the node's clock, which starts a year ago.
+fn wait(node: &TestNode, hours: u64) {
+    node.node.clock().set(UnixMillis(node.now_ms() + hours * 3_600_000));
+}
+
+/// Moves to the next month. Returns the one that has ended, and the path of its report.
+fn end_month(node: &TestNode) -> (Value, String) {
+    let today = || medproof_basics::clock::format_day(node.node.today());
+    loop {
+        let last = today();
+        wait(node, 24);
+        if today().ends_with("-01") {
+            return (json!({ "month": last[..7] }), format!("/v1/stock/value?to={last}"));
+        }
+    }
+}
+
+/// Returns a report's sums in fen, after checking that they add up.
+fn sums(report: &Value) -> [i64; 8] {
+    let columns = ["opening", "purchases", "returns", "sales", "losses", "corrections", "closing", "revenue"];
+    let sums = columns.map(|it| report["sum"][it]["known"].as_str().unwrap().replace('.', "").parse().unwrap());
+    let [opening, purchases, returns, sales, losses, corrections, closing, _] = sums;
+    assert_eq!(opening + purchases - returns - sales - losses + corrections, closing, "{report}");
+    sums
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn links_and_corrections_appear_in_the_open_month() {
+    for is_closed in [false, true] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let (product, other) = (gtin(1), trace_code(1, 0).0);
+        let patient = staff.patient().await;
+        let receipt = staff.buy(&product, 10, "10").await;
+        let codes = staff.receive_boxes(1, "Otherol", 3).await;
+        staff.set("/v1/stock/costs", json!({ "product": other, "price": "20" })).await;
+        staff.set("/v1/stock/prices", json!({ "product": product, "price": "25" })).await;
+        wait(&node, 1);
+        staff.post("/v1/dispensings", request(&patient, &product, packs(1))).await;
+        staff.post("/v1/dispensings", json!({ "patient": patient, "code": codes[0] })).await;
+        let mut reports = Vec::<(String, Value)>::new();
+        for (is_same, price) in [(true, "12"), (false, "11"), (true, "15")] {
+            let (month, path) = end_month(&node);
+            if is_closed {
+                staff.post("/v1/stock/value/close", month).await;
+            }
+            let ended = staff.get(&path).await;
+            staff.post("/v1/medicines/link", json!({ "product": product, "other": other, "is_same": is_same })).await;
+            staff.amend(&receipt, json!({ "price": price })).await;
+            staff.set("/v1/stock/prices", json!({ "product": other, "price": price })).await;
+            assert_eq!(sums(&staff.get("/v1/stock/value").await)[0], sums(&ended)[6]);
+            reports.push((path, ended));
+            for (path, report) in &reports {
+                assert_eq!(&staff.get(path).await, report);
+                assert_eq!(report["closed"].is_object(), is_closed);
+            }
+        }
+        assert_eq!(sums(&staff.get("/v1/stock/value?from=2020-01-01").await)[..4], [0, 21_000, 0, 3_000]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_closed_month_survives_late_costs_new_details_and_a_restart() {
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let product = staff.counted(1, super::tablets("Examplol")).await;
+    let (month, path) = end_month(&node);
+    for wrong in [&medproof_basics::clock::format_day(node.node.today())[..7], "2020-13", ""] {
+        assert_eq!(staff.refusal("/v1/stock/value/close", json!({ "month": wrong })).await, "request.parameter");
+    }
+    staff.post("/v1/stock/value/close", month.clone()).await;
+    let closed = staff.get(&path).await;
+    staff.set("/v1/stock/costs", json!({ "product": product, "price": "2" })).await;
+    assert_eq!(sums(&staff.get("/v1/stock/value").await)[0], 2_000);
+    let mut details = staff.get(&format!("/v1/medicines/details?product={product}")).await["info"].clone();
+    (details["product"], details["pack_size"]) = (json!(product), json!("30 tablets"));
+    staff.post("/v1/medicines/change", details).await;
+    staff.post("/v1/settings", json!({ "currency": "JPY" })).await;
+    staff.post("/v1/stock/value/close", month).await;
+    let node = node.restarted().await;
+    assert_eq!(Staff::of(&node, HOSPITAL).get(&path).await, closed);
+}
+
+/// A mistake that waits for its correction.
+enum Mistake {
+    Receipt(Value, Value),
+    DoubleReceipt(Value),
+    Dispensing(Value),
+}
+
+impl Mistake {
+    async fn correct(self, staff: Staff<'_>) {
+        match self {
+            Self::Receipt(receipt, right) => _ = staff.amend(&receipt, right).await,
+            Self::DoubleReceipt(receipt) => staff.reverse(&receipt).await,
+            Self::Dispensing(done) => _ = staff.post("/v1/dispensings/undo", json!({ "dispensing": done["id"] })).await,
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn corrected_mistakes_leave_the_totals_of_clean_work() {
+    for seed in 0..env_or("MEDPROOF_MONTH_SEEDS", 12) {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let patient = staff.patient().await;
+        let mut rng = SeededRng(seed);
+        let mut below = |limit: u32| rng.below(limit.into()) as u32;
+        let both @ [clean, faulty] = &[gtin(1), gtin(2)];
+        let mut on_shelf = 200;
+        for product in both {
+            staff.buy(product, on_shelf, "10").await;
+            staff.set("/v1/stock/prices", json!({ "product": product, "price": "30" })).await;
+        }
+        let mut mistakes = Vec::new();
+        for step in 1..=45 {
+            wait(&node, 1);
+            let count = 1 + below(5);
+            let give =
+                async |product| staff.post("/v1/dispensings", request(&patient, product, packs(count.into()))).await;
+            match below(8) {
+                0 | 1 => {
+                    let price = (5 + below(20)).to_string();
+                    staff.buy(clean, count, &price).await;
+                    let wrong = staff.buy(faulty, 1 + below(9), &(30 + below(90)).to_string()).await;
+                    mistakes.push(Mistake::Receipt(wrong, json!({ "quantity": count, "price": price })));
+                    on_shelf += count;
+                }
+                2 => mistakes.push(Mistake::DoubleReceipt(staff.buy(faulty, count, "77").await)),
+                3 => mistakes.push(Mistake::Dispensing(give(faulty).await)),
+                4 => {
+                    let approval = staff.count_packs(faulty, on_shelf).await;
+                    if let Some(mistake) = mistakes.pop() {
+                        mistake.correct(staff).await;
+                    }
+                    staff.post(&approval, json!({ "reason": "Monthly" })).await;
+                }
+                5 if !mistakes.is_empty() => {
+                    mistakes.remove(below(mistakes.len() as u32) as usize).correct(staff).await
+                }
+                _ => {
+                    give(clean).await;
+                    give(faulty).await;
+                    on_shelf -= count;
+                }
+            }
+            if step % 15 == 0 {
+                staff.post("/v1/stock/value/close", end_month(&node).0).await;
+            }
+        }
+        for mistake in mistakes {
+            mistake.correct(staff).await;
+        }
+        let totals = async |product| {
+            let report = staff.get(&format!("/v1/stock/value?from=2020-01-01&product={product}")).await;
+            let [_, purchases, .., revenue] = sums(&report);
+            let figures = report["rows"][0]["figures"].as_object().unwrap();
+            (purchases, revenue, Vec::from_iter(figures.values().map(|figure| figure["units"].clone())))
+        };
+        assert_eq!(totals(faulty).await, totals(clean).await, "seed {seed}");
+    }
+}
