@@ -355,8 +355,8 @@ fn a_typed_batch_decides_a_barcode_and_is_not_remembered() {
         let typed = |batch| assess_batch(&facts, &Replies::default(), batch, scene.now(), &*ENGLISH);
         for (batches, tone) in [
             ("k15|ＡＢ１２|Lot No. K15|LOT NO.K15|【产品批号】K15|批号：K 15|(10)K15", Tone::Bad),
-            ("AB-12|R1|K-15|K15 EXP 2028|B.No. AB12|(10)AB12(17)280630|X9 K15", Tone::Warn),
-            ("K21|AB13", unlisted),
+            ("A812|K1S|AB-12|R1|K-15|K15 EXP 2028|B.No. AB12|(10)AB12(17)280630|X9 K15", Tone::Warn),
+            ("K21|K25|A813|AB13", unlisted),
         ] {
             for batch in batches.split('|') {
                 let answer = typed(batch).unwrap();

@@ -85,9 +85,22 @@ impl TypedBatch {
         lot.map(|lot| Self { lot, words: words.collect() }).ok_or_else(|| Problem::new("argument.batch"))
     }
 
-    /// Matches the number with `test`. A match of only one of its words is a possible one.
+    /// Matches the number with `test`. A match of only one of its words, or with one misread character, is a possible one.
     pub(super) fn coverage(&self, test: &dyn Fn(&LotKey) -> Coverage) -> Coverage {
-        self.words.iter().map(|word| test(word).min(Coverage::Possibly)).fold(test(&self.lot), Coverage::max)
+        let mut best =
+            self.words.iter().map(|word| test(word).min(Coverage::Possibly)).fold(test(&self.lot), Coverage::max);
+        let text = self.lot.as_str();
+        for (at, byte) in text.bytes().enumerate() {
+            let Some(index) = LOOK_ALIKES.iter().position(|it| *it == byte) else { continue };
+            let mut misread = String::new();
+            for (position, own) in text.bytes().enumerate() {
+                misread.push(char::from(*LOOK_ALIKES.get(index ^ 1).filter(|_| position == at).unwrap_or(&own)));
+            }
+            if test(&LotKey::new(&misread)) == Coverage::Covered {
+                best = best.max(Coverage::Possibly);
+            }
+        }
+        best
     }
 }
 
@@ -108,3 +121,5 @@ fn narrow(mut facts: Facts, typed: &TypedBatch, label: &ItemLabel) -> Facts {
 }
 
 const CAPTIONS: [&str; 4] = ["lot", "batch", "no", "number"];
+/// The pairs of characters that people misread, besides those that every comparison allows for.
+const LOOK_ALIKES: &[u8] = b"8B5S";
