@@ -21,8 +21,10 @@ export function newsBox(app: App, saved: Saved[], ...below: HTMLElement[]): HTML
         const tone = medicine.answer?.tone;
         if (news === "ended" && (tone === undefined || tone === "bad" || tone === "warn")) return [];
         // A recall of some batches, or one that only a hospital reports, may not concern this pack.
-        const label = news === "recalled" && tone === "warn" ? "newsRecallNotice" : LABELS[news];
-        return filled(app.text[label], { medicine: nameOf(app, medicine) });
+        const label = tone !== "warn" ? LABELS[news] : news === "recalled" ? "newsRecallNotice" : "newsWarning";
+        // Another pack of this medicine may still be recalled.
+        const batch = news === "ended" && medicine.pack.lot ? ` · ${app.text.codeLot} ${medicine.pack.lot}` : "";
+        return filled(app.text[label], { medicine: nameOf(app, medicine) + batch });
       });
   const box = (className: string, lines: string[]) =>
     lines.length > 0

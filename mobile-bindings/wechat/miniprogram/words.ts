@@ -60,7 +60,7 @@ export const chinese: typeof english = {
     "PC、GTIN 或 (01) 后面的 14 位数字，或 20 位药品追溯码。也可以输入码的全部内容，例如 (01)09504000059101(21)ABC123",
   serial: "序列号",
   serialHint: "SN 或 (21) 后面的内容。区分大小写。",
-  lot: "批号（可不填）",
+  lot: "批号（选填）",
   lotHint: "LOT 或 (10) 后面的内容。",
   productMissing: "请输入产品编码",
   goOn: "继续",

@@ -115,6 +115,19 @@ test("the React example runs in Next.js, which renders it on the server first", 
   await useApp(context, await startServer(context, root, start, QUIET));
 });
 
+test("a No reaches an answer that still has an earlier Yes", OPTIONS, async (context) => {
+  const { page, press } = await open(context, await built(context, project("page")));
+  for (const name of ["Scan the pack", "Yes", "Save to My medicines"]) await press(name);
+  await page.locator("medproof-saved li.ok").waitFor();
+  await page.locator("medproof-answer").evaluate(async ({ medproof, saved, scan }) => {
+    await saved.update(await medproof.reply(await medproof.check(scan), "no"));
+    document.dispatchEvent(new Event("visibilitychange"));
+  });
+  for (const shown of [".verdict.bad", "medproof-saved li.bad"]) await page.locator(shown).waitFor();
+  await press("I did get it then");
+  for (const shown of [".verdict.ok", "medproof-saved li.ok"]) await page.locator(shown).waitFor();
+});
+
 test("a photo of two packs gets no answer, and a leaflet has its pack's recall above it", OPTIONS, async (context) => {
   const root = project("page");
   appendFileSync(

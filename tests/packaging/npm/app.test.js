@@ -179,12 +179,14 @@ test("saving a pack that is dispensed and on offer does not calm it", async () =
   assert.deepEqual(states(await saved.recheck()), ["bad null"]);
 });
 
-test("only a Yes ends a saved No", async () => {
+test("only a new Yes ends a saved No", async () => {
   const { medproof, saved } = await start();
   await saved.add(await medproof.reply(await medproof.check(codes.dispensed), "no"));
-  await saved.update(await medproof.check(codes.dispensed));
-  assert.deepEqual(states(await saved.recheck()), ["bad null"]);
+  await saved.update(await medproof.check(codes.dispensed), { isNewReply: true });
   await saved.update(await confirmed(medproof));
+  await saved.add(await confirmed(medproof));
+  assert.deepEqual(states(await saved.recheck()), ["bad null"]);
+  await saved.update(await confirmed(medproof), { isNewReply: true });
   assert.deepEqual(states(await saved.list()), ["ok null"]);
 });
 

@@ -4,7 +4,7 @@ import { nextStepTile } from "@medproof/verify/ui/answer/next_step.js";
 import { answerPanel } from "@medproof/verify/ui/answer/panel.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { hush } from "../aloud.js";
-import { currentAnswer } from "../answer/in_hand.js";
+import { checkAgain, currentAnswer } from "../answer/in_hand.js";
 import { answerView, notStartedView } from "../answer/view.js";
 import type { App, Shown } from "../app.js";
 
@@ -40,7 +40,10 @@ export function answer(app: App): Shown {
     watchExpiry([inHand.answer], shown.signal, () => app.go("answer"));
     const showNews = async (id: string) => {
       const stored = await app.packs.find(id).catch(() => null);
-      if (stored?.news && stored.news !== inHand.pack?.news && !shown.signal.aborted) app.go("answer");
+      if (shown.signal.aborted) return;
+      // The person may have said No in another tab.
+      if (stored?.replies?.denied && !inHand.answer.replies.denied) checkAgain(app);
+      else if (stored?.news && stored.news !== inHand.pack?.news) app.go("answer");
     };
     app.news.addEventListener("renewed", () => inHand.pack && void showNews(inHand.pack.id), { signal: shown.signal });
   };

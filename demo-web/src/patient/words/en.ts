@@ -79,6 +79,7 @@ export const english = {
 
   severalScanned: "{count} scanned. Show the next pack.",
   severalDone: "Check these packs",
+  newsWarning: "New warning. Check your pack: {medicine}",
   newsRecallNotice: "New recall notice. Check your pack: {medicine}",
   storedNotice: "This recall notice came from your hospital’s records. Open them again to see whether it still applies.",
 };

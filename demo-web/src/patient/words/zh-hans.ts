@@ -34,7 +34,7 @@ export const chinese: PageWords = {
   productHint: "PC、GTIN 或 (01) 后面的 14 位数字，或 20 位药品追溯码。也可以输入码的全部内容，例如 (01)09504000059101(21)ABC123",
   serial: "序列号",
   serialHint: "SN 或 (21) 后面的内容。区分大小写。",
-  lot: "批号（可不填）",
+  lot: "批号（选填）",
   lotHint: "LOT 或 (10) 后面的内容。",
   productMissing: "请输入产品编码",
   serialMissing: "请输入序列号。没有序列号只能核验品种，不能核验这一盒。",
@@ -76,10 +76,11 @@ export const chinese: PageWords = {
   aloud: "朗读",
   aloudStop: "停止朗读",
   label: "备注",
-  noticeBad: "“我的药品”中有药不可使用（{count}）",
+  noticeBad: "“我的药品”中有 {count} 盒药不可使用",
 
   severalScanned: "已扫 {count} 件，请扫下一件。",
   severalDone: "开始核验",
+  newsWarning: "有新的警示，请核对您的药品：{medicine}",
   newsRecallNotice: "有新的召回信息，请核对您的药品：{medicine}",
   storedNotice: "该召回通知来自医院的用药记录。再次打开用药记录，可查看通知是否已解除。",
 };

@@ -48,12 +48,15 @@ export class SavedMedicines {
     }));
   }
 
-  /** Stores a later answer or reply if its medicine is saved, and returns whether it is. */
-  async update(answer: Assessment): Promise<boolean> {
+  /**
+   * Stores a later answer or reply if its medicine is saved, and returns whether it is. A Yes ends a stored No only with
+   * `isNewReply`, because an answer in another tab may still carry an earlier one.
+   */
+  async update(answer: Assessment, { isNewReply = false } = {}): Promise<boolean> {
     let isSaved = false;
     await this.#change(answer.item?.id ?? "", (record) => {
       isSaved = record !== null;
-      return record && this.#merged(record, answer);
+      return record && this.#merged(record, answer, isNewReply);
     });
     return isSaved;
   }
@@ -140,10 +143,11 @@ export class SavedMedicines {
   }
 
   /** Takes an answer's facts only if they are newer and about the same code: a copy with that serial must not replace them. */
-  #merged(record: SavedRecord, answer: Assessment): SavedRecord {
+  #merged(record: SavedRecord, answer: Assessment, isNewReply = false): SavedRecord {
     const isNewer = answer.source === "node" && (answer.checkedAt ?? "") > (this.#assess(record)?.checkedAt ?? "");
     const facts = isNewer && answer.scan === record.scan ? answer.facts : record.facts;
-    return { ...record, facts, replies: { ...record.replies, ...dateReply(answer) } };
+    const reply = record.replies?.denied && !isNewReply ? {} : dateReply(answer);
+    return { ...record, facts, replies: { ...record.replies, ...reply } };
   }
 
   #sorted(medicines: SavedMedicine[]): SavedMedicine[] {

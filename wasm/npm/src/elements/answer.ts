@@ -58,6 +58,7 @@ export class MedproofAnswer extends MedproofElement {
         if (hasFocus) live.focus({ preventScroll: true });
         restore();
         this.emit("answer", structuredClone(answer));
+        if (saved) adoptDenial(saved, watcher, answer).catch(onError);
       };
       const watcher = watch(medproof, scan, show, { ...options, onError });
       signal.addEventListener("abort", watcher.stop);
@@ -81,6 +82,14 @@ export class MedproofAnswer extends MedproofElement {
     };
     return { ...earlier, typed, ...(this.purpose && { purpose: this.purpose }) };
   }
+}
+
+/** Applies a No that the person gave in another tab or element. */
+async function adoptDenial(saved: SavedMedicines, watcher: AnswerWatcher, answer: Assessment): Promise<void> {
+  const no = [...(answer.question?.choices ?? []), ...answer.alternatives].find(({ kind }) => kind === "no");
+  if (!no?.replies.denied || answer.replies.denied) return;
+  const medicines = await saved.list().catch(() => []);
+  if (medicines.some((it) => it.id === answer.item?.id && it.answer.replies.denied)) await watcher.reply(no);
 }
 
 /** Returns a function that puts the typed batch into a renewed card, and compares it again. */
@@ -108,7 +117,12 @@ interface Context {
 function card(context: Context, answer: Assessment): HTMLElement {
   const { medproof, text, watcher, live, saved, hasPurpose, onError } = context;
   const locale = { text, language: medproof.language };
-  const onChoice = (choice: Choice): void => void watcher.reply(choice).catch(onError);
+  const onChoice = (choice: Choice): void => {
+    // The tile of the next answer reports a store that fails.
+    if (choice.kind === "yes")
+      void saved?.update({ ...answer, replies: choice.replies }, { isNewReply: true }).catch(() => false);
+    watcher.reply(choice).catch(onError);
+  };
   const refresh = (): void => void watcher.refresh().catch(onError);
   const openLeaflet = async (): Promise<void> => {
     const { openLeafletDialog, readerOptions } = await import("./leaflet_source.js");

@@ -64,7 +64,7 @@ export const chinese: ScreenWords = {
   hotlineDetail: "药品投诉举报热线接受电话举报。如果有人感到不适，请先联系医生或急救。",
 
   aboutTitle: "关于本页面",
-  aboutWhat: "本页面不轻信服务器。它按一个信任文件，在您的设备上核验签名和哈希值。",
+  aboutWhat: "本页面不直接采信服务器的结果，而是依据信任文件，在您的设备上核验签名和哈希值。",
   aboutCompare: "请将信任文件的指纹与监管机构公布的对照。",
   aboutRegister: "登记系统",
   aboutCode: "在应用中添加本登记系统的二维码",

@@ -55,7 +55,8 @@ data class KeptPack(
         val label = news?.label ?: return null
         val answer = words.assess(stored)
         // A withdrawal, a hospital's report, or the recall of some batch of a saved product, must not read as the recall of this pack.
-        if (news == News.RECALLED && answer.recall?.kind != RecallKind.RECALLED) {
+        val isOnlyWarning = news == News.BAD && answer.tone == Tone.WARN
+        if (isOnlyWarning || (news == News.RECALLED && answer.recall?.kind != RecallKind.RECALLED)) {
             return words["app.newsOther", "medicine" to name(words), "headline" to answer.headline]
         }
         return words[label, "medicine" to name(words)]

@@ -1,0 +1,49 @@
+// Answers and typed texts across two tabs and two languages.
+
+import { test } from "node:test";
+import { withDemo } from "./demo.js";
+import { expect } from "./expect.js";
+import { check, home, says, screen, type, visit } from "./person.js";
+
+const OPTIONS = { timeout: 120_000 };
+let node;
+let browser;
+
+withDemo((here) => ({ node, browser } = here));
+
+async function open(context) {
+  const page = await visit(browser, node.url);
+  context.after(() => page.context().close());
+  return page;
+}
+
+test("a No about a saved pack reaches an older tab", OPTIONS, async (context) => {
+  const older = await open(context);
+  const { scan } = node.demo.outcomes.dispensed;
+  await check(older, scan, "holder");
+  await older.locator("#keep").click();
+  await older.getByText("Saved to My medicines").waitFor();
+  const newer = await older.context().newPage();
+  await newer.goto(node.url);
+  await check(newer, scan, "holder");
+  await newer.locator("#got-it-no").click();
+  await newer.locator("#answer .verdict.bad").waitFor();
+  await older.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  await older.locator("#answer .verdict.bad").waitFor();
+});
+
+test("another language keeps what was typed, and translates a question", OPTIONS, async (context) => {
+  const page = await open(context);
+  const switchTo = (language) => page.locator("button.language", { hasText: language }).click();
+  const product = /01\)?(\d{14})/.exec(node.demo.outcomes.recalled.scan)[1];
+  await type(page, `(01)${product}(21)TYPO`);
+  await screen(page, "confirm");
+  await switchTo("中文");
+  await page.getByRole("button", { name: says("answer.reply.exactly", "zh-Hans") }).waitFor();
+  await home(page);
+  await page.locator("#way-type").click();
+  await page.locator("#code").fill(product);
+  await switchTo("English");
+  await page.getByRole("button", { name: "Continue" }).waitFor();
+  await expect(page.locator("#code")).toHaveValue(product);
+});
