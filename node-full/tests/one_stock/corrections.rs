@@ -165,3 +165,29 @@ async fn a_counted_dispensing_moves_to_a_recalled_batch_and_keeps_its_price() {
         assert_eq!(balance(staff, "on_hand").await, [50, received * 10]);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn returned_units_and_a_discarded_rest_follow_a_corrected_batch() {
+    for returned in [10, 20] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let product = gtin(1);
+        let line = |lot| json!({ "code": batch_code(&product, lot), "quantity": 5, "medicine": tablets("Examplol") });
+        staff.receive(json!([line("A"), line("B")])).await;
+        let request =
+            json!({ "patient": staff.patient().await, "product": product, "lot": "A", "quantity": units(20) });
+        let id = &staff.post("/v1/dispensings", request).await["id"];
+        staff.post("/v1/dispensings/return", json!({ "dispensing": id, "quantity": units(returned) })).await;
+        if returned < 20 {
+            staff.post("/v1/dispensings/discard", json!({ "dispensing": id, "amount": "3 tablets" })).await;
+        }
+        staff.post("/v1/dispensings/correct", json!({ "dispensing": id, "lot": "B", "reason": "Wrong shelf" })).await;
+        assert_eq!(fields(&staff.get("/v1/stock/quarantine").await["holds"], &["lot"]), json!([["B"]]));
+        assert_eq!(balance(staff, "on_hand").await, [50, 30 + returned as i64]);
+        let register = staff.get(&format!("/v1/stock/register?product={product}&from=2020-01-01")).await;
+        assert_eq!(register.to_string().matches("3 tablets").count(), usize::from(returned < 20));
+        staff.notice(&product, "B").await;
+        assert_eq!(staff.progress(&product, "B").await["patients"]["affected"], 1);
+        assert_eq!(staff.get("/v1/stock/verify").await["is_intact"], true);
+    }
+}

@@ -96,7 +96,8 @@ async fn the_order_follows_and_the_delivery_note_is_received_once() {
     for (note, line) in [("ｄｎ１", counted("A1")), ("DN-1", counted("a-1")), ("DN-1", scanned.clone())] {
         assert_eq!(staff.refusal("/v1/goods-in", delivery(note, line)).await, "request.received-before");
     }
-    for quantity in [2, 25, 0] {
+    assert_eq!(staff.refusal(&path(&receipt), amendment(json!({ "quantity": 25 }))).await, "request.parameter");
+    for quantity in [2, 20, 0] {
         staff.amend(&receipt, json!({ "quantity": quantity })).await;
         let order = staff.get("/v1/purchase-orders/PO-1").await;
         assert_eq!(fields(&order["lines"], &["received", "returned"]), json!([[quantity, 0]]));

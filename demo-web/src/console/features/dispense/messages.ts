@@ -279,6 +279,7 @@ export const REVERSAL_MESSAGES = defineMessages({
     "库存和用药记录将改为正确的批号，已召回的批号也可填写。发药时间、价格和处方不变。",
   ],
   correctDone: ["The batch was corrected", "批号已更正"],
+  bookedLot: ["Booked as {lot}", "原批号：{lot}"],
   correctLot: ["Batch that the patient got", "实发批号"],
   correctReason: ["Reason for the correction", "更正原因"],
   undoDone: ["The dispensing was undone", "已撤销发药"],

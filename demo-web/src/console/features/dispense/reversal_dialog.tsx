@@ -154,7 +154,12 @@ export function ReversalDialog({
                 />
               )}
               {kind === "correct" && (
-                <Form.Item name="lot" label={t("correctLot")} rules={[{ required: true, whitespace: true }]}>
+                <Form.Item
+                  name="lot"
+                  label={t("correctLot")}
+                  extra={"lot" in source && t("bookedLot", { lot: printable(source.lot) })}
+                  rules={[{ required: true, whitespace: true }]}
+                >
                   <Input autoComplete="off" />
                 </Form.Item>
               )}

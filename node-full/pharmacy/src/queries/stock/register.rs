@@ -7,6 +7,7 @@ use super::{
 use crate::domain::{
     controlled,
     medicines::service::{corrections::canonical, own},
+    prices::Position,
     stock::inventory::service::{balance::Period, book::StockBook},
 };
 use jiff::Timestamp;
@@ -46,7 +47,8 @@ pub fn read(
     for (row, movement) in movements.into_iter().rev() {
         let mut discarded = Vec::new();
         for handover in card::handovers(&book, member, &row, &movement)? {
-            if handover.units > 0 {
+            // A corrected batch repeats its dispensing in a later entry.
+            if handover.units > 0 && (row.key.is_serialised || handover.sold_at == Position::Journal(row.position)) {
                 discarded.extend(controlled::discarded(book.rows(), member, handover.id)?);
             }
             links.push((entries.len(), handover.link));

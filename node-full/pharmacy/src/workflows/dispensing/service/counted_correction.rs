@@ -92,7 +92,8 @@ fn require_unrestricted(node: &Node, journal: &JournalWriter<'_>, batch: &Batch,
         || usability.require_no_recalled_box(&batch.product, &batch.lot).is_err()
         || spoiled::has_units(journal.tx, &batch.key(member), time_ms)?
     {
-        return Err(invalid::value("dispensing", batch.lot.as_str(), "invalid.correction-restricted"));
+        return Err(invalid::value("dispensing", batch.lot.as_str(), "invalid.correction-restricted")
+            .advise("advice.correction-restricted"));
     }
     Ok(())
 }

@@ -103,7 +103,10 @@ impl Correcting<'_, '_> {
             RECEIPT_OF_ENTRY.insert(self.journal.tx, &(member, entry.number), &self.id)?;
             originals.entry((entry.product.clone(), entry.lot.clone(), entry.site)).or_insert(entry);
         }
-        for lines @ [before, after] in &correction.lines {
+        // Reductions go first, so that they make room in the order.
+        let mut changed = Vec::from_iter(&correction.lines);
+        changed.sort_by_key(|[before, after]| after.packs > before.packs);
+        for lines @ [before, after] in changed {
             self.save_amendment(lines)?;
             if amount(before) != amount(after) {
                 let key =
@@ -112,7 +115,7 @@ impl Correcting<'_, '_> {
                 self.book(original, lines, &receipt)?;
                 if let Some(purchase) = purchase {
                     let change = (names::product(&after.product)?, signed(after.packs) - signed(before.packs));
-                    purchase.book_correction(self.journal.tx, change, self.reason)?;
+                    purchase.book_correction(self.journal.tx, change)?;
                 }
             }
         }

@@ -8,9 +8,12 @@ use super::{
     batch::Batch,
     writer::{JournalWriter, shortage},
 };
-use crate::domain::restrictions::{
-    stock_holds::{self, HeldPart, StoredHold},
-    types::HoldReason,
+use crate::domain::{
+    restrictions::{
+        stock_holds::{self, HeldPart, StoredHold},
+        types::HoldReason,
+    },
+    stock::counted::types::JournalEntry,
 };
 use medproof_basics::keyring::random;
 use medproof_platform::api::{invalid, problem::Problem};
@@ -84,6 +87,20 @@ impl JournalWriter<'_> {
             self.set_held(batch, site, StoredHold { id, includes, covered_all: false, ..hold }, units)?;
         }
         Ok(())
+    }
+
+    /// Moves the hold on the patient's return `entry` to the batch that its units really are of.
+    pub(super) fn move_return_hold(&self, entry: &JournalEntry, wrong: &Batch, right: &Batch) -> Result<(), Problem> {
+        let site = SiteId(entry.site);
+        let is_its = |hold: &StoredHold| hold.reason == HoldReason::PatientReturn && hold.time_ms == entry.time_ms;
+        let Some((hold, held)) = self.holds_at(wrong, site)?.into_iter().find(|(hold, _)| is_its(hold)) else {
+            return Ok(());
+        };
+        let moved = held.min(self.stock(right, site)?.units);
+        if moved > 0 {
+            self.hold(right, site, moved, StoredHold { time_ms: hold.time_ms, ..self.new_hold(hold.reason)? })?;
+        }
+        self.set_held(wrong, site, hold, held - moved)
     }
 
     /// Limits each hold to the `remaining` units, after held ones have left without naming their hold.

@@ -4,7 +4,7 @@ use super::{
     batch::{Batch, signed},
     corrections::Correction,
     dispensing::{Dispensing, Reversal, SHORTFALL_REASON, book_shortfall, details},
-    location,
+    location, totals,
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
@@ -13,8 +13,9 @@ use crate::domain::{
 };
 use medproof_core::hash::Digest;
 use medproof_ledger::node::Node;
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::SiteId;
+use std::collections::BTreeSet;
 
 /// Books units back from a dispensing. They go to `site`, or else back to where they came from.
 pub(crate) fn reverse(
@@ -53,6 +54,7 @@ pub(crate) fn reverse(
 }
 
 /// Gives the units that the patient still has back to the dispensing's batch, and takes them from `right`.
+/// The holds on its returned units move too.
 pub(crate) fn rebook(
     node: &Node,
     writer: &mut JournalWriter<'_>,
@@ -64,11 +66,16 @@ pub(crate) fn rebook(
     let (entry, wrong) = dispensing.entry_and_batch(node)?;
     let site = origin(node, writer, &entry);
     let stock = writer.stock(right, site)?;
-    let (units, invented) = dispensing.clone().take_back(Reversal::Mistake, stock.contents)?;
+    // A patient who has returned everything is still on recall lists.
+    let is_returned = dispensing.returned == dispensing.amount && !dispensing.is_mistake;
+    let (units, invented) =
+        if is_returned { (0, 0) } else { dispensing.clone().take_back(Reversal::Mistake, stock.contents)? };
     let reason = Some(format!("{} → {} · {reason}", wrong.lot.as_str(), right.lot.as_str()));
     let details = EntryDetails { reason, ..details(id) };
     let restocked = Restocked { batch: &wrong, site, original: &entry, units, invented };
-    restocked.book(writer, (EntryKind::Undo, true), details.clone())?;
+    if units > 0 {
+        restocked.book(writer, (EntryKind::Undo, true), details.clone())?;
+    }
     let is_counted = writer.count_after(right, site, entry.number)?.is_some();
     let lacking = if is_counted { 0 } else { units.saturating_sub(stock.units) };
     let correction = Correction { original: entry.number, change: -signed(units - lacking), is_amendment: true };
@@ -78,6 +85,17 @@ pub(crate) fn rebook(
         dispensing.corrected_entry = Some(writer.append(EntryKind::Dispense, right, site, -signed(units), details)?);
         Ok(())
     })?;
+    if dispensing.returned > 0 {
+        let member = writer.booking.member;
+        let first = (member, names::product(&entry.product)?, names::lot(&entry.lot)?);
+        for batch in BTreeSet::from([first, wrong.key(member)]) {
+            for other in totals::of_batch(writer.tx, batch).collect::<Result<Vec<_>, _>>()? {
+                if other.kind == EntryKind::PatientReturn && other.details.dispensing == entry.details.dispensing {
+                    writer.move_return_hold(&other, &wrong, right)?;
+                }
+            }
+        }
+    }
     dispensing.set_shortfall(lacking, stock.contents);
     dispensing.save(writer.tx)
 }

@@ -220,17 +220,18 @@ impl Purchase {
         Ok(open::mark(tx, &self.order.head, request)?)
     }
 
-    /// Books a change in the packs of an earlier receipt. Beyond the order, `reason` counts as its override.
+    /// Books a change in the packs of an earlier receipt. Refuses more than the order has.
     pub(crate) fn book_correction(
         &self,
         tx: &Transaction<'_>,
         (product, change): (ProductCode, i64),
-        reason: &str,
     ) -> Result<(), Problem> {
         let goods = [(product, u32::try_from(change.abs()).map_err(|_| invalid::parameter("quantity"))?)];
         if change > 0 {
-            let differs = self.check(tx, &Digest::ZERO, &goods)?.problems.iter().any(Option::is_some);
-            return self.book_receipt(tx, &Digest::ZERO, &goods, differs.then_some(reason));
+            if self.check(tx, &Digest::ZERO, &goods)?.problems.iter().any(Option::is_some) {
+                return Err(invalid::parameter("quantity").because("invalid.receipt-order"));
+            }
+            return self.book_receipt(tx, &Digest::ZERO, &goods, None);
         }
         self.check_return(tx, &goods)?;
         let booking = Booking { is_return: true, is_correction: true, ..self.booking(&goods) };
