@@ -101,6 +101,7 @@ test("Back returns to each pack's own answer, until everything is forgotten", OP
   await home(page);
   await press(page, "#way-about", "about");
   await page.locator("#forget").click();
+  await page.getByRole("button", { name: "Yes, also delete My medicines" }).click();
   await page.getByText("Everything was forgotten").waitFor();
   await go(-2);
   await screen(page, "start");

@@ -1,9 +1,10 @@
-// Answers and typed texts across two tabs and two languages.
+// Replies and typed texts across tabs, screens and languages.
 
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
 import { expect } from "./expect.js";
 import { check, home, says, screen, type, visit } from "./person.js";
+import { storedRecords } from "./saved_records.js";
 
 const OPTIONS = { timeout: 120_000 };
 let node;
@@ -46,4 +47,15 @@ test("another language keeps what was typed, and translates a question", OPTIONS
   await switchTo("English");
   await page.getByRole("button", { name: "Continue" }).waitFor();
   await expect(page.locator("#code")).toHaveValue(product);
+});
+
+test("reporting that a pack was not given on its day counts as a No", OPTIONS, async (context) => {
+  const page = await open(context);
+  await check(page, node.demo.outcomes.dispensed.scan, "holder");
+  await page.getByRole("button", { name: "Report a problem" }).click();
+  await page.getByLabel("I was not given it on the recorded day").check();
+  await page.locator('button[type="submit"]').click();
+  await expect.poll(async () => (await storedRecords(page)).map(({ replies }) => replies.denied)).toEqual([true]);
+  await page.goBack();
+  await page.locator("#answer .verdict.bad").waitFor();
 });

@@ -157,6 +157,7 @@ test("everything is forgotten when a person wants that", { timeout: 60_000 }, as
     };
   }));
   await page.locator("#forget").click();
+  await page.getByRole("button", { name: "Yes, also delete My medicines" }).click();
   await page.getByText("Everything was forgotten").waitFor();
   await reopen(page);
   await page.locator("nav #way-cabinet").waitFor();

@@ -115,7 +115,7 @@ test("the React example runs in Next.js, which renders it on the server first", 
   await useApp(context, await startServer(context, root, start, QUIET));
 });
 
-test("a No reaches an answer that still has an earlier Yes", OPTIONS, async (context) => {
+test("an open answer follows replies and removals elsewhere", OPTIONS, async (context) => {
   const { page, press } = await open(context, await built(context, project("page")));
   for (const name of ["Scan the pack", "Yes", "Save to My medicines"]) await press(name);
   await page.locator("medproof-saved li.ok").waitFor();
@@ -126,6 +126,19 @@ test("a No reaches an answer that still has an earlier Yes", OPTIONS, async (con
   for (const shown of [".verdict.bad", "medproof-saved li.bad"]) await page.locator(shown).waitFor();
   await press("I did get it then");
   for (const shown of [".verdict.ok", "medproof-saved li.ok"]) await page.locator(shown).waitFor();
+  await press("I did not get it then");
+  await page.locator("medproof-saved li.bad").waitFor();
+  const tone = await page.locator("medproof-answer").evaluate(async (open) => {
+    const { medproof, saved, scan } = open;
+    await saved.update(await medproof.reply(await medproof.check(scan), "yes"), { isNewReply: true });
+    document.dispatchEvent(new Event("visibilitychange"));
+    await new Promise((resolve) => open.addEventListener("answer", resolve));
+    const [{ id, answer }] = await saved.list();
+    await saved.remove(id);
+    return answer.tone;
+  });
+  assert.equal(tone, "ok");
+  await expect(page.getByText("Saved to My medicines")).toHaveCount(0);
 });
 
 test("a photo of two packs gets no answer, and a leaflet has its pack's recall above it", OPTIONS, async (context) => {

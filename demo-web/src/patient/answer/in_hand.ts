@@ -2,6 +2,7 @@
 
 import type { Assessment, Choice, Replies } from "@medproof/verify/answer";
 import { hasExpired } from "@medproof/verify/ui/answer/expiry.js";
+import { denialOf } from "@medproof/verify/ui/answer/next_step.js";
 import type { App } from "../app.js";
 import type { Result } from "../check/calls.js";
 import { checkedFields, newPack, type Pack } from "../packs.js";
@@ -47,6 +48,14 @@ export function choose(app: App, choice: Choice): void {
     choice.scan !== null && { scan: choice.scan, read: null, typed: null },
   );
   app.go("answer", true);
+}
+
+/** Records a No about the dispensing day, without leaving the screen. */
+export async function deny(app: App): Promise<void> {
+  const choice = app.session.answer && denialOf(app.session.answer);
+  if (!choice) return;
+  Object.assign(app.session, { choice, replies: choice.replies });
+  await currentAnswer(app);
 }
 
 /** Checks the pack in hand again. */

@@ -1,6 +1,6 @@
 import { sentence } from "@medproof/verify/explain";
 import { element } from "@medproof/verify/ui/dom.js";
-import { button, pairs } from "@medproof/verify/ui/fields.js";
+import { button, confirmButton, pairs } from "@medproof/verify/ui/fields.js";
 import { filled } from "@medproof/verify/ui/language.js";
 import type { App, Shown } from "../app.js";
 import { isReadyOffline } from "../offline.js";
@@ -16,7 +16,7 @@ export async function about(app: App): Promise<Shown> {
   const trusted = await app.check.about().catch(() => null);
   const firstLoad = sentence(catalogue, "not-proved.first-load");
   const told = element("p", { class: "told", role: "status" });
-  const forget = button(text.aboutForget, "plain", () => void forgetEverything(app).then(() => (told.textContent = text.aboutForgotten), () => (told.textContent = text.problem)), "forget");
+  const forget = confirmButton([text.aboutForget, text.aboutForgetConfirm], () => void forgetEverything(app).then(() => (told.textContent = text.aboutForgotten), () => (told.textContent = text.problem)), "forget");
   const part = (title: string, ...content: (Node | null)[]) => element("section", { class: "tile" }, element("h2", {}, title), ...content);
   const line = (words: string | null) => element("p", {}, words ?? "");
   return {

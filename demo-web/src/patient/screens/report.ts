@@ -3,7 +3,7 @@ import { button, type Check, choices, type Field, fileButton, form, isRight, tex
 import { isInAppBrowser } from "@medproof/verify/ui/in_app_browser.js";
 import { filled } from "@medproof/verify/ui/language.js";
 import { download } from "../../shared/download.js";
-import { currentAnswer } from "../answer/in_hand.js";
+import { currentAnswer, deny } from "../answer/in_hand.js";
 import type { App, Shown } from "../app.js";
 import { codeView } from "../code_view.js";
 import { MAX_NOTE_CHARS, MAX_PLACE_CHARS, toJson } from "../report.js";
@@ -54,7 +54,9 @@ function reportForm(app: App, draft: ReportDraft, problems: HTMLElement, photo: 
     [field, [...field.input.value.trim()].length > most ? filled(text.reportTooLong, { most }) : ""];
   const submit = () => {
     const hasSign: Check = [signs, draft.signs.length > 0 ? "" : text.reportMissing];
-    if (isRight(text, problems, hasSign, checkLength(note, MAX_NOTE_CHARS), checkLength(place, MAX_PLACE_CHARS))) void draft.submit(session, nodes);
+    if (!isRight(text, problems, hasSign, checkLength(note, MAX_NOTE_CHARS), checkLength(place, MAX_PLACE_CHARS))) return;
+    void draft.submit(session, nodes);
+    if (draft.signs.includes("not-given-to-me")) void deny(app).catch(() => undefined);
   };
   const whole = form(text.reportSend, submit, signs.whole, note.whole, place.whole, photo, element("p", { class: "hint" }, text.reportSends));
   // Capturing also sees the events that a keyboard scanner causes, which do not bubble.

@@ -52,8 +52,12 @@ export class Renewal {
   static announce({ tone, item }: Assessment): void {
     const isCalmer = (other: Assessment): boolean =>
       other.item?.product === item?.product && other.tone !== "bad" && other.tone !== tone;
-    if (tone === "bad" || tone === "warn")
-      for (const renewal of running) if (renewal.#subject.shown().some(isCalmer)) renewal.renew();
+    if (tone === "bad" || tone === "warn") Renewal.renewShowing(isCalmer);
+  }
+
+  /** Renews the watches that show a matching answer. */
+  static renewShowing(matches: (answer: Assessment) => boolean): void {
+    for (const renewal of running) if (renewal.#subject.shown().some(matches)) renewal.renew();
   }
 
   get signal(): AbortSignal {

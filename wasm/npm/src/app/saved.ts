@@ -63,6 +63,7 @@ export class SavedMedicines {
 
   async remove(id: string): Promise<void> {
     await this.#change(id, () => null);
+    Renewal.renewShowing(({ item }) => item?.id === id);
   }
 
   /** Returns the medicines without any request. A recall that the device has verified since their last check shows too. */

@@ -4,7 +4,7 @@ import { type AnswerWatcher, watch, type WatchOptions } from "../app/watch.js";
 import type { Purpose } from "../records.js";
 import { leafletButton, mayHaveLeaflet } from "../ui/answer/leaflet_button.js";
 import { medicineOrigin, packValues } from "../ui/answer/medicine.js";
-import { alternativeRows, isYesOrNo, nextStepTile, questionTile } from "../ui/answer/next_step.js";
+import { alternativeRows, denialOf, isYesOrNo, nextStepTile, questionTile } from "../ui/answer/next_step.js";
 import { namedPanel, panel } from "../ui/answer/panel.js";
 import { maySave, saveOffer } from "../ui/answer/save_offer.js";
 import { typedBatchTile } from "../ui/answer/typed_batch.js";
@@ -49,16 +49,16 @@ export class MedproofAnswer extends MedproofElement {
     const run = async (): Promise<void> => {
       const options = await this.#options(medproof, scan);
       if (signal.aborted) return;
+      const denial = { isStored: false };
       const show = (answer: Assessment): void => {
         const hasFocus = live.contains(this.shadowRoot?.activeElement ?? null);
         const restore = keepInputs(live);
         live.replaceChildren(
-          card({ medproof, text, watcher, live, saved, onError, hasPurpose: Boolean(this.purpose) }, answer),
+          card({ medproof, text, watcher, live, saved, denial, onError, hasPurpose: Boolean(this.purpose) }, answer),
         );
         if (hasFocus) live.focus({ preventScroll: true });
         restore();
         this.emit("answer", structuredClone(answer));
-        if (saved) adoptDenial(saved, watcher, answer).catch(onError);
       };
       const watcher = watch(medproof, scan, show, { ...options, onError });
       signal.addEventListener("abort", watcher.stop);
@@ -86,8 +86,8 @@ export class MedproofAnswer extends MedproofElement {
 
 /** Applies a No that the person gave in another tab or element. */
 async function adoptDenial(saved: SavedMedicines, watcher: AnswerWatcher, answer: Assessment): Promise<void> {
-  const no = [...(answer.question?.choices ?? []), ...answer.alternatives].find(({ kind }) => kind === "no");
-  if (!no?.replies.denied || answer.replies.denied) return;
+  const no = denialOf(answer);
+  if (!no) return;
   const medicines = await saved.list().catch(() => []);
   if (medicines.some((it) => it.id === answer.item?.id && it.answer.replies.denied)) await watcher.reply(no);
 }
@@ -110,6 +110,8 @@ interface Context {
   watcher: AnswerWatcher;
   live: HTMLElement;
   saved: SavedMedicines | null | undefined;
+  /** A No is stored once, so that it does not undo a later Yes from another tab. */
+  denial: { isStored: boolean };
   hasPurpose: boolean;
   onError: (error: unknown) => void;
 }
@@ -118,6 +120,7 @@ function card(context: Context, answer: Assessment): HTMLElement {
   const { medproof, text, watcher, live, saved, hasPurpose, onError } = context;
   const locale = { text, language: medproof.language };
   const onChoice = (choice: Choice): void => {
+    if (isYesOrNo(choice)) context.denial.isStored = false;
     // The tile of the next answer reports a store that fails.
     if (choice.kind === "yes")
       void saved?.update({ ...answer, replies: choice.replies }, { isNewReply: true }).catch(() => false);
@@ -136,7 +139,7 @@ function card(context: Context, answer: Assessment): HTMLElement {
     questionTile(answer, onChoice) ?? nextStepTile(answer.next),
     typedBatchTile(text, answer, (batch) => medproof.assessBatch(answer, batch)),
     answer.item && element("section", { class: "tile medicine" }, medicineOrigin(answer), packValues(locale, answer)),
-    saved ? saveTile(text, saved, answer) : null,
+    saved ? saveTile(context, saved, answer) : null,
     element(
       "div",
       { class: "tile menu" },
@@ -151,15 +154,22 @@ function card(context: Context, answer: Assessment): HTMLElement {
   );
 }
 
-function saveTile(text: Words, saved: SavedMedicines, answer: Assessment): HTMLElement {
+function saveTile({ text, watcher, denial, onError }: Context, saved: SavedMedicines, answer: Assessment): HTMLElement {
   const tile = element("div", { class: "tile", part: "save" });
-  const tell = (words: string) => (): void => tile.replaceChildren(element("p", { class: "told" }, words));
+  const tell = (words: string): void => tile.replaceChildren(element("p", { class: "told" }, words));
+  const onFailure = (): void => tell(text.notKept);
+  const onSaved = (): void => {
+    tell(text.kept);
+    denial.isStored = answer.replies.denied;
+    adoptDenial(saved, watcher, answer).catch(onError);
+  };
   const offer = (isSaved: boolean): void => {
-    if (isSaved) return tell(text.kept)();
-    const save = (label: string): void => void saved.add(answer, label).then(tell(text.kept), tell(text.notKept));
+    if (isSaved) return onSaved();
+    const save = (label: string): void => void saved.add(answer, label).then(onSaved, onFailure);
     if (maySave(answer)) tile.append(saveOffer(text, answer, save));
   };
-  saved.update(answer).then(offer, tell(text.notKept));
+  const replies = { ...answer.replies, ...(denial.isStored && { denied: false, confirmedDate: null }) };
+  saved.update({ ...answer, replies }).then(offer, onFailure);
   return tile;
 }
 

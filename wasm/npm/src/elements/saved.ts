@@ -3,7 +3,7 @@ import { listLines } from "../ui/answer/list_lines.js";
 import { productCode } from "../ui/answer/medicine.js";
 import { toneShape } from "../ui/answer/panel.js";
 import { element } from "../ui/dom.js";
-import { button } from "../ui/fields.js";
+import { button, confirmButton } from "../ui/fields.js";
 import { define, MedproofElement, type Scanned } from "./base.js";
 import { type Words, wordsOf } from "./words.js";
 
@@ -30,7 +30,7 @@ export class MedproofSaved extends MedproofElement {
         button(text.open, "plain", () =>
           this.emit("scan", { scan: medicine.answer.scan, typed: false } satisfies Scanned),
         ),
-        removeButton(text, () => void saved.remove(medicine.id).catch(onError)),
+        confirmButton([text.remove, text.confirmRemove], () => void saved.remove(medicine.id).catch(onError)),
       ]);
     const show = (medicines: SavedMedicine[]): void => {
       const content =
@@ -42,15 +42,6 @@ export class MedproofSaved extends MedproofElement {
     };
     signal.addEventListener("abort", saved.watch(show, onError).stop);
   }
-}
-
-/** Builds a button that takes two presses, because a removed medicine gets no more warnings. */
-function removeButton(text: Words, remove: () => void): HTMLElement {
-  const control = button(text.remove, "plain", () => {
-    if (control.textContent === text.confirmRemove) remove();
-    control.textContent = text.confirmRemove;
-  });
-  return control;
 }
 
 function item(text: Words, { id, label, answer }: SavedMedicine, buttons: HTMLElement[]): HTMLElement {

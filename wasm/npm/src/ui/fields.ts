@@ -115,3 +115,13 @@ export function pairs(...lines: [string, string | null | undefined][]): HTMLElem
   return element("dl", { class: "pairs" }, ...lines.flatMap(([name, value]) =>
     value ? [element("div", {}, element("dt", {}, name), element("dd", {}, value))] : []));
 }
+
+/** Builds a button that takes two presses, for an action that cannot be undone. */
+export function confirmButton([label, confirmation]: [string, string], action: () => void, id?: string): HTMLElement {
+  const onPress = (): void => {
+    if (control.textContent === confirmation) action();
+    control.textContent = confirmation;
+  };
+  const control = button(label, "plain", onPress, id);
+  return control;
+}

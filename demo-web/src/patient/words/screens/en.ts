@@ -88,6 +88,7 @@ export const english = {
   aboutPrivacyHospital:
     "One exception: if a pack from your hospital’s records cannot be checked in a group, its code is sent to that hospital.",
   aboutForget: "Forget everything on this device",
+  aboutForgetConfirm: "Yes, also delete My medicines",
   aboutForgotten: "Everything was forgotten.",
   aboutOffline: "Without a connection",
   aboutOfflineReady: "This page is saved on this device and opens without a connection.",

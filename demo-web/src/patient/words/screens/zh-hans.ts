@@ -78,6 +78,7 @@ export const chinese: ScreenWords = {
     "品种支持按组查询时，服务器只知道是哪种药，不知道是哪一盒。打开本页面时会自动核验已保存的药品：只按组或按批号查询，不发送序列号。本页面不使用 Cookie，也无须账号。最近一天的核验结果和已保存的药品只留在本设备上。",
   aboutPrivacyHospital: "例外：从医院记录存入的药品如无法按组查询，其追溯码会发送给该医院。",
   aboutForget: "清除本设备上的全部内容",
+  aboutForgetConfirm: "确认清除（含“我的药品”）",
   aboutForgotten: "已全部清除。",
   aboutOffline: "没有网络时",
   aboutOfflineReady: "本页面已保存在本设备上，没有网络也能打开。",

@@ -91,3 +91,9 @@ function options(className: string, choices: Choice[], onChoice: OnChoice, isDat
   });
   return buttons.length > 0 ? element("div", { class: className }, ...buttons) : null;
 }
+
+/** Finds the choice that denies getting the pack on its dispensing day, unless the person already has. */
+export const denialOf = ({ question, alternatives, replies }: Assessment): Choice | undefined =>
+  [...(question?.choices ?? []), ...alternatives].find(
+    (it) => it.kind === "no" && it.replies.denied && !replies.denied,
+  );

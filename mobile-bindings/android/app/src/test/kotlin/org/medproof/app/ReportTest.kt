@@ -56,6 +56,20 @@ class ReportTest {
     }
 
     @Test
+    fun reportingAnotherDayCountsAsANo() {
+        val scan = Demonstration.scan("dispensed")
+        Person().use { person ->
+            person.enter(scan)
+            listOf("Yes", "Report a problem", "I was not given it on the recorded day", "Send the report").forEach(person::press)
+            person.sees("Your report’s number:")
+        }
+        Person().use { person ->
+            person.enter(scan)
+            person.sees("Possibly a copy")
+        }
+    }
+
+    @Test
     fun theNodeStoresNotePlaceAndPhoto(): Unit = Person().use { person ->
         person.openForm()
         person.fillIn()

@@ -118,7 +118,7 @@ class Answer(private var pack: Pack) : Screen() {
         val keep = KeptPack.of(answer, result?.proof, network)?.takeIf { canKeep }?.let { Action(keepLabel) { keep(app, it) } }
         val again = Action("again") { app.home() }
         val recheck = Action("recheck", ::checkAgain)
-        val report = Action("report") { app.go(ReportForm(report(answer), network)) }
+        val report = Action("report") { app.go(ReportForm(report(answer), network, ::deny)) }
         val primary = when (answer.tone) {
             Tone.OK, Tone.NOTE, Tone.UNKNOWN -> keep ?: again
             Tone.BAD -> if (answer.replies.denied || answer.reasons.any(SUSPECT::containsMatchIn)) report else again
@@ -175,6 +175,17 @@ class Answer(private var pack: Pack) : Screen() {
     }
 
     private fun reply(app: App, choice: Choice) {
+        record(app, choice)
+        if (choice.scan != null || assess(app)?.needsRecheck == true) checkAgain() else redraw(fromTop = true)
+    }
+
+    private fun deny(app: App) {
+        val answer = assess(app) ?: return
+        val choices = answer.question?.choices.orEmpty() + answer.alternatives
+        choices.find { it.replies.denied && !answer.replies.denied }?.let { record(app, it) }
+    }
+
+    private fun record(app: App, choice: Choice) {
         val before = assess(app) ?: return
         val replies = choice.replies
         if (replies.denied != before.replies.denied || replies.confirmedDate != before.replies.confirmedDate) {
@@ -184,7 +195,6 @@ class Answer(private var pack: Pack) : Screen() {
             }
         }
         pack = pack.copy(scan = choice.scan ?: pack.scan, replies = replies)
-        if (choice.scan != null || assess(app)?.needsRecheck == true) checkAgain() else redraw(fromTop = true)
     }
 
     private fun checkAgain() {

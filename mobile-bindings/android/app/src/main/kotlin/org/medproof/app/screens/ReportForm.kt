@@ -21,8 +21,11 @@ import org.medproof.app.report.sendPhoto
 import org.medproof.app.report.sendReport
 import org.medproof.app.say
 
-/** The form for a report about a pack, and then its receipt. `network` is the register whose nodes get it. */
-class ReportForm(private var report: Report, private val network: String) : Screen() {
+/**
+ * The form for a report about a pack, and then its receipt. `network` is the register whose nodes get it.
+ * `onDenial` runs if the report says that the pack was not given on its dispensing day.
+ */
+class ReportForm(private var report: Report, private val network: String, private val onDenial: (App) -> Unit = {}) : Screen() {
     private var delivery: Delivery? = null
 
     /** The report as the node got it, which may be without its details. */
@@ -87,6 +90,7 @@ class ReportForm(private var report: Report, private val network: String) : Scre
         val problem = told().apply { setTextColor(colours.tone("bad")) }
         main(words["reportSend"]) {
             val found = problemIn(words)
+            if (found == null && "not-given-to-me" in report.signs) onDenial(app)
             if (found == null) send(app, report) else problem.say(found)
         }
     }
