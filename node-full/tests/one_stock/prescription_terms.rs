@@ -522,13 +522,23 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
         ("cancel mistyped", false),
         ("P1 fill p-01", false),
         ("old-cancel type", false),
-        ("old-cancel P1", true),
+        ("old-cancel P1", false),
+        ("08:00 fill bare", false),
+        ("08:00 stop bare", false),
+        ("08:00 cancel-by-put bare", false),
+        ("bare fill bare-more", false),
+        ("bare stop bare-more", false),
+        ("yesterday fill RX10235", false),
+        ("yesterday fill 10234", false),
+        ("yesterday stop P1", false),
+        ("yesterday fill P1", true),
+        ("send stop new", true),
         ("P1 fill P10", true),
         ("type send", true),
         ("earlier fill type", false),
         ("earlier stop send", false),
         ("last-week fill type", true),
-        ("last-week stop send", true),
+        ("last-week stop send", false),
         ("old-cancel RX21345", false),
         ("old-cancel 2345", false),
         ("RX12345 fill RZ12345", false),
@@ -554,14 +564,22 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
         let mut sent_id = String::new();
         for step in steps.split(' ') {
             match step {
-                "send" => sent_id = staff.order(&patient, sent.clone()).await,
-                "bare" => drop(staff.order(&patient, bare.clone()).await),
+                "send" => {
+                    sent_id = staff.order(&patient, sent.clone()).await;
+                    id = json!(sent_id);
+                }
+                "bare" => id = staff.order(&patient, bare.clone()).await.into(),
+                "bare-more" => drop(staff.order(&patient, with(bare.clone(), "dispenseRequest", tabs(3))).await),
+                "cancel-by-put" => staff.amend_order(id.as_str().unwrap(), "active", "cancelled").await,
+                "yesterday" => {
+                    let paper = with(with(paper.clone(), "number", "RX10234"), "authored_on", staff.day(-1));
+                    id = staff.post("/v1/prescriptions", paper).await["ids"][0].clone();
+                }
                 "bare-less" => drop(staff.order(&patient, with(bare.clone(), "dispenseRequest", tabs(1))).await),
-                "08:00" | "08:05" => drop(
-                    staff
-                        .order(&patient, with(bare.clone(), "authoredOn", format!("{}T{step}:00Z", staff.day(-1))))
-                        .await,
-                ),
+                "08:00" | "08:05" => {
+                    let time = format!("{}T{step}:00Z", staff.day(-1));
+                    id = staff.order(&patient, with(bare.clone(), "authoredOn", time)).await.into();
+                }
                 "replace-by-number" => {
                     let prior = json!({ "identifier": sent["identifier"][0] });
                     staff.order(&patient, with(coded(&other), "priorPrescription", prior)).await;

@@ -221,8 +221,8 @@ impl Line<'_> {
         (terms.identity.is_typed || (terms.has_own_unit && terms.number.is_none())) && !terms.do_not_perform
     }
 
-    pub(super) const fn is_unnumbered_paper(&self) -> bool {
-        self.is_typed() && self.request.order.number.is_none()
+    pub(super) const fn has_sent_number(&self) -> bool {
+        !self.is_typed() && self.request.order.number.is_some()
     }
 
     /// Returns true for a typed line that a sent or retyped one with its number has replaced.

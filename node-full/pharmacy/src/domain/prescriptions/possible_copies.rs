@@ -25,7 +25,10 @@ impl Orders<'_> {
         }
         for (order, other) in with_substance(others(), line)? {
             let terms = &other.request.order;
-            let is_amendment = order.received() > line.request.received && order.has_other_terms(line);
+            let (arrival_ms, gap_ms) = self.gaps_ms(line, other);
+            let is_one_message = terms.number == line.request.order.number && arrival_ms.max(gap_ms) < MIN_GAP_MS;
+            let is_amendment =
+                order.received() > line.request.received && order.has_other_terms(line) && !is_one_message;
             let is_known = !other.coverage.products.is_empty() || has_same_substance(line, other)?;
             let outranks = (line.is_typed() || is_amendment) && is_known;
             let is_changed = terms.status != "active" || order.is_replaced || order.has_other_terms(other);
@@ -49,41 +52,42 @@ impl Orders<'_> {
         })
     }
 
+    /// Returns how much later `other` arrived, and how much later it was written.
+    fn gaps_ms(&self, line: &Line<'_>, other: &Line<'_>) -> (i64, i64) {
+        let arrival_ms = other.request.received.0.cast_signed() - line.request.received.0.cast_signed();
+        let written = line.request.order.authored.as_deref().zip(other.request.order.authored.as_deref());
+        (arrival_ms, written.map_or(arrival_ms, |(own, its)| self.validity.gap_ms(own, its).unwrap_or(0)))
+    }
+
     /// Returns true if two lines without a common number may be one prescription, given that they share a substance.
     pub(super) fn may_be_copies(&self, line: &Line<'_>, other: &Line<'_>) -> bool {
         let (own, its) = (&line.request.order, &other.request.order);
         if other.is_void() || other.is_superseded_paper() || !own.identity.keys.is_disjoint(&its.identity.keys) {
             return false;
         }
-        let arrival_ms = other.request.received.0.cast_signed() - line.request.received.0.cast_signed();
-        let written = own.authored.as_deref().zip(its.authored.as_deref());
-        let gap_ms = written.map_or(arrival_ms, |(own, its)| self.validity.gap_ms(own, its).unwrap_or(0));
+        let (arrival_ms, gap_ms) = self.gaps_ms(line, other);
         let is_same_day = gap_ms.abs() < DAY_MS;
         let is_near = gap_ms.abs() < MAX_DATE_GAP_MS;
         let numbers = own.number.as_deref().map(number_core).zip(its.number.as_deref().map(number_core));
         let is_alike = numbers.as_ref().is_none_or(|(own, its)| may_be_mistyped(own, its));
         let is_stop = (its.has_ended() && its.status != "completed") || its.status == "on-hold";
+        let is_known = !other.coverage.products.is_empty();
         let is_current = || !self.validity.has_expired(its, other.request.received);
         match (line.is_typed(), other.is_typed()) {
-            // The papers of consecutive days often have consecutive numbers.
-            (true, true) if numbers.as_ref().is_some_and(|(own, its)| own != its) => is_alike && is_same_day,
+            (true, true) if numbers.as_ref().is_some_and(|(own, its)| own != its) => is_alike && is_near,
             (true, true) => is_near && arrival_ms != 0,
             (false, false) if numbers.is_some() || [own, its].into_iter().any(refers_to_order) => false,
             (false, false) => {
-                let is_changed =
-                    gap_ms.abs().max(arrival_ms.abs()) >= MIN_GAP_MS && own.identity.terms != its.identity.terms;
                 let is_later_stop = is_stop && arrival_ms > 0 && other.request.earlier_terms.is_empty();
-                (is_later_stop && (gap_ms >= 0 || is_same_day))
-                    || ((own.number != its.number || is_changed) && is_same_day && is_current())
+                (is_later_stop && (gap_ms >= 0 || is_same_day)) || ((is_near || (is_stop && is_known)) && is_current())
             }
             _ if is_alike => {
                 let (sent, delay_ms) = if line.is_typed() { (other, gap_ms) } else { (line, -gap_ms) };
                 let may_be_redated =
                     !sent.request.earlier_terms.is_empty() && delay_ms > 0 && arrival_ms.abs() < MAX_DATE_GAP_MS;
-                let is_known = !other.coverage.products.is_empty();
                 is_near || may_be_redated || (is_stop && is_known && is_current())
             }
-            _ => is_same_day && line.coverage.has_medicine_of(&other.coverage),
+            _ => (is_same_day || (is_stop && is_near)) && line.coverage.has_medicine_of(&other.coverage),
         }
     }
 }

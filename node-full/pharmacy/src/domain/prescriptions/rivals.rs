@@ -41,13 +41,13 @@ impl Orders<'_> {
                 }
             }
         }
-        // Without a number, a typed line may be any stopped one again.
+        // Only the numbers of the prescriber's system prove that a line is not a stopped one again.
         let mut alike = with_substance(self.all.iter().filter(|it| !it.stopped.is_empty()), line)?;
         let earlier = self.predecessors(order);
         let lineage =
             || earlier.iter().flat_map(|it| &it.copies).chain(&order.copies).filter(|it| !it.is_superseded_paper());
         alike.retain(|(it, other)| {
-            (line.is_unnumbered_paper() && self.is_current(it, other))
+            (!(line.has_sent_number() && other.has_sent_number()) && self.is_current(it, other))
                 || lineage().any(|own| self.may_be_copies(own, other))
         });
         Ok(alike.iter().flat_map(|(it, _)| &it.stopped).find_map(|it| Some(it.stop.as_ref()?.reason.clone())))
