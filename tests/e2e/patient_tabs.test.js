@@ -18,7 +18,7 @@ async function open(context) {
   return page;
 }
 
-test("a No about a saved pack reaches an older tab", OPTIONS, async (context) => {
+test("a No about a saved pack reaches another window, and so does a later Yes", OPTIONS, async (context) => {
   const older = await open(context);
   const { scan } = node.demo.outcomes.dispensed;
   await check(older, scan, "holder");
@@ -29,8 +29,9 @@ test("a No about a saved pack reaches an older tab", OPTIONS, async (context) =>
   await check(newer, scan, "holder");
   await newer.locator("#got-it-no").click();
   await newer.locator("#answer .verdict.bad").waitFor();
-  await older.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
   await older.locator("#answer .verdict.bad").waitFor();
+  await newer.locator("#got-it-undo").click();
+  await older.locator("#answer .verdict.ok").waitFor();
 });
 
 test("another language keeps what was typed, and translates a question", OPTIONS, async (context) => {

@@ -5,6 +5,7 @@ import { indexedStore } from "@medproof/verify/saved";
 import { idOf, packId } from "@medproof/verify/ui/pack.js";
 import { gtinOfPzn } from "@medproof/verify/ui/product.js";
 import { finished } from "@medproof/verify/ui/database.js";
+import { updateAndAnnounce } from "@medproof/verify/ui/denials.js";
 import type { LeafletState } from "./leaflet/versions.js";
 import type { ReleasedFields } from "./released_record.js";
 
@@ -114,7 +115,7 @@ export class Packs {
   }
 
   async #write(id: string, first: Pack | null, fieldsFor: (stored: Pack) => Partial<Pack>): Promise<boolean> {
-    const write = (isBare: boolean) => store.update(id, (stored) => {
+    const write = (isBare: boolean) => updateAndAnnounce(store, id, (stored) => {
       const known = stored ?? first;
       if (!known) return null;
       const news = fieldsFor(known);

@@ -1,7 +1,7 @@
 import type { Replies } from "@medproof/verify/answer";
 import type { Catalogue } from "@medproof/verify/explain";
 import { element } from "@medproof/verify/ui/dom.js";
-import { button } from "@medproof/verify/ui/fields.js";
+import { button, keepInputs } from "@medproof/verify/ui/fields.js";
 import { draw, otherLanguage, tellDemo, toTop } from "../shared/frame.js";
 import { once } from "../shared/once.js";
 import { type App, NO_PACK, SCREENS, type Screen, type ScreenName, type Session, type Shown, type Typed } from "./app.js";
@@ -182,9 +182,13 @@ export class Page implements App {
     };
     const change = (language: string) => void pageWords(language).then((text) => {
       [this.#language, this.#text] = [language, text];
-      const restore = keepInputs();
+      const restore = keepInputs(document);
       // A question's words are those of its answer.
-      return this.#show(/confirm|reading/.test(this.#screen) ? "answer" : this.#screen).then(restore);
+      return this.#show(/confirm|reading/.test(this.#screen) ? "answer" : this.#screen).then(() => {
+        restore();
+        // An answer's fields arrive later.
+        document.getElementById("answer")?.addEventListener("answered", restore);
+      });
     });
     const back = name === "start" || name === "answer" ? null : button(this.text.back, "link back", () => history.state ? history.back() : this.go("start"));
     draw(this, name, title, home, [largerText(this), otherLanguage(this, change)],
@@ -196,24 +200,6 @@ export class Page implements App {
   #drawOffline(): void {
     document.getElementById("offline")?.replaceChildren(...(navigator.onLine ? [] : [element("p", { class: "notice" }, this.text.offline)]));
   }
-}
-
-/** Returns a function that puts the typed texts into the redrawn screen. An answer's fields arrive later. */
-function keepInputs(): () => void {
-  const typed = [...document.querySelectorAll("input")].filter(({ type, value }) => /text|search/.test(type) && value);
-  const restore = (): void => {
-    for (const { id, value } of typed) {
-      const input = document.getElementById(id);
-      if (!(input instanceof HTMLInputElement)) continue;
-      input.value = value;
-      input.dispatchEvent(new Event("input", { bubbles: true }));
-      if (id === "printed-batch") input.form?.requestSubmit();
-    }
-  };
-  return () => {
-    restore();
-    document.getElementById("answer")?.addEventListener("answered", restore);
-  };
 }
 
 function nameIn(state: unknown): ScreenName {

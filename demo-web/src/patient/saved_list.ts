@@ -1,5 +1,6 @@
 import type { Assessment } from "@medproof/verify/answer";
 import type { PanelContent } from "@medproof/verify/ui/answer/panel.js";
+import { watchDenials } from "@medproof/verify/ui/denials.js";
 import type { App } from "./app.js";
 import type { Pack } from "./packs.js";
 import { isPending } from "./watch.js";
@@ -41,5 +42,6 @@ export function watchSaved(app: App, signal: AbortSignal, draw: (saved: Saved[])
     if (run === latest && !signal.aborted) draw(saved);
   };
   app.news.addEventListener("renewed", () => void load(), { signal });
+  watchDenials(() => void load(), signal);
   void load();
 }

@@ -121,7 +121,6 @@ test("an open answer follows replies and removals elsewhere", OPTIONS, async (co
   await page.locator("medproof-saved li.ok").waitFor();
   await page.locator("medproof-answer").evaluate(async ({ medproof, saved, scan }) => {
     await saved.update(await medproof.reply(await medproof.check(scan), "no"));
-    document.dispatchEvent(new Event("visibilitychange"));
   });
   for (const shown of [".verdict.bad", "medproof-saved li.bad"]) await page.locator(shown).waitFor();
   await press("I did get it then");
@@ -131,8 +130,7 @@ test("an open answer follows replies and removals elsewhere", OPTIONS, async (co
   const tone = await page.locator("medproof-answer").evaluate(async (open) => {
     const { medproof, saved, scan } = open;
     await saved.update(await medproof.reply(await medproof.check(scan), "yes"), { isNewReply: true });
-    document.dispatchEvent(new Event("visibilitychange"));
-    await new Promise((resolve) => open.addEventListener("answer", resolve));
+    await new Promise((resolve) => open.addEventListener("answer", ({ detail }) => detail.tone === "ok" && resolve()));
     const [{ id, answer }] = await saved.list();
     await saved.remove(id);
     return answer.tone;

@@ -26,8 +26,9 @@ export async function currentAnswer(
   const { key, answer: earlier, choice } = session;
   const run = ++latestRun;
   const stored = earlier && (await storedPack(app, earlier));
-  // A background check may have found a recall since.
-  const isOutdated = !earlier || isRenewed || hasExpired(earlier) || Boolean(stored?.news);
+  const isDenied = !choice && stored?.replies?.denied === true && !earlier?.replies.denied;
+  // A background check may have found a recall since, or another tab may have stored a No.
+  const isOutdated = !earlier || isRenewed || hasExpired(earlier) || Boolean(stored?.news) || isDenied;
   const result = isOutdated
     ? await ask(app, onVerdict)
     : await (choice ? check.reply(earlier, choice) : check.assess(earlier));

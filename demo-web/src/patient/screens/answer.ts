@@ -2,6 +2,7 @@ import type { Assessment } from "@medproof/verify/answer";
 import { watchExpiry } from "@medproof/verify/ui/answer/expiry.js";
 import { nextStepTile } from "@medproof/verify/ui/answer/next_step.js";
 import { answerPanel } from "@medproof/verify/ui/answer/panel.js";
+import { watchDenials } from "@medproof/verify/ui/denials.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { hush } from "../aloud.js";
 import { checkAgain, currentAnswer } from "../answer/in_hand.js";
@@ -38,14 +39,20 @@ export function answer(app: App): Shown {
     if (screen) return app.go(screen, true);
     show(inHand.answer.headline, await answerView(app, inHand));
     watchExpiry([inHand.answer], shown.signal, () => app.go("answer"));
-    const showNews = async (id: string) => {
-      const stored = await app.packs.find(id).catch(() => null);
-      if (shown.signal.aborted) return;
-      // The person may have said No in another tab.
-      if (stored?.replies?.denied && !inHand.answer.replies.denied) checkAgain(app);
-      else if (stored?.news && stored.news !== inHand.pack?.news) app.go("answer");
+    const { pack, answer: { replies } } = inHand;
+    let wasDenied = false;
+    const showNews = async () => {
+      const stored = pack && (await app.packs.find(pack.id).catch(() => null));
+      if (!stored || shown.signal.aborted) return;
+      // The person may have said No in another tab, or taken it back.
+      const isDenied = stored.replies?.denied === true;
+      if (isDenied !== replies.denied && (isDenied || wasDenied)) checkAgain(app);
+      else if (stored.news && stored.news !== pack.news) app.go("answer");
+      wasDenied = isDenied;
     };
-    app.news.addEventListener("renewed", () => inHand.pack && void showNews(inHand.pack.id), { signal: shown.signal });
+    app.news.addEventListener("renewed", () => void showNews(), { signal: shown.signal });
+    watchDenials(() => void showNews(), shown.signal);
+    await showNews();
   };
   return {
     title: text.answerTitle,

@@ -1,5 +1,6 @@
 import type { Assessment } from "@medproof/verify/answer";
 import { lotOf, mayHaveLeaflet } from "@medproof/verify/ui/answer/leaflet_button.js";
+import { watchDenials } from "@medproof/verify/ui/denials.js";
 import { localeOf } from "@medproof/verify/ui/leaflet/locale.js";
 import { leafletReader, type Reader, type ReaderOptions } from "@medproof/verify/ui/leaflet/reader.js";
 import { warningOf } from "@medproof/verify/ui/leaflet/warning.js";
@@ -42,13 +43,11 @@ export async function leaflet(app: App): Promise<Shown> {
         medicine: medicineOf(language, answer, pack) ?? undefined,
       });
       place.append(reader.element);
+      const renew = () => update(isInHand ? currentAnswer(app) : savedAnswer(app, session.savedId));
+      watchDenials(renew, open.signal);
       // A recall may have come since the last check.
       if (saved) {
-        app.news.addEventListener(
-          "renewed",
-          () => update(isInHand ? currentAnswer(app) : savedAnswer(app, session.savedId)),
-          { signal: open.signal },
-        );
+        app.news.addEventListener("renewed", renew, { signal: open.signal });
         void saved.recheck(app);
       } else if (answer.needsRecheck) update(currentAnswer(app, { isRenewed: true }));
     },

@@ -2,6 +2,7 @@ import type { Purpose } from "@medproof/verify";
 import { type Catalogue, sentence } from "@medproof/verify/explain";
 import { watchExpiry } from "@medproof/verify/ui/answer/expiry.js";
 import { panel } from "@medproof/verify/ui/answer/panel.js";
+import { watchDenials } from "@medproof/verify/ui/denials.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { button, choices, form, isRight, textField } from "@medproof/verify/ui/fields.js";
 import { filled } from "@medproof/verify/ui/language.js";
@@ -88,6 +89,7 @@ class Results {
     this.#summary.replaceChildren(panel(result));
     this.#list.replaceChildren(severalResults(this.app, result, confirm));
     this.#summary.scrollIntoView({ block: "nearest" });
+    watchDenials(() => void this.show(scans, request, result), signal);
     watchExpiry(result.answers, signal, () => void this.show(scans, request));
   }
 }

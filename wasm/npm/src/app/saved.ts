@@ -6,6 +6,7 @@
 
 import type { Assessment, Assessor, Change, GivenReplies, RequestOptions } from "../answer/index.js";
 import { isFromNode } from "../ui/answer/expiry.js";
+import { updateAndAnnounce, watchDenials } from "../ui/denials.js";
 import { isWarning, type RecheckedRecord, recheckRecords } from "./recheck.js";
 import { Renewal, type Watcher } from "./renewal.js";
 import { indexedStore, type SavedRecord, type SavedStore } from "./stores.js";
@@ -27,6 +28,8 @@ export class SavedMedicines {
   readonly medproof: Assessor;
   readonly #store: SavedStore;
   readonly #listeners = new Set<() => void>();
+  /** The running changes. A read waits for them, so that it sees a reply that was just given. */
+  #writes = Promise.resolve();
 
   /** Each register needs its own `store`. The default is the IndexedDB database `medproof-saved`. */
   constructor(medproof: Assessor, store: SavedStore = indexedStore("medproof-saved")) {
@@ -121,16 +124,20 @@ export class SavedMedicines {
     });
     const listener = (): void => renewal.renew();
     this.#listeners.add(listener);
+    watchDenials(listener, renewal.signal);
     renewal.signal.addEventListener("abort", () => this.#listeners.delete(listener));
     return { refresh: renewal.refresh, stop: renewal.stop };
   }
 
   async #recheck(options: RequestOptions): Promise<RecheckedRecord<SavedRecord>[]> {
+    await this.#writes;
     return recheckRecords(this.medproof, await this.#store.all(), (record) => record, options);
   }
 
-  async #change(...change: Parameters<SavedStore["update"]>): Promise<void> {
-    await this.#store.update(...change);
+  async #change(id: string, change: (record: SavedRecord | null) => SavedRecord | null): Promise<void> {
+    const written = updateAndAnnounce(this.#store, id, change);
+    this.#writes = Promise.allSettled([this.#writes, written]).then(() => undefined);
+    await written;
     for (const listener of this.#listeners) listener();
   }
 

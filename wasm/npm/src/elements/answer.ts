@@ -1,17 +1,17 @@
 import type { Assessment, Assessor, Choice } from "../answer/index.js";
 import type { SavedMedicines } from "../app/saved.js";
-import { type AnswerWatcher, watch, type WatchOptions } from "../app/watch.js";
+import type { AnswerWatcher } from "../app/watch.js";
 import type { Purpose } from "../records.js";
 import { leafletButton, mayHaveLeaflet } from "../ui/answer/leaflet_button.js";
 import { medicineOrigin, packValues } from "../ui/answer/medicine.js";
-import { alternativeRows, denialOf, isYesOrNo, nextStepTile, questionTile } from "../ui/answer/next_step.js";
+import { alternativeRows, isYesOrNo, nextStepTile, questionTile } from "../ui/answer/next_step.js";
 import { namedPanel, panel } from "../ui/answer/panel.js";
 import { maySave, saveOffer } from "../ui/answer/save_offer.js";
 import { typedBatchTile } from "../ui/answer/typed_batch.js";
 import { element } from "../ui/dom.js";
-import { button } from "../ui/fields.js";
-import { packId } from "../ui/pack.js";
+import { button, keepInputs } from "../ui/fields.js";
 import { define, MedproofElement } from "./base.js";
+import { watchSaved } from "./saved_watch.js";
 import { type Words, wordsOf } from "./words.js";
 
 /** `<medproof-answer>`: checks `scan`, asks the answer's questions, keeps it current, and fires `answer` with each result. */
@@ -31,7 +31,7 @@ export class MedproofAnswer extends MedproofElement {
   }
 
   protected start(view: HTMLElement, signal: AbortSignal): void {
-    const { medproof, scan, saved } = this;
+    const { medproof, scan, saved, purpose } = this;
     if (!medproof || typeof scan !== "string") return;
     const text = wordsOf(medproof.language);
     const live = element(
@@ -46,62 +46,19 @@ export class MedproofAnswer extends MedproofElement {
         element("div", { class: "card" }, panel({ tone: "cannot-tell", headline: text.failed, lines: [] })),
       );
     };
-    const run = async (): Promise<void> => {
-      const options = await this.#options(medproof, scan);
-      if (signal.aborted) return;
-      const denial = { isStored: false };
-      const show = (answer: Assessment): void => {
-        const hasFocus = live.contains(this.shadowRoot?.activeElement ?? null);
-        const restore = keepInputs(live);
-        live.replaceChildren(
-          card({ medproof, text, watcher, live, saved, denial, onError, hasPurpose: Boolean(this.purpose) }, answer),
-        );
-        if (hasFocus) live.focus({ preventScroll: true });
-        restore();
-        this.emit("answer", structuredClone(answer));
-      };
-      const watcher = watch(medproof, scan, show, { ...options, onError });
-      signal.addEventListener("abort", watcher.stop);
+    const context = { medproof, text, live, saved, denial: { isStored: false }, onError, hasPurpose: Boolean(purpose) };
+    const show = (answer: Assessment, watcher: AnswerWatcher): void => {
+      const hasFocus = live.contains(this.shadowRoot?.activeElement ?? null);
+      const restore = keepInputs(live);
+      live.replaceChildren(card({ ...context, watcher }, answer));
+      if (hasFocus) live.focus({ preventScroll: true });
+      restore();
+      this.emit("answer", structuredClone(answer));
     };
-    run().catch(onError);
+    watchSaved({ medproof, scan, saved, purpose, typed: this.typed === true }, show, { signal, onError }).catch(
+      onError,
+    );
   }
-
-  /** Returns the inputs of the check, with the facts and replies of a saved medicine. */
-  async #options(medproof: Assessor, scan: string): Promise<WatchOptions> {
-    const id = packId(scan, medproof.parseScan(scan));
-    const medicines = await this.saved?.list().catch(() => []);
-    const known = medicines?.find((medicine) => medicine.id === id)?.answer;
-    const typed = this.typed === true;
-    // A pack that is on offer is not the saved one, even if it has the same code.
-    const saved = !typed && (this.purpose ?? "holder") === "holder";
-    const earlier = known && {
-      ...known.replies,
-      facts: known.facts,
-      saved,
-      ...(typed && { compared: false, purpose: null }),
-    };
-    return { ...earlier, typed, ...(this.purpose && { purpose: this.purpose }) };
-  }
-}
-
-/** Applies a No that the person gave in another tab or element. */
-async function adoptDenial(saved: SavedMedicines, watcher: AnswerWatcher, answer: Assessment): Promise<void> {
-  const no = denialOf(answer);
-  if (!no) return;
-  const medicines = await saved.list().catch(() => []);
-  if (medicines.some((it) => it.id === answer.item?.id && it.answer.replies.denied)) await watcher.reply(no);
-}
-
-/** Returns a function that puts the typed batch into a renewed card, and compares it again. */
-function keepInputs(live: HTMLElement): () => void {
-  const field = (): HTMLInputElement | null => live.querySelector("#printed-batch");
-  const value = field()?.value ?? "";
-  const wasCompared = live.querySelector("#batch-result > *") !== null;
-  return () => {
-    const input = field();
-    if (input) input.value = value;
-    if (wasCompared) input?.form?.requestSubmit();
-  };
 }
 
 interface Context {
@@ -154,14 +111,13 @@ function card(context: Context, answer: Assessment): HTMLElement {
   );
 }
 
-function saveTile({ text, watcher, denial, onError }: Context, saved: SavedMedicines, answer: Assessment): HTMLElement {
+function saveTile({ text, denial }: Context, saved: SavedMedicines, answer: Assessment): HTMLElement {
   const tile = element("div", { class: "tile", part: "save" });
   const tell = (words: string): void => tile.replaceChildren(element("p", { class: "told" }, words));
   const onFailure = (): void => tell(text.notKept);
   const onSaved = (): void => {
     tell(text.kept);
     denial.isStored = answer.replies.denied;
-    adoptDenial(saved, watcher, answer).catch(onError);
   };
   const offer = (isSaved: boolean): void => {
     if (isSaved) return onSaved();

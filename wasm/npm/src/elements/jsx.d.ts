@@ -19,7 +19,7 @@ declare module "react" {
       "medproof-scanner": Props<MedproofScanner, "medproof"> & On<"scan", Scanned>;
       "medproof-answer": Props<MedproofAnswer, "medproof" | "scan" | "typed" | "purpose" | "saved"> &
         On<"answer", Assessment>;
-      "medproof-leaflet": Props<MedproofLeaflet, "medproof" | "scan" | "purpose">;
+      "medproof-leaflet": Props<MedproofLeaflet, "medproof" | "scan" | "purpose" | "saved">;
       "medproof-saved": Props<MedproofSaved, "saved"> & On<"scan", Scanned>;
       "medproof-verify": Props<HTMLElement, never> &
         Partial<Record<WidgetAttribute, string>> &

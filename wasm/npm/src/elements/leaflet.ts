@@ -1,10 +1,11 @@
 import type { Assessment, Assessor } from "../answer/index.js";
-import { watch } from "../app/watch.js";
+import type { SavedMedicines } from "../app/saved.js";
 import type { Purpose } from "../records.js";
 import { leafletReader, type Reader } from "../ui/leaflet/reader.js";
 import { warningOf } from "../ui/leaflet/warning.js";
 import { define, MedproofElement } from "./base.js";
 import { readerOptions } from "./leaflet_source.js";
+import { watchSaved } from "./saved_watch.js";
 import { wordsOf } from "./words.js";
 
 /** `<medproof-leaflet>`: shows the proved leaflet for `scan`, below any current warning about the medicine. */
@@ -13,13 +14,15 @@ export class MedproofLeaflet extends MedproofElement {
   declare medproof: Assessor | null | undefined;
   declare scan: string | null | undefined;
   declare purpose: Purpose | null | undefined;
+  /** The list whose replies apply, such as a No about the dispensing day. */
+  declare saved: SavedMedicines | null | undefined;
 
   constructor() {
-    super(["medproof", "scan", "purpose"]);
+    super(["medproof", "scan", "purpose", "saved"]);
   }
 
   protected start(view: HTMLElement, signal: AbortSignal): void {
-    const { medproof, scan, purpose = null } = this;
+    const { medproof, scan, purpose, saved } = this;
     if (!medproof || typeof scan !== "string") return;
     const text = wordsOf(medproof.language);
     let reader: Reader | undefined;
@@ -41,11 +44,8 @@ export class MedproofLeaflet extends MedproofElement {
       view.textContent = text.failed;
     };
     view.textContent = text.checking;
-    const { stop } = watch(medproof, scan, show, { purpose, onError });
-    signal.addEventListener("abort", () => {
-      stop();
-      reader?.dispose();
-    });
+    watchSaved({ medproof, scan, saved, purpose, typed: false }, show, { signal, onError }).catch(onError);
+    signal.addEventListener("abort", () => reader?.dispose());
   }
 }
 

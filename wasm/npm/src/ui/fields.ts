@@ -123,5 +123,23 @@ export function confirmButton([label, confirmation]: [string, string], action: (
     control.textContent = confirmation;
   };
   const control = button(label, "plain", onPress, id);
+  control.addEventListener("blur", () => (control.textContent = label));
   return control;
+}
+
+/** Returns a function that puts the typed texts back after `root` is redrawn, and compares a typed batch again. */
+export function keepInputs(root: ParentNode): () => void {
+  const inputs = (): HTMLInputElement[] =>
+    [...root.querySelectorAll("input")].filter(({ id, type }) => id && /text|search/.test(type));
+  const typed = new Map(inputs().map(({ id, value }) => [id, value]));
+  const wasCompared = root.querySelector("#batch-result > *") !== null;
+  return () => {
+    for (const input of inputs()) {
+      const value = typed.get(input.id);
+      if (!value) continue;
+      input.value = value;
+      input.dispatchEvent(new Event("input", { bubbles: true }));
+      if (wasCompared && input.id === "printed-batch") input.form?.requestSubmit();
+    }
+  };
 }
