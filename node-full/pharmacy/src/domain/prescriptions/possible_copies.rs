@@ -26,7 +26,10 @@ impl Orders<'_> {
         for (order, other) in with_substance(others(), line)? {
             let terms = &other.request.order;
             let (arrival_ms, gap_ms) = self.gaps_ms(line, other);
-            let is_one_message = terms.number == line.request.order.number && arrival_ms.max(gap_ms) < MIN_GAP_MS;
+            let is_second_line =
+                terms.dosage != line.request.order.dosage || !line.coverage.has_medicine_of(&other.coverage);
+            let is_one_message =
+                is_second_line && terms.number == line.request.order.number && arrival_ms.max(gap_ms) < MIN_GAP_MS;
             let is_amendment =
                 order.received() > line.request.received && order.has_other_terms(line) && !is_one_message;
             let is_known = !other.coverage.products.is_empty() || has_same_substance(line, other)?;
@@ -87,7 +90,7 @@ impl Orders<'_> {
                     !sent.request.earlier_terms.is_empty() && delay_ms > 0 && arrival_ms.abs() < MAX_DATE_GAP_MS;
                 is_near || may_be_redated || (is_stop && is_known && is_current())
             }
-            _ => (is_same_day || (is_stop && is_near)) && line.coverage.has_medicine_of(&other.coverage),
+            _ => (is_stop && is_near && is_known) || (is_same_day && line.coverage.has_medicine_of(&other.coverage)),
         }
     }
 }

@@ -85,6 +85,11 @@ impl Orders<'_> {
     ) -> Result<bool> {
         let (old, new) = (&line.request.order, &rival.request.order);
         let is_related = other.is_replaced || old.identity.based_on != new.identity.based_on;
+        // The system that sent this number has no such line, or no longer.
+        let is_known = !rival.coverage.products.is_empty() || rival.has_replaced_medicine();
+        if line.is_typed() && !rival.is_typed() && !new.is_reported && is_known {
+            return Ok(true);
+        }
         if new.identity.is_typed || is_related || old.identity.is_other_line(&new.identity) || was(old, new) {
             return Ok(false);
         }
