@@ -5,6 +5,7 @@ import { withDemo } from "./demo.js";
 import { expect } from "./expect.js";
 import { check, home, says, screen, type, visit } from "./person.js";
 import { storedRecords } from "./saved_records.js";
+import { recall } from "./staff.js";
 
 const OPTIONS = { timeout: 120_000 };
 let node;
@@ -59,4 +60,16 @@ test("reporting that a pack was not given on its day counts as a No", OPTIONS, a
   await expect.poll(async () => (await storedRecords(page)).map(({ replies }) => replies.denied)).toEqual([true]);
   await page.goBack();
   await page.locator("#answer .verdict.bad").waitFor();
+});
+
+test("a recall that one window finds reaches the other", OPTIONS, async (context) => {
+  const older = await open(context);
+  const { scan } = node.demo.outcomes.ok;
+  await check(older, scan);
+  await older.locator("#answer .verdict.ok").waitFor();
+  await recall({ ...node, demo: { tokens: { qa: node.demo.tokens.regulator } } }, scan.slice(5, 19), "D0003");
+  const newer = await older.context().newPage();
+  await newer.goto(node.url);
+  await check(newer, scan);
+  await older.locator("#answer .verdict.bad").waitFor();
 });

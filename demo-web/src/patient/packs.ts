@@ -5,7 +5,7 @@ import { indexedStore } from "@medproof/verify/saved";
 import { idOf, packId } from "@medproof/verify/ui/pack.js";
 import { gtinOfPzn } from "@medproof/verify/ui/product.js";
 import { finished } from "@medproof/verify/ui/database.js";
-import { updateAndAnnounce } from "@medproof/verify/ui/denials.js";
+import { updateAndAnnounce } from "@medproof/verify/ui/tabs.js";
 import type { LeafletState } from "./leaflet/versions.js";
 import type { ReleasedFields } from "./released_record.js";
 
@@ -126,7 +126,7 @@ export class Packs {
   }
 
   async remove(id: string): Promise<void> {
-    await store.update(id, () => null);
+    await updateAndAnnounce(store, id, () => null);
   }
 
   /** Forgets what nobody kept and is older than a saved answer may be. */

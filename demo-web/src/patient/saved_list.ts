@@ -1,9 +1,9 @@
 import type { Assessment } from "@medproof/verify/answer";
 import type { PanelContent } from "@medproof/verify/ui/answer/panel.js";
-import { watchDenials } from "@medproof/verify/ui/denials.js";
+import { announceWarning, watchRecords, watchWarnings } from "@medproof/verify/ui/tabs.js";
 import type { App } from "./app.js";
 import type { Pack } from "./packs.js";
-import { isPending } from "./watch.js";
+import { isPending, recheck } from "./watch.js";
 import { keptWords } from "./words/kept/index.js";
 
 /** A saved medicine. */
@@ -36,12 +36,23 @@ export async function loadSaved(app: App): Promise<Saved[]> {
 /** Calls `draw` whenever the saved medicines may have changed, until `signal` aborts. An overtaken result is dropped. */
 export function watchSaved(app: App, signal: AbortSignal, draw: (saved: Saved[]) => void): void {
   let latest = 0;
+  let shown: Assessment[] = [];
   const load = async () => {
     const run = ++latest;
     const saved = await loadSaved(app);
-    if (run === latest && !signal.aborted) draw(saved);
+    if (run !== latest || signal.aborted) return;
+    const earlier = shown;
+    shown = saved.flatMap(({ answer }) => answer ?? []);
+    for (const now of shown)
+      if (earlier.some(({ scan, tone }) => scan === now.scan && tone !== now.tone)) announceWarning(now);
+    draw(saved);
   };
   app.news.addEventListener("renewed", () => void load(), { signal });
-  watchDenials(() => void load(), signal);
+  watchRecords(() => void load(), signal);
+  watchWarnings(
+    () => shown,
+    () => void recheck(app),
+    signal,
+  );
   void load();
 }

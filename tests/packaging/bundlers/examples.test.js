@@ -139,6 +139,16 @@ test("an open answer follows replies and removals elsewhere", OPTIONS, async (co
   await expect(page.getByText("Saved to My medicines")).toHaveCount(0);
 });
 
+test("saving an earlier Yes keeps a No from another open answer", OPTIONS, async (context) => {
+  const { page, press } = await open(context, await built(context, project("page")));
+  for (const name of ["Scan the pack", "Yes", "I did not get it then"]) await press(name);
+  await page.locator(".verdict.bad").waitFor();
+  await page.locator("medproof-answer").evaluate(async ({ medproof, saved, scan }) => {
+    await new saved.constructor(medproof).add(await medproof.reply(await medproof.check(scan), "yes"));
+  });
+  await page.locator("medproof-saved li.bad").waitFor();
+});
+
 test("a photo of two packs gets no answer, and a leaflet has its pack's recall above it", OPTIONS, async (context) => {
   const root = project("page");
   appendFileSync(

@@ -3,6 +3,7 @@
 import type { Assessment, Choice, Replies } from "@medproof/verify/answer";
 import { hasExpired } from "@medproof/verify/ui/answer/expiry.js";
 import { denialOf } from "@medproof/verify/ui/answer/next_step.js";
+import { announceWarning } from "@medproof/verify/ui/tabs.js";
 import type { App } from "../app.js";
 import type { Result } from "../check/calls.js";
 import { checkedFields, newPack, type Pack } from "../packs.js";
@@ -37,7 +38,9 @@ export async function currentAnswer(
   if (run !== latestRun || session.key !== key) throw new Error("superseded");
   Object.assign(session, result, { choice: null, replies: answer.replies, lookup: evidence?.lookup ?? session.lookup });
   saveInputs(session);
-  return { ...result, pack: isOutdated || choice ? await store(app, result, before) : before };
+  const pack = isOutdated || choice ? await store(app, result, before) : before;
+  if (isOutdated) announceWarning(answer);
+  return { ...result, pack };
 }
 
 /** Records a reply, and shows the answer that follows from it. */

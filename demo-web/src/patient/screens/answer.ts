@@ -1,11 +1,11 @@
 import type { Assessment } from "@medproof/verify/answer";
-import { watchExpiry } from "@medproof/verify/ui/answer/expiry.js";
+import { isFromNode, watchExpiry } from "@medproof/verify/ui/answer/expiry.js";
 import { nextStepTile } from "@medproof/verify/ui/answer/next_step.js";
 import { answerPanel } from "@medproof/verify/ui/answer/panel.js";
-import { watchDenials } from "@medproof/verify/ui/denials.js";
+import { watchRecords, watchWarnings } from "@medproof/verify/ui/tabs.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { hush } from "../aloud.js";
-import { checkAgain, currentAnswer } from "../answer/in_hand.js";
+import { checkAgain, currentAnswer, type InHand } from "../answer/in_hand.js";
 import { answerView, notStartedView } from "../answer/view.js";
 import type { App, Shown } from "../app.js";
 
@@ -39,20 +39,7 @@ export function answer(app: App): Shown {
     if (screen) return app.go(screen, true);
     show(inHand.answer.headline, await answerView(app, inHand));
     watchExpiry([inHand.answer], shown.signal, () => app.go("answer"));
-    const { pack, answer: { replies } } = inHand;
-    let wasDenied = false;
-    const showNews = async () => {
-      const stored = pack && (await app.packs.find(pack.id).catch(() => null));
-      if (!stored || shown.signal.aborted) return;
-      // The person may have said No in another tab, or taken it back.
-      const isDenied = stored.replies?.denied === true;
-      if (isDenied !== replies.denied && (isDenied || wasDenied)) checkAgain(app);
-      else if (stored.news && stored.news !== pack.news) app.go("answer");
-      wasDenied = isDenied;
-    };
-    app.news.addEventListener("renewed", () => void showNews(), { signal: shown.signal });
-    watchDenials(() => void showNews(), shown.signal);
-    await showNews();
+    await followChanges(app, inHand, shown.signal);
   };
   return {
     title: text.answerTitle,
@@ -63,6 +50,26 @@ export function answer(app: App): Shown {
       hush();
     },
   };
+}
+
+/** Shows the answer anew when another tab, a background check or the connection changes what it rests on. */
+async function followChanges(app: App, { pack, answer }: InHand, signal: AbortSignal): Promise<void> {
+  let was = { isDenied: false, isKept: false };
+  const compare = async () => {
+    const stored = pack && (await app.packs.find(pack.id).catch(() => null));
+    if (signal.aborted) return;
+    const now = { isDenied: stored?.replies?.denied === true, isKept: stored?.isKept === true };
+    // A No that could not be stored has not been taken back.
+    const hasOtherReply = stored && now.isDenied !== answer.replies.denied && (now.isDenied || was.isDenied);
+    if (hasOtherReply || (was.isKept && !now.isKept)) checkAgain(app);
+    else if (stored?.news && stored.news !== pack?.news) app.go("answer");
+    was = now;
+  };
+  app.news.addEventListener("renewed", () => void compare(), { signal });
+  watchRecords(() => void compare(), signal);
+  watchWarnings(() => [answer], () => checkAgain(app), signal);
+  if (answer.item && !isFromNode(answer) && !app.session.carried) addEventListener("online", () => checkAgain(app), { signal });
+  await compare();
 }
 
 /** Returns the screen of a question that needs more room than a tile. */

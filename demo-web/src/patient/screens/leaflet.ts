@@ -1,6 +1,6 @@
 import type { Assessment } from "@medproof/verify/answer";
 import { lotOf, mayHaveLeaflet } from "@medproof/verify/ui/answer/leaflet_button.js";
-import { watchDenials } from "@medproof/verify/ui/denials.js";
+import { watchRecords, watchWarnings } from "@medproof/verify/ui/tabs.js";
 import { localeOf } from "@medproof/verify/ui/leaflet/locale.js";
 import { leafletReader, type Reader, type ReaderOptions } from "@medproof/verify/ui/leaflet/reader.js";
 import { warningOf } from "@medproof/verify/ui/leaflet/warning.js";
@@ -25,10 +25,14 @@ export async function leaflet(app: App): Promise<Shown> {
   const source = pack && saved ? saved.savedSource(app, pack) : onlineSource(app, subject);
   const open = new AbortController();
   const place = document.createElement("div");
+  let shown = answer;
   let reader: Reader | undefined;
   const update = (pending: Promise<{ answer: Assessment } | null>) =>
     void pending.then(
-      (latest) => latest && reader?.setWarning(warningOf(latest.answer)),
+      (latest) => {
+        shown = latest?.answer ?? shown;
+        reader?.setWarning(warningOf(shown));
+      },
       () => undefined,
     );
   return {
@@ -44,7 +48,9 @@ export async function leaflet(app: App): Promise<Shown> {
       });
       place.append(reader.element);
       const renew = () => update(isInHand ? currentAnswer(app) : savedAnswer(app, session.savedId));
-      watchDenials(renew, open.signal);
+      const recheck = () => (isInHand ? update(currentAnswer(app, { isRenewed: true })) : void saved?.recheck(app));
+      watchRecords(recheck, open.signal);
+      watchWarnings(() => [shown], recheck, open.signal);
       // A recall may have come since the last check.
       if (saved) {
         app.news.addEventListener("renewed", renew, { signal: open.signal });

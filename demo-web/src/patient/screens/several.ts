@@ -2,7 +2,7 @@ import type { Purpose } from "@medproof/verify";
 import { type Catalogue, sentence } from "@medproof/verify/explain";
 import { watchExpiry } from "@medproof/verify/ui/answer/expiry.js";
 import { panel } from "@medproof/verify/ui/answer/panel.js";
-import { watchDenials } from "@medproof/verify/ui/denials.js";
+import { watchRecords, watchWarnings } from "@medproof/verify/ui/tabs.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { button, choices, form, isRight, textField } from "@medproof/verify/ui/fields.js";
 import { filled } from "@medproof/verify/ui/language.js";
@@ -89,7 +89,8 @@ class Results {
     this.#summary.replaceChildren(panel(result));
     this.#list.replaceChildren(severalResults(this.app, result, confirm));
     this.#summary.scrollIntoView({ block: "nearest" });
-    watchDenials(() => void this.show(scans, request, result), signal);
+    watchRecords(() => void this.show(scans, request, result), signal);
+    watchWarnings(() => result.answers, () => void this.show(scans, request), signal);
     watchExpiry(result.answers, signal, () => void this.show(scans, request));
   }
 }

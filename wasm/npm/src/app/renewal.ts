@@ -1,6 +1,7 @@
 import type { Assessment } from "../answer/index.js";
 import { POLL_MS } from "../ui/answer/expiry.js";
 import { RENEW_MS, RETRY_MS, watchDevice } from "../ui/device.js";
+import { announceWarning, isCalmer, watchWarnings } from "../ui/tabs.js";
 
 /** A running watch. */
 export interface Watcher {
@@ -43,16 +44,17 @@ export class Renewal {
       if (subject.assess() || Math.abs(Date.now() - this.#startedMs) >= this.#intervalMs) this.renew();
     };
     watchDevice({ onChange, onPoll }, POLL_MS, this.signal);
+    watchWarnings(subject.shown, () => this.renew(), this.signal);
     running.add(this);
     this.signal.addEventListener("abort", () => running.delete(this));
     this.renew();
   }
 
-  /** Renews the watches that show the product of a new warning more calmly. One screen must not say both. */
-  static announce({ tone, item }: Assessment): void {
-    const isCalmer = (other: Assessment): boolean =>
-      other.item?.product === item?.product && other.tone !== "bad" && other.tone !== tone;
-    if (tone === "bad" || tone === "warn") Renewal.renewShowing(isCalmer);
+  /** Renews the watches that show the product of a new warning more calmly. That includes other tabs. */
+  static announce(answer: Assessment): void {
+    const { tone, item } = answer;
+    if (tone === "bad" || tone === "warn") Renewal.renewShowing((other) => isCalmer(other, [tone, item?.product]));
+    announceWarning(answer);
   }
 
   /** Renews the watches that show a matching answer. */

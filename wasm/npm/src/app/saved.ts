@@ -6,7 +6,7 @@
 
 import type { Assessment, Assessor, Change, GivenReplies, RequestOptions } from "../answer/index.js";
 import { isFromNode } from "../ui/answer/expiry.js";
-import { updateAndAnnounce, watchDenials } from "../ui/denials.js";
+import { updateAndAnnounce, watchRecords } from "../ui/tabs.js";
 import { isWarning, type RecheckedRecord, recheckRecords } from "./recheck.js";
 import { Renewal, type Watcher } from "./renewal.js";
 import { indexedStore, type SavedRecord, type SavedStore } from "./stores.js";
@@ -124,7 +124,7 @@ export class SavedMedicines {
     });
     const listener = (): void => renewal.renew();
     this.#listeners.add(listener);
-    watchDenials(listener, renewal.signal);
+    watchRecords(listener, renewal.signal);
     renewal.signal.addEventListener("abort", () => this.#listeners.delete(listener));
     return { refresh: renewal.refresh, stop: renewal.stop };
   }

@@ -3,7 +3,7 @@ import type { SavedMedicines } from "../app/saved.js";
 import { type AnswerWatcher, watch, type WatchOptions } from "../app/watch.js";
 import type { Purpose } from "../records.js";
 import { denialOf } from "../ui/answer/next_step.js";
-import { watchDenials } from "../ui/denials.js";
+import { watchRecords } from "../ui/tabs.js";
 import { packId } from "../ui/pack.js";
 
 /** The properties of an element that shows one code. */
@@ -15,7 +15,7 @@ export interface Subject {
   saved: SavedMedicines | null | undefined;
 }
 
-/** Watches a code with its saved facts and replies, and follows a Yes or No from another tab or element. */
+/** Watches a code with its saved facts and replies, and follows what changes them in another tab or element. */
 export async function watchSaved(
   subject: Subject,
   show: (answer: Assessment, watcher: AnswerWatcher) => void,
@@ -34,9 +34,11 @@ export async function watchSaved(
     if (!answer || answer !== latest) return;
     // A No that could not be stored has not been taken back.
     const isRetracted = wasDenied && stored && answer.replies.denied;
+    const isSavedOrRemoved = (wasDenied === undefined) !== !stored;
     wasDenied = stored?.replies.denied;
     const choice = wasDenied ? denialOf(answer) : isRetracted && answer.alternatives.find(({ kind }) => kind === "yes");
     if (choice) await watcher.reply(choice);
+    else if (isSavedOrRemoved && !signal.aborted) show(answer, watcher);
   };
   const onAnswer = (answer: Assessment): void => {
     latest = answer;
@@ -45,7 +47,7 @@ export async function watchSaved(
   };
   const watcher = watch(medproof, scan, onAnswer, { ...optionsOf(subject, known), onError });
   signal.addEventListener("abort", watcher.stop);
-  if (saved) watchDenials(() => void follow().catch(onError), signal);
+  if (saved) watchRecords(() => void follow().catch(onError), signal);
 }
 
 function optionsOf({ typed, purpose }: Subject, known: Assessment | undefined): WatchOptions {
